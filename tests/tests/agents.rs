@@ -111,6 +111,24 @@ async fn official_clients_call_every_tool_on_a_cluster() {
     assert_eq!(preferences["preferences"][0]["value"], "m", "{preferences}");
 }
 
+#[tokio::test]
+async fn tokens_of_an_issuer_are_accepted_and_forged_ones_are_not() {
+    if !AgentClient::NodeFirst.is_installed() {
+        skip("mcp-oauth", "not installed; run `make sdk`");
+        return;
+    }
+    let mut server = Server::prepare(&OPTIONS);
+    let (issuer, resource) = (format!("http://{}", Host::loopback().address), server.url("/mcp"));
+    let keys = [("ISSUER", issuer.as_str()), ("RESOURCE", &resource), ("WORKSPACE", "tests")];
+    let keys = keys.map(|(key, value)| (format!("ACQUAINT_OAUTH__{key}"), value.to_owned()));
+    server.set_environment(keys.into());
+    server.restart().await;
+    if let Err(output) = AgentClient::check_oauth(&issuer, &resource).await {
+        panic!("{output}\n{}", server.log());
+    }
+    assert_eq!(server.get("/v1/profiles/user_id:ada").await.0, 200, "a token of the cluster");
+}
+
 /// The suite sends no credential, so the node has no access keys.
 #[tokio::test]
 async fn the_conformance_suite_passes_where_it_applies() {

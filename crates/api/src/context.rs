@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::ReadOptions;
+pub use crate::token::ContextPosition;
 
 /// The parameters of a context.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -14,7 +15,7 @@ pub struct ContextQuery {
     pub budget: Option<usize>,
     /// The subject of the conversation. Facts with its words come first.
     pub topic: Option<String>,
-    /// Only facts that are newer than this time, RFC 3339: the `asOf` of an earlier context.
+    /// Only what has changed since an earlier context: its `asOf`. A time selects later facts.
     pub since: Option<String>,
     /// The form of the facts.
     pub format: ContextFormat,
@@ -52,8 +53,11 @@ pub struct ContextBody {
     pub facts: Option<Vec<ContextFact>>,
     /// The number of tokens of the text or of the list, counted with `o200k_base`.
     pub tokens: usize,
-    /// The time of the latest fact, RFC 3339. It is the `since` of the next context.
+    /// The position of this context. It is the `since` of the next context.
     pub as_of: String,
+    /// The sections that replace those of the context in `since`. Others add to them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replaced: Vec<String>,
     /// The number of facts that the budget left out, by section.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub left_out: BTreeMap<String, usize>,

@@ -47,14 +47,22 @@ pub(crate) struct Room<'a> {
     pub(crate) topic: Option<&'a str>,
     pub(crate) format: ContextFormat,
     pub(crate) now: Timestamp,
+    /// The sections that replace those of an earlier context.
+    pub(crate) replaced: BTreeSet<Section>,
 }
 
 impl Room<'_> {
+    fn heading(&self, section: Section) -> String {
+        let mark = if self.replaced.contains(&section) { " (replaced)" } else { "" };
+        format!("{}{mark}:", section.as_str())
+    }
+
     /// The tokens of a fact, with the heading of its section if it is the first one.
     fn tokens(&self, fact: &Fact, is_first: bool) -> usize {
         match self.format {
             ContextFormat::Text => {
-                let heading = if is_first { tokens::of_line(&heading(fact.section)) } else { 0 };
+                let heading =
+                    if is_first { tokens::of_line(&self.heading(fact.section)) } else { 0 };
                 heading + tokens::of_line(&fact.line(self.now))
             }
             ContextFormat::Json => {
@@ -114,16 +122,16 @@ fn place(fact: &Fact) -> impl Ord {
 
 impl Card {
     /// The card as a text for a prompt.
-    pub(crate) fn text(&self, now: Timestamp) -> String {
+    pub(crate) fn text(&self, room: &Room<'_>) -> String {
         let mut text = String::new();
         let mut section = None;
         for fact in &self.facts {
             if section != Some(fact.section) {
                 section = Some(fact.section);
-                text += &heading(fact.section);
+                text += &room.heading(fact.section);
                 text.push('\n');
             }
-            text += &fact.line(now);
+            text += &fact.line(room.now);
             text.push('\n');
         }
         fence(&text) + &self.rest()
@@ -145,10 +153,6 @@ impl Card {
     pub(crate) fn list(&self) -> Vec<ContextFact> {
         self.facts.iter().map(json).collect()
     }
-}
-
-fn heading(section: Section) -> String {
-    format!("{}:", section.as_str())
 }
 
 fn json(fact: &Fact) -> ContextFact {
@@ -182,25 +186,11 @@ mod tests {
 
     use super::*;
 
-    const SECTIONS: [Section; 11] = [
-        Section::Customer,
-        Section::Avoid,
-        Section::Open,
-        Section::LastContact,
-        Section::Preferences,
-        Section::Consents,
-        Section::Feelings,
-        Section::Value,
-        Section::Traits,
-        Section::Activity,
-        Section::Contacts,
-    ];
-
     fn any_fact() -> impl Strategy<Value = Fact> {
         let source = prop::option::of("[a-z]{1,12}");
-        (0..SECTIONS.len(), "\\PC{1,400}", 1_u64..100, source).prop_map(
+        (0..Section::ALL.len(), "\\PC{1,400}", 1_u64..100, source).prop_map(
             |(section, text, weight, source)| Fact {
-                section: SECTIONS[section],
+                section: Section::ALL[section],
                 text: clean(&text, 1_200),
                 time: source.as_ref().map(|_| "2026-01-02T00:00:00Z".to_owned()),
                 source,
@@ -219,9 +209,11 @@ mod tests {
             seed in any::<u64>(),
         ) {
             let now = "2026-02-01T00:00:00Z".parse().unwrap();
-            let room = Room { budget, topic: Some("shoe size"), format: ContextFormat::Text, now };
+            let replaced = Section::ALL.into_iter().take(seed as usize % 12).collect();
+            let (topic, format) = (Some("shoe size"), ContextFormat::Text);
+            let room = Room { budget, topic, format, now, replaced };
             let card = choose(facts.clone(), &room);
-            let text = card.text(now);
+            let text = card.text(&room);
             prop_assert_eq!(tokens::count(&text), tokens::of_lines(&text));
             prop_assert!(tokens::count(&text) <= budget, "{} > {budget}\n{text}", tokens::count(&text));
             let left_out: usize = card.left_out.values().sum();
@@ -235,7 +227,7 @@ mod tests {
                 facts.iter().filter(|fact| fact.section.is_required()).count() <= 1
             };
             if is_unique(&others) {
-                prop_assert_eq!(choose(others, &room).text(now), text);
+                prop_assert_eq!(choose(others, &room).text(&room), text);
             }
         }
     }

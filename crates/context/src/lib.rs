@@ -19,6 +19,7 @@ mod fence;
 mod preferences;
 mod section;
 mod service;
+mod since;
 mod statement;
 mod tokens;
 

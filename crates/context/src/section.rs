@@ -19,6 +19,21 @@ pub(crate) enum Section {
 }
 
 impl Section {
+    /// All sections, in their order.
+    pub(crate) const ALL: [Self; 11] = [
+        Self::Customer,
+        Self::Avoid,
+        Self::Open,
+        Self::LastContact,
+        Self::Preferences,
+        Self::Consents,
+        Self::Feelings,
+        Self::Value,
+        Self::Traits,
+        Self::Activity,
+        Self::Contacts,
+    ];
+
     /// The heading, and the name in lists.
     pub(crate) fn as_str(self) -> &'static str {
         match self {

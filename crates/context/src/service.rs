@@ -10,8 +10,8 @@ use jiff::Timestamp;
 
 use crate::candidates::{bodies, question};
 use crate::card::{Room, choose};
-use crate::facts::{Fact, facts, is_open_event};
-use crate::section::Section;
+use crate::facts::{facts, is_open_event};
+use crate::since::{Since, position};
 use crate::tokens;
 
 /// Candidates in a response. An error about a shared identifier names as many customers.
@@ -23,7 +23,7 @@ const CANDIDATE_SECTIONS: [&str; 2] = ["traits", "seen"];
 ///
 /// # Errors
 ///
-/// Those of a profile lookup. A budget or time that is invalid is `invalid_request`.
+/// Those of a profile lookup. A budget or `since` that is invalid is `invalid_request`.
 pub async fn context<S: Service>(
     service: &S,
     key: &str,
@@ -36,31 +36,28 @@ pub async fn context<S: Service>(
             "`budget` must be between {CONTEXT_TOKENS_MIN} and {CONTEXT_TOKENS_MAX} tokens"
         )));
     }
-    let since = query.since.as_deref().map(str::parse::<Timestamp>).transpose().map_err(|_| {
-        invalid("`since` is no time such as 2026-01-31T12:00:00Z: use `asOf` of a context")
-    })?;
+    let since = query.since.as_deref().map(str::parse::<Since>).transpose().map_err(invalid)?;
     let profile = match read(service, key, &query.at).await {
         Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
-            return ambiguous(service, &error, query, now).await;
+            return ambiguous(service, &error, query).await;
         }
         profile => profile?,
     };
     let mut facts = facts(&profile, now);
-    if let Some(since) = since {
-        facts.retain(|fact| is_new(fact, since));
-    }
-    let as_of = facts.iter().filter_map(|fact| fact.time.clone()).max();
-    let room = Room { budget, topic: query.topic.as_deref(), format: query.format, now };
+    let as_of = position(&facts).to_string();
+    let replaced = since.map(|since| since.keep_changes(&mut facts)).unwrap_or_default();
+    let room = Room { budget, topic: query.topic.as_deref(), format: query.format, now, replaced };
     let card = choose(facts, &room);
     let mut body = ContextBody {
         id: Some(profile.id),
-        as_of: as_of.or(query.since.clone()).unwrap_or_else(|| now.to_string()),
+        as_of,
+        replaced: room.replaced.iter().map(|section| section.as_str().to_owned()).collect(),
         pending: profile.pending,
         ..ContextBody::default()
     };
     match query.format {
         ContextFormat::Text => {
-            let text = card.text(now);
+            let text = card.text(&room);
             body.tokens = tokens::of_lines(&text);
             body.text = Some(text);
         }
@@ -142,18 +139,16 @@ async fn ambiguous<S: Service>(
     service: &S,
     error: &ServiceError,
     query: &ContextQuery,
-    now: Timestamp,
 ) -> Result<ContextBody, ServiceError> {
     let ids = error.successors().map(|successors| successors.profiles.as_slice());
     let purpose = query.at.purpose.as_deref();
     let (candidates, question) = candidates(service, ids.unwrap_or_default(), purpose).await?;
-    Ok(ContextBody { as_of: now.to_string(), candidates, question, ..ContextBody::default() })
-}
-
-/// Whether a fact is newer than a context, or names the customer.
-fn is_new(fact: &Fact, since: Timestamp) -> bool {
-    let time = fact.time.as_ref().and_then(|time| time.parse::<Timestamp>().ok());
-    time.map_or(fact.section == Section::Customer, |time| time > since)
+    Ok(ContextBody {
+        as_of: position([]).to_string(),
+        candidates,
+        question,
+        ..ContextBody::default()
+    })
 }
 
 pub(crate) fn invalid(message: impl Into<String>) -> ServiceError {

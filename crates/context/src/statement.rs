@@ -79,7 +79,10 @@ pub async fn state_consent<S: Service>(
     purpose: &str,
     consent: &ConsentRequest,
 ) -> Result<StatedBody, ServiceError> {
-    let properties = json!({"purpose": purpose, "granted": consent.granted});
+    let mut properties = json!({"purpose": purpose, "granted": consent.granted});
+    if let Some(expires) = &consent.expires_at {
+        properties["expires_at"] = expires.as_str().into();
+    }
     let message = json!({"type": "track", "event": "Consent Updated", "properties": properties});
     state(service, key, message).await
 }

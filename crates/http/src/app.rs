@@ -5,7 +5,7 @@ use std::sync::Arc;
 use acquaint_api::ErrorCode;
 use acquaint_node::Node;
 
-use crate::access::NodeAccess;
+use crate::access::{NodeAccess, ProtectedResource};
 use crate::failure::Failure;
 use crate::metrics::Metrics;
 use crate::request::exports::{Exports, Place};
@@ -26,6 +26,7 @@ pub(crate) struct App(Arc<Shared>);
 /// The state behind every clone.
 pub(crate) struct Shared {
     pub(crate) access: NodeAccess,
+    pub(crate) resource: Option<ProtectedResource>,
     pub(crate) options: Options,
     pub(crate) metrics: Metrics,
     exports: Arc<Exports>,
@@ -46,6 +47,7 @@ impl std::ops::Deref for App {
 impl App {
     pub(crate) fn new(node: Arc<Node>, options: Options) -> Result<Self, prometheus::Error> {
         Ok(Self(Arc::new(Shared {
+            resource: ProtectedResource::of(&node.config().oauth),
             access: NodeAccess::new(node, options.bootstrap_auth.clone()),
             metrics: Metrics::new()?,
             exports: Exports::new(options.exports_in_flight_max),

@@ -83,6 +83,9 @@ impl CheckedRouter {
         if let Some(origin) = reader {
             read_cors::allow(response.headers_mut(), origin);
         }
+        if let Some(resource) = &self.app.resource {
+            resource.complete_challenge(&mut response);
+        }
         if is_gzip_accepted {
             response = compression::compress(response).await;
         }

@@ -11,6 +11,7 @@ use std::borrow::Cow;
 use acquaint_api::limits::RETRY_AFTER_SECONDS_MAX;
 use acquaint_api::tracking::Rejection;
 use acquaint_api::{ErrorBody, ErrorCode, ServiceError, Successors};
+use acquaint_node::config::Scope;
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -27,12 +28,20 @@ pub(crate) struct Failure {
     pub(crate) retry_after_seconds: Option<u64>,
     /// The customers that share an identifier.
     pub(crate) successors: Option<Box<Successors>>,
+    /// The scope that the token lacks.
+    pub(crate) missing_scope: Option<Scope>,
 }
 
 impl Failure {
     pub(crate) fn new(code: ErrorCode, message: impl Into<Cow<'static, str>>) -> Self {
         let retry_after_seconds = code.is_retryable().then_some(RETRY_AFTER_SECONDS_DEFAULT);
-        Self { code, message: message.into(), retry_after_seconds, successors: None }
+        Self {
+            code,
+            message: message.into(),
+            retry_after_seconds,
+            successors: None,
+            missing_scope: None,
+        }
     }
 
     pub(crate) fn retry_after(mut self, seconds: u64) -> Self {
@@ -55,11 +64,15 @@ impl IntoResponse for Failure {
         let mut body = ErrorBody::new(self.code, self.message.as_ref());
         body.error.successors = self.successors.as_deref().cloned();
         let mut response = self.respond(self.code.status(), body);
-        if self.code == ErrorCode::Unauthorized {
-            response
-                .headers_mut()
-                .insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
-        }
+        let challenge = match self.missing_scope {
+            Some(scope) => {
+                format!(r#"Bearer error="insufficient_scope", scope="{scope}""#).parse().ok()
+            }
+            None => {
+                (self.code == ErrorCode::Unauthorized).then(|| HeaderValue::from_static("Bearer"))
+            }
+        };
+        response.headers_mut().extend(challenge.map(|value| (header::WWW_AUTHENTICATE, value)));
         response
     }
 }

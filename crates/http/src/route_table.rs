@@ -70,6 +70,7 @@ impl RouteTable {
         table.add(Class::Bounded, routes::undocumented::PATHS);
         table.add(Class::Administrative, documented(&routes::administrative()));
         table.add(Class::Public, documented(&routes::public()));
+        table.add(Class::Public, routes::undocumented::OAUTH_PATHS);
         table.add(Class::Public, routes::TRY_IT_OUT_PATHS);
         table
     }

@@ -10,6 +10,9 @@ use acquaint_profile::WorkspaceId;
 use crate::Error;
 use crate::config::Scope;
 
+/// The start of the source of a caller with an OAuth token.
+pub(crate) const ISSUED_PREFIX: &str = "oauth:";
+
 /// A caller with a valid key or token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
@@ -31,6 +34,11 @@ pub struct Caller {
 }
 
 impl Caller {
+    /// The source as a label of metrics. The subjects of an issuer have no bound, and share one.
+    pub fn label(&self) -> &str {
+        if self.source.starts_with(ISSUED_PREFIX) { "oauth" } else { &self.source }
+    }
+
     /// Whether the key is public: anyone can read it in a page.
     pub fn is_public(&self) -> bool {
         self.trust == Trust::Public

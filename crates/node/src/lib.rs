@@ -27,6 +27,7 @@
 
 mod admin;
 mod audit;
+mod authentication;
 mod caller;
 mod clock;
 pub mod config;

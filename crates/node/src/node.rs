@@ -8,16 +8,15 @@
 //! - A fatal error of one group ends [`Node::failed`], and then the process.
 //! - A single node is a cluster of one. Use cases do not distinguish them.
 
-use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use acquaint_api::cluster::WorkersBody;
 use acquaint_api::{ErrorCode, Position, TokenOrigin};
 use acquaint_consensus::{Group, NodeId, TokioRuntime};
 use acquaint_feed::{FeedCursor, Outbox};
-use acquaint_identity::Trust;
+use acquaint_oauth::Issuer;
 use acquaint_profile::WorkspaceId;
 use acquaint_search::SearchIndex;
 use acquaint_storage::row::{FeedPosition, NodeRow};
@@ -29,7 +28,6 @@ use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
 
 use crate::audit::Audit;
-use crate::config::Scope;
 use crate::ingest::quotas::stored_bytes;
 use crate::ingest::{Gather, QuotaRates, Rates, Shares, SourceCounts};
 use crate::metrics::Metrics;
@@ -40,7 +38,7 @@ use crate::replica::serving_rules::{Epochs, ServingState};
 use crate::replica::workspaces::{Workspace, Workspaces};
 use crate::search::directory;
 use crate::worker::{RunningWorker, Worker, identity_steps};
-use crate::{Caller, Config, Error};
+use crate::{Config, Error};
 
 /// The name of the workspace that exists if none is configured.
 pub(crate) const DEFAULT_WORKSPACE: &str = "default";
@@ -50,10 +48,6 @@ pub(crate) const STOPPING: &str = "it is about to stop";
 
 /// The time of a stopping node to write the latest counts of its sources, and its audit records.
 const LAST_WRITES_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// The scopes of callers without a key.
-static ALL_SCOPES: LazyLock<Arc<BTreeSet<Scope>>> =
-    LazyLock::new(|| Arc::new(BTreeSet::from(Scope::ALL)));
 
 /// A running node.
 pub struct Node {
@@ -70,6 +64,8 @@ pub struct Node {
     pub(crate) shares: Shares,
     /// The messages of each source that this node has received.
     pub(crate) source_counts: SourceCounts,
+    /// The authorization server, if there is one.
+    pub(crate) issuer: Option<Arc<Issuer>>,
     /// The cache of lookup responses.
     answers: AnswerCache,
     /// The threads for large reads.
@@ -103,7 +99,11 @@ impl Node {
         replica: Replica<TokioRuntime>,
         transport: Option<Arc<TcpTransport>>,
     ) -> Result<Self, Error> {
+        let oauth = &config.oauth;
         Ok(Self {
+            issuer: oauth
+                .is_enabled()
+                .then(|| Arc::new(Issuer::new(&oauth.issuer, &oauth.resource))),
             gathers: Gather::of_groups(&replica, config.ingest.entry_messages_max)?,
             rates: Rates::new(&config.ingest),
             quota_rates: QuotaRates::new(),
@@ -198,36 +198,6 @@ impl Node {
     /// Returns the reason when a group cannot continue. The node must then be stopped.
     pub async fn failed(&self) -> String {
         self.replica.consensus.failed().await
-    }
-
-    /// The caller with this write key.
-    pub fn authenticate_write(&self, key: &str) -> Option<Caller> {
-        self.replica.workspaces.holder_of_write_key(key)
-    }
-
-    /// The caller with this token.
-    pub fn authenticate_token(&self, token: &str) -> Option<Caller> {
-        self.replica.workspaces.holder_of_token(token)
-    }
-
-    /// The caller without a key. It has every scope as long as the cluster never had a key;
-    /// otherwise there is none.
-    pub fn anonymous(&self) -> Option<Caller> {
-        // A new member has no registry yet, and so does not know the keys.
-        if !self.is_ready() || !self.replica.workspaces.are_open() {
-            return None;
-        }
-        let configured = self.config.workspaces.first();
-        let name = configured.map_or(DEFAULT_WORKSPACE, |workspace| workspace.name.as_str());
-        Some(Caller {
-            workspace: self.replica.workspaces.by_name(name)?.id,
-            source: "anonymous".to_owned(),
-            trust: Trust::Server,
-            scopes: Arc::clone(&ALL_SCOPES),
-            purposes: Arc::default(),
-            messages_per_second: 0,
-            reason: String::new(),
-        })
     }
 
     /// The metrics, with current gauges.
@@ -394,7 +364,8 @@ impl Node {
         self.replica.consensus.groups()
     }
 
-    pub(crate) fn config(&self) -> &Config {
+    /// The configuration in force.
+    pub fn config(&self) -> &Config {
         &self.config
     }
 

@@ -118,11 +118,13 @@ impl Profile {
         held
     }
 
-    /// The next time after `at` at which a preference expires. Until then `preferences` returns the
-    /// same list.
+    /// The next time after `at` at which a preference or a consent expires. Until then both stay
+    /// as they are.
     pub fn valid_until(&self, at: Timestamp) -> Option<Timestamp> {
         let expiries =
             self.rollup.preferences.entries.values().filter_map(|entry| entry.value.expires);
+        let consents = self.rollup.consents.entries.values();
+        let expiries = expiries.chain(consents.filter_map(|entry| entry.value.expires()));
         expiries.filter(|expires| *expires > at).min()
     }
 
@@ -134,10 +136,10 @@ impl Profile {
         })
     }
 
-    /// Whether the consent in force for a purpose is granted.
-    pub fn has_granted(&self, purpose: &str) -> bool {
+    /// Whether the consent in force for a purpose is granted at a time.
+    pub fn has_granted(&self, purpose: &str, at: Timestamp) -> bool {
         let mut consents = self.consents();
-        consents.any(|held| held.subject == purpose && held.entry.value == Consent::Granted)
+        consents.any(|held| held.subject == purpose && held.entry.value.is_granted(at))
     }
 
     /// The orders by currency. `apart` is whether only the orders of sources that count are added

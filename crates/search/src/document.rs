@@ -59,6 +59,9 @@ pub struct ProfileDocument {
     /// The consents that the customer has granted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub consents: Vec<String>,
+    /// The consents that the customer has granted for a period, with its end.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expiring_consents: Vec<(String, Timestamp)>,
     /// The notes of employees, with the event of their interactions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<Named>,
@@ -104,6 +107,7 @@ impl ProfileDocument {
             traits: Vec::new(),
             preferences: Vec::new(),
             consents: Vec::new(),
+            expiring_consents: Vec::new(),
             notes: Vec::new(),
             texts: Vec::new(),
             events: Vec::new(),

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use acquaint_profile::Timestamp;
+
 use crate::{Field, Measure};
 
 /// A function that tells whether a field is visible.
@@ -17,7 +19,7 @@ type Sees = dyn Fn(Field<'_>) -> bool + Send + Sync;
 pub struct Visibility {
     sees: Arc<Sees>,
     measures: BTreeSet<Measure>,
-    consent: Option<String>,
+    consent: Option<(String, Timestamp)>,
 }
 
 impl Visibility {
@@ -34,10 +36,10 @@ impl Visibility {
         Self { sees: Arc::new(sees), measures: measures.into_iter().collect(), consent: None }
     }
 
-    /// Shows only customers who have granted this consent.
+    /// Shows only customers who have granted this consent, unless it has expired at `now`.
     #[must_use]
-    pub fn with_consent(mut self, purpose: impl Into<String>) -> Self {
-        self.consent = Some(purpose.into());
+    pub fn with_consent(mut self, purpose: impl Into<String>, now: Timestamp) -> Self {
+        self.consent = Some((purpose.into(), now));
         self
     }
 
@@ -49,8 +51,8 @@ impl Visibility {
         self.measures.contains(&measure)
     }
 
-    pub(crate) fn consent(&self) -> Option<&str> {
-        self.consent.as_deref()
+    pub(crate) fn consent(&self) -> Option<&(String, Timestamp)> {
+        self.consent.as_ref()
     }
 }
 

@@ -81,6 +81,16 @@ impl AgentClient {
         output.status.success().then_some(()).ok_or(String::from_utf8_lossy(&text).into_owned())
     }
 
+    /// Plays the OAuth issuer of a node, a client and an attacker. An error has the failed check.
+    pub async fn check_oauth(issuer: &str, resource: &str) -> Result<(), String> {
+        let mut command = Command::new("node");
+        command.arg(repository().join("tests/sdk/oauth.mjs")).args([issuer, resource]);
+        command.env("NODE_PATH", Self::NodeFirst.dir().join("node_modules"));
+        let output = command.output().await.expect("the script can be run");
+        let errors = String::from_utf8_lossy(&output.stderr).into_owned();
+        output.status.success().then_some(()).ok_or(errors)
+    }
+
     /// Lists the tools of a server, and calls some. The server is a URL, or a command with
     /// arguments.
     pub async fn call(self, server: &[&str], calls: &[(&str, Value)]) -> (Vec<String>, Vec<Value>) {

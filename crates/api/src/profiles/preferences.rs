@@ -55,10 +55,13 @@ pub struct PreferenceRequest {
 
 /// The decision of a customer on a purpose.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ConsentRequest {
     /// Whether the consent is granted.
     pub granted: bool,
+    /// The time at which a grant ends, RFC 3339. A refusal does not end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<String>,
 }
 
 /// A statement about a customer that was stored.

@@ -267,8 +267,11 @@ pub struct ClaimedPreference {
 pub struct ConsentBody {
     /// The purpose.
     pub purpose: String,
-    /// Whether the consent is granted.
+    /// Whether the consent is granted, and has not expired.
     pub granted: bool,
+    /// The time at which the grant ends or has ended, RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<String>,
     /// The write key or import that sent the value.
     pub source: String,
     /// The time of the value, RFC 3339.

@@ -4,6 +4,7 @@
 //!   contains no secret and grants no access.
 //! - Numbers have seven bits in each byte, the lowest first. The highest bit says that more follow.
 
+mod context_position;
 mod origin;
 
 use std::collections::BTreeMap;
@@ -11,6 +12,7 @@ use std::collections::BTreeMap;
 use data_encoding::BASE64URL_NOPAD;
 
 use crate::limits::TOKEN_BYTES_MAX;
+pub use context_position::ContextPosition;
 pub use origin::TokenOrigin;
 
 const VERSION: u8 = 2;

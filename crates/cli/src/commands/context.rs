@@ -23,8 +23,8 @@ pub(crate) struct Arguments {
     /// Subject of the conversation; facts about it come first
     #[arg(long, value_name = "TEXT")]
     topic: Option<String>,
-    /// Only facts newer than this time, the `asOf` of an earlier context
-    #[arg(long, value_name = "TIME")]
+    /// Only what has changed since an earlier context (its `asOf`), or the facts after a time
+    #[arg(long, value_name = "POSITION")]
     since: Option<String>,
     /// Print the response as JSON
     #[arg(long)]

@@ -147,7 +147,12 @@ impl ProfileText {
     fn consents(&mut self, consents: &[ConsentBody]) {
         for (index, consent) in consents.iter().enumerate() {
             let word = |granted| if granted { "granted" } else { "refused" };
-            let mut text = format!("{}  ({})", word(consent.granted), day(&consent.time));
+            let state = match &consent.expires_at {
+                Some(expires) if consent.granted => format!("granted until {}", day(expires)),
+                Some(expires) => format!("expired on {}", day(expires)),
+                None => word(consent.granted).to_owned(),
+            };
+            let mut text = format!("{state}  ({})", day(&consent.time));
             if let Some(claimed) = &consent.claimed {
                 text.push_str(&claim(word(claimed.granted), &claimed.source, &claimed.time));
             }

@@ -170,10 +170,13 @@ class Client:
         path = _profile(key, "preferences", topic)
         return cast(StatedBody, self._request("DELETE", path, {"scope": scope, "value": value}))
 
-    def set_consent(self, key: str, purpose: str, granted: bool) -> StatedBody:
-        """States whether the customer consents to a purpose."""
+    def set_consent(
+        self, key: str, purpose: str, granted: bool, *, expires_at: Optional[str] = None
+    ) -> StatedBody:
+        """States whether the customer consents to a purpose. A grant ends at `expires_at`."""
         path = _profile(key, "consents", purpose)
-        return cast(StatedBody, self._request("PUT", path, body={"granted": granted}))
+        body = {"granted": granted, "expiresAt": expires_at}
+        return cast(StatedBody, self._request("PUT", path, body=body))
 
     def search(
         self,

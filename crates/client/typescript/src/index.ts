@@ -65,7 +65,7 @@ export interface ContextOptions extends ReadOptions {
   budget?: number;
   /** The subject of the conversation. */
   topic?: string;
-  /** Only facts that are newer than this time: the `asOf` of an earlier context. */
+  /** Only what has changed since an earlier context: its `asOf`. */
   since?: string;
   /** The form of the facts; by default one text. */
   format?: "text" | "json";
@@ -205,8 +205,14 @@ export class Client {
   }
 
   /** States whether the customer consents to a purpose. */
-  setConsent(key: string, purpose: string, granted: boolean): Promise<StatedBody> {
-    return this.#request("PUT", profile(key, "consents", purpose), { body: { granted } });
+  setConsent(
+    key: string,
+    purpose: string,
+    granted: boolean,
+    options: { expiresAt?: string } = {},
+  ): Promise<StatedBody> {
+    const body = { granted, ...options };
+    return this.#request("PUT", profile(key, "consents", purpose), { body });
   }
 
   /** The customers that match a query, best first. */

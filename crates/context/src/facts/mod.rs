@@ -33,7 +33,7 @@ pub(crate) struct Fact {
 }
 
 impl Fact {
-    fn new(section: Section, text: impl Into<String>) -> Self {
+    pub(crate) fn new(section: Section, text: impl Into<String>) -> Self {
         Self { section, text: text.into(), time: None, source: None, weight: 100 }
     }
 

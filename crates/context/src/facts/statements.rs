@@ -3,6 +3,7 @@
 use acquaint_api::profiles::{PreferenceBody, ProfileBody};
 
 use super::{Fact, value_text, words_of};
+use crate::ages::day;
 use crate::section::Section;
 
 /// The weight of an inferred preference, in percent of a stated one.
@@ -17,10 +18,13 @@ pub(super) fn add(profile: &ProfileBody, facts: &mut Vec<Fact>) {
             Some(claim) => format!("; {} claims the opposite", claim.source),
             None => String::new(),
         };
-        let fact = match consent.granted {
-            true => Fact::new(Section::Consents, format!("{purpose}: granted{claimed}")),
-            false => Fact::new(Section::Avoid, format!("{purpose}: refused{claimed}")),
+        let (section, state) = match (consent.granted, consent.expires_at.as_deref().map(day)) {
+            (true, None) => (Section::Consents, "granted".to_owned()),
+            (true, Some(day)) => (Section::Consents, format!("granted until {day}")),
+            (false, None) => (Section::Avoid, "refused".to_owned()),
+            (false, Some(day)) => (Section::Avoid, format!("expired on {day}")),
         };
+        let fact = Fact::new(section, format!("{purpose}: {state}{claimed}"));
         facts.push(fact.of(&consent.time, &consent.source));
     }
 }

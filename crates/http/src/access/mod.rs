@@ -4,6 +4,7 @@ mod bootstrap_auth;
 mod caller;
 mod credentials;
 mod node_access;
+mod protected_resource;
 pub(crate) mod read_cors;
 mod reason;
 pub(crate) mod rebinding_guard;
@@ -14,4 +15,5 @@ pub(crate) use caller::{
     NOT_READY, ProfilesRead, Restore,
 };
 pub(crate) use node_access::NodeAccess;
+pub(crate) use protected_resource::ProtectedResource;
 pub(crate) use rebinding_guard::is_loopback_origin;

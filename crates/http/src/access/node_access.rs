@@ -158,7 +158,10 @@ fn require(caller: &acquaint_node::Caller, scope: Scope) -> Result<(), Failure> 
         true => Ok(()),
         false => {
             let message = format!("the token lacks the scope `{scope}`");
-            Err(Failure::new(ErrorCode::Forbidden, message))
+            Err(Failure {
+                missing_scope: Some(scope),
+                ..Failure::new(ErrorCode::Forbidden, message)
+            })
         }
     }
 }

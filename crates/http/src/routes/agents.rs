@@ -4,10 +4,13 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
+use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::Response;
-use axum::http::header::ORIGIN;
+use axum::http::header::{HOST, ORIGIN};
+use axum::http::uri::Authority;
+use serde_json::Value;
 
 use crate::access::{Caller, ProfilesRead, is_loopback_origin, read_cors};
 use crate::app::App;
@@ -27,8 +30,30 @@ pub(crate) async fn respond(
         let message = "the origin of the page is not in `http.cors_origins`";
         return Err(Failure::new(ErrorCode::Forbidden, message));
     }
+    check_host(&caller.node().config().http.mcp_hosts, &request)?;
     let (head, body) = request.into_parts();
     let body = body::read(&head.headers, body, BODY_BYTES_MAX, app.options.body_time_max).await?;
     let request = Request::from_parts(head, body);
     Ok(acquaint_mcp::respond(caller.service(), request).await.map(Body::from))
+}
+
+fn check_host(hosts: &[String], request: &Request) -> Result<(), Failure> {
+    let of_header = || Authority::try_from(request.headers().get(HOST)?.as_bytes()).ok();
+    let is_known =
+        |sent: Authority| hosts.iter().any(|host| host.eq_ignore_ascii_case(sent.host()));
+    // HTTP/2 has the host in the address.
+    if hosts.is_empty()
+        || request.uri().authority().cloned().or_else(of_header).is_some_and(is_known)
+    {
+        return Ok(());
+    }
+    Err(Failure::new(ErrorCode::Forbidden, "the host of the request is not in `http.mcp_hosts`"))
+}
+
+/// Returns the metadata that leads an OAuth client to the issuer.
+pub(crate) async fn resource_metadata(State(app): State<App>) -> Result<Json<Value>, Failure> {
+    let message = "this node has no OAuth issuer: send a token as `Authorization: Bearer <token>`";
+    let resource =
+        app.resource.as_ref().ok_or_else(|| Failure::new(ErrorCode::NotFound, message))?;
+    Ok(Json(resource.metadata.clone()))
 }

@@ -20,7 +20,7 @@ pub(crate) struct ContextParameters {
     budget: Option<usize>,
     /// The subject of the conversation. Facts with its words come first.
     topic: Option<String>,
-    /// Only facts that are newer than this time: the `asOf` of an earlier context.
+    /// Only what has changed since an earlier context: its `asOf`. A time selects later facts.
     since: Option<String>,
     /// The form of the facts: `text` or `json`.
     #[serde(default)]

@@ -10,8 +10,17 @@ use crate::app::App;
 /// The paths. They have a limit on concurrent requests.
 pub(crate) const PATHS: [&str; 2] = ["/mcp", "/v1/preference-center"];
 
-/// The router of [`PATHS`].
+/// The paths of the OAuth metadata, which is public.
+pub(crate) const OAUTH_PATHS: [&str; 2] =
+    ["/.well-known/oauth-protected-resource", "/.well-known/oauth-protected-resource/{*path}"];
+
+/// The router of all these paths.
 pub(crate) fn router() -> Router<App> {
     let [tools, center] = PATHS;
-    Router::new().route(tools, post(agents::respond)).route(center, get(preferences::center))
+    let [of_host, of_path] = OAUTH_PATHS;
+    Router::new()
+        .route(of_host, get(agents::resource_metadata))
+        .route(of_path, get(agents::resource_metadata))
+        .route(tools, post(agents::respond))
+        .route(center, get(preferences::center))
 }

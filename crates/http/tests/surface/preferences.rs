@@ -196,3 +196,64 @@ async fn a_shared_identifier_gives_candidates_and_a_question() {
     let refused = surface.ask(&format!("GET {path}"), READER, "").await;
     assert_eq!(refused.failure(), (409, "identifier_shared".to_owned()), "{refused:?}");
 }
+
+#[tokio::test]
+async fn tools_check_the_host_and_name_no_issuer_without_one() {
+    let keys = format!("[http]\nmcp_hosts = [\"agents.example.com\"]\n{KEYS}");
+    let surface = Surface::with(&keys, Options::default()).await;
+    for (host, is_refused) in [("Agents.example.com:8443", false), ("other.example.com", true)] {
+        let request = Request::post("/mcp").header("host", host).header("authorization", TOKEN);
+        let answer = surface.send(request.body(Body::from("{}")).unwrap()).await;
+        assert_eq!(answer.status == 403, is_refused, "{answer:?}");
+    }
+    assert_eq!(surface.ask("POST /mcp", "", "{}").await.headers["www-authenticate"], "Bearer");
+    let metadata = surface.get("/.well-known/oauth-protected-resource/mcp").await;
+    assert_eq!(metadata.failure(), (404, "not_found".to_owned()));
+}
+
+#[tokio::test]
+async fn changes_include_late_messages_and_ended_facts() {
+    let surface = Surface::open().await;
+    let track = async |event: &str, day: u8, properties: Value| {
+        let message = json!({"userId": "ada", "event": event, "properties": properties,
+            "timestamp": format!("2025-01-{day}T00:00:00Z")});
+        surface.track("/v1/track", &message).await;
+    };
+    track("Preference Stated", 20, json!({"topic": "size", "value": "m"})).await;
+    track("Promise Made", 21, json!({"id": "p", "what": "a call"})).await;
+    let first = surface.get("/v1/profiles/user_id:ada/context").await.json();
+    track("Consent Updated", 10, json!({"purpose": "ads", "granted": false})).await;
+    track("Promise Kept", 22, json!({"id": "p"})).await;
+    let since = first["asOf"].as_str().unwrap();
+    let next = surface.get(&format!("/v1/profiles/user_id:ada/context?since={since}")).await.json();
+    let text = next["text"].as_str().unwrap();
+    assert!(text.contains("ads: refused") && !text.contains("size: m"), "{text}");
+    assert!(text.contains("open matters (replaced):\n- none"), "{text}");
+}
+
+#[tokio::test]
+async fn an_expired_consent_hides_its_customer_without_any_write() {
+    let surface = Surface::open().await;
+    let policy = "[purpose.mail]\nconsent = \"ads\"\nfields = [\"identifiers\", \"traits\"]";
+    let set = surface.ask("PUT /v1/privacy", TOKEN, json!({"policy": policy}).to_string()).await;
+    assert_eq!(set.status, 200, "{set:?}");
+    surface.track("/v1/identify", &json!({"userId": "ada", "traits": {"name": "Quill"}})).await;
+    let shown = async || {
+        let profile = surface.get("/v1/profiles/user_id:ada?purpose=mail").await;
+        let found = surface.get("/v1/search?q=quill&purpose=mail&consistency=strong").await;
+        let stated = surface.get("/v1/profiles/user_id:ada/preferences").await.json();
+        [
+            profile.text.contains("Quill"),
+            found.json()["total"] == 1,
+            stated["consents"][0]["granted"] == true,
+        ]
+    };
+    let period = std::time::Duration::from_secs(5);
+    let expires = (jiff::Timestamp::now() + period).to_string();
+    put(&surface, "user_id:ada/consents/ads", json!({"granted": true, "expiresAt": expires})).await;
+    assert_eq!(shown().await, [true; 3]);
+    tokio::time::sleep(period).await;
+    assert_eq!(shown().await, [false; 3]);
+    let context = surface.get("/v1/profiles/user_id:ada/context").await;
+    assert!(context.text.contains("ads: expired on"), "{context:?}");
+}

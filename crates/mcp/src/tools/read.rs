@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Answer, ToolError, text};
+use super::{Answer, ToolError, ambiguity, text};
 
 /// The default and the maximum number of customers that a search returns.
 const FOUND: (usize, usize) = (5, 10);
@@ -96,8 +96,7 @@ pub(super) async fn find<S: Service>(
         1 => fence(&list),
         _ => {
             let (_, question) = acquaint_context::candidates(service, &ids, None).await?;
-            let question = question.unwrap_or_else(|| "Ask for another detail.".to_owned());
-            format!("{}{} customers match. {question}\n", fence(&list), found.total)
+            ambiguity(&format!("{} customers match.", found.total), list, question.as_deref())
         }
     };
     Ok(Answer { text, structured: json!({"ids": ids, "total": found.total}) })

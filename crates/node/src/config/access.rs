@@ -7,7 +7,7 @@ use acquaint_identity::{Rules, RulesError, STANDARD_RULES};
 use acquaint_profile::{CustomNamespace, Form, NamespaceSpec, Namespaces, Strength};
 use acquaint_storage::KeyDigest;
 use data_encoding::HEXLOWER;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::bounds::{name, region, share};
 use super::privacy::PrivacyFile;
@@ -288,7 +288,7 @@ impl TokenConfig {
 }
 
 /// A permission of a token.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Scope {
     /// Send interactions.
     #[serde(rename = "ingest")]

@@ -17,6 +17,7 @@ mod cluster;
 #[cfg(test)]
 mod fuzz;
 mod load;
+mod oauth;
 mod privacy;
 mod rules;
 mod search;
@@ -41,6 +42,7 @@ pub use changes::ChangesConfig;
 pub use cluster::ClusterConfig;
 pub(crate) use load::line_of;
 pub use load::{CONFIG_VARIABLE, ConfigError, Override, RESERVED_VARIABLES};
+pub use oauth::OAuthConfig;
 pub use privacy::PrivacyFile;
 pub(crate) use rules::names;
 pub use rules::{RulesFile, standard_rules};
@@ -93,6 +95,8 @@ pub struct Config {
     pub search: SearchConfig,
     /// Limits of the HTTP server.
     pub http: HttpConfig,
+    /// The authorization server, if there is one.
+    pub oauth: OAuthConfig,
     /// Limits of the audit log.
     pub audit: AuditConfig,
     /// Level and format of the log.
@@ -169,6 +173,8 @@ pub struct HttpConfig {
     /// origin. Pages need a token, too.
     #[serde(deserialize_with = "origins")]
     pub cors_origins: Vec<String>,
+    /// The host names under which `/mcp` responds, without a port. Empty: all.
+    pub mcp_hosts: Vec<String>,
 }
 
 /// Limits of the audit log.
@@ -222,6 +228,7 @@ impl Default for Config {
             search: SearchConfig::default(),
             changes: ChangesConfig::default(),
             http: HttpConfig::default(),
+            oauth: OAuthConfig::default(),
             audit: AuditConfig::default(),
             log: LogConfig::default(),
             workspaces: Vec::new(),
@@ -264,6 +271,7 @@ impl Default for HttpConfig {
             health_listen: String::new(),
             shutdown_ms_max: 10_000,
             cors_origins: Vec::new(),
+            mcp_hosts: Vec::new(),
         }
     }
 }
@@ -325,6 +333,7 @@ impl Config {
         let scheme = if self.server_tls_files().is_some() { "https" } else { "http" };
         self.cluster.complete(self.listen, scheme)?;
         self.check_tls()?;
+        self.oauth.check(&self.workspaces)?;
         access_check::check(&self.workspaces)
     }
 }

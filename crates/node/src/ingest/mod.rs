@@ -160,7 +160,7 @@ impl Node {
                 conclude(&mut verdicts[index], outcome);
             }
         }
-        self.count(&verdicts, &caller.source);
+        self.count(&verdicts, caller.label());
         let counts = source_counts::of_request(&verdicts, normalizer.received, caller.trust);
         if let Err(error) = self.source_counts.add(workspace.id, normalizer.source, &counts) {
             // The messages are stored. Only their counts are lost.

@@ -137,7 +137,7 @@ impl Node {
         limit: &'static str,
         retry_after_seconds: u64,
     ) -> Error {
-        let labels = [workspace.name.as_str(), caller.source.as_str(), limit];
+        let labels = [workspace.name.as_str(), caller.label(), limit];
         self.counters().rate_refusals.with_label_values(&labels).inc();
         Error::RateLimited { key: caller.source.clone(), limit, retry_after_seconds }
     }

@@ -8,6 +8,7 @@ use acquaint_profile::Profile;
 
 use super::policy::Purpose;
 use super::{Disclosed, Names};
+use crate::clock::now;
 use crate::replica::workspaces::Workspace;
 use crate::{Caller, Error};
 
@@ -104,7 +105,7 @@ impl Disclosure {
     /// incomplete profile, a refusal can be missing. Such a customer has granted nothing.
     pub(crate) fn has_consent(&self, profile: &Profile, is_complete: bool) -> bool {
         let consent = self.purpose.as_ref().and_then(|purpose| purpose.consent.as_ref());
-        consent.is_none_or(|consent| is_complete && profile.has_granted(consent))
+        consent.is_none_or(|consent| is_complete && profile.has_granted(consent, now()))
     }
 
     /// The disclosure of a customer with these identifiers.

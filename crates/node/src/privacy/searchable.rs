@@ -7,6 +7,7 @@ use acquaint_search::{Field, Measure, Visibility};
 use super::policy::Purpose;
 use super::{Disclosure, Names};
 use crate::Error;
+use crate::clock::now;
 
 impl Disclosure {
     /// What a search may match and show. Fails if the caller does not see all identifiers: they
@@ -31,7 +32,7 @@ impl Disclosure {
         let purpose = purpose.clone();
         let visibility = Visibility::new(move |field| purpose.finds_by(field), measures);
         Ok(match consent {
-            Some(consent) => visibility.with_consent(consent),
+            Some(consent) => visibility.with_consent(consent, now()),
             None => visibility,
         })
     }

@@ -8,7 +8,7 @@
 //! ```
 //!
 //! - A cached response is never stale. It is used only if a new view would read the same rows, and
-//!   until the next preference expires ([`acquaint_storage::Footprint`]).
+//!   until the next preference or consent expires ([`acquaint_storage::Footprint`]).
 //! - Only responses from point reads are cached. Range reads, as for a timeline, have no footprint.
 //! - A response depends on the workspace, its choice of orders, the disclosure to the caller, and
 //!   the options alone. Any other input must become a part of [`Question`].
@@ -82,7 +82,7 @@ pub(super) struct Answer {
 }
 
 impl Answer {
-    /// Whether no preference has expired since.
+    /// Whether no preference or consent has expired since.
     pub(super) fn is_valid(&self) -> bool {
         self.valid_until.is_none_or(|until| now() < until)
     }

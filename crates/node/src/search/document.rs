@@ -103,6 +103,10 @@ fn add_traits(document: &mut ProfileDocument, profile: &Profile, at: Timestamp) 
     }
     let granted = profile.consents().filter(|held| held.entry.value == Consent::Granted);
     document.consents = granted.map(|held| held.subject.clone()).collect();
+    let expiring = profile
+        .consents()
+        .filter_map(|held| Some((held.subject.clone(), held.entry.value.expires()?)));
+    document.expiring_consents = expiring.collect();
 }
 
 fn add_counts(document: &mut ProfileDocument, context: &ReadContext<'_>, profile: &Profile) {

@@ -14,6 +14,7 @@ use super::provision::{provision, slot_map};
 use crate::admin::admission::RegistryAdmission;
 use crate::replica::Replica;
 use crate::version::PROGRAM;
+use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::announce;
 use crate::worker::{
     AuditPruner, AuditWriter, Comparison, FeedTrimmer, MembershipReconciler, SearchIndexer,
@@ -77,6 +78,9 @@ impl Node {
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
             }
+        }
+        if let Some(issuer) = &node.issuer {
+            node.start_worker(IssuerKeys(Arc::clone(issuer)));
         }
         if node.config().search.enabled {
             node.start_worker(SearchIndexer::new(node));

@@ -19,6 +19,7 @@ pub(crate) mod evidence_delivery;
 mod feed_trimmer;
 pub(crate) mod follower;
 pub(crate) mod identity_steps;
+pub(crate) mod issuer_keys;
 pub(crate) mod membership;
 mod running;
 mod search_indexer;

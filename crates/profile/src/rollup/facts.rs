@@ -172,7 +172,16 @@ impl<'a> Facts<'a> {
         let properties = &self.interaction.properties;
         match (text(properties.get("purpose")), properties.get("granted")) {
             (None, _) => self.refuse("purpose", NAME),
-            (Some(purpose), Some(Value::Bool(granted))) => self.put_consent(purpose, *granted),
+            (Some(purpose), Some(Value::Bool(false))) => {
+                self.put_consent(purpose, Consent::Refused)
+            }
+            (Some(purpose), Some(Value::Bool(true))) => {
+                match expiry(properties.get("expires_at")) {
+                    Ok(None) => self.put_consent(purpose, Consent::Granted),
+                    Ok(Some(expires)) => self.put_consent(purpose, Consent::GrantedUntil(expires)),
+                    Err((member, expected)) => self.refuse(member, expected),
+                }
+            }
             _ => self.refuse("granted", "true or false"),
         }
     }
@@ -183,7 +192,8 @@ impl<'a> Facts<'a> {
             Value::Map(categories) => {
                 for (purpose, granted) in categories {
                     match granted {
-                        Value::Bool(granted) => self.put_consent(purpose, *granted),
+                        Value::Bool(true) => self.put_consent(purpose, Consent::Granted),
+                        Value::Bool(false) => self.put_consent(purpose, Consent::Refused),
                         _ => self.refuse(MEMBER, "true or false for each purpose"),
                     }
                 }
@@ -193,12 +203,11 @@ impl<'a> Facts<'a> {
         }
     }
 
-    fn put_consent(&mut self, purpose: &str, granted: bool) {
+    fn put_consent(&mut self, purpose: &str, consent: Consent) {
         if purpose.len() > FACT_NAME_BYTES_MAX {
             self.rollup.consents.truncated = true;
             return self.refuse("purpose", NAME);
         }
-        let consent = if granted { Consent::Granted } else { Consent::Refused };
         // The event and the context of one message may disagree. The greater entry wins, which is
         // the refusal.
         let entry = self.entry(consent);
@@ -342,12 +351,18 @@ fn read_preference(
         (None, Origin::Stated) => Thousandths::ONE,
         (None, Origin::Inferred) => INFERRED_CONFIDENCE,
     };
-    let expires = member("expires_at").map(|expires| {
+    let expires = expiry(member("expires_at"))?;
+    let value = members.get("value").cloned().unwrap_or(Value::Null);
+    Ok((scope, Preference { value, confidence, expires }))
+}
+
+/// The time in `expires_at`. The error has the member and its expected form.
+fn expiry(value: Option<&Value>) -> Result<Option<Timestamp>, (&'static str, &'static str)> {
+    let expires = value.filter(|value| **value != Value::Null).map(|expires| {
         let time = expires.as_str().and_then(|text| Timestamp::parse_rfc3339(text).ok());
         time.ok_or(("expires_at", "a time such as 2026-01-31T12:00:00Z"))
     });
-    let value = members.get("value").cloned().unwrap_or(Value::Null);
-    Ok((scope, Preference { value, confidence, expires: expires.transpose()? }))
+    expires.transpose()
 }
 
 /// The trimmed text, if the value is a non-empty string.

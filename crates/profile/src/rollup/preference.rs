@@ -1,5 +1,7 @@
 //! Preferences and consents of a customer.
 
+use std::cmp::{Ordering, Reverse};
+
 use serde::{Deserialize, Serialize};
 
 use crate::{Thousandths, Timestamp, Value};
@@ -70,12 +72,42 @@ pub struct Preference {
     pub expires: Option<Timestamp>,
 }
 
-/// The consent for a purpose. If two messages have the same time, a refusal wins; the order of the
-/// variants implements this.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+/// The consent for a purpose. If two messages have the same time, the one that allows less wins;
+/// the order implements this.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Consent {
     /// The customer agreed.
     Granted,
     /// The customer refused.
     Refused,
+    /// The customer agreed for a period that ends at this time.
+    GrantedUntil(Timestamp),
+}
+
+impl Consent {
+    /// Whether the purpose is allowed at a time.
+    pub fn is_granted(self, at: Timestamp) -> bool {
+        self != Self::Refused && self.expires().is_none_or(|expires| at < expires)
+    }
+
+    /// The time at which a grant ends.
+    pub fn expires(self) -> Option<Timestamp> {
+        match self {
+            Self::GrantedUntil(expires) => Some(expires),
+            Self::Granted | Self::Refused => None,
+        }
+    }
+}
+
+impl Ord for Consent {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let strictness = |one: &Self| (*one == Self::Refused, one.expires().map(Reverse));
+        strictness(self).cmp(&strictness(other))
+    }
+}
+
+impl PartialOrd for Consent {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }

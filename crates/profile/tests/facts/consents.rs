@@ -48,3 +48,23 @@ fn what_cannot_be_read_is_not_taken() {
         check(&[track("Consent Updated", properties)], &[]);
     }
 }
+
+#[test]
+fn a_grant_ends_at_its_expiry_and_a_refusal_never() {
+    let stated = |granted: bool, expires: Option<&str>| {
+        let properties = json!({"purpose": "email", "granted": granted, "expires_at": expires});
+        track("Consent Updated", properties)
+    };
+    let [before, end, later] = [2030, 2031, 2032].map(|year| format!("{year}-01-01T00:00:00Z"));
+    // Of the statements of one moment, the one that allows least counts.
+    let mut grants = [stated(true, None), stated(true, Some(&end)), stated(true, Some(&later))];
+    for _ in 0..grants.len() {
+        grants.rotate_left(1);
+        let profile = profile(&grants);
+        assert!(profile.has_granted("email", at(&before)));
+        assert!(!profile.has_granted("email", at(&end)));
+        assert_eq!(profile.valid_until(at(&before)), Some(at(&end)));
+    }
+    check(&[stated(false, Some(&end)), stated(true, Some(&end))], &[("email", Refused)]);
+    check(&[stated(true, Some("soon"))], &[]);
+}

@@ -9,7 +9,7 @@
 //! | whole | an identifier without punctuation |
 //! | number | the name of a trait, and its value in an order that can be searched |
 //! | value | the name of a field, and its value for facets |
-//! | consent | a consent that the customer has granted |
+//! | consent | a consent that the customer has granted, with its expiry if it has one |
 //! | profile, edition, everyone | keys by which documents are deleted and selected |
 //!
 //! - Every term begins with its workspace, so no search reads a term of another one.
@@ -17,7 +17,7 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_profile::WorkspaceId;
+use acquaint_profile::{Timestamp, WorkspaceId};
 
 use super::tokenizer::{BREAK, SAME_PLACE, TERM_END};
 use crate::ProfileDocument;
@@ -109,6 +109,11 @@ impl Terms {
     /// The term of the customers who have granted a consent.
     pub(crate) fn consent(self, purpose: &str) -> String {
         self.start(Class::Consent, &purpose.replace(char::is_control, ""))
+    }
+
+    /// The same for a grant that expires. The terms of a purpose have the order of their times.
+    pub(crate) fn consent_until(self, purpose: &str, expires: Timestamp) -> String {
+        format!("{}{SEPARATOR}{:016x}", self.consent(purpose), expires.0.max(0))
     }
 
     /// The class, the content and the field of a term that has a field.
@@ -209,6 +214,8 @@ impl DocumentTerms {
             terms.start(Class::Edition, &document.edition.to_string()),
         ]);
         keys.extend(document.consents.iter().map(|consent| terms.consent(consent)));
+        let expiring = document.expiring_consents.iter();
+        keys.extend(expiring.map(|(consent, expires)| terms.consent_until(consent, *expires)));
         let mut all = Self { words: String::new(), keys };
         for (field, value) in document.values(&id) {
             all.add(terms, field, value);

@@ -32,7 +32,7 @@ use tantivy::DocAddress;
 use tantivy::query::{BooleanQuery, Occur};
 
 use self::page::{Order, Page, PageCollector};
-use self::plan::{Plan, everyone, with_key};
+use self::plan::{Plan, everyone, with_consent};
 use self::planner::Planner;
 use self::terms_query::Scope;
 use self::values::{Found, Values};
@@ -184,8 +184,8 @@ impl<'n> Searcher<'n> {
         let plan = Planner { terms: *terms, visibility, names, matching }.plan(&search.query)?;
         let mut parts =
             vec![(Occur::Must, everyone(index, *terms)), (Occur::Must, plan.query(index, *terms)?)];
-        if let Some(consent) = visibility.consent() {
-            parts.push((Occur::Must, with_key(index, &terms.consent(consent))));
+        if let Some((purpose, now)) = visibility.consent() {
+            parts.push((Occur::Must, with_consent(index, *terms, purpose, *now)));
         }
         let collector = PageCollector {
             order: search.order,

@@ -4,6 +4,7 @@
 
 use std::ops::{Bound, RangeBounds};
 
+use acquaint_profile::Timestamp;
 use tantivy::query::{BooleanQuery, ConstScoreQuery, Occur, Query, RangeQuery, TermQuery};
 use tantivy::schema::IndexRecordOption;
 use tantivy::{Score, Term};
@@ -12,6 +13,9 @@ use super::text_clause::TextClause;
 use super::values::{Found, Values};
 use crate::Measure;
 use crate::index::{Class, Snapshot, Terms};
+
+/// The score of a filter.
+const NO_POINTS: Score = 0.0;
 
 /// A part of a query.
 pub(super) enum Plan {
@@ -93,9 +97,24 @@ pub(super) fn everyone(index: &Snapshot, terms: Terms) -> Box<dyn Query> {
 }
 
 /// A query for the profiles with a key, without points.
-pub(super) fn with_key(index: &Snapshot, key: &str) -> Box<dyn Query> {
-    const NO_POINTS: Score = 0.0;
+fn with_key(index: &Snapshot, key: &str) -> Box<dyn Query> {
     let term = Term::from_field_text(index.schema.keys, key);
     let query = Box::new(TermQuery::new(term, IndexRecordOption::Basic));
     Box::new(ConstScoreQuery::new(query, NO_POINTS))
+}
+
+/// The customers who have granted a consent that has not expired at `now`.
+pub(super) fn with_consent(
+    index: &Snapshot,
+    terms: Terms,
+    purpose: &str,
+    now: Timestamp,
+) -> Box<dyn Query> {
+    let until =
+        |time| Term::from_field_text(index.schema.keys, &terms.consent_until(purpose, time));
+    let later =
+        RangeQuery::new(Bound::Excluded(until(now)), Bound::Included(until(Timestamp(i64::MAX))));
+    let either =
+        BooleanQuery::union(vec![with_key(index, &terms.consent(purpose)), Box::new(later)]);
+    Box::new(ConstScoreQuery::new(Box::new(either), NO_POINTS))
 }

@@ -168,7 +168,7 @@ async fn ingest(
         idempotency_key: idempotency_key(&head.headers)?,
     };
     let report = caller.node().ingest(&caller, parsed.messages, &options).await?;
-    let source = app.metrics.sources.with_label_values(&[&caller.source]);
+    let source = app.metrics.sources.with_label_values(&[caller.label()]);
     source.inc_by(report.verdicts.len() as u64);
     if let (Endpoint::Single(_), [verdict]) = (endpoint, report.verdicts.as_slice())
         && let Some(rejection) = verdict.rejection()

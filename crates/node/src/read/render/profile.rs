@@ -113,7 +113,7 @@ impl ProfileJson<'_> {
         if let Some(names) = self.names(Section::Consents) {
             let consents = || {
                 let consents = profile.consents().filter(|held| names.include(held.subject));
-                consents.map(ConsentOn)
+                consents.map(|held| ConsentOn { held, at: self.at })
             };
             map.serialize_entry("consents", &Seq(consents))?;
         }

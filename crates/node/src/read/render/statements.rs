@@ -1,7 +1,7 @@
 //! The statements about a customer as JSON: traits, preferences and consents.
 
-use acquaint_profile::Value;
 use acquaint_profile::rollup::{Consent, Entry, InForce, Origin, PreferenceKey};
+use acquaint_profile::{Timestamp, Value};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::profile::{Text, number};
@@ -64,18 +64,25 @@ impl Serialize for Preference<'_> {
 }
 
 /// The consent in force for a purpose.
-pub(super) struct ConsentOn<'a>(pub(super) InForce<'a, String, Consent>);
+pub(super) struct ConsentOn<'a> {
+    pub(super) held: InForce<'a, String, Consent>,
+    /// The time of the read.
+    pub(super) at: Timestamp,
+}
 
 impl Serialize for ConsentOn<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let InForce { subject, entry, claimed } = &self.0;
-        let granted = |entry: &Entry<Consent>| entry.value == Consent::Granted;
+        let InForce { subject, entry, claimed } = &self.held;
+        let granted = |entry: &Entry<Consent>| entry.value.is_granted(self.at);
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("purpose", subject)?;
         map.serialize_entry("granted", &granted(entry))?;
+        if let Some(expires) = entry.value.expires() {
+            map.serialize_entry("expiresAt", &Text(expires))?;
+        }
         map.serialize_entry("source", &entry.source)?;
         map.serialize_entry("time", &Text(entry.time))?;
-        if let Some(entry) = claimed {
+        if let Some(entry) = claimed.filter(|claim| granted(claim) != granted(entry)) {
             let value = granted(entry);
             map.serialize_entry("claimed", &Claimed { name: "granted", value, entry })?;
         }

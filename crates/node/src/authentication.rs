@@ -1,0 +1,78 @@
+//! Finds the caller that a credential belongs to.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
+
+use acquaint_identity::Trust;
+use acquaint_profile::Interaction;
+use data_encoding::HEXLOWER;
+use sha2::{Digest, Sha256};
+
+use crate::caller::ISSUED_PREFIX;
+use crate::config::Scope;
+use crate::node::DEFAULT_WORKSPACE;
+use crate::{Caller, Node};
+
+/// The scopes of callers without a key.
+static ALL_SCOPES: LazyLock<Arc<BTreeSet<Scope>>> =
+    LazyLock::new(|| Arc::new(BTreeSet::from(Scope::ALL)));
+
+impl Node {
+    /// The caller with this write key.
+    pub fn authenticate_write(&self, key: &str) -> Option<Caller> {
+        self.workspaces().holder_of_write_key(key)
+    }
+
+    /// The caller with this token, which is one of the cluster or of the OAuth issuer.
+    pub fn authenticate_token(&self, token: &str) -> Option<Caller> {
+        self.workspaces().holder_of_token(token).or_else(|| self.holder_of_issued(token))
+    }
+
+    /// The caller without a key. It has every scope as long as the cluster never had a key;
+    /// otherwise there is none.
+    pub fn anonymous(&self) -> Option<Caller> {
+        // A new member has no registry yet, and so does not know the keys.
+        if !self.is_ready() || !self.workspaces().are_open() || self.issuer.is_some() {
+            return None;
+        }
+        let config = self.config();
+        let configured = config.workspaces.first();
+        let name = configured.map_or(DEFAULT_WORKSPACE, |workspace| workspace.name.as_str());
+        Some(Caller {
+            workspace: self.workspaces().by_name(name)?.id,
+            source: "anonymous".to_owned(),
+            trust: Trust::Server,
+            scopes: Arc::clone(&ALL_SCOPES),
+            purposes: Arc::default(),
+            messages_per_second: 0,
+            reason: String::new(),
+        })
+    }
+
+    /// The caller with a token of the OAuth issuer.
+    fn holder_of_issued(&self, token: &str) -> Option<Caller> {
+        let verified = self.issuer.as_ref()?.verify(token);
+        let grant =
+            verified.inspect_err(|error| tracing::debug!(%error, "rejected a token")).ok()?;
+        let oauth = &self.config().oauth;
+        let scopes = oauth.scopes.iter().filter(|scope| grant.has_scope(scope.as_str()));
+        Some(Caller {
+            workspace: self.workspaces().by_name(&oauth.workspace)?.id,
+            source: source_of(&grant.subject),
+            trust: Trust::Server,
+            scopes: Arc::new(scopes.copied().collect()),
+            purposes: Arc::new(oauth.purposes.clone()),
+            messages_per_second: 0,
+            reason: String::new(),
+        })
+    }
+}
+
+/// The source of a subject. A digest stands for one that is too long or not printable.
+fn source_of(subject: &str) -> String {
+    let fits = ISSUED_PREFIX.len() + subject.len() <= Interaction::SOURCE_BYTES_MAX;
+    match fits && subject.bytes().all(|byte| byte.is_ascii_graphic()) {
+        true => format!("{ISSUED_PREFIX}{subject}"),
+        false => format!("{ISSUED_PREFIX}{}", HEXLOWER.encode(&Sha256::digest(subject)[..16])),
+    }
+}
