@@ -175,6 +175,32 @@ faults: build ## Inject FAULTS=100 faults into three nodes in separate networks 
 	@sh deploy/install-tools.sh faults
 	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(CARGO) test --release --locked -p acquaint-tests --test cluster_faults -- --nocapture --test-threads=1
 
+##@ Deployment
+
+ENGINE ?= docker
+IMAGE ?= acquaint:local
+# A release has other compiler flags, so it has a target directory of its own.
+SHIPPED := $(CARGO_TARGET_DIR)/shipped
+GIVEN := $(if $(filter file,$(origin BINARY)),,$(BINARY))
+
+.PHONY: image
+image: ## Build the container image (IMAGE=name:tag, ENGINE=podman, BASE=another base image)
+	$(ENGINE) build --file deploy/container/Containerfile --tag "$(IMAGE)" \
+		--build-arg ACQUAINT_COMMIT="$$(git describe --always --dirty --abbrev=12 --exclude='*')" \
+		--build-arg SOURCE_DATE_EPOCH="$$(git log -1 --format=%ct || echo 0)" \
+		$(if $(BASE),--build-arg BASE="$(BASE)") .
+
+.PHONY: release
+release: ## Write program, symbols, SBOM, licences, chart and checksums into target/dist (BINARY=a built program)
+	$(if $(GIVEN),,sh deploy/install-tools.sh build && sh deploy/release/build.sh "$(SHIPPED)")
+	@python3 -B deploy/release/package.py $(if $(filter 1,$(NOT_PORTABLE)),--not-portable) \
+		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" target/dist
+
+.PHONY: deploy-check
+deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit and release, and run their nodes (installs the tools; TEST=part_of_a_name)
+	$(if $(GIVEN),,$(CARGO) build --locked --workspace --bins)
+	@sh tests/deploy/run.sh "$(or $(GIVEN),$(CARGO_TARGET_DIR)/debug/acquaint)" $(TEST)
+
 ##@ Benches
 
 .PHONY: bench

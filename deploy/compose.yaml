@@ -1,50 +1,71 @@
-# Three nodes of one cluster in containers, to try it out:
+# A cluster of three nodes with TLS, Prometheus and Grafana on one machine (docs/deployment.md):
 #
-#   ACQUAINT_BINARY=/path/to/acquaint docker compose -f deploy/compose.yaml up
-#   docker compose -f deploy/compose.yaml cp node-1:/certs/ca.crt ca.crt
-#   export ACQUAINT_CA_FILE=ca.crt ACQUAINT_TOKEN=operator-0000-change-me
-#   acquaint cluster init --url https://127.0.0.1:8081
-#   acquaint cluster join --url https://127.0.0.1:8082 --member https://127.0.0.1:8081
-#   acquaint cluster join --url https://127.0.0.1:8083 --member https://127.0.0.1:8081
+#   docker compose -f deploy/compose.yaml up --detach --wait
 #
-# ACQUAINT_BINARY is the program; `make build` prints its path. The nodes communicate over a network
-# of their own. Only their HTTP ports are published, on loopback. One volume holds all certificates;
-# on real machines each node has only its own, and none has the key of the authority.
+# All ports are published on loopback only: the nodes on 8081 to 8083, Prometheus on 9090, and
+# Grafana on 3000.
+name: acquaint
+
+x-restricted: &restricted
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  logging:
+    driver: json-file
+    options: {max-size: 20m, max-file: "5"}
+
+x-acquaint: &acquaint
+  <<: *restricted
+  image: acquaint:local
+  pull_policy: never
+  read_only: true
 
 x-node: &node
-  image: debian:trixie-slim
-  command: ["acquaint", "serve"]
+  <<: *acquaint
   restart: unless-stopped
   # A node first transfers its leaderships and then finishes its requests, each within
   # http.shutdown_ms_max.
   stop_grace_period: 30s
+  ulimits:
+    nofile: 65536
+  tmpfs: [/tmp]
+  healthcheck:
+    test: [CMD, acquaint, status]
+    interval: 5s
+    timeout: 5s
+    start_period: 2m
   depends_on:
-    certificates:
-      condition: service_completed_successfully
+    certificates: {condition: service_completed_successfully}
 
 x-environment: &environment
-  ACQUAINT_CONFIG: /etc/acquaint.toml
-  ACQUAINT_DATA_DIR: /data
-  ACQUAINT_LISTEN: 0.0.0.0:8080
-  ACQUAINT_CLUSTER__PEER_LISTEN: 0.0.0.0:7400
-  ACQUAINT_TLS__CA_FILE: /certs/ca.crt
+  ACQUAINT_CONFIG: /etc/acquaint/acquaint.toml
+  ACQUAINT_URL: https://127.0.0.1:8080
+  ACQUAINT_CA_FILE: /etc/acquaint/tls/ca.crt
+  ACQUAINT_TOKEN: &token ${ACQUAINT_TOKEN:-operator-0000-change-me}
+  ACQUAINT_WRITE_KEY: ${ACQUAINT_WRITE_KEY:-server-0000-change-me}
 
 services:
-  # Creates the authority and the certificates of the nodes at the first start.
+  # The only service with the key of the authority. It runs as root, which owns new volumes.
   certificates:
-    image: debian:trixie-slim
-    command:
-      - sh
-      - -ec
-      - |
-        test ! -f /certs/node-3.crt || exit 0
-        acquaint cert create-ca --dir /certs --overwrite
-        for node in node-1 node-2 node-3; do
-          acquaint cert create-node "$$node" "$$node" localhost 127.0.0.1 --dir /certs --overwrite
-        done
+    <<: *acquaint
+    build:
+      context: ..
+      dockerfile: deploy/container/Containerfile
+      args:
+        ACQUAINT_COMMIT: ${ACQUAINT_COMMIT:-unknown}
+    entrypoint: [sh, /certificates.sh]
+    command: [node-1, node-2, node-3]
+    user: "0:0"
+    working_dir: /
+    cap_add: [CHOWN]
+    network_mode: none
+    healthcheck: {disable: true}
     volumes:
-      - ${ACQUAINT_BINARY:?name the built program}:/usr/local/bin/acquaint:ro
-      - certs:/certs
+      - ./compose/certificates.sh:/certificates.sh:ro
+      - authority:/authority
+      - tls-public:/tls/public
+      - tls-1:/tls/node-1
+      - tls-2:/tls/node-2
+      - tls-3:/tls/node-3
 
   node-1:
     <<: *node
@@ -52,13 +73,10 @@ services:
       <<: *environment
       ACQUAINT_CLUSTER__PEER_ADDRESS: node-1:7400
       ACQUAINT_CLUSTER__HTTP_ADDRESS: https://node-1:8080
-      ACQUAINT_TLS__CERTIFICATE_FILE: /certs/node-1.crt
-      ACQUAINT_TLS__KEY_FILE: /certs/node-1.key
     volumes:
-      - ${ACQUAINT_BINARY:?name the built program}:/usr/local/bin/acquaint:ro
-      - ../config/cluster/node-1.toml:/etc/acquaint.toml:ro
-      - certs:/certs:ro
-      - node-1:/data
+      - ./compose/acquaint.toml:/etc/acquaint/acquaint.toml:ro
+      - tls-1:/etc/acquaint/tls:ro
+      - data-1:/var/lib/acquaint
     ports: ["127.0.0.1:8081:8080"]
 
   node-2:
@@ -67,13 +85,10 @@ services:
       <<: *environment
       ACQUAINT_CLUSTER__PEER_ADDRESS: node-2:7400
       ACQUAINT_CLUSTER__HTTP_ADDRESS: https://node-2:8080
-      ACQUAINT_TLS__CERTIFICATE_FILE: /certs/node-2.crt
-      ACQUAINT_TLS__KEY_FILE: /certs/node-2.key
     volumes:
-      - ${ACQUAINT_BINARY:?name the built program}:/usr/local/bin/acquaint:ro
-      - ../config/cluster/node-2.toml:/etc/acquaint.toml:ro
-      - certs:/certs:ro
-      - node-2:/data
+      - ./compose/acquaint.toml:/etc/acquaint/acquaint.toml:ro
+      - tls-2:/etc/acquaint/tls:ro
+      - data-2:/var/lib/acquaint
     ports: ["127.0.0.1:8082:8080"]
 
   node-3:
@@ -82,17 +97,64 @@ services:
       <<: *environment
       ACQUAINT_CLUSTER__PEER_ADDRESS: node-3:7400
       ACQUAINT_CLUSTER__HTTP_ADDRESS: https://node-3:8080
-      ACQUAINT_TLS__CERTIFICATE_FILE: /certs/node-3.crt
-      ACQUAINT_TLS__KEY_FILE: /certs/node-3.key
     volumes:
-      - ${ACQUAINT_BINARY:?name the built program}:/usr/local/bin/acquaint:ro
-      - ../config/cluster/node-3.toml:/etc/acquaint.toml:ro
-      - certs:/certs:ro
-      - node-3:/data
+      - ./compose/acquaint.toml:/etc/acquaint/acquaint.toml:ro
+      - tls-3:/etc/acquaint/tls:ro
+      - data-3:/var/lib/acquaint
     ports: ["127.0.0.1:8083:8080"]
 
+  # Forms the cluster and exits. It changes nothing in a complete cluster.
+  cluster:
+    <<: *acquaint
+    entrypoint: [timeout, "600", acquaint-member, form]
+    command: ["https://node-1:8080", "https://node-2:8080", "https://node-3:8080"]
+    environment:
+      ACQUAINT_CA_FILE: /etc/acquaint/tls/ca.crt
+      ACQUAINT_TOKEN: *token
+    healthcheck: {disable: true}
+    volumes:
+      - tls-public:/etc/acquaint/tls:ro
+    depends_on: [node-1, node-2, node-3]
+
+  prometheus:
+    <<: *restricted
+    image: docker.io/prom/prometheus:v3.5.0
+    command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus]
+    restart: unless-stopped
+    volumes:
+      - ./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./prometheus/alerts.yml:/etc/prometheus/alerts.yml:ro
+      - tls-public:/etc/acquaint/tls:ro
+      - prometheus:/prometheus
+    ports: ["127.0.0.1:9090:9090"]
+    depends_on:
+      cluster: {condition: service_completed_successfully}
+
+  grafana:
+    <<: *restricted
+    image: docker.io/grafana/grafana:12.1.0
+    restart: unless-stopped
+    environment:
+      GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin-0000-change-me}
+      GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_ANALYTICS_REPORTING_ENABLED: "false"
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/overview.json
+    volumes:
+      - ./compose/grafana-source.yml:/etc/grafana/provisioning/datasources/acquaint.yml:ro
+      - ./compose/grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/acquaint.yml:ro
+      - ./grafana:/etc/grafana/dashboards:ro
+      - grafana:/var/lib/grafana
+    ports: ["127.0.0.1:3000:3000"]
+    depends_on: [prometheus]
+
 volumes:
-  certs:
-  node-1:
-  node-2:
-  node-3:
+  authority:
+  tls-public:
+  tls-1:
+  tls-2:
+  tls-3:
+  data-1:
+  data-2:
+  data-3:
+  prometheus:
+  grafana:

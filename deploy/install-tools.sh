@@ -8,6 +8,7 @@
 #   sh deploy/install-tools.sh openapi  the same, and Chromium
 #   sh deploy/install-tools.sh faults   ip and nft (network partitions), libfaketime (wrong clocks)
 #   sh deploy/install-tools.sh observe  Prometheus, not started as a service
+#   sh deploy/install-tools.sh deploy   the same, python3, node, systemd-analyze, strace, ip
 #   sh deploy/install-tools.sh bench    PostgreSQL, Redis and etcd, not started as services
 set -eu
 
@@ -87,6 +88,16 @@ openapi)
 observe)
     have promtool || want prometheus
     ;;
+deploy)
+    python3 -c 'import venv, ensurepip' >/dev/null 2>&1 || want "python3 python3-venv"
+    have npm || want npm
+    have prometheus || want prometheus
+    have systemd-analyze || want systemd
+    have strace || want strace
+    have ip || want iproute2
+    have pgrep || want procps
+    [ -d /usr/share/zoneinfo ] || want tzdata
+    ;;
 faults)
     have ip || want iproute2
     have nft || want nftables
@@ -98,7 +109,7 @@ bench)
     have etcd || want etcd-server
     ;;
 *)
-    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, observe, faults, bench)" >&2
+    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, observe, deploy, faults, bench)" >&2
     exit 2
     ;;
 esac
@@ -120,11 +131,11 @@ if [ -n "$packages" ]; then
     fi
     echo "install-tools: installing$packages"
     $as_root apt-get update -qq
-    case "$purpose" in bench | observe) without_services ;; esac
+    case "$purpose" in bench | observe | deploy) without_services ;; esac
     # Word splitting is intended: one argument per package.
     # shellcheck disable=SC2086
     $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $packages >/dev/null
-    case "$purpose" in bench | observe) with_services ;; esac
+    case "$purpose" in bench | observe | deploy) with_services ;; esac
 fi
 
 if [ "$purpose" = build ] && ! have cargo; then

@@ -130,6 +130,7 @@ if [ "$mode" = all ]; then
     part peers peers
     part tests tests
     part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
+    part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part skips skips
 fi
 part docs env RUSTDOCFLAGS="-D warnings" "$cargo" doc --locked --workspace --no-deps --quiet

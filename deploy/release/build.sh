@@ -1,0 +1,30 @@
+#!/bin/sh
+# Builds the program of a release or an image: DIRECTORY/release/acquaint.
+#
+#   sh deploy/release/build.sh DIRECTORY
+#
+# RocksDB is compiled into the program, whichever library .cargo/config.toml names. The result
+# contains no path of the builder and no time of the build.
+set -eu
+
+mkdir -p "${1:?the target directory}"
+target="$(cd "$1" && pwd)"
+cd "$(dirname "$0")/../.."
+
+: "${ACQUAINT_COMMIT:=$(git describe --always --dirty --abbrev=12 --exclude='*' || echo unknown)}"
+: "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct || echo 0)}"
+export ACQUAINT_COMMIT SOURCE_DATE_EPOCH
+
+rust="" c=""
+for map in "$PWD=/source" "${CARGO_HOME:-$HOME/.cargo}=/cargo" "$target=/target"; do
+    rust="$rust --remap-path-prefix=$map"
+    c="$c -ffile-prefix-map=$map"
+done
+# The instructions for checksums, as in deploy/rocksdb.sh.
+case "$(uname -m)" in
+x86_64) checksums="-msse4.2 -mpclmul" ;;
+*) checksums="" ;;
+esac
+
+ROCKSDB_COMPILE=1 RUSTFLAGS="$rust" CFLAGS="$c" CXXFLAGS="$c $checksums" \
+    "${CARGO:-cargo}" build --release --locked --bin acquaint --target-dir "$target"
