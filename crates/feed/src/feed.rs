@@ -124,6 +124,21 @@ impl Feed {
         Ok(Some(WorkspaceFeed { workspace, view, groups: groups.collect() }))
     }
 
+    /// The last change of a workspace in a group before a log index, with its own index.
+    pub fn last_before(
+        workspace: WorkspaceId,
+        group: GroupId,
+        index: u64,
+        view: &View<'_>,
+    ) -> Result<Option<(u64, FeedChange)>, Error> {
+        let end = Key::FeedChange { workspace, group, index };
+        let range = KeyRange::feed_changes(workspace, group).before(&end);
+        Ok(match view.scan::<FeedChangeRow>(&range, Order::Descending, 1)?.pop() {
+            Some((Key::FeedChange { index, .. }, row)) => Some((index, row.change)),
+            _ => None,
+        })
+    }
+
     /// The end of each feed. `None` if the cursor is from before the last snapshot of a group.
     fn ends(&self, cursor: &FeedCursor, view: &View<'_>) -> Result<Option<FeedCursor>, Error> {
         let mut ends = FeedCursor::default();

@@ -49,6 +49,7 @@ mod model;
 mod names;
 mod ownership;
 mod people;
+mod preview;
 mod query;
 mod resolver;
 mod rules_file;
@@ -71,6 +72,7 @@ pub use model::{
     TraitKind, TraitRow, Trust, Undo, ValueId, VertexRow,
 };
 pub use names::{Agreement, MailboxName, NameFields, NameRules, PersonName};
+pub use preview::Preview;
 pub use resolver::Resolver;
 pub use rules_file::{RULES_BYTES_MAX, RuleChange, RulesError, STANDARD_RULES};
 pub use store::Memory;

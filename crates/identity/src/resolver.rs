@@ -6,9 +6,9 @@ use std::sync::Arc;
 use crate::drain::{self, finish};
 use crate::intake::{facts, sources};
 use crate::model::{
-    Candidate, Cause, Effects, Evidence, Explanation, Fact, FactId, FactRow, IdentifierId, KeyId,
-    Lookup, ProfileView, Reader, Refusal, RowKey, RowPrefix, RowValue, Rules, Source, StrandId,
-    Subgraph, Undo, VertexRow,
+    Candidate, Cause, Effects, Evidence, Explanation, Fact, FactId, FactRow, HubSide, IdentifierId,
+    KeyId, Lookup, ProfileView, Reader, Refusal, RowKey, RowPrefix, RowValue, Rules, Source,
+    StrandId, Subgraph, Undo, VertexRow,
 };
 use crate::query::{claims, explain, lookup, profile_changes, subgraph};
 use crate::store::graph::Graph;
@@ -173,7 +173,13 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// links none of them.
     #[must_use]
     pub fn is_hub(&self, row: &VertexRow) -> bool {
-        !lookup::hub_sides(row, self.rules).is_empty()
+        !self.hub_sides(row).is_empty()
+    }
+
+    /// The namespaces in which a vertex has too many neighbours, the strongest first.
+    #[must_use]
+    pub fn hub_sides(&self, row: &VertexRow) -> Vec<HubSide> {
+        lookup::hub_sides(row, self.rules)
     }
 
     /// Explains why two vertices are one customer, or why not.

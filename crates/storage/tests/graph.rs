@@ -108,6 +108,7 @@ fn check(steps: &[(BTreeSet<u8>, u32)]) {
             RowPrefix::Members(vertex),
             RowPrefix::MembersOf(vertex, vertex),
             RowPrefix::AllMembers,
+            RowPrefix::AllCandidates,
             RowPrefix::Attributions,
             RowPrefix::CoOccurrences(vertex),
             RowPrefix::PendingOf(vertex.0),

@@ -117,6 +117,8 @@ pub enum RowPrefix {
     MembersOf(KeyId, KeyId),
     /// The refused links of a vertex.
     Candidates(KeyId),
+    /// All refused links.
+    AllCandidates,
     /// All facts.
     Facts,
     /// All pending tasks.
@@ -179,6 +181,7 @@ impl RowPrefix {
             Self::Members(holder) => member(holder, none),
             Self::MembersOf(holder, vertex) => member(holder, vertex),
             Self::Candidates(vertex) => RowKey::Candidate { vertex, other: none },
+            Self::AllCandidates => RowKey::Candidate { vertex: none, other: none },
             Self::Facts => RowKey::Fact { fact: FactId(ZERO) },
             Self::Pending => pending(ZERO),
             Self::PendingOf(of) => pending(of),
@@ -197,6 +200,7 @@ impl RowPrefix {
             | (Self::Facts, RowKey::Fact { .. })
             | (Self::Pending, RowKey::Pending { .. })
             | (Self::AllMembers, RowKey::Member { .. })
+            | (Self::AllCandidates, RowKey::Candidate { .. })
             | (Self::Attributions, RowKey::Attribution { .. }) => true,
             (Self::EvidenceOf(a), RowKey::Evidence { strand, .. }) => a == strand,
             (Self::SourceStrands(a), RowKey::SourceStrand { source, .. }) => a == source,

@@ -205,6 +205,7 @@ fn is_whole_table(prefix: &RowPrefix) -> bool {
         | RowPrefix::Facts
         | RowPrefix::Pending
         | RowPrefix::AllMembers
+        | RowPrefix::AllCandidates
         | RowPrefix::Attributions => true,
         RowPrefix::EvidenceOf(_)
         | RowPrefix::SourceStrands(_)

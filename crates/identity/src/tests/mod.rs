@@ -13,6 +13,7 @@ mod lookup;
 mod merging;
 mod pending;
 mod people;
+mod preview;
 mod shrinking;
 mod subgraph;
 mod worst_days;

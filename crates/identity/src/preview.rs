@@ -1,0 +1,136 @@
+//! The effect of a fact before it is stated.
+//!
+//! ```text
+//! stored rows ─► fact, steps ─► writes in memory ─► lookups with and without them ─► Preview
+//! ```
+//!
+//! - The resolver runs as it does for a stated fact, so a complete preview is exact.
+//! - The steps and the compared profiles are bounded.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::model::{
+    Fact, IdentifierId, Lookup, ProfileView, Reader, Refusal, RowKey, RowPrefix, RowValue, Rules,
+};
+use crate::resolver::Resolver;
+use crate::store::rows::Rows;
+
+/// The steps that follow a fact in a preview, at most.
+const STEPS_MAX: usize = 8;
+/// The profile ids that a preview compares, at most.
+const PROFILES_MAX: usize = 50;
+
+/// The profiles that a fact would change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Preview {
+    /// The profiles as they are.
+    pub before: Vec<ProfileView>,
+    /// The profiles that take their place.
+    pub after: Vec<ProfileView>,
+    /// Whether this is the whole effect.
+    pub is_complete: bool,
+}
+
+impl Preview {
+    /// Computes the effect of a fact on these rows, or its refusal.
+    ///
+    /// # Errors
+    /// If the rows cannot be read.
+    pub fn of<R: Reader>(
+        stored: &R,
+        rules: &Rules,
+        fact: &Fact,
+    ) -> Result<Result<Self, Refusal>, R::Error> {
+        let present = Resolver::new(stored, rules);
+        let mut effects = match present.fact(fact)? {
+            Ok(effects) => effects,
+            Err(refusal) => return Ok(Err(refusal)),
+        };
+        // A step would also run the tasks of other commands, which are no effect of the fact.
+        let is_idle = present.pending(1)?.is_empty();
+        let mut steps_left = if is_idle { STEPS_MAX } else { 0 };
+        let mut draft = Draft { stored, writes: Rows::default() };
+        let mut ids = BTreeSet::new();
+        loop {
+            ids.extend(effects.changes.iter().flat_map(|change| change.old.union(&change.new)));
+            ids.extend(effects.members);
+            effects.writes.into_iter().for_each(|(key, value)| draft.writes.insert(key, value));
+            if !effects.pending || steps_left == 0 {
+                break;
+            }
+            steps_left -= 1;
+            effects = Resolver::new(&draft, rules).step()?;
+        }
+        let before = profiles(&present, &ids)?;
+        let after = profiles(&Resolver::new(&draft, rules), &ids)?;
+        Ok(Ok(Self {
+            before: difference(&before, &after),
+            after: difference(&after, &before),
+            is_complete: is_idle && !effects.pending && ids.len() <= PROFILES_MAX,
+        }))
+    }
+}
+
+type Profiles = BTreeMap<IdentifierId, ProfileView>;
+
+/// The profiles that the first of these ids lead to.
+fn profiles<R: Reader>(
+    resolver: &Resolver<'_, R>,
+    ids: &BTreeSet<IdentifierId>,
+) -> Result<Profiles, R::Error> {
+    let mut profiles = Profiles::new();
+    for id in ids.iter().take(PROFILES_MAX) {
+        if let Some(vertex) = resolver.resolve(*id)?
+            && let Lookup::Profile(profile)
+            | Lookup::Shared { profile, .. }
+            | Lookup::Blocked { profile } = resolver.lookup(vertex)?
+        {
+            profiles.insert(profile.canonical, profile);
+        }
+    }
+    Ok(profiles)
+}
+
+/// The profiles that `others` lacks, or has with other members.
+fn difference(profiles: &Profiles, others: &Profiles) -> Vec<ProfileView> {
+    let differs = |profile: &&ProfileView| {
+        let other = others.get(&profile.canonical);
+        other.is_none_or(|other| {
+            other.members != profile.members || other.strands != profile.strands
+        })
+    };
+    profiles.values().filter(differs).cloned().collect()
+}
+
+/// Stored rows, with writes that stay in memory. A write without a value deletes its row.
+struct Draft<'a, R> {
+    stored: &'a R,
+    writes: Rows<Option<RowValue>>,
+}
+
+impl<R: Reader> Reader for Draft<'_, R> {
+    type Error = R::Error;
+
+    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
+        self.writes.get(key).map_or_else(|| self.stored.get(key), |written| Ok(written.clone()))
+    }
+
+    fn scan(
+        &self,
+        prefix: &RowPrefix,
+        after: Option<&RowKey>,
+        limit: usize,
+    ) -> Result<Vec<(RowKey, RowValue)>, R::Error> {
+        let writes = || self.writes.range(prefix, after);
+        let deleted = writes().filter(|(_, value)| value.is_none()).count();
+        let stored = self.stored.scan(prefix, after, limit.saturating_add(deleted))?;
+        let mut rows: BTreeMap<RowKey, RowValue> = stored.into_iter().collect();
+        for (key, value) in writes() {
+            match value {
+                Some(value) => rows.insert(*key, value.clone()),
+                None => rows.remove(key),
+            };
+        }
+        Ok(rows.into_iter().take(limit).collect())
+    }
+}
