@@ -6,6 +6,7 @@
 #   sh deploy/install-tools.sh build    compiler, make, libclang (RocksDB's bindings), curl
 #   sh deploy/install-tools.sh sdk      python3 with venv, node 20 or later, npm
 #   sh deploy/install-tools.sh openapi  the same, and Chromium
+#   sh deploy/install-tools.sh pictures pngquant and the font for the pictures of the console
 #   sh deploy/install-tools.sh faults   ip and nft (network partitions), libfaketime (wrong clocks)
 #   sh deploy/install-tools.sh observe  Prometheus, not started as a service
 #   sh deploy/install-tools.sh deploy   the same, python3, node, systemd-analyze, strace, ip
@@ -85,6 +86,10 @@ openapi)
     have node || want nodejs
     have chromium || have google-chrome || want chromium
     ;;
+pictures)
+    have pngquant || want pngquant
+    fc-list -q Inter || want fonts-inter
+    ;;
 observe)
     have promtool || want prometheus
     ;;
@@ -109,7 +114,7 @@ bench)
     have etcd || want etcd-server
     ;;
 *)
-    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, observe, deploy, faults, bench)" >&2
+    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, pictures, observe, deploy, faults, bench)" >&2
     exit 2
     ;;
 esac

@@ -91,7 +91,8 @@ stop "$node"
 "$program" demo $small --data-dir "$work/demo" >"$work/demo.log" 2>&1 &
 node=$!
 pids="$node"
-until_done "the demo" grep -q '^Ctrl-C' "$work/demo.log"
+until_done "the demo" grep -q '/console$' "$work/demo.log"
+as_shown "curl -fsS $(sed -n 's/.*in the console: //p' "$work/demo.log")"
 sed -n '/^Next steps/,/^Ctrl-C/s/^  //p' "$work/demo.log" >"$work/next"
 [ "$(wc -l <"$work/next")" -ge 6 ] || fail "the demo prints no next steps"
 while IFS= read -r step; do

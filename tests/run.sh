@@ -59,6 +59,11 @@ openapi() {
     sh deploy/install-tools.sh openapi && sh tests/openapi/install.sh || echo "openapi: not all could be installed"
 }
 
+# The same for the driver of the browser that tests the console.
+console() {
+    sh tests/console/install.sh || echo "console: not all could be installed"
+}
+
 # The same for Prometheus, which runs the alerts and the queries of the dashboards.
 observe() {
     sh deploy/install-tools.sh observe || echo "observe: Prometheus could not be installed"
@@ -125,6 +130,7 @@ if [ "$mode" = all ]; then
     part sdks sdks
     part clients clients
     part openapi openapi
+    part console console
     part observe observe
     part faults faults
     part peers peers

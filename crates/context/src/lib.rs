@@ -24,6 +24,7 @@ mod statement;
 mod tokens;
 
 pub use candidates::question;
+pub use facts::name as customer_name;
 pub use fence::{clean, fence};
 pub use preferences::effective;
 pub use service::{candidates, context};

@@ -47,7 +47,7 @@ pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) 
 }
 
 /// The name of a customer.
-pub(crate) fn name(profile: &ProfileBody) -> Option<String> {
+pub fn name(profile: &ProfileBody) -> Option<String> {
     let text = |names: &[&str]| {
         let traits = profile.traits.as_ref()?;
         value_text(trait_value(names.iter().find_map(|name| traits.get(*name))?))

@@ -13,7 +13,7 @@ use jiff::Timestamp;
 use crate::ages::age;
 use crate::section::Section;
 
-pub(crate) use customer::name;
+pub use customer::name;
 pub(crate) use open::is_open_event;
 use words::{counted, words_of};
 pub(crate) use words::{trait_value, value_text};

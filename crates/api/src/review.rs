@@ -1,0 +1,126 @@
+//! The review of identity decisions: open cases, the effect of a fact, and recent merges.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::ReadOptions;
+use crate::changes::{ChangeCause, ChangeKind};
+use crate::profiles::RefusalBody;
+
+/// The page of candidates, hubs or merges to return.
+///
+/// The work for a page is bounded. A page can therefore be short or empty, and have a next one.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ReviewQuery {
+    /// The page size, 1 to 100; by default 20.
+    pub limit: Option<usize>,
+    /// The `next` token of the previous page.
+    pub page: Option<String>,
+    /// The options of every read.
+    pub at: ReadOptions,
+}
+
+/// A page of the refused links that no operator has decided on.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MergeCandidatesBody {
+    /// The candidates: one for each pair of profiles.
+    pub candidates: Vec<MergeCandidateBody>,
+    /// The token of the next page. Absent on the last page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// Two profiles that evidence links and a rule keeps apart.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MergeCandidateBody {
+    /// The profile ids of the two ends of the link.
+    pub profiles: [String; 2],
+    /// The strongest refused link between them.
+    pub refusal: RefusalBody,
+}
+
+/// A page of the hubs that are neither blocked nor split off.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct HubsBody {
+    /// The hubs.
+    pub hubs: Vec<HubBody>,
+    /// The token of the next page. Absent on the last page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// An identifier that occurs with too many others to link them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct HubBody {
+    /// The identifier, `namespace:value`.
+    pub key: String,
+    /// Its profile id. A lookup of it names the customers that share the hub.
+    pub id: String,
+    /// The strongest namespace in which it has too many neighbours.
+    pub namespace: String,
+    /// The number of these neighbours.
+    pub neighbours: u32,
+    /// The number of neighbours that may link.
+    pub limit: u32,
+}
+
+/// A page of the merges and splits that the feed of a node still holds, latest first.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MergesBody {
+    /// The merges and splits.
+    pub merges: Vec<MergeBody>,
+    /// The token of the next page. Absent on the last page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// A change in which profiles exchanged identifiers.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MergeBody {
+    /// The kind: `merged`, `split` or `regrouped`.
+    pub kind: ChangeKind,
+    /// The cause.
+    pub cause: ChangeCause,
+    /// The id of the fact that an operator stated or undid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fact: Option<String>,
+    /// The previous profiles, at most 20.
+    pub old: Vec<MergedProfileBody>,
+    /// The new profiles, at most 20.
+    pub new: Vec<MergedProfileBody>,
+    /// Whether profiles are left out.
+    pub truncated: bool,
+}
+
+/// A profile before or after a merge.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct MergedProfileBody {
+    /// The profile id.
+    pub id: String,
+    /// Its strongest identifier, `namespace:value`. Absent if no evidence has it any more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+}
+
+/// The effect that a fact would have. Both lists are empty if it would change no profile.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PreviewBody {
+    /// The profiles that the fact changes, as they are.
+    pub before: Vec<PreviewedProfileBody>,
+    /// The profiles that take their place.
+    pub after: Vec<PreviewedProfileBody>,
+    /// Whether this is the whole effect. Otherwise a limit was reached, or other identity work is
+    /// pending.
+    pub complete: bool,
+}
+
+/// A profile with or without a fact.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PreviewedProfileBody {
+    /// The profile id.
+    pub id: String,
+    /// The identifiers as `namespace:value`, strongest first, at most 100.
+    pub identifiers: Vec<String>,
+    /// Whether identifiers are left out.
+    pub truncated: bool,
+}

@@ -1,0 +1,167 @@
+//! The cluster as the serving node sees it: nodes, groups, lag, workers, and moves of leaders.
+//!
+//! Only a leader has the progress of its followers. The page shows unknown values as unknown.
+
+use acquaint_api::cluster::{
+    ClusterBody, NodeBody, NodeRole, ReplicaBody, WorkerBody, WorkerState,
+};
+use acquaint_api::{Service, ServiceError};
+use maud::{Markup, html};
+
+use crate::layout::{Area, Page};
+use crate::request::Fields;
+use crate::view::{Url, card, heading, minute, number, sentence, table, text};
+
+/// The silence after which a node is shown as unreachable: many missed heartbeats.
+const SILENT_MS_MAX: u64 = 3_000;
+
+pub(super) async fn page(service: &impl Service) -> Result<Page, ServiceError> {
+    let (cluster, workers) = (service.cluster().await?, service.workers().await?);
+    Ok(Area::Cluster.page("Cluster", content(&cluster, &workers.workers)))
+}
+
+pub(super) async fn move_leader(
+    service: &impl Service,
+    form: &Fields,
+) -> Result<Url, ServiceError> {
+    let (group, node): (String, u64) = (form.required("group")?, form.required("node")?);
+    service.transfer_leader(&group, node).await?;
+    Ok(Url::of("/cluster"))
+}
+
+fn content(cluster: &ClusterBody, workers: &[WorkerBody]) -> Markup {
+    let nodes = html! { @for one in &cluster.nodes { (node(cluster, one)) } };
+    let groups = html! { @for one in &cluster.groups { (group(one)) } };
+    let workers = html! { @for one in workers { (worker(one)) } };
+    let of_groups = ["Group", "Leader", "Term", "Applied", "To apply", "Follower lag"];
+    let titled = |title, columns: &[&str], rows| card(title, table(title, columns, rows));
+    html! {
+        (heading("Cluster", "The state as the node that serves this page sees it."))
+        label.check hidden {
+            input type="checkbox" data-refreshes="state" checked; "Keep up to date"
+        }
+        #state .stack {
+            (problems(cluster))
+            @if cluster.nodes.is_empty() {
+                p.notice { "This is a single node of version " (cluster.program) "." }
+            } @else {
+                (titled("Nodes", &["Node", "State", "Role", "Leads", "Address", "Version"], nodes))
+            }
+            (titled("Groups", &of_groups, groups))
+            (titled("Workers", &["Worker", "State", "Since, UTC", "Errors"], workers))
+        }
+        @if cluster.nodes.len() > 1 { (card("Move a leader", move_form(cluster))) }
+    }
+}
+
+fn is_silent(node: &NodeBody) -> bool {
+    // A new leader has had no response at all from a follower that stopped before the election.
+    node.silent_ms.map_or(node.caught_up == Some(false), |silence| silence > SILENT_MS_MAX)
+}
+
+fn problems(cluster: &ClusterBody) -> Markup {
+    let silent = cluster.nodes.iter().filter(|node| is_silent(node)).count();
+    html! {
+        @for problem in &cluster.problems { p.notice.bad { (sentence(problem)) } }
+        @if silent > 0 {
+            p.notice.bad { "Unreachable: " (silent) " of " (cluster.nodes.len()) " nodes." }
+        } @else if cluster.groups.iter().all(|group| group.role != "leader") {
+            p.notice { "This node leads no group. Only a leader can show which nodes are down." }
+        } @else if cluster.problems.is_empty() {
+            p.notice.good { "This node reports no problem." }
+        }
+    }
+}
+
+fn node(cluster: &ClusterBody, node: &NodeBody) -> Markup {
+    let (tone, state) = match node.caught_up {
+        _ if cluster.node == Some(node.node) => ("good", "this node"),
+        _ if is_silent(node) => ("bad", "unreachable"),
+        Some(true) => ("good", "caught up"),
+        Some(false) => ("warn", "catching up"),
+        None if node.leads > 0 => ("good", "leading"),
+        None => ("", "unknown here"),
+    };
+    html! {
+        tr {
+            th scope="row" { "Node " (node.node) }
+            td { span.badge.(tone) { (state) } }
+            td {
+                (node.role)
+                @if node.role != NodeRole::Voter { " " span.badge.warn { "joining" } }
+                @if node.draining { " " span.badge.warn { "draining" } }
+            }
+            td { (node.leads) " of " (cluster.groups.len()) }
+            td { (text(&node.http_address)) }
+            td { (text(&node.program)) }
+        }
+    }
+}
+
+fn group(group: &ReplicaBody) -> Markup {
+    let applied = group.applied.unwrap_or(0);
+    html! {
+        tr {
+            th scope="row" { (group.group) }
+            td {
+                @if let Some(leader) = group.leader { "Node " (leader) }
+                @else { span.badge.bad { "no leader" } }
+            }
+            td { (group.term) }
+            td { (number(applied)) }
+            td { (number(group.committed.unwrap_or(0).saturating_sub(applied))) }
+            td {
+                @for follower in &group.followers {
+                    span.badge.warn[follower.lag_entries > 0] {
+                        "node " (follower.node) ": " (number(follower.lag_entries))
+                    } " "
+                }
+                @if group.role != "leader" { span.quiet { "shown on the leader" } }
+                @else if group.followers.is_empty() { span.quiet { "no followers" } }
+            }
+        }
+    }
+}
+
+fn worker(worker: &WorkerBody) -> Markup {
+    let (tone, state) = match worker.state {
+        WorkerState::Working => ("good", "working"),
+        WorkerState::Idle => ("good", "idle"),
+        WorkerState::Standby => ("", "standby"),
+        WorkerState::Retrying => ("warn", "retrying"),
+        WorkerState::Stopped => ("", "stopped"),
+    };
+    html! {
+        tr {
+            th scope="row" { (worker.name) }
+            td { span.badge.(tone) { (state) } }
+            td { (minute(&worker.since)) }
+            td {
+                (number(worker.errors))
+                @if let Some(error) = &worker.last_error {
+                    small { (minute(&error.time)) ": " (text(&error.message)) }
+                }
+            }
+        }
+    }
+}
+
+fn move_form(cluster: &ClusterBody) -> Markup {
+    let voters = cluster.nodes.iter().filter(|node| node.role == NodeRole::Voter && !node.draining);
+    html! {
+        form.controls method="post" action=(Url::of("/cluster/move")) {
+            label {
+                "Group" select name="group" {
+                    @for one in &cluster.groups { option { (one.group) } }
+                }
+            }
+            label {
+                "New leader"
+                select name="node" {
+                    @for one in voters { option value=(one.node) { "Node " (one.node) } }
+                }
+            }
+            button { "Move" }
+        }
+    }
+}

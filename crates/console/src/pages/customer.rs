@@ -1,0 +1,121 @@
+//! The profile and the timeline of a customer.
+
+use std::collections::BTreeMap;
+
+use acquaint_api::profiles::{InteractionBody, ProfileBody};
+use acquaint_api::{ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
+use jiff::civil::Date;
+use maud::{Markup, html};
+
+use crate::layout::{Area, Page};
+use crate::request::Fields;
+use crate::view::{
+    Url, card, cards, counted, heading, incomplete, interaction, more, options, plots, tabs,
+};
+
+/// The latest interactions that the plots show.
+const PLOTTED_MAX: usize = 300;
+/// The latest interactions that the profile lists.
+const LISTED_MAX: usize = 6;
+
+/// Reads a profile with the sources of its values and the ids of its identifiers.
+pub(super) async fn read(
+    service: &impl Service,
+    key: &str,
+    at: ReadOptions,
+) -> Result<ProfileBody, ServiceError> {
+    service.profile(key, &ProfileQuery { verbose: true, at, ..ProfileQuery::default() }).await
+}
+
+/// A page about a customer, below the name and the tabs.
+pub(super) fn framed(profile: &ProfileBody, title: &'static str, content: Markup) -> Page {
+    let pages = [("Profile", ""), ("Timeline", "/timeline"), ("Identity", "/identity")];
+    let content = html! {
+        (heading(cards::name(profile), &profile.id))
+        (tabs(title, &pages.map(|(label, path)| (label, Url::customer(&profile.id, path)))))
+        (content)
+    };
+    Area::Customers.page(title, content)
+}
+
+pub(super) async fn profile(service: &impl Service, key: &str) -> Result<Page, ServiceError> {
+    let profile = read(service, key, ReadOptions::default()).await?;
+    let query = TimelineQuery { limit: Some(PLOTTED_MAX), ..TimelineQuery::default() };
+    let latest = service.timeline(key, &query).await?.interactions;
+    Ok(framed(&profile, "Profile", overview(&profile, &latest)))
+}
+
+fn overview(profile: &ProfileBody, latest: &[InteractionBody]) -> Markup {
+    html! {
+        (incomplete(&profile.withheld, profile.pending))
+        @if !profile.truncated.is_empty() {
+            p.notice.warn { "Incomplete because of a limit: " (profile.truncated.join(", ")) "." }
+        }
+        (cards::figures(profile))
+        .columns {
+            .stack {
+                (cards::traits(profile)) (cards::preferences(profile)) (cards::consents(profile))
+                (cards::surveys(profile)) (cards::groups(profile)) (cards::identifiers(profile))
+            }
+            .stack.wide {
+                (plots::journey(profile, latest).unwrap_or_default())
+                (plots::sentiment(profile, latest).unwrap_or_default())
+                @if !latest.is_empty() {
+                    (card("Latest interactions", html! {
+                        ol.rows.timeline {
+                            @for one in latest.iter().take(LISTED_MAX) { (interaction(one)) }
+                        }
+                        p {
+                            a href=(Url::customer(&profile.id, "/timeline")) { "All interactions" }
+                        }
+                    }))
+                }
+            }
+        }
+    }
+}
+
+pub(super) async fn timeline(
+    service: &impl Service,
+    key: &str,
+    fields: &Fields,
+) -> Result<Page, ServiceError> {
+    let midnight = |day: Date| format!("{day}T00:00:00Z");
+    let query = TimelineQuery {
+        channel: fields.text("channel"),
+        event: fields.text("event"),
+        from: fields.optional("from")?.map(midnight),
+        // The form includes its last day.
+        to: fields.optional::<Date>("to")?.and_then(|day| day.tomorrow().ok()).map(midnight),
+        page: fields.optional("page")?,
+        ..TimelineQuery::default()
+    };
+    let profile = read(service, key, ReadOptions::default()).await?;
+    let page = service.timeline(key, &query).await?;
+    let url = Url::customer(&profile.id, "/timeline");
+    let content = html! {
+        (incomplete(&page.withheld, page.pending))
+        form.controls action=(url) data-updates="results" {
+            label { "Channel" (filter("channel", profile.channels.as_ref(), fields)) }
+            label { "Event" (filter("event", profile.events.as_ref(), fields)) }
+            label { "From" input type="date" name="from" value=[fields.get("from")]; }
+            label { "To" input type="date" name="to" value=[fields.get("to")]; }
+            button { "Filter" }
+        }
+        #results .stack {
+            p.quiet {
+                @if page.next.is_some() { "At least " }
+                (counted(page.interactions.len() as u64, "interaction")) ", latest first, in UTC"
+            }
+            ol #items .card.rows.timeline { @for one in &page.interactions { (interaction(one)) } }
+            (more(url.keeping(fields, &["channel", "event", "from", "to"]), page.next))
+        }
+    };
+    Ok(framed(&profile, "Timeline", content))
+}
+
+/// A selection of the names that occur in the profile.
+fn filter(name: &str, counts: Option<&BTreeMap<String, u64>>, fields: &Fields) -> Markup {
+    let names = counts.into_iter().flatten().map(|(name, _)| (name.as_str(), name.as_str()));
+    html! { select name=(name) { option value="" { "All" } (options(names, fields.get(name))) } }
+}

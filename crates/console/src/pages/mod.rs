@@ -1,0 +1,59 @@
+//! The pages. Each reads through the service first, and then renders the responses.
+
+mod cluster;
+mod customer;
+mod decision;
+mod failure;
+mod identity;
+mod review;
+mod search;
+mod sources;
+mod try_it;
+mod what_if;
+
+use acquaint_api::{ErrorCode, Service, ServiceError};
+
+use crate::Session;
+use crate::layout::Page;
+use crate::request::{Change, Fields, Screen};
+use crate::view::Url;
+pub(crate) use failure::{failure, sign_in};
+
+/// Returns the page of a request.
+pub(crate) async fn show(
+    screen: &Screen,
+    Session { service, viewer }: &Session<impl Service>,
+    fields: &Fields,
+) -> Result<Page, ServiceError> {
+    match screen {
+        Screen::Search => search::page(service, viewer, fields).await,
+        Screen::Profile(key) => customer::profile(service, key).await,
+        Screen::Timeline(key) => customer::timeline(service, key, fields).await,
+        Screen::Identity(key) => identity::page(service, viewer, key, fields).await,
+        Screen::Candidates => review::candidates(service, viewer, fields).await,
+        Screen::Hubs => review::hubs(service, viewer, fields).await,
+        Screen::Decisions => review::decisions(service, viewer, fields).await,
+        Screen::Merges => review::merges(service, viewer, fields).await,
+        Screen::Preview => what_if::page(service, viewer, fields).await,
+        Screen::Sources => sources::list(service).await,
+        Screen::Doctor => sources::doctor(service).await,
+        Screen::Cluster => cluster::page(service).await,
+        Screen::Try => try_it::page(service, fields).await,
+        Screen::Send => try_it::send(service, fields).await,
+        Screen::Follow => try_it::follow(service, fields).await,
+        Screen::Unknown => Err(ServiceError::refused(ErrorCode::NotFound, "unknown page")),
+    }
+}
+
+/// Makes a change, and returns the address of the next page.
+pub(crate) async fn change(
+    change: &Change,
+    Session { service, viewer }: &Session<impl Service>,
+    form: &Fields,
+) -> Result<Url, ServiceError> {
+    match change {
+        Change::StateFact => decision::state(service, viewer, form).await,
+        Change::UndoFact => decision::undo(service, form).await,
+        Change::MoveLeader => cluster::move_leader(service, form).await,
+    }
+}

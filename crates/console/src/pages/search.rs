@@ -1,0 +1,145 @@
+//! The first page: the search for customers.
+//!
+//! A viewer who may not search, such as one with a masked token, finds a customer by a whole
+//! identifier. So does everyone on a node without a search index.
+
+use acquaint_api::search::{CustomerMatch, Highlight, Matching, SearchBody, SearchRequest};
+use acquaint_api::{ErrorCode, ProfileKey, ReadOptions, Service, ServiceError};
+use maud::{Markup, html};
+
+use super::customer;
+use crate::layout::{Area, Page};
+use crate::request::Fields;
+use crate::view::{
+    Url, cards, counted, day, heading, identifier, more, options, problem, sentence, text,
+};
+use crate::{ROOT, Viewer};
+
+const ORDERS: [(&str, &str); 4] = [
+    ("", "Best match"),
+    ("last_seen", "Last seen"),
+    ("revenue", "Revenue"),
+    ("interactions", "Interactions"),
+];
+/// The identifiers and the matching values of one result, at most.
+const DETAILS_MAX: usize = 3;
+
+pub(super) async fn page(
+    service: &impl Service,
+    viewer: &Viewer,
+    fields: &Fields,
+) -> Result<Page, ServiceError> {
+    if !viewer.may(&["profiles:read"]) {
+        let about = "This token reads no customers. The navigation has the pages that it can use.";
+        return Ok(Area::Customers.page("Welcome", heading("Welcome", about)));
+    }
+    let request = SearchRequest {
+        query: fields.text("q").unwrap_or_default(),
+        // Without words to match, the most active customers come first.
+        sort: fields.text("sort").or(fields.get("q").is_none().then(|| "interactions".into())),
+        page: fields.text("page"),
+        ..SearchRequest::default()
+    };
+    let results = match service.search(&request, &ReadOptions::default()).await {
+        Ok(found) => results(&found, fields),
+        Err(error) if request.page.is_some() => return Err(error),
+        Err(error) if matches!(error.code(), ErrorCode::Forbidden | ErrorCode::Unavailable) => {
+            look_up(service, &request.query, &error).await
+        }
+        Err(error) => problem(&error),
+    };
+    let about = html! {
+        "Search by name, email, phone or words from a chat. Filter with " code { "orders:>=3" }
+        " or " code { "channel:store" } "."
+    };
+    let content = html! {
+        (heading("Customers", about))
+        form.controls role="search" action=(ROOT) data-updates="results" {
+            label.wide {
+                "Find a customer"
+                input type="search" name="q" value=(request.query) autocomplete="off"
+                    spellcheck="false" autofocus;
+            }
+            label { "Order" select name="sort" { (options(ORDERS, fields.get("sort"))) } }
+            button.primary { "Search" }
+        }
+        #results .stack { (results) }
+    };
+    Ok(Area::Customers.page("Customers", content))
+}
+
+async fn look_up(service: &impl Service, query: &str, refusal: &ServiceError) -> Markup {
+    if query.parse::<ProfileKey>().is_err() {
+        return html! {
+            p.notice {
+                (sentence(&refusal.to_string())) " Enter a whole identifier, such as "
+                code { "email:ada@example.com" } ", or a profile id."
+            }
+        };
+    }
+    match customer::read(service, query, ReadOptions::default()).await {
+        Ok(profile) => html! {
+            p.quiet { "1 customer" }
+            ul #items .card.rows.found {
+                li { a href=(Url::customer(&profile.id, "")) { (cards::name(&profile)) } }
+            }
+        },
+        Err(error) => problem(&error),
+    }
+}
+
+fn results(found: &SearchBody, fields: &Fields) -> Markup {
+    let closeness = match found.matching {
+        _ if found.total == 0 => "",
+        Matching::Exact => "",
+        Matching::Similar => ", with similar spellings",
+        Matching::Partial => ", matching some of the words",
+    };
+    html! {
+        p.quiet { (counted(found.total, "customer")) (closeness) }
+        ul #items .card.rows.found { @for customer in &found.customers { (result(customer)) } }
+        (more(Url::of("").keeping(fields, &["q", "sort"]), found.next.as_ref()))
+    }
+}
+
+fn result(customer: &CustomerMatch) -> Markup {
+    let (names, others): (Vec<_>, Vec<_>) =
+        customer.highlights.iter().partition(|highlight| highlight.field == "name");
+    let name = customer.names.first().map_or("Customer without a name", String::as_str);
+    let is_name = |highlight: &&Highlight| {
+        highlight.fragments.iter().flat_map(|fragment| fragment.text.chars()).eq(name.chars())
+    };
+    html! {
+        li {
+            div {
+                a href=(Url::customer(&customer.id, "")) {
+                    (names.into_iter().find(is_name).map_or_else(|| text(name), marked))
+                }
+                p {
+                    @for key in customer.identifiers.iter().take(DETAILS_MAX) {
+                        (identifier(key)) " "
+                    }
+                }
+                @for other in others.into_iter().take(DETAILS_MAX) {
+                    small { (text(&other.field)) ": " (marked(other)) }
+                }
+            }
+            @if let Some(time) = &customer.last_seen { small { "seen " (day(time)) } }
+        }
+    }
+}
+
+/// A value with its matches marked. The fragments share one direction, and keep their spaces.
+fn marked(highlight: &Highlight) -> Markup {
+    const CHARS_MAX: usize = 200;
+    html! {
+        bdi {
+            @for fragment in &highlight.fragments {
+                @let shown = acquaint_context::clean(&fragment.text, CHARS_MAX);
+                @if fragment.text.starts_with(char::is_whitespace) { " " }
+                @if fragment.matches { mark { (shown) } } @else { (shown) }
+                @if fragment.text.ends_with(char::is_whitespace) { " " }
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! The sources of messages with their verdicts and notes, and the identity doctor.
+
+use acquaint_api::profiles::FindingBody;
+use acquaint_api::tracking::{RemarkBody, SourceBody};
+use acquaint_api::{Service, ServiceError};
+use maud::{Markup, html};
+
+use crate::layout::{Area, Page};
+use crate::view::{
+    Url, card, counted, empty, heading, identifier, minute, number, sentence, spaced, table, tabs,
+    text,
+};
+
+fn framed(title: &'static str, about: &str, content: Markup) -> Page {
+    let pages =
+        [("Verdicts", Url::of("/sources")), ("Identity doctor", Url::of("/sources/doctor"))];
+    Area::Sources.page(title, html! { (heading("Sources", about)) (tabs(title, &pages)) (content) })
+}
+
+pub(super) async fn list(service: &impl Service) -> Result<Page, ServiceError> {
+    let list = service.sources().await?;
+    let content = html! {
+        @for one in &list.sources { (source(one)) }
+        @if list.sources.is_empty() { (empty("No source has sent a message yet.")) }
+        @if list.truncated { p.notice.warn { "There are more sources than this list can hold." } }
+    };
+    Ok(framed("Verdicts", "The messages of each write key, token and import.", content))
+}
+
+fn source(source: &SourceBody) -> Markup {
+    let title = html! { (text(&source.name)) " " span.badge { (source.trust) " trust" } };
+    let Some(last) = &source.last_seen else { return card(title, empty("No message yet.")) };
+    let verdicts = [
+        ("Accepted", source.accepted),
+        ("Duplicate", source.duplicate),
+        ("Rejected", source.rejected),
+    ];
+    let remarks = html! {
+        @for one in &source.reasons { (remark(html! { span.badge.bad { "rejected" } }, one)) }
+        @for one in &source.notes { (remark(html! { span.badge.warn { "note" } }, one)) }
+    };
+    let content = html! {
+        ul.figures {
+            @for (label, count) in verdicts { li { small { (label) } strong { (number(count)) } } }
+            li.wide { small { "Last message, UTC" } strong { (minute(last)) } }
+        }
+        @if !remarks.0.is_empty() {
+            (table("Reasons and notes", &["Reason or note", "Messages", "Latest"], remarks))
+        }
+    };
+    card(title, content)
+}
+
+fn remark(badge: Markup, remark: &RemarkBody) -> Markup {
+    html! {
+        tr {
+            th scope="row" { (badge) " " (spaced(&remark.kind)) }
+            td { (number(remark.messages)) }
+            td {
+                @for sample in &remark.latest {
+                    @if let Some(detail) = &sample.detail { (sentence(detail)) }
+                    small {
+                        (minute(&sample.received))
+                        @if let Some(id) = &sample.message_id { ", message " (text(id)) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+pub(super) async fn doctor(service: &impl Service) -> Result<Page, ServiceError> {
+    let report = service.doctor().await?;
+    let content = html! {
+        p.notice.good[report.findings.is_empty()] {
+            (counted(report.findings.len() as u64, "finding")) " in "
+            @if !report.complete { "a random sample of " }
+            (counted(report.identifiers, "identifier")) "."
+        }
+        @for one in &report.findings { (finding(one)) }
+    };
+    let about = "Senders and identifiers that keep customers apart, with a remedy for each.";
+    Ok(framed("Identity doctor", about, content))
+}
+
+fn finding(finding: &FindingBody) -> Markup {
+    let content = html! {
+        p { (sentence(&finding.advice)) }
+        p {
+            span.badge.warn { (spaced(finding.code.as_str())) }
+            @for key in &finding.sample_identifiers { " " (identifier(key)) }
+            @for id in &finding.sample_message_ids { " " code { (text(id)) } }
+        }
+    };
+    card(sentence(&finding.message), content)
+}

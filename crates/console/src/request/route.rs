@@ -1,0 +1,113 @@
+//! The routes of the console, and the cost of each.
+
+use http::Method;
+use percent_encoding::percent_decode_str;
+
+use crate::ROOT;
+use crate::assets::Asset;
+
+/// The meaning of a method and a path. A text in it is the key of a customer.
+pub(crate) enum Route {
+    Asset(Asset),
+    SignIn,
+    SignOut,
+    Drawing(String),
+    Screen(Screen),
+    Change(Change),
+}
+
+/// A request that is answered with a page.
+pub(crate) enum Screen {
+    Search,
+    Profile(String),
+    Timeline(String),
+    Identity(String),
+    Candidates,
+    Hubs,
+    Decisions,
+    Merges,
+    Preview,
+    Sources,
+    Doctor,
+    Cluster,
+    Try,
+    Send,
+    Follow,
+    Unknown,
+}
+
+/// A form that changes data and leads back to a page.
+pub(crate) enum Change {
+    StateFact,
+    UndoFact,
+    MoveLeader,
+}
+
+/// The kind of work of a request. The server applies the limit that the API has for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cost {
+    /// Logins, files and the cluster, which operators need on an overloaded node, too.
+    Free,
+    /// A few bounded reads, or one write.
+    Request,
+    /// A read of as many rows as an export has.
+    Scan,
+    /// A wait for changes.
+    Wait,
+}
+
+impl Route {
+    pub(crate) fn of(method: &Method, path: &str) -> Self {
+        let path = path.strip_prefix(ROOT).unwrap_or(path);
+        let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
+        let unknown = Self::Screen(Screen::Unknown);
+        match (method == Method::POST, &segments[..]) {
+            (true, ["sign-in"]) => Self::SignIn,
+            (true, ["sign-out"]) => Self::SignOut,
+            (true, ["review", "state"]) => Self::Change(Change::StateFact),
+            (true, ["review", "undo"]) => Self::Change(Change::UndoFact),
+            (true, ["cluster", "move"]) => Self::Change(Change::MoveLeader),
+            (true, ["try"]) => Self::Screen(Screen::Send),
+            (true, _) => unknown,
+            (false, ["assets", name]) => Asset::named(name).map_or(unknown, Self::Asset),
+            (false, ["customers", key, "graph.svg"]) => Self::Drawing(decoded(key)),
+            (false, segments) => Self::Screen(Screen::of(segments)),
+        }
+    }
+
+    pub(crate) fn cost(&self) -> Cost {
+        match self {
+            Self::Asset(_) | Self::SignIn | Self::SignOut => Cost::Free,
+            Self::Screen(Screen::Cluster) | Self::Change(Change::MoveLeader) => Cost::Free,
+            Self::Screen(Screen::Doctor) => Cost::Scan,
+            Self::Screen(Screen::Follow) => Cost::Wait,
+            Self::Drawing(_) | Self::Screen(_) | Self::Change(_) => Cost::Request,
+        }
+    }
+}
+
+impl Screen {
+    fn of(segments: &[&str]) -> Self {
+        match segments {
+            [] | ["sign-in"] => Self::Search,
+            ["customers", key] => Self::Profile(decoded(key)),
+            ["customers", key, "timeline"] => Self::Timeline(decoded(key)),
+            ["customers", key, "identity"] => Self::Identity(decoded(key)),
+            ["review"] => Self::Candidates,
+            ["review", "hubs"] => Self::Hubs,
+            ["review", "decisions"] => Self::Decisions,
+            ["review", "merges"] => Self::Merges,
+            ["review", "what-if"] => Self::Preview,
+            ["sources"] => Self::Sources,
+            ["sources", "doctor"] => Self::Doctor,
+            ["cluster"] => Self::Cluster,
+            ["try"] => Self::Try,
+            ["try", "changes"] => Self::Follow,
+            _ => Self::Unknown,
+        }
+    }
+}
+
+fn decoded(segment: &str) -> String {
+    percent_decode_str(segment).decode_utf8_lossy().into_owned()
+}

@@ -1,0 +1,150 @@
+//! The sections of a profile as cards. A withheld section has no card.
+
+use acquaint_api::profiles::{ProfileBody, TraitBody};
+use maud::{Markup, Render, html};
+
+use super::parts::{card, empty};
+use super::text::{counted, day, number, score, spaced, text, value};
+
+/// The identifiers on a card, at most.
+const IDENTIFIERS_MAX: usize = 12;
+
+/// The name of a customer, or else the strongest identifier.
+pub(crate) fn name(profile: &ProfileBody) -> Markup {
+    let strongest = || Some(profile.identifiers.as_ref()?.first()?.value.clone());
+    let name = acquaint_context::customer_name(profile).or_else(strongest);
+    text(name.as_deref().unwrap_or("Customer"))
+}
+
+/// The value and the activity of a customer, in large figures.
+pub(crate) fn figures(profile: &ProfileBody) -> Markup {
+    html! {
+        ul.figures {
+            @for (currency, money) in profile.orders.iter().flatten() {
+                (figure("Revenue", html! { (money.revenue) " " (text(currency)) }, html! {
+                    (counted(money.orders, "order"))
+                    @if money.refunds > 0 { ", " (money.refunded) " refunded" }
+                }))
+            }
+            @if let Some(seen) = &profile.seen {
+                @let channels = counted(seen.by_channel.len() as u64, "channel");
+                (figure("Interactions", number(seen.interactions), html! { "on " (channels) }))
+                @if let (Some(first), Some(last)) = (&seen.first, &seen.last) {
+                    (figure("Last seen", day(last), html! { "first on " (day(first)) }))
+                }
+            }
+            @if let Some(sentiment) = &profile.sentiment {
+                @let mean = html! { "mean " (score(sentiment.mean)) ", from -1 to 1" };
+                (figure("Latest sentiment", score(sentiment.last.score), mean))
+            }
+        }
+    }
+}
+
+fn figure(label: &str, figure: impl Render, detail: Markup) -> Markup {
+    html! { li { small { (label) } strong { (figure) } small { (detail) } } }
+}
+
+/// A card with a term and a description for each entry of a section.
+fn section<I: IntoIterator>(
+    title: &str,
+    entries: Option<I>,
+    entry: impl Fn(I::Item) -> Markup,
+) -> Markup {
+    let Some(entries) = entries else { return html! {} };
+    let entries = html! { @for one in entries { (entry(one)) } };
+    card(
+        title,
+        if entries.0.is_empty() {
+            empty("None.")
+        } else {
+            html! { dl { (entries) } }
+        },
+    )
+}
+
+pub(crate) fn traits(profile: &ProfileBody) -> Markup {
+    section("Traits", profile.traits.as_ref(), |(name, known)| {
+        html! {
+            dt { (text(name)) }
+            @match known {
+                TraitBody::Plain(plain) => dd { (value(plain)) },
+                TraitBody::Sourced(known) => {
+                    dd title={ "from " (known.source) ", " (known.time) } { (value(&known.value)) }
+                }
+            }
+        }
+    })
+}
+
+pub(crate) fn identifiers(profile: &ProfileBody) -> Markup {
+    let all = profile.identifiers.as_ref();
+    let title = match all.map_or(0, Vec::len) {
+        0..=IDENTIFIERS_MAX => "Identifiers".to_owned(),
+        count => format!("Identifiers ({IDENTIFIERS_MAX} of {count})"),
+    };
+    section(&title, all.map(|all| all.iter().take(IDENTIFIERS_MAX)), |one| {
+        html! { dt { (one.namespace) } dd { (text(&one.value)) } }
+    })
+}
+
+pub(crate) fn preferences(profile: &ProfileBody) -> Markup {
+    section("Preferences", profile.preferences.as_ref(), |one| {
+        html! {
+            dt { (spaced(&one.topic)) }
+            dd {
+                (value(&one.value))
+                small {
+                    @if one.stated { "stated " } @else { "inferred " } (day(&one.time))
+                    @if let Some(confidence) = one.confidence.filter(|_| !one.stated) {
+                        ", confidence " (score(confidence))
+                    }
+                    @if let Some(scope) = &one.scope { ", for " (text(scope)) }
+                    @if let Some(end) = &one.expires_at { ", until " (day(end)) }
+                    @if let Some(other) = &one.claimed {
+                        "; a public key claims " (value(&other.value))
+                    }
+                }
+            }
+        }
+    })
+}
+
+pub(crate) fn consents(profile: &ProfileBody) -> Markup {
+    section("Consents", profile.consents.as_ref(), |one| {
+        html! {
+            dt { (spaced(&one.purpose)) }
+            dd {
+                @match (one.granted, &one.expires_at) {
+                    (true, _) => span.badge.good { "granted" },
+                    (false, Some(_)) => span.badge.warn { "expired" },
+                    (false, None) => span.badge.bad { "refused" },
+                }
+                " " span.quiet {
+                    (day(&one.time)) @if let Some(end) = &one.expires_at { " to " (day(end)) }
+                }
+                @if one.claimed.is_some() { small { "A public key claims the opposite." } }
+            }
+        }
+    })
+}
+
+pub(crate) fn surveys(profile: &ProfileBody) -> Markup {
+    section("Surveys", profile.surveys.as_ref(), |(name, survey)| {
+        html! {
+            dt { (text(&name.to_uppercase())) }
+            dd {
+                strong { (score(survey.last)) } " on " (day(&survey.last_time))
+                small { (counted(survey.count, "answer")) ", mean " (score(survey.mean)) }
+            }
+        }
+    })
+}
+
+/// The groups of a customer. Few customers have any, so there is no empty card.
+pub(crate) fn groups(profile: &ProfileBody) -> Markup {
+    let groups = profile.groups.as_ref().filter(|groups| !groups.is_empty());
+    section("Groups", groups, |(name, traits)| {
+        html! { dt { (text(name)) } dd { (value(&traits.clone().into_iter().collect())) } }
+    })
+}

@@ -1,0 +1,15 @@
+//! The pieces that pages are made of. Each is a pure function from responses to markup.
+
+pub(crate) mod cards;
+mod interaction;
+mod parts;
+pub(crate) mod plots;
+mod text;
+mod url;
+
+pub(crate) use interaction::interaction;
+pub(crate) use parts::{
+    card, empty, heading, hidden, incomplete, more, options, problem, table, tabs,
+};
+pub(crate) use text::{counted, day, identifier, minute, number, sentence, spaced, text};
+pub(crate) use url::Url;

@@ -1,0 +1,106 @@
+//! One request to the console, from its bytes to its response.
+
+use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
+use bytes::Bytes;
+use http::request::Parts;
+use http::{Method, StatusCode};
+
+use crate::layout::{Page, document};
+use crate::request::{Cost, Fields, Login, Route, origin};
+use crate::response::{self, Response};
+use crate::{ROOT, Session, Viewer, pages};
+
+/// A request whose login the server has yet to authenticate.
+pub struct Visit {
+    route: Route,
+    fields: Fields,
+    login: Login,
+    /// The page to show after a login.
+    back: String,
+    is_secure: bool,
+}
+
+impl Visit {
+    /// Reads a request. Fails if it is a form from another origin.
+    pub fn read(head: &Parts, body: &[u8]) -> Result<Self, ServiceError> {
+        let is_form = head.method == Method::POST;
+        if is_form && !origin::is_same(&head.headers) {
+            let message = "cannot accept the form: it is not from a page of this console";
+            return Err(ServiceError::refused(ErrorCode::Forbidden, message));
+        }
+        let query = head.uri.query().unwrap_or_default();
+        let fields = Fields::parse(if is_form { body } else { query.as_bytes() });
+        let route = Route::of(&head.method, head.uri.path());
+        let login = match route {
+            Route::SignIn => Login::of_form(&fields),
+            _ => Login::of_cookie(&head.headers),
+        };
+        let back = match is_form {
+            true => fields.back(),
+            false => head.uri.path_and_query().map(|target| target.as_str()),
+        };
+        let back = back.unwrap_or(ROOT).to_owned();
+        Ok(Self { route, fields, login, back, is_secure: origin::is_secure(&head.headers) })
+    }
+
+    /// The login to authenticate.
+    pub fn login(&self) -> &Login {
+        &self.login
+    }
+
+    /// The kind of work that the response needs.
+    pub fn cost(&self) -> Cost {
+        self.route.cost()
+    }
+
+    /// Responds with the session of the login, or with the reason why it has none.
+    pub async fn respond<S: Service>(
+        &self,
+        session: Result<Session<S>, ServiceError>,
+    ) -> http::Response<Bytes> {
+        let answer = match (&self.route, &session) {
+            (Route::Asset(asset), _) => Ok(response::asset(asset, self.fields.get("v"))),
+            (Route::SignOut, _) => {
+                Ok(response::redirect_with_cookie(ROOT, &Login::expired_cookie()))
+            }
+            (_, Err(error)) => Ok(self.without_session(error)),
+            (Route::SignIn, Ok(_)) => {
+                let cookie = self.login.cookie(self.is_secure);
+                cookie.map(|cookie| response::redirect_with_cookie(&self.back, &cookie))
+            }
+            (Route::Drawing(key), Ok(session)) => {
+                let graph = session.service.graph(key, &ReadOptions::default()).await;
+                graph.map(|graph| response::drawing(acquaint_graph_svg::svg(&graph)))
+            }
+            (Route::Screen(screen), Ok(session)) => {
+                let page = pages::show(screen, session, &self.fields).await;
+                page.map(|page| {
+                    response::html(StatusCode::OK, document(page, Some(&session.viewer)))
+                })
+            }
+            (Route::Change(change), Ok(session)) => {
+                let next = pages::change(change, session, &self.fields).await;
+                next.map(|next| response::redirect(next.as_str()))
+            }
+        };
+        let viewer = session.as_ref().ok().map(|session| &session.viewer);
+        answer.unwrap_or_else(|error| failed(&error, pages::failure(&error), viewer))
+    }
+
+    fn without_session(&self, error: &ServiceError) -> Response {
+        if error.is_retryable() {
+            return refusal(error);
+        }
+        failed(error, pages::sign_in(&self.login, error, &self.back), None)
+    }
+}
+
+/// The page for a request that the server refuses before it has a session.
+pub fn refusal(error: &ServiceError) -> http::Response<Bytes> {
+    failed(error, pages::failure(error), None)
+}
+
+fn failed(error: &ServiceError, page: Page, viewer: Option<&Viewer>) -> Response {
+    let status = StatusCode::from_u16(error.code().status());
+    response::html(status.unwrap_or(StatusCode::INTERNAL_SERVER_ERROR), document(page, viewer))
+}

@@ -1,0 +1,106 @@
+//! The review of identity decisions: candidates, hubs, recent merges, and the effect of a fact.
+
+use acquaint_api::ErrorBody;
+use acquaint_api::profiles::FactStatement;
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use axum::Json;
+use axum::response::Response;
+use serde::Deserialize;
+use utoipa::IntoParams;
+
+use crate::access::{Caller, FactsRead};
+use crate::failure::Failure;
+use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery};
+
+/// The page to return.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PageParameters {
+    /// The page size, 1 to 100; by default 20.
+    limit: Option<usize>,
+    /// The `next` token of the previous page.
+    page: Option<String>,
+}
+
+/// List the refused links that no operator has decided on.
+#[utoipa::path(
+    get,
+    path = "/v1/identity/candidates",
+    tag = "identity",
+    params(PageParameters, ReadParameters),
+    responses(
+        (status = 200, description = "A page. Only the last one has no `next`.", body = MergeCandidatesBody),
+        (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn list_candidates(
+    caller: Caller<FactsRead>,
+    ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
+) -> Result<Response, Failure> {
+    let freshness = caller.wait_for(&at).await?;
+    let candidates = caller.node().list_candidates(&caller, page.as_deref(), limit).await;
+    Ok(freshness.with(candidates.map(Json)))
+}
+
+/// List the identifiers that occur with too many others to link them.
+#[utoipa::path(
+    get,
+    path = "/v1/identity/hubs",
+    tag = "identity",
+    params(PageParameters, ReadParameters),
+    responses(
+        (status = 200, description = "A page. Only the last one has no `next`.", body = HubsBody),
+        (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn list_hubs(
+    caller: Caller<FactsRead>,
+    ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
+) -> Result<Response, Failure> {
+    let freshness = caller.wait_for(&at).await?;
+    let hubs = caller.node().list_hubs(&caller, page.as_deref(), limit).await;
+    Ok(freshness.with(hubs.map(Json)))
+}
+
+/// List the recent merges and splits, latest first.
+#[utoipa::path(
+    get,
+    path = "/v1/identity/merges",
+    tag = "identity",
+    params(PageParameters, ReadParameters),
+    responses(
+        (status = 200, description = "A page. Only the last one has no `next`.", body = MergesBody),
+        (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn list_merges(
+    caller: Caller<FactsRead>,
+    ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
+) -> Result<Response, Failure> {
+    let freshness = caller.wait_for(&at).await?;
+    let merges = caller.node().list_merges(&caller, page.as_deref(), limit).await;
+    Ok(freshness.with(merges.map(Json)))
+}
+
+/// Compute the effect of a fact without stating it.
+#[utoipa::path(
+    post,
+    path = "/v1/identity/preview",
+    tag = "identity",
+    params(ReadParameters),
+    request_body = FactStatement,
+    responses(
+        (status = 200, description = "The profiles that the fact would change.", body = PreviewBody),
+        (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn preview_fact(
+    caller: Caller<FactsRead>,
+    ReadQuery { at, .. }: ReadQuery<NoParameters>,
+    JsonBody(statement): JsonBody<FactStatement>,
+) -> Result<Response, Failure> {
+    let freshness = caller.wait_for(&at).await?;
+    let preview = caller.node().preview_fact(&caller, &statement).await;
+    Ok(freshness.with(preview.map(Json)))
+}

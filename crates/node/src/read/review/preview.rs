@@ -1,0 +1,39 @@
+//! The response body of the preview of a fact.
+
+use acquaint_api::ErrorCode;
+use acquaint_api::review::{PreviewBody, PreviewedProfileBody};
+use acquaint_identity::{Fact, Preview, ProfileView, Statement};
+
+use crate::Error;
+use crate::admin::facts::new_fact_id;
+use crate::clock::now;
+use crate::read::context::ReadContext;
+use crate::read::render;
+
+/// The identifiers of one profile, at most.
+const IDENTIFIERS_MAX: usize = 100;
+
+/// The effect of a fact with this statement, stated now.
+pub(super) fn body(context: &ReadContext<'_>, statement: Statement) -> Result<PreviewBody, Error> {
+    for end in statement.ends() {
+        context.noted(end.id);
+    }
+    let (at, author, reason) = (now(), String::new(), String::new());
+    let fact = Fact { id: new_fact_id(at), statement, author, reason, at_ms: at.0 };
+    let preview = Preview::of(&context.rows(), &context.serving_rules().rules, &fact)?
+        .map_err(|refusal| Error::refused(ErrorCode::InvalidRequest, refusal.to_string()))?;
+    Ok(PreviewBody {
+        before: preview.before.iter().map(|view| profile(context, view)).collect(),
+        after: preview.after.iter().map(|view| profile(context, view)).collect(),
+        complete: preview.is_complete,
+    })
+}
+
+fn profile(context: &ReadContext<'_>, view: &ProfileView) -> PreviewedProfileBody {
+    let members = view.members.iter().take(IDENTIFIERS_MAX);
+    PreviewedProfileBody {
+        id: render::profile_id(context.noted(view.canonical)),
+        identifiers: members.map(|one| context.label(one.vertex, one.rank, &one.key)).collect(),
+        truncated: view.truncated || view.members.len() > IDENTIFIERS_MAX,
+    }
+}

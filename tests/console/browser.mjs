@@ -1,0 +1,121 @@
+// The browser and the nodes of the scripts in this folder. tests/tests/console.rs starts the nodes,
+// and sets CONSOLE_NODES, CONSOLE_TOKEN, CONSOLE_TOOLS and CONSOLE_CHROMIUM.
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+
+const require = createRequire(`${process.env.CONSOLE_TOOLS}/`);
+
+/** The addresses of the running nodes. */
+export const NODES = process.env.CONSOLE_NODES.split(" ");
+export const CONSOLE = `${NODES[0]}/console`;
+/** Two identifiers of the first customer of the demo. */
+export const EMAIL = "email:lindenridge_fanoven0@post.example";
+export const PHONE = "phone:+12015550100";
+
+const DESKTOP = { width: 1240, height: 800 };
+const PHONE_SCREEN = { width: 320, height: 640 };
+
+export const customer = (key, path = "") => `/customers/${encodeURIComponent(key)}${path}`;
+export const whatIf = (kind, a, b = "") => `/review/what-if?${new URLSearchParams({ kind, a, b })}`;
+
+/** Every page: its name, its path, and a text that only its data can put there. */
+export const PAGES = [
+  ["search", "?q=fanoven", "fanoven0@post.example"],
+  ["profile", customer(EMAIL), "Lowest:"],
+  ["timeline", customer(EMAIL, "/timeline"), "Order Completed"],
+  ["identity", customer(EMAIL, "/identity"), "Seen in the same message"],
+  ["candidates", "/review", "Keep apart…"],
+  ["hubs", "/review/hubs", "may link"],
+  ["decisions", "/review/decisions", /^(Undo|There are none.)$/],
+  ["history", "/review/merges", "Before"],
+  ["what-if", whatIf("split", PHONE), "Then: 2 profiles"],
+  ["sources", "/sources", "Accepted"],
+  ["doctor", "/sources/doctor", "shared identifier"],
+  ["cluster", "/cluster", "identity-0"],
+  ["try", "/try", "console-example"],
+];
+
+export const browser = await require("playwright-core").chromium.launch({
+  executablePath: process.env.CONSOLE_CHROMIUM,
+  args: ["--disable-gpu", "--disable-lcd-text", "--font-render-hinting=none"],
+  // Chromium refuses to run its sandbox as root.
+  chromiumSandbox: process.getuid() !== 0,
+});
+
+/** Calls the API. Returns JSON, or else text. */
+export async function api(method, path, body, token = process.env.CONSOLE_TOKEN) {
+  const headers = { authorization: `Bearer ${token}` };
+  const response = await fetch(new URL(path, NODES[0]), { method, headers, body: JSON.stringify(body) });
+  const text = await response.text();
+  assert.ok(response.ok, `${method} ${path}: ${text}`);
+  return response.headers.get("content-type") === "application/json" ? JSON.parse(text) : text;
+}
+
+export const send = (...batch) => api("POST", "/v1/batch", { batch });
+export const indexed = () =>
+  Promise.all(NODES.map((node) => api("GET", `${node}/v1/search?consistency=strong`)));
+export const profileId = async (key) =>
+  (await api("GET", `/v1/profiles/${encodeURIComponent(key)}?consistency=strong`)).id;
+export const createToken = (name, scopes, purposes = []) =>
+  api("POST", "/v1/keys", { kind: "token", name, scopes, purposes });
+
+/** Opens a page without a login. `page.faults` collects what no page of the console may cause. */
+export async function visitor(options = {}) {
+  const context = await browser.newContext({ viewport: DESKTOP, ...options });
+  const page = await context.newPage();
+  page.faults = [];
+  page.on("pageerror", (error) => page.faults.push(error.message));
+  page.on("console", (message) => {
+    if (message.text().includes("Content Security Policy")) page.faults.push(message.text());
+  });
+  page.on("request", (request) => {
+    if (!NODES.some((node) => request.url().startsWith(node))) page.faults.push(request.url());
+  });
+  return page;
+}
+
+export async function signIn(page, { token = process.env.CONSOLE_TOKEN, purpose, reason } = {}) {
+  await page.getByLabel("Token").fill(token);
+  if (purpose) await page.getByLabel("Purpose").fill(purpose);
+  if (reason) await page.getByLabel("Reason").fill(reason);
+  await press(page, "Sign in");
+}
+
+export async function signedIn(login, options) {
+  const page = await visitor(options);
+  await page.goto(CONSOLE);
+  await signIn(page, login);
+  await see(page, "Sign out");
+  return page;
+}
+
+export const see = (within, text) => within.getByText(text).filter({ visible: true }).first().waitFor();
+export const press = (within, name) => within.getByRole("button", { name }).first().click();
+export const follow = (within, name) => within.getByRole("link", { name }).first().click();
+
+/** Opens a page and waits for a text on it. */
+export async function open(page, path, text, base = CONSOLE) {
+  const response = await page.goto(base + path);
+  assert.equal(response.status(), 200, await page.locator("main").innerText());
+  await see(page, text);
+}
+
+/** Fails on any finding of axe-core: light on a desktop, and dark on a narrow screen. */
+export async function assertUsable(page) {
+  await page.evaluate(require("axe-core").source);
+  for (const [colorScheme, viewport] of [["dark", PHONE_SCREEN], ["light", DESKTOP]]) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize(viewport);
+    const findings = await page.evaluate(async () => {
+      const { violations } = await axe.run({ resultTypes: ["violations"], preload: false });
+      const isWide = document.documentElement.scrollWidth > innerWidth;
+      const broken = [...document.images].filter((image) => image.naturalWidth === 0);
+      return [
+        ...violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}: ${nodes[0].failureSummary}`),
+        ...broken.map((image) => `broken image: ${image.src}`),
+        ...(isWide ? ["the page scrolls sideways"] : []),
+      ];
+    });
+    assert.deepEqual([...findings, ...page.faults], [], `${page.url()}, ${colorScheme}: ${findings}`);
+  }
+}

@@ -1,0 +1,142 @@
+// The console on the data of the demo: every page, and the tasks of its users.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+
+import {
+  CONSOLE, EMAIL, PAGES, PHONE, api, assertUsable, browser, customer, follow, indexed, open, press,
+  profileId, see, send, signedIn,
+} from "./browser.mjs";
+
+after(() => browser.close());
+await indexed();
+const page = await signedIn();
+
+for (const [name, path, text] of PAGES) {
+  test(`the page ${name} has its data and is accessible`, async () => {
+    await open(page, path, text);
+    await assertUsable(page);
+  });
+}
+
+// The three tasks of docs/console.md, by visible words only.
+for (const javaScriptEnabled of [true, false]) {
+  test(`a newcomer does three tasks ${javaScriptEnabled ? "with" : "without"} scripts`, async () => {
+    const page = await signedIn({}, { javaScriptEnabled });
+    await page.getByLabel("Find a customer").fill("fanovn lindenridge");
+    await press(page, "Search");
+    await see(page, "similar spellings");
+    await follow(page, "Fanoven Lindenridge");
+    await see(page, "Preferences");
+
+    await follow(page, "Identity");
+    await page.getByLabel("First identifier").selectOption({ label: EMAIL });
+    await page.getByLabel("Second identifier").selectOption({ label: PHONE });
+    await press(page, "Explain");
+    const link = page.getByRole("group", { name: "Path" }).getByRole("row").filter({ hasText: PHONE });
+    await see(link, "Used by this customer");
+
+    await follow(link, "Separate…");
+    await see(page, "Then: 2 profiles");
+    assert.equal(await profileId(PHONE), await profileId(EMAIL), "a preview changes nothing");
+    await page.getByLabel("Reason").fill("a mistyped number");
+    await press(page, "Apply the decision");
+    await see(page, "The decision is in force.");
+    assert.notEqual(await profileId(PHONE), await profileId(EMAIL));
+    await press(page, "Undo");
+    await see(page, "The decision is undone.");
+    assert.equal(await profileId(PHONE), await profileId(EMAIL));
+  });
+}
+
+test("the keyboard alone searches while typing, and opens a timeline", async () => {
+  const keys = async (...names) => {
+    for (const name of names) await page.keyboard.press(name);
+  };
+  await page.goto(CONSOLE);
+  await page.locator("input:focus").waitFor();
+  await page.keyboard.type("lindenridge fanoven");
+  await page.waitForURL(/q=lindenridge\+fanoven&/);
+  assert.match(await page.getByRole("status").textContent(), /\d+ customer/);
+  await keys("ArrowDown", "Enter");
+  await page.waitForURL(/customers/);
+  await keys("Tab");
+  assert.equal(await page.locator(":focus").innerText(), "Skip to the content");
+  await keys("Enter", "Tab", "Tab", "Enter");
+  await page.waitForURL(/timeline/);
+});
+
+test("a timeline scrolls to its end, and keeps its filters", async () => {
+  const day = (number) => new Date(Date.UTC(2025, 0, 1 + number, 12)).toISOString();
+  await send(...Array.from({ length: 240 }, (_, number) => ({
+    type: "track", userId: "long", messageId: `long-${number}`, event: `Step ${number}`,
+    timestamp: day(number), context: { channel: number % 2 ? "web" : "chat" },
+  })));
+  await open(page, customer("user_id:long", "/timeline"), "Step 239");
+  await page.getByLabel("Channel").selectOption("chat");
+  await page.waitForURL(/channel=chat/);
+  const events = page.locator("#items strong");
+  for (const count of [100, 120]) {
+    await events.last().scrollIntoViewIfNeeded();
+    await events.nth(count - 1).waitFor();
+  }
+  const expected = Array.from({ length: 120 }, (_, number) => `Step ${238 - 2 * number}`);
+  assert.deepEqual(await events.allTextContents(), expected);
+  await page.getByLabel("To", { exact: true }).fill("2025-01-03");
+  await see(page, /^2 interactions/);
+});
+
+test("a decided case leaves its queue, and returns with the undo", async () => {
+  const first = () => page.locator("#items > li").first().innerText();
+  for (const [path, decision] of [["/review/hubs", "Block…"], ["/review", "Keep apart…"], ["/review", "Merge…"]]) {
+    await open(page, path, decision);
+    const before = await first();
+    await follow(page, decision);
+    await page.getByLabel("Reason").fill("ticket 4711");
+    await press(page, "Apply the decision");
+    await see(page, "The decision is in force.");
+    assert.notEqual(await first(), before);
+    await follow(page, "Decisions");
+    await see(page, "ticket 4711");
+    await press(page, "Undo");
+    await see(page, "The decision is undone.");
+    await open(page, path, decision);
+    assert.equal(await first(), before);
+  }
+  await open(page, "/review/merges", "by a decision");
+  assert.match(await first(), /split by an undo/);
+});
+
+test("a message gets its verdict, and the profile follows the feed", async () => {
+  await open(page, "/try", "Send");
+  await press(page, "Send");
+  await see(page, "Accepted.");
+  await page.locator("#feed li").first().waitFor();
+  await api("POST", "/v1/identify", { userId: "console-example", traits: { city: "Elsewhere" } });
+  await see(page, "Elsewhere");
+  await assertUsable(page);
+  await press(page, "Send");
+  await see(page, "Duplicate.");
+  await follow(page, "Mistake");
+  await page.waitForURL(/Mistake/);
+  await press(page, "Send");
+  await see(page, "Rejected.");
+  await open(page, "/sources", "missing event");
+});
+
+test("errors are pages, and a lost connection is reported", async () => {
+  const { hubs } = await api("GET", "/v1/identity/hubs");
+  for (const [path, status, text] of [
+    ["/nothing", 404, "Unknown page"],
+    [customer("user_id:u-absent"), 404, "is unknown"],
+    ["/review?page=x", 400, "Invalid page"],
+    [customer(hubs[0].id), 409, "who used it"],
+  ]) {
+    assert.equal((await page.goto(CONSOLE + path)).status(), status, path);
+    await see(page, text);
+  }
+  await assertUsable(page);
+  await page.goto(CONSOLE);
+  await page.context().setOffline(true);
+  await page.getByLabel("Find a customer").fill("ada");
+  await see(page, "The node does not respond.");
+});

@@ -1,0 +1,118 @@
+//! The console in a real browser. This file starts the nodes, and `tests/console` has the scripts.
+//!
+//! `make console` installs the tools; without them the tests are skipped.
+
+#![allow(clippy::unwrap_used)]
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use acquaint_testing::{
+    Host, Server, ServerOptions, TOKEN, binary, form_cluster, repository, run_command, skip,
+};
+
+const OPTIONS: ServerOptions = ServerOptions {
+    anchors_groups: 2,
+    cache_bytes: 128 << 20,
+    disk_free_bytes_min: 64 << 20,
+    sections: "",
+    workspace: "audit = { reads = 1.0 }",
+};
+
+/// Chromium with its driver.
+struct Browser {
+    tools: PathBuf,
+    chromium: &'static str,
+}
+
+impl Browser {
+    fn find(test: &str) -> Option<Self> {
+        let cache = std::env::var_os("ACQUAINT_TEST_SDK_DIR").map(PathBuf::from);
+        let home = PathBuf::from(std::env::var_os("HOME").unwrap_or_default());
+        let tools = cache.unwrap_or(home.join(".cache/acquaint/sdk")).join("console");
+        let mut programs = ["/usr/bin/chromium", "/usr/bin/google-chrome"].into_iter();
+        match programs.find(|program| Path::new(program).is_file()) {
+            Some(chromium) if tools.join("installed").is_file() => Some(Self { tools, chromium }),
+            _ => {
+                skip(test, "Chromium or its driver is not installed; run `make console`");
+                None
+            }
+        }
+    }
+
+    /// Runs a script against these nodes, and prints its output.
+    fn run(&self, script: &str, nodes: &[Server]) {
+        let addresses: Vec<String> = nodes.iter().map(|node| node.url("")).collect();
+        let output = Command::new("node")
+            .arg(repository().join("tests/console").join(script))
+            .env("CONSOLE_NODES", addresses.join(" "))
+            .env("CONSOLE_TOKEN", TOKEN)
+            .env("CONSOLE_TOOLS", &self.tools)
+            .env("CONSOLE_CHROMIUM", self.chromium)
+            .current_dir(repository().join("docs/pictures/console"))
+            .stdin(Stdio::null())
+            .output()
+            .unwrap();
+        println!("{}", String::from_utf8_lossy(&output.stdout));
+        assert!(output.status.success(), "{script}: {}", String::from_utf8_lossy(&output.stderr));
+        nodes.iter().for_each(Server::assert_no_panic);
+    }
+}
+
+/// Imports a sample. Without arguments it is that of the demo.
+fn load(node: &Server, arguments: &[&str]) {
+    let file = node.dir().join("sample.ndjson");
+    let file = file.to_str().unwrap();
+    let generated =
+        Command::new(binary()).args(["generate", "--out", file]).args(arguments).output();
+    assert!(generated.unwrap().status.success());
+    run_command(node, &["import", file]).unwrap();
+}
+
+async fn demo() -> [Server; 1] {
+    let node = Server::start(&OPTIONS).await;
+    load(&node, &[]);
+    [node]
+}
+
+/// The two running nodes of three. The one that founded the cluster is killed.
+async fn cluster_with_a_node_down(sample: &[&str]) -> [Server; 2] {
+    let mut nodes = [(); 3].map(|()| Server::prepare_at(Host::loopback_with_peers(), &OPTIONS));
+    form_cluster(&mut nodes.each_mut()).await.unwrap();
+    let [mut founder, running @ ..] = nodes;
+    // The killed node would lose its latest counts of sources.
+    load(&running[1], sample);
+    founder.kill_nine();
+    for node in &running {
+        // It succeeds once every group has a leader again.
+        node.export_strong().await;
+    }
+    running
+}
+
+#[tokio::test]
+async fn the_console_serves_its_users_and_resists_attacks() {
+    let Some(browser) = Browser::find("console") else { return };
+    let nodes = demo().await;
+    browser.run("demo.test.mjs", &nodes);
+    browser.run("attacks.test.mjs", &nodes);
+}
+
+#[tokio::test]
+async fn the_console_works_with_one_node_of_three_down() {
+    let Some(browser) = Browser::find("console on a cluster") else { return };
+    browser.run("cluster.test.mjs", &cluster_with_a_node_down(&["--customers", "300"]).await);
+}
+
+#[tokio::test]
+#[ignore = "writes into docs: make console-pictures"]
+async fn pictures() {
+    let browser = Browser::find("pictures").unwrap();
+    browser.run("screenshots.mjs", &cluster_with_a_node_down(&[]).await);
+}
+
+#[tokio::test]
+#[ignore = "a measurement: make bench-console"]
+async fn times() {
+    Browser::find("times").unwrap().run("times.mjs", &demo().await);
+}
