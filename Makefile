@@ -119,10 +119,29 @@ openapi: tools ## Test the API document with client generators, its page in Chro
 	@sh tests/openapi/install.sh
 	$(CARGO) test --locked -p acquaint-features -p acquaint-http --test surface openapi_ -- --nocapture
 
+CONSOLE_TEST = $(CARGO) test --locked -p acquaint-features -p acquaint-tests --test console -- --nocapture
+
+.PHONY: console-tools
+console-tools: tools
+	@sh deploy/install-tools.sh openapi
+	@sh tests/console/install.sh
+
+.PHONY: console
+console: console-tools ## Test the console in Chromium: pages, accessibility, attacks, a node down (installs it first)
+	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
+	$(CONSOLE_TEST)
+
+.PHONY: console-pictures
+console-pictures: console-tools program ## Take the pictures of docs/console.md
+	@sh deploy/install-tools.sh pictures
+	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored pictures
+	pngquant --force --strip --nofs --ext .png 64 docs/pictures/console/*.png
+
 .PHONY: observe
-observe: tools ## Test the alerts, and every query of the dashboards on three nodes (installs Prometheus)
+observe: tools ## Test the dashboards on three nodes, and the alerts with real faults (5 minutes; installs Prometheus)
 	@sh deploy/install-tools.sh observe
-	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test observability -- --nocapture
+	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
+	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test observability -- --nocapture --include-ignored --test-threads=1
 
 .PHONY: import-full
 import-full: build ## Import the whole omnichannel sample in several orders (minutes)
@@ -235,6 +254,10 @@ bench-fairness: build ## Measure a workspace while another one floods the node (
 bench-search: build ## Judge the search beside PostgreSQL, measure its lag and cost (BENCH_PROFILES=n, BENCH_ONLY=judged|node)
 	@sh deploy/install-tools.sh bench || echo "bench: PostgreSQL is not installed; it will be missing" >&2
 	$(CARGO) run --release --locked -p acquaint-benches --bin bench-search
+
+.PHONY: bench-console
+bench-console: console-tools program ## Measure each page of the console on the data of the demo
+	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored times
 
 .PHONY: bench-memory
 bench-memory: tools ## Measure computations in memory with their allocations (ONLY="fold render" selects some)

@@ -220,6 +220,9 @@ impl fmt::Display for ErrorCode {
 pub struct ErrorBody {
     /// The error.
     pub error: ErrorDetail,
+    /// The id of the request in the logs of the nodes.
+    #[serde(rename = "requestId", default, skip_serializing_if = "Option::is_none")]
+    pub request_id: Option<String>,
 }
 
 /// The error of a request, or of one key of a batch lookup.
@@ -255,7 +258,7 @@ impl ErrorDetail {
 impl ErrorBody {
     /// Creates a body with the documentation path of its code.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
-        Self { error: ErrorDetail::new(code, message) }
+        Self { error: ErrorDetail::new(code, message), request_id: None }
     }
 }
 

@@ -6,6 +6,7 @@
 //! - [`tracking`] has messages and their verdicts. A [`tracking::Message`] accepts the variations
 //!   between the SDKs.
 //! - [`profiles`] has profiles, timelines, explanations and facts.
+//! - [`review`] has the open cases of identity, recent merges, and the preview of a fact.
 //! - [`context`] has the context of a customer for a conversation.
 //! - [`search`] has the search for customers, and [`changes`] their changes and webhooks.
 //! - [`cluster`] has nodes, groups and consistency levels.
@@ -38,6 +39,7 @@ pub mod privacy;
 mod profile_key;
 pub mod profiles;
 mod read_options;
+pub mod review;
 pub mod search;
 mod service;
 mod service_error;

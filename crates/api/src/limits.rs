@@ -63,6 +63,10 @@ pub const SEARCH_PAGE_MAX: usize = 100;
 pub const SEARCH_PAGE_DEFAULT: usize = 20;
 /// The maximum number of facets of a search.
 pub const SEARCH_FACETS_MAX: usize = 10;
+/// The maximum size of a page of candidates, hubs or merges.
+pub const REVIEW_PAGE_MAX: usize = 100;
+/// The default size of such a page.
+pub const REVIEW_PAGE_DEFAULT: usize = 20;
 /// The minimum budget of a context.
 pub const CONTEXT_TOKENS_MIN: usize = 100;
 /// The maximum budget of a context.

@@ -15,10 +15,12 @@ use crate::cluster::{
 use crate::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use crate::privacy::{PolicyBody, PolicyRequest};
 use crate::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
-    HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage, TimelineQuery,
+    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
+    GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
+    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage,
+    TimelineQuery,
 };
+use crate::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use crate::search::{SearchBody, SearchRequest};
 use crate::tracking::{Report, SourcesBody};
 use crate::{ReadOptions, ServiceError};
@@ -76,6 +78,18 @@ pub trait Service: Send + Sync {
 
     /// Undoes an operator fact. Undoing a fact twice is not an error.
     fn undo_fact(&self, id: &str) -> impl Reply<()>;
+
+    /// Returns the effect that a fact would have, without stating it.
+    fn preview_fact(&self, statement: &FactStatement, at: &ReadOptions) -> impl Reply<PreviewBody>;
+
+    /// Returns a page of the refused links that no operator has decided on.
+    fn merge_candidates(&self, query: &ReviewQuery) -> impl Reply<MergeCandidatesBody>;
+
+    /// Returns a page of the hubs that no operator has decided on.
+    fn hubs(&self, query: &ReviewQuery) -> impl Reply<HubsBody>;
+
+    /// Returns a page of the recent merges and splits, latest first.
+    fn merges(&self, query: &ReviewQuery) -> impl Reply<MergesBody>;
 
     /// Returns a page of the changes of customers.
     fn changes(&self, query: &ChangesQuery) -> impl Reply<ChangesBody>;

@@ -35,6 +35,11 @@ pub enum ServiceError {
 }
 
 impl ServiceError {
+    /// An error with a code and a reason only.
+    pub fn refused(code: ErrorCode, message: impl Into<String>) -> Self {
+        Self::Refused { code, message: message.into(), retry_after: None, successors: None }
+    }
+
     /// The stable code of the error.
     pub fn code(&self) -> ErrorCode {
         match self {

@@ -2,8 +2,7 @@
 
 use std::path::PathBuf;
 
-use acquaint_node::Config;
-use acquaint_node::config::Override;
+use acquaint_node::config::{ConfigSources, Override};
 use clap::Args;
 
 /// The arguments that select and change a configuration.
@@ -18,13 +17,13 @@ pub(crate) struct ConfigSource {
 }
 
 impl ConfigSource {
-    /// The configuration from file, environment, `--set` and `more`, the last one winning.
-    pub(crate) fn load(&self, more: Vec<Override>) -> anyhow::Result<Config> {
+    /// The layers: file, environment, `--set` and `more`, the last one winning.
+    pub(crate) fn layers(&self, more: Vec<Override>) -> ConfigSources {
         let flags: Vec<Override> = self.overrides.iter().cloned().chain(more).collect();
         // The variables of Acquaint are UTF-8.
         let variables = std::env::vars_os().filter_map(|(name, value)| {
             Some((name.into_string().ok()?, value.into_string().ok()?))
         });
-        Ok(Config::load(self.config.as_deref(), variables, &flags)?)
+        ConfigSources { path: self.config.clone(), variables: variables.collect(), flags }
     }
 }

@@ -13,7 +13,7 @@ mod config_source;
 mod connect;
 mod exit;
 mod input;
-mod logging;
+mod supervisor;
 mod terminal;
 
 pub use arguments::Arguments;

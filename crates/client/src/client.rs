@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use acquaint_api::ReadOptions;
-use acquaint_api::cluster::AdmissionBody;
+use acquaint_api::cluster::{AdmissionBody, ProcessBody, ReloadBody};
 use reqwest::header::HeaderValue;
 use reqwest::{Method, RequestBuilder, Response, Url};
 use serde::de::DeserializeOwned;
@@ -102,6 +102,34 @@ impl Client {
         let request = self.authorized(Method::GET, &["v1", "profiles", key, "graph"]);
         let request = request.query(&[("format", "svg")]).query(&parameters(at));
         let text = self.call(request).await?.text().await;
+        text.map_err(|source| no_response(&self.base, source))
+    }
+
+    /// Returns the version, the settings and the latest problems of the node.
+    ///
+    /// # Errors
+    ///
+    /// Fails without the scope `cluster:admin`.
+    pub async fn process(&self) -> Result<ProcessBody, ClientError> {
+        self.read(self.authorized(Method::GET, &["v1", "node"])).await
+    }
+
+    /// Makes the node read its configuration file again.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file is invalid. Nothing has changed then.
+    pub async fn reload(&self) -> Result<ReloadBody, ClientError> {
+        self.read(self.authorized(Method::POST, &["v1", "node", "reload"])).await
+    }
+
+    /// Returns the metrics in the text format of Prometheus.
+    ///
+    /// # Errors
+    ///
+    /// Fails while the node is starting.
+    pub async fn metrics(&self) -> Result<String, ClientError> {
+        let text = self.call(self.request(Method::GET, &["metrics"])).await?.text().await;
         text.map_err(|source| no_response(&self.base, source))
     }
 

@@ -19,6 +19,7 @@ mod calls;
 mod certificates;
 mod client;
 mod error;
+mod review;
 mod service;
 
 pub use certificates::ClientCertificates;

@@ -10,10 +10,12 @@ use acquaint_api::cluster::{
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
-    HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage, TimelineQuery,
+    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
+    GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
+    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage,
+    TimelineQuery,
 };
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::tracking::{Report, SourcesBody};
 use acquaint_api::{NdjsonStream, ReadOptions, Service, ServiceError};
@@ -66,6 +68,10 @@ service! {
     fn facts() -> FactsBody;
     fn state_fact(fact: &FactRequest) -> FactBody;
     fn undo_fact(id: &str) -> ();
+    fn preview_fact(statement: &FactStatement, at: &ReadOptions) -> PreviewBody;
+    fn merge_candidates(query: &ReviewQuery) -> MergeCandidatesBody;
+    fn hubs(query: &ReviewQuery) -> HubsBody;
+    fn merges(query: &ReviewQuery) -> MergesBody;
     fn changes(query: &ChangesQuery) -> ChangesBody;
     fn webhooks() -> WebhooksBody;
     fn create_webhook(webhook: &NewWebhookBody) -> WebhookSecretBody;

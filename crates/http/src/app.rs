@@ -10,12 +10,9 @@ use crate::failure::Failure;
 use crate::metrics::Metrics;
 use crate::request::exports::{Exports, Place};
 use crate::request::permits::{Permits, Taken};
+use crate::request::traces::RequestLog;
 use crate::server::Options;
 use crate::server::clients::Rank;
-
-/// The bytes of one permit. A call can acquire at most `u32::MAX` permits, so a permit is a
-/// kibibyte.
-const PERMIT_BYTES: usize = 1_024;
 
 const OVERLOADED: &str = "the node is overloaded: repeat the request later";
 
@@ -29,6 +26,7 @@ pub(crate) struct Shared {
     pub(crate) resource: Option<ProtectedResource>,
     pub(crate) options: Options,
     pub(crate) metrics: Metrics,
+    pub(crate) log: RequestLog,
     exports: Arc<Exports>,
     /// The requests that wait for changes.
     waits: Arc<Exports>,
@@ -46,16 +44,26 @@ impl std::ops::Deref for App {
 
 impl App {
     pub(crate) fn new(node: Arc<Node>, options: Options) -> Result<Self, prometheus::Error> {
-        Ok(Self(Arc::new(Shared {
+        let shared = Arc::new(Shared {
+            log: RequestLog::new(node.config().log.slow_request_ms),
             resource: ProtectedResource::of(&node.config().oauth),
-            access: NodeAccess::new(node, options.bootstrap_auth.clone()),
+            access: NodeAccess::new(Arc::clone(&node), options.bootstrap_auth.clone()),
             metrics: Metrics::new()?,
             exports: Exports::new(options.exports_in_flight_max),
             waits: Exports::new(options.waits_in_flight_max),
             requests: Permits::new(options.requests_in_flight_max),
-            bodies: Permits::new(options.body_bytes_in_flight_max / PERMIT_BYTES),
+            bodies: Permits::new(options.body_bytes_in_flight_max),
             options,
-        })))
+        });
+        let app = Arc::downgrade(&shared);
+        node.on_reload(move |config| {
+            let Some(app) = app.upgrade() else { return };
+            let options = Options::of(config);
+            app.requests.resize(options.requests_in_flight_max);
+            app.bodies.resize(options.body_bytes_in_flight_max);
+            app.log.set_slow_ms(config.log.slow_request_ms);
+        });
+        Ok(Self(shared))
     }
 
     /// Reserves memory for the first `bytes` of a body, or sheds the request.
@@ -65,7 +73,7 @@ impl App {
         taken: &mut Taken,
         bytes: usize,
     ) -> Result<(), Failure> {
-        match self.bodies.take(rank, taken, bytes.div_ceil(PERMIT_BYTES)) {
+        match self.bodies.take(rank, taken, bytes) {
             true => Ok(()),
             false => Err(self.shed("body_bytes_in_flight_max")),
         }

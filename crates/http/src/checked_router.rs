@@ -9,6 +9,7 @@
 //! | tracking | yes | | yes | yes |
 //! | bounded | reads, for configured origins | yes | yes | yes |
 //! | administrative | | yes | | yes |
+//! | console | | yes | by page | yes |
 //! | public | | | | |
 //!
 //! - All checks are in one function. Each middleware layer of the framework would box a future and
@@ -25,6 +26,7 @@ use std::time::Instant;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
+use acquaint_telemetry::spans::Served;
 use axum::Router;
 use axum::body::HttpBody;
 use axum::extract::Request;
@@ -38,9 +40,10 @@ use crate::app::App;
 use crate::compression;
 use crate::failure::{Failure, TrackingFailure};
 use crate::request::arrival::{self, Arrived};
+use crate::request::traces;
 use crate::route_table::{Class, RouteTable};
 use crate::router;
-use crate::routes::tracking;
+use crate::routes::{console, tracking};
 use crate::server::clients::{Client, Rank, Work};
 
 /// The router of a node, with the checks and metrics around it.
@@ -60,6 +63,7 @@ impl CheckedRouter {
         let work = client.work();
         let route = self.routes.at(request.uri().path());
         let method = request.method().clone();
+        let parent = traces::parent(request.headers());
         let began = Instant::now();
         let in_flight = InFlight::begin(&self.app.metrics.in_flight);
         let is_gzip_accepted = compression::is_accepted(request.headers());
@@ -91,7 +95,10 @@ impl CheckedRouter {
         }
         drop(in_flight);
         let metrics = &self.app.metrics;
-        route.count(metrics, &method, response.status(), began.elapsed());
+        let (status, took) = (response.status(), began.elapsed());
+        route.count(metrics, &method, status, took);
+        let (method, status) = (method.as_str(), status.as_u16());
+        self.app.log.record(&Served { parent, method, route: &route.label, status, took });
         response
     }
 
@@ -122,7 +129,7 @@ impl CheckedRouter {
         })?;
         if class == Class::Tracking {
             tracking::cors::allow(response.headers_mut());
-        } else if response.status().is_success() {
+        } else if class != Class::Console && response.status().is_success() {
             // These routes need a token.
             client.raise(Rank::Trusted);
         }
@@ -137,14 +144,21 @@ impl CheckedRouter {
         client: &Client,
         work: &Work<'_>,
     ) -> Result<(Rank, Arrived), Failure> {
+        let login =
+            (class == Class::Console).then(|| self.app.access.console_rank(request.headers()));
+        if let Some(rank) = login {
+            client.raise(rank);
+        }
         if request.body().is_end_stream() {
             // It takes a permit only for a moment, unless its credential is valid.
             return Ok((Rank::Trusted, Arrived::without_body(request)));
         }
-        let rank = self.app.access.rank(request.headers());
+        let rank = login.unwrap_or_else(|| self.app.access.rank(request.headers()));
         client.raise(rank);
         let bytes_max = match class {
             Class::Tracking => tracking::body_bytes_max(request.uri().path()),
+            // The token of a login is in its form.
+            Class::Console => Some(acquaint_console::FORM_BYTES_MAX),
             _ => (rank > Rank::Unknown).then_some(BODY_BYTES_MAX),
         };
         let Some(bytes_max) = bytes_max else {
@@ -171,6 +185,9 @@ impl CheckedRouter {
 impl Class {
     /// The error response in the form of the class.
     fn refusal(self, failure: Failure) -> Response {
+        if self == Self::Console {
+            return console::refusal(failure);
+        }
         if self != Self::Tracking {
             return failure.into_response();
         }

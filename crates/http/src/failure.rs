@@ -12,6 +12,7 @@ use acquaint_api::limits::RETRY_AFTER_SECONDS_MAX;
 use acquaint_api::tracking::Rejection;
 use acquaint_api::{ErrorBody, ErrorCode, ServiceError, Successors};
 use acquaint_node::config::Scope;
+use acquaint_telemetry::Trace;
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -62,6 +63,7 @@ impl Failure {
 impl IntoResponse for Failure {
     fn into_response(self) -> Response {
         let mut body = ErrorBody::new(self.code, self.message.as_ref());
+        body.request_id = request_id();
         body.error.successors = self.successors.as_deref().cloned();
         let mut response = self.respond(self.code.status(), body);
         let challenge = match self.missing_scope {
@@ -118,6 +120,8 @@ struct TrackingErrorBody<'a> {
     /// The reason of a rejection, else the code. Some SDKs print only this member.
     error: &'a str,
     docs: String,
+    #[serde(rename = "requestId", skip_serializing_if = "Option::is_none")]
+    request_id: Option<String>,
 }
 
 impl<F: Into<Failure>> From<F> for TrackingFailure {
@@ -148,7 +152,12 @@ impl IntoResponse for TrackingFailure {
             message,
             error: self.reason.unwrap_or(code.as_str()),
             docs: code.docs(),
+            request_id: request_id(),
         };
         self.failure.respond(status, body)
     }
+}
+
+fn request_id() -> Option<String> {
+    Trace::current().id().map(|id| id.to_string())
 }

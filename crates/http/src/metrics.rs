@@ -9,8 +9,9 @@ use prometheus::{
 };
 
 /// The upper bounds of the buckets of the request duration, in seconds.
-const SECONDS_BUCKETS: [f64; 12] =
-    [0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0, 30.0];
+const SECONDS_BUCKETS: [f64; 14] = [
+    0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0, 30.0,
+];
 
 /// The metrics of one server.
 #[derive(Debug)]
@@ -89,6 +90,9 @@ impl Metrics {
     }
 
     fn register(&self) -> Result<(), prometheus::Error> {
+        #[cfg(target_os = "linux")]
+        self.registry
+            .register(Box::new(prometheus::process_collector::ProcessCollector::for_self()))?;
         self.registry.register(Box::new(self.requests.clone()))?;
         self.registry.register(Box::new(self.seconds.clone()))?;
         self.registry.register(Box::new(self.in_flight.clone()))?;

@@ -39,6 +39,8 @@ pub(crate) enum Class {
     Bounded,
     /// Cluster administration, available on an overloaded node.
     Administrative,
+    /// The web console. Its credential is a cookie, and its handler takes the permits.
+    Console,
     /// Health, metrics, documentation, and unknown paths.
     Public,
 }
@@ -46,7 +48,7 @@ pub(crate) enum Class {
 impl Class {
     /// Whether a node without access keys rejects foreign web pages.
     pub(crate) fn is_guarded(self) -> bool {
-        matches!(self, Self::Bounded | Self::Administrative)
+        matches!(self, Self::Bounded | Self::Administrative | Self::Console)
     }
 
     /// Whether a request requires a ready node and a permit.
@@ -69,6 +71,7 @@ impl RouteTable {
         table.add(Class::Bounded, documented(&routes::bounded()));
         table.add(Class::Bounded, routes::undocumented::PATHS);
         table.add(Class::Administrative, documented(&routes::administrative()));
+        table.add(Class::Console, routes::console::PATHS);
         table.add(Class::Public, documented(&routes::public()));
         table.add(Class::Public, routes::undocumented::OAUTH_PATHS);
         table.add(Class::Public, routes::TRY_IT_OUT_PATHS);
@@ -99,7 +102,7 @@ fn documented(router: &OpenApiRouter<App>) -> Vec<String> {
 /// One route.
 pub(crate) struct Route {
     pub(crate) class: Class,
-    label: String,
+    pub(crate) label: String,
     seconds: OnceLock<Histogram>,
     /// The counters by method and status.
     answered: [[OnceLock<IntCounter>; STATUSES.len()]; METHODS.len()],

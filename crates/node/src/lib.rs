@@ -45,6 +45,7 @@ mod replica;
 mod search;
 mod service;
 mod startup;
+mod test_delays;
 mod version;
 mod worker;
 

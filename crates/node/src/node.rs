@@ -22,13 +22,13 @@ use acquaint_search::SearchIndex;
 use acquaint_storage::row::{FeedPosition, NodeRow};
 use acquaint_storage::{GroupId, SlotMap, Store, View};
 use acquaint_transport::TcpTransport;
+use arc_swap::ArcSwap;
 use parking_lot::Mutex;
-use prometheus::IntGaugeVec;
 use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
 
 use crate::audit::Audit;
-use crate::ingest::quotas::stored_bytes;
+use crate::config::Reloads;
 use crate::ingest::{Gather, QuotaRates, Rates, Shares, SourceCounts};
 use crate::metrics::Metrics;
 use crate::read::answer_cache::AnswerCache;
@@ -37,7 +37,7 @@ use crate::replica::Replica;
 use crate::replica::serving_rules::{Epochs, ServingState};
 use crate::replica::workspaces::{Workspace, Workspaces};
 use crate::search::directory;
-use crate::worker::{RunningWorker, Worker, identity_steps};
+use crate::worker::{RunningWorker, Worker};
 use crate::{Config, Error};
 
 /// The name of the workspace that exists if none is configured.
@@ -51,13 +51,14 @@ const LAST_WRITES_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A running node.
 pub struct Node {
-    config: Config,
+    config: ArcSwap<Config>,
+    pub(crate) reloads: Mutex<Reloads>,
     row: NodeRow,
     replica: Replica<TokioRuntime>,
     /// The queues of messages, one for each anchors group.
     pub(crate) gathers: Vec<Gather>,
     /// The rate limits of access keys.
-    pub(crate) rates: Rates,
+    pub(crate) rates: ArcSwap<Rates>,
     /// The used parts of the quotas of workspaces.
     pub(crate) quota_rates: QuotaRates,
     /// The messages in progress by workspace.
@@ -105,7 +106,7 @@ impl Node {
                 .is_enabled()
                 .then(|| Arc::new(Issuer::new(&oauth.issuer, &oauth.resource))),
             gathers: Gather::of_groups(&replica, config.ingest.entry_messages_max)?,
-            rates: Rates::new(&config.ingest),
+            rates: ArcSwap::from_pointee(Rates::new(&config.ingest)),
             quota_rates: QuotaRates::new(),
             shares: Shares::default(),
             source_counts: SourceCounts::new(replica.store.clone(), row.node),
@@ -116,7 +117,8 @@ impl Node {
                 .map_err(Error::Webhook)?,
             indexed: watch::Sender::new(FeedCursor::default()),
             audit: Audit::new(&config.audit, &config.workspaces),
-            config,
+            reloads: Mutex::new(Reloads::new(&config)),
+            config: ArcSwap::from_pointee(config),
             row,
             replica,
             transport,
@@ -198,54 +200,6 @@ impl Node {
     /// Returns the reason when a group cannot continue. The node must then be stopped.
     pub async fn failed(&self) -> String {
         self.replica.consensus.failed().await
-    }
-
-    /// The metrics, with current gauges.
-    pub fn metrics(&self) -> &Metrics {
-        self.replica.metrics.cluster.read(&self.replica.consensus);
-        if let Some(transport) = &self.transport {
-            self.replica.metrics.cluster.read_transport(transport);
-        }
-        for group in self.replica.consensus.groups() {
-            let (label, metrics) = (group.id().to_string(), &self.replica.metrics);
-            let label = [label.as_str()];
-            let gauge = |metric: &IntGaugeVec, value: u64| {
-                let value = i64::try_from(value).unwrap_or(i64::MAX);
-                metric.with_label_values(&label).set(value);
-            };
-            gauge(&metrics.applied_index, group.applied());
-            if let GroupId::Anchors(number) = group.id()
-                && let Ok(rows) = self.replica.waiting_rows(number)
-            {
-                gauge(&metrics.outbox_waiting_rows, rows);
-            }
-        }
-        let stalled = self.replica.consensus.disk_stalled();
-        self.replica.metrics.disk_stall_seconds.set(stalled.map_or(0.0, |time| time.as_secs_f64()));
-        let waiting = i64::try_from(self.reads.waiting()).unwrap_or(i64::MAX);
-        self.replica.metrics.reads_waiting.set(waiting);
-        self.read_search_metrics();
-        let waiting = i64::try_from(self.audit.buffer.unwritten()).unwrap_or(i64::MAX);
-        self.replica.metrics.audit_waiting.set(waiting);
-        let all = self.replica.workspaces.all();
-        let size = |workspace: &Arc<Workspace>| {
-            let bytes = stored_bytes(self.store(), self.slot_map(), workspace.id).ok()?;
-            Some((workspace.name.clone(), bytes))
-        };
-        self.replica.metrics.set_stored_bytes(all.iter().filter_map(size).collect());
-        if let Ok(space) = self.replica.store.disk_space() {
-            let free = i64::try_from(space.free_bytes).unwrap_or(i64::MAX);
-            self.replica.metrics.disk_free_bytes.set(free);
-        }
-        if let Ok(pending) = identity_steps::pending_of_all(
-            &self.replica.store,
-            &self.replica.workspaces,
-            &self.replica.epochs,
-        ) {
-            let pending = i64::try_from(pending).unwrap_or(i64::MAX);
-            self.replica.metrics.identity_pending.set(pending);
-        }
-        &self.replica.metrics
     }
 
     /// The origin of the tokens in responses.
@@ -365,8 +319,12 @@ impl Node {
     }
 
     /// The configuration in force.
-    pub fn config(&self) -> &Config {
-        &self.config
+    pub fn config(&self) -> Arc<Config> {
+        self.config.load_full()
+    }
+
+    pub(crate) fn set_config(&self, config: Config) {
+        self.config.store(Arc::new(config));
     }
 
     pub(crate) fn store(&self) -> &Store {
@@ -433,7 +391,7 @@ impl Node {
 
     /// The longest wait of a request.
     pub(crate) fn wait_max(&self) -> Duration {
-        Duration::from_millis(self.config.ingest.wait_ms_max)
+        Duration::from_millis(self.config.load().ingest.wait_ms_max)
     }
 
     /// The workspace of a caller.

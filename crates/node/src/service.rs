@@ -20,10 +20,12 @@ use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::limits::BATCH_MESSAGES_MAX;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
-    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
-    HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage, TimelineQuery,
+    DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
+    GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
+    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage,
+    TimelineQuery,
 };
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
 use acquaint_api::{ErrorCode, ErrorDetail, NdjsonStream, ReadOptions, Service, ServiceError};
@@ -175,13 +177,13 @@ impl Service for NodeService {
         request: &SearchRequest,
         at: &ReadOptions,
     ) -> Result<SearchBody, ServiceError> {
-        let caller = self.caller(Scope::ProfilesRead)?;
+        let caller = self.reader(Scope::ProfilesRead, at.purpose.as_deref())?;
         let after = request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
         let at = ReadOptions { after: at.after.clone().or(after), ..at.clone() };
         let at = ReadGuarantee::try_from(at)?;
         self.node.ensure_fresh(&at).await?;
         self.node.ensure_indexed(&at).await?;
-        Ok(self.node.search(caller, request.clone()).await?)
+        Ok(self.node.search(&caller, request.clone()).await?)
     }
 
     async fn facts(&self) -> Result<FactsBody, ServiceError> {
@@ -194,6 +196,37 @@ impl Service for NodeService {
 
     async fn undo_fact(&self, id: &str) -> Result<(), ServiceError> {
         Ok(self.node.undo_fact(self.caller(Scope::FactsWrite)?, id).await?)
+    }
+
+    async fn preview_fact(
+        &self,
+        statement: &FactStatement,
+        at: &ReadOptions,
+    ) -> Result<PreviewBody, ServiceError> {
+        let caller = self.reader(Scope::FactsRead, at.purpose.as_deref())?;
+        self.wait_for(at).await?;
+        Ok(self.node.preview_fact(&caller, statement).await?)
+    }
+
+    async fn merge_candidates(
+        &self,
+        query: &ReviewQuery,
+    ) -> Result<MergeCandidatesBody, ServiceError> {
+        let caller = self.reader(Scope::FactsRead, query.at.purpose.as_deref())?;
+        self.wait_for(&query.at).await?;
+        Ok(self.node.list_candidates(&caller, query.page.as_deref(), query.limit).await?)
+    }
+
+    async fn hubs(&self, query: &ReviewQuery) -> Result<HubsBody, ServiceError> {
+        let caller = self.reader(Scope::FactsRead, query.at.purpose.as_deref())?;
+        self.wait_for(&query.at).await?;
+        Ok(self.node.list_hubs(&caller, query.page.as_deref(), query.limit).await?)
+    }
+
+    async fn merges(&self, query: &ReviewQuery) -> Result<MergesBody, ServiceError> {
+        let caller = self.reader(Scope::FactsRead, query.at.purpose.as_deref())?;
+        self.wait_for(&query.at).await?;
+        Ok(self.node.list_merges(&caller, query.page.as_deref(), query.limit).await?)
     }
 
     async fn changes(&self, query: &ChangesQuery) -> Result<ChangesBody, ServiceError> {

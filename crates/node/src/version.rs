@@ -2,3 +2,9 @@
 
 /// The version as other nodes and people see it.
 pub(crate) const PROGRAM: &str = env!("CARGO_PKG_VERSION");
+
+/// The commit that the program was built from, if the build has named it.
+pub(crate) const COMMIT: &str = match option_env!("ACQUAINT_COMMIT") {
+    Some(commit) => commit,
+    None => "unknown",
+};

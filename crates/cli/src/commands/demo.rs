@@ -12,7 +12,6 @@ use acquaint_api::context::ContextQuery;
 use acquaint_api::profiles::ProfileBody;
 use acquaint_api::{ProfileQuery, TimelineQuery};
 use acquaint_client::Client;
-use acquaint_node::config::{LogConfig, LogFormat};
 use acquaint_node::{Config, Node};
 use acquaint_sample::{Options, Sample, generate};
 use anyhow::{Context, bail, ensure};
@@ -24,10 +23,9 @@ use super::import::{self, Entry, Rejects};
 use super::serve;
 use crate::connect::url_flag;
 use crate::exit::{Exit, InvalidArguments};
-use crate::logging;
 use crate::terminal::{
-    Progress, fitted, grouped, interaction_text, name_of, padded, print, profile_text, program,
-    quoted,
+    Progress, fitted, grouped, interaction_text, name_of, open_in_browser, padded, print,
+    profile_text, program, quoted,
 };
 
 /// The variable that ends the demo after its checks.
@@ -74,7 +72,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         seed: arguments.seed,
     };
     options.check().map_err(InvalidArguments)?;
-    logging::start(&LogConfig { level: "warn".to_owned(), format: LogFormat::Text })?;
+    acquaint_telemetry::log::start("warn", false)?;
     prepare(&arguments.data_dir, arguments.fresh)?;
     let listener = listen(arguments.port).await?;
     let address = listener.local_addr()?;
@@ -108,6 +106,9 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         && !exits
     {
         print(&next_steps(client.address(), keys))?;
+        let console = format!("{}/console", client.address());
+        print(&format!("\nSee the customers in the console: {console}\n"))?;
+        open_in_browser(&console);
         tokio::select! {
             ended = &mut server => return ended?,
             () = serve::stopped() => {}

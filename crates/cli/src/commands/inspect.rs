@@ -62,7 +62,7 @@ impl From<FamilyName> for Family {
 pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let data_dir = match &arguments.data_dir {
         Some(path) => path.clone(),
-        None => arguments.source.load(Vec::new())?.data_dir,
+        None => arguments.source.layers(Vec::new()).load()?.0.data_dir,
     };
     let prefix =
         data_encoding::HEXLOWER_PERMISSIVE.decode(arguments.prefix.as_bytes()).map_err(|_| {

@@ -23,6 +23,8 @@ mod privacy;
 mod search;
 mod serve;
 mod sources;
+mod status;
+mod support_bundle;
 mod timeline;
 mod webhook;
 
@@ -57,6 +59,10 @@ pub(crate) enum Command {
     Identity(identity::Arguments),
     /// Serve tools to an agent on this machine (MCP over standard input and output)
     Mcp(mcp::Arguments),
+    /// Show the state of a node on one screen
+    Status(status::Arguments),
+    /// Collect settings, versions, status and recent errors of a node in one file
+    SupportBundle(support_bundle::Arguments),
     /// Create a cluster, change its members, show its status
     Cluster(cluster::Arguments),
     /// Create, list, rotate and revoke access keys
@@ -79,7 +85,7 @@ pub(crate) enum Command {
     Generate(generate::Arguments),
     /// Print keys and values of a store, opened read-only
     Inspect(inspect::Arguments),
-    /// Check a configuration without starting a node
+    /// Check, show, compare and reload a configuration
     Config(config::Arguments),
     /// Print the completion script of a shell
     Completions(completions::Arguments),
@@ -112,7 +118,9 @@ impl Command {
             Self::Bench(arguments) => bench::run(arguments).await,
             Self::Generate(arguments) => generate::run(arguments),
             Self::Inspect(arguments) => inspect::run(arguments),
-            Self::Config(arguments) => config::run(arguments),
+            Self::Config(arguments) => config::run(arguments).await,
+            Self::Status(arguments) => status::run(arguments).await,
+            Self::SupportBundle(arguments) => support_bundle::run(arguments).await,
             Self::Completions(arguments) => completions::run(&arguments),
         }
     }

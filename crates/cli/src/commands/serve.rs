@@ -2,24 +2,26 @@
 //!
 //! - The exit code is 0 after Ctrl-C or SIGTERM. It is another one after a failure of the node, so
 //!   that a supervisor restarts it; acknowledged writes survive that.
+//! - SIGHUP reloads the configuration.
 //! - The HTTP address responds at once: with the state of the start-up, with instructions while the
 //!   node belongs to no cluster, and then with the API.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_http::{Options, Server};
-use acquaint_node::config::{Override, listen_address};
+use acquaint_node::config::{LogFormat, Override, listen_address};
 use acquaint_node::{Config, Node, UnjoinedNode};
+use acquaint_telemetry::{log, spans};
 use clap::Args;
 use tokio::net::{TcpListener, TcpSocket};
-use tokio::signal::unix::{SignalKind, signal};
+use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use crate::config_source::ConfigSource;
 use crate::exit::{Exit, InvalidArguments, StartError};
-use crate::{logging, terminal};
+use crate::{supervisor, terminal};
 
 /// The connections that the system holds until the node accepts them. A burst fills the 128 of the
 /// standard library, and further clients then wait for a second.
@@ -55,8 +57,14 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         let key = key.to_owned();
         Some(Override { key, value })
     });
-    let config = arguments.source.load(flags.collect())?;
-    logging::start(&config.log)?;
+    // The signal ends a process without a handler. One that arrives during the start waits.
+    let hangups = signal(SignalKind::hangup())?;
+    let sources = arguments.source.layers(flags.collect());
+    let (config, settings) = sources.load()?;
+    log::start(&config.log.level, config.log.format == LogFormat::Json)?;
+    if !config.log.otlp_url.is_empty() {
+        spans::start(&config.log.otlp_url, config.log.otlp_percent)?;
+    }
     for warning in config.warnings() {
         tracing::warn!("{warning}");
     }
@@ -80,11 +88,24 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
             return Ok(Exit::Success);
         }
     };
+    node.set_config_sources(sources, settings);
+    server.open(Arc::clone(&node))?;
+    supervisor::notify("READY=1\nSTATUS=running");
+    tokio::spawn(reload_at(hangups, Arc::downgrade(&node)));
     if arguments.recover_keys {
         tokio::spawn(recover_keys(Arc::clone(&node)));
     }
     terminal::print(&format!("serving {url} (documentation and test page: {url}/docs)\n"))?;
     until_it_ends(&node, running).await
+}
+
+/// Reads the configuration again at each signal.
+async fn reload_at(mut signals: Signal, node: Weak<Node>) {
+    while let Some(node) = signals.recv().await.and_then(|()| node.upgrade()) {
+        if let Err(error) = node.reload() {
+            tracing::error!("{error}");
+        }
+    }
 }
 
 /// Prints a new token as soon as the cluster can store it.
@@ -117,11 +138,10 @@ async fn start(config: &Config, server: &Server, url: &str) -> anyhow::Result<Ar
              create a cluster:  {program} cluster init --url {url}\n\
              join a cluster:    {program} cluster join --url {url} --member {scheme}://<member>\n"
         ))?;
+        supervisor::notify("READY=1\nSTATUS=waiting for a cluster");
         server.form(unformed, config).await?;
     }
-    let node = Node::open(config.clone()).await?;
-    server.open(Arc::clone(&node))?;
-    Ok(node)
+    Ok(Node::open(config.clone()).await?)
 }
 
 /// Binds the address before the store is opened, so that a second start fails without touching it.
@@ -166,6 +186,7 @@ async fn until_it_ends(
     tokio::select! {
         ended = running => {
             node.shutdown().await;
+            spans::finish();
             ended?;
             Ok(Exit::Success)
         }
@@ -190,5 +211,6 @@ pub(crate) async fn stopped() {
         _ = interrupted.recv() => {}
         _ = terminated.recv() => {}
     }
+    supervisor::notify("STOPPING=1");
     tracing::info!("stopping: finishing requests in flight");
 }

@@ -1,5 +1,6 @@
 //! Output for people: texts, tables, profiles, numbers and progress.
 
+mod browser;
 mod interaction_text;
 mod numbers;
 mod profile_text;
@@ -11,6 +12,7 @@ mod text;
 mod values;
 mod width;
 
+pub(crate) use browser::open_in_browser;
 pub(crate) use interaction_text::interaction_text;
 pub(crate) use numbers::{ago, counted, grouped};
 pub(crate) use profile_text::{name_of, profile_text, withheld_text};

@@ -66,7 +66,7 @@ class ClaimedPreference(TypedDict):
 
 
 class _ConsentBody(TypedDict):
-    granted: bool  # Whether the consent is granted.
+    granted: bool  # Whether the consent is granted, and has not expired.
     purpose: str  # The purpose.
     source: str  # The write key or import that sent the value.
     time: str  # The time of the value, RFC 3339.
@@ -76,16 +76,21 @@ class ConsentBody(_ConsentBody, total=False):
     """The consent for a purpose."""
 
     claimed: Optional[ClaimedConsent]
+    expiresAt: Optional[str]  # The time at which the grant ends or has ended, RFC 3339.
 
 
-class ConsentRequest(TypedDict):
-    """The decision of a customer on a purpose."""
-
+class _ConsentRequest(TypedDict):
     granted: bool  # Whether the consent is granted.
 
 
+class ConsentRequest(_ConsentRequest, total=False):
+    """The decision of a customer on a purpose."""
+
+    expiresAt: Optional[str]  # The time at which a grant ends, RFC 3339.
+
+
 class _ContextBody(TypedDict):
-    asOf: str  # The time of the latest fact, RFC 3339.
+    asOf: str  # The position of this context.
     pending: bool  # Whether identity work on the customer is pending.
     tokens: int  # The number of tokens of the text or of the list, counted with `o200k_base`.
 
@@ -98,6 +103,7 @@ class ContextBody(_ContextBody, total=False):
     id: Optional[str]  # The profile id.
     leftOut: dict[str, int]  # The number of facts that the budget left out, by section.
     question: Optional[str]  # The question that tells the candidates apart.
+    replaced: list[str]  # The sections that replace those of the context in `since`.
     text: Optional[str]  # The facts as a text for a prompt.
 
 

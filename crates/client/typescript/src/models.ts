@@ -49,7 +49,8 @@ export interface ClaimedPreference {
 /** The consent for a purpose. */
 export interface ConsentBody {
   claimed?: ClaimedConsent | null;
-  /** Whether the consent is granted. */ granted: boolean;
+  /** The time at which the grant ends or has ended, RFC 3339. */ expiresAt?: string | null;
+  /** Whether the consent is granted, and has not expired. */ granted: boolean;
   /** The purpose. */ purpose: string;
   /** The write key or import that sent the value. */ source: string;
   /** The time of the value, RFC 3339. */ time: string;
@@ -57,18 +58,20 @@ export interface ConsentBody {
 
 /** The decision of a customer on a purpose. */
 export interface ConsentRequest {
+  /** The time at which a grant ends, RFC 3339. */ expiresAt?: string | null;
   /** Whether the consent is granted. */ granted: boolean;
 }
 
 /** The context of a customer. */
 export interface ContextBody {
-  /** The time of the latest fact, RFC 3339. */ asOf: string;
+  /** The position of this context. */ asOf: string;
   /** The customers that the key can mean. */ candidates?: CandidateBody[];
   /** The facts as a list, if `format` is `json`. */ facts?: ContextFact[] | null;
   /** The profile id. */ id?: string | null;
   /** The number of facts that the budget left out, by section. */ leftOut?: Record<string, number>;
   /** Whether identity work on the customer is pending. */ pending: boolean;
   /** The question that tells the candidates apart. */ question?: string | null;
+  /** The sections that replace those of the context in `since`. */ replaced?: string[];
   /** The facts as a text for a prompt. */ text?: string | null;
   /** The number of tokens of the text or of the list, counted with `o200k_base`. */ tokens: number;
 }

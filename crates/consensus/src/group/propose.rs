@@ -8,6 +8,7 @@
 
 use std::time::Duration;
 
+use acquaint_telemetry::Trace;
 use acquaint_transport::{CallError, Lane, NodeId};
 use bytes::Bytes;
 use openraft::errors::Fatal;
@@ -94,7 +95,8 @@ impl<R: Runtime> Group<R> {
         // Forwarded commands count against the local limit as well.
         let _reservation = self.reserve(command.len() as u64)?;
         let group = self.id();
-        let request = Request::Propose { group, command };
+        let requests = Trace::current().ids().map(|id| id.0).collect();
+        let request = Request::Propose { group, command, requests };
         match self.forward(leader, &request, within).await? {
             Answer::Applied { index, outcome } => Ok(Applied { index, outcome }),
             other => Err(self.unexpected_answer(other)),

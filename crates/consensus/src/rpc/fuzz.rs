@@ -62,7 +62,7 @@ fn requests() -> Vec<Request> {
         Request::Append { group, vote, previous: last, entries: entries(), committed: last },
         Request::Vote { group, vote, last, is_transfer: false, is_pre_vote: true },
         Request::TransferLeader { group, from: vote, to, last },
-        Request::Propose { group, command },
+        Request::Propose { group, command, requests: vec![u128::MAX] },
         Request::Change { group, change: Change::AddLearner { node: to, address: "b:1".into() } },
         Request::Change { group, change: Change::Promote { nodes: BTreeSet::from([to]) } },
         Request::ReadIndexes { groups: vec![GroupId::Registry, group], lease: true },

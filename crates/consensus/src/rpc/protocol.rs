@@ -37,8 +37,8 @@ pub(crate) enum Request {
     },
     /// Asks a follower to become the leader.
     TransferLeader { group: GroupId, from: VoteRow, to: NodeId, last: Option<PositionRow> },
-    /// Proposes a command to the leader.
-    Propose { group: GroupId, command: Bytes },
+    /// Proposes a command to the leader, for the requests of clients with these ids.
+    Propose { group: GroupId, command: Bytes, requests: Vec<u128> },
     /// Asks the leader for a change of the members of its group.
     Change { group: GroupId, change: Change },
     /// Asks a leader for the read indexes of its groups.

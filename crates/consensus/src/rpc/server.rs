@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use acquaint_storage::row::{EntryRow, PositionRow, VoteRow};
 use acquaint_storage::{GroupId, Manifest, codec};
+use acquaint_telemetry::{RequestId, Trace};
 use acquaint_transport::{Handler, Lane, NodeId};
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
@@ -123,7 +124,10 @@ impl<R: Runtime> Inner<R> {
                 request_vote(group, vote, last, is_transfer, is_pre_vote).await
             }
             Request::TransferLeader { from, to, last, .. } => transfer(group, from, to, last).await,
-            Request::Propose { command, .. } => self.propose(group, command).await,
+            Request::Propose { command, requests, .. } => {
+                let trace = Trace::of(requests.into_iter().map(RequestId));
+                trace.scope(self.propose(group, command)).await
+            }
             Request::Change { change, .. } => self.change(group, change).await,
             Request::Digest { index, .. } => Answer::Digest(group.state().digests.at(index)),
             Request::Compare { .. } => match group.compare_here().await {
@@ -167,8 +171,14 @@ impl<R: Runtime> Inner<R> {
         self.counters.forwards_received.add();
         let within = group.limits().propose_timeout;
         match group.propose_here(command, within).await {
-            Ok(applied) => Answer::Applied { index: applied.index, outcome: applied.outcome },
-            Err(error) => Answer::Refused(refusal(error)),
+            Ok(applied) => {
+                tracing::debug!(group = %group.id(), index = applied.index, "applied a forwarded command");
+                Answer::Applied { index: applied.index, outcome: applied.outcome }
+            }
+            Err(error) => {
+                tracing::debug!(group = %group.id(), %error, "refused a forwarded command");
+                Answer::Refused(refusal(error))
+            }
         }
     }
 

@@ -19,7 +19,7 @@ enum Forged {
     Append,
     Vote { group: GroupId, vote: VoteRow, last: Option<()>, transfer: bool, pre: bool },
     TransferLeader,
-    Propose { group: GroupId, command: Bytes },
+    Propose { group: GroupId, command: Bytes, requests: Vec<u128> },
     Change,
     ReadIndexes,
     Compare { group: GroupId },
@@ -87,7 +87,7 @@ fn forged_requests_change_nothing() {
         let (group, stranger) = (group(0), 9);
 
         let command = Bytes::from_static(b"forged");
-        let forged = Forged::Propose { group, command: command.clone() };
+        let forged = Forged::Propose { group, command: command.clone(), requests: Vec::new() };
         let refused = reason(send(&cluster, stranger, leader, forged).await);
         assert!(refused.contains("node 9 is not a member"), "{refused}");
         let refused = reason(send(&cluster, stranger, leader, Forged::Compare { group }).await);
@@ -110,7 +110,13 @@ fn forged_requests_change_nothing() {
         assert_eq!(cluster.nodes[&leader].counters().requests_refused.get(), 3);
 
         // The same command of a member is applied, so the forged requests are well-formed.
-        let answer = send(&cluster, other.0, leader, Forged::Propose { group, command }).await;
+        let answer = send(
+            &cluster,
+            other.0,
+            leader,
+            Forged::Propose { group, command, requests: Vec::new() },
+        )
+        .await;
         assert!(matches!(answer, Answer::Applied { .. }), "{answer:?}");
         send(&cluster, leader.0, victim, Forged::Diverged { group, index: 1 }).await;
         assert!(cluster.nodes[&victim].failure().is_some(), "the leader is believed");

@@ -2,6 +2,7 @@
 
 mod bootstrap_auth;
 mod caller;
+mod console_login;
 mod credentials;
 mod node_access;
 mod protected_resource;

@@ -21,7 +21,7 @@ use crate::server::clients::Rank;
 /// or a [`ClusterAccess`], and both exist only for a request with a valid credential.
 #[derive(Clone)]
 pub(crate) struct NodeAccess {
-    node: Arc<Node>,
+    pub(super) node: Arc<Node>,
     bootstrap_auth: BootstrapAuth,
 }
 
@@ -46,8 +46,8 @@ impl NodeAccess {
     }
 
     /// The metrics of the node, which are public.
-    pub(crate) fn metrics(&self) -> &Registry {
-        self.node.metrics().registry()
+    pub(crate) async fn metrics(&self) -> &Registry {
+        self.node.metrics().await.registry()
     }
 
     /// The rank of the credential of a request.

@@ -15,7 +15,8 @@ use axum::response::{IntoResponse, Response};
 
 /// The path of the only read with the method POST.
 const BATCH_LOOKUP: &str = "/v1/profiles/lookup";
-const EXPOSED: &str = "acquaint-age-ms, acquaint-consistency, acquaint-position, etag, retry-after";
+const EXPOSED: &str =
+    "acquaint-age-ms, acquaint-consistency, acquaint-position, etag, retry-after, x-request-id";
 
 /// The origin of a page that may see the response. `None` for writes and for other origins.
 pub(crate) fn reader(origins: &[String], request: &Request) -> Option<HeaderValue> {
@@ -43,7 +44,7 @@ pub(crate) fn preflight(path: &str) -> Response {
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static(methods));
     let sent = HeaderValue::from_static(
-        "acquaint-identity-hash, acquaint-reason, acquaint-user, authorization, content-type, if-none-match",
+        "acquaint-identity-hash, acquaint-reason, acquaint-user, authorization, content-type, if-none-match, traceparent, tracestate",
     );
     headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, sent);
     headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static("3600"));

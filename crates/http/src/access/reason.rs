@@ -13,13 +13,17 @@ pub(super) fn of(headers: &HeaderMap) -> Result<String, Failure> {
     let Some(value) = headers.get(REASON) else {
         return Ok(String::new());
     };
-    let text = std::str::from_utf8(value.as_bytes()).ok().map(str::trim);
+    checked("header `Acquaint-Reason`", value.as_bytes())
+}
+
+/// A reason as the audit log accepts it. An error has the `name` of its place in the request.
+pub(super) fn checked(name: &str, reason: &[u8]) -> Result<String, Failure> {
+    let text = std::str::from_utf8(reason).ok().map(str::trim);
     let is_valid =
         |text: &&str| text.len() <= FACT_TEXT_BYTES_MAX && !text.chars().any(char::is_control);
     text.filter(is_valid).map(str::to_owned).ok_or_else(|| {
         let message = format!(
-            "invalid header `Acquaint-Reason`: expected printable UTF-8 of at most \
-             {FACT_TEXT_BYTES_MAX} bytes"
+            "invalid {name}: expected printable UTF-8 of at most {FACT_TEXT_BYTES_MAX} bytes"
         );
         Failure::new(ErrorCode::InvalidRequest, message)
     })

@@ -78,6 +78,7 @@ fn body(method: &str, path: &str) -> Option<Value> {
         ("put", "/v1/privacy") => {
             json!({"policy": "[purpose.support]\nfields = [\"traits\", \"interactions\"]\n"})
         }
+        ("post", "/v1/identity/preview") => json!({"kind": "split", "key": PHONE}),
         ("post", "/v1/identity/rebuild") => json!({}),
         ("post", "/v1/identity/rules") => {
             json!({"epoch": 1, "author": "data team", "reason": "try the first rules again"})

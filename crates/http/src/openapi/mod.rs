@@ -27,6 +27,9 @@ pub(crate) struct TrackingError {
     error: String,
     /// The path of the documentation of the code.
     docs: String,
+    /// The id of the request in the logs of the nodes.
+    #[schema(rename = "requestId")]
+    request_id: Option<String>,
 }
 
 /// The whole document.

@@ -7,6 +7,7 @@ mod consistency;
 pub(crate) mod exports;
 pub(crate) mod extract;
 pub(crate) mod permits;
+pub(crate) mod traces;
 
 pub(crate) use consistency::{Freshness, NoParameters, PURPOSE, ReadParameters, ReadQuery};
 pub(crate) use extract::{JsonBody, Parameters, Segment};

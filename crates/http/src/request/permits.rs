@@ -9,58 +9,68 @@
 //! Callers with a token or the key of a server thus always have a quarter, whatever others send.
 
 use std::sync::Arc;
-
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::server::clients::Rank;
+
+/// The permits in use by callers of each rank and those below it, highest rank first.
+type Used = [AtomicUsize; 3];
 
 /// The permits of one resource.
 #[derive(Debug)]
 pub(crate) struct Permits {
-    /// For callers of each rank and those below it, highest rank first.
-    shares: [Arc<Semaphore>; 3],
+    count: AtomicUsize,
+    used: Arc<Used>,
 }
 
-/// Some permits, which are released when this is dropped.
+/// Some permits of one resource, which are released when this is dropped.
 #[derive(Debug, Default)]
 pub(crate) struct Taken {
-    count: usize,
-    permits: [Option<OwnedSemaphorePermit>; 3],
+    counts: [usize; 3],
+    of: Option<Arc<Used>>,
 }
 
 impl Permits {
     pub(crate) fn new(count: usize) -> Self {
-        let permits =
-            |count: usize| Arc::new(Semaphore::new(count.clamp(1, Semaphore::MAX_PERMITS)));
-        let quarter = count.div_ceil(4);
-        let most = (count - count / 4).max(quarter);
-        Self { shares: [permits(count), permits(most), permits(quarter)] }
+        Self { count: count.into(), used: Arc::default() }
+    }
+
+    /// Changes the number of permits. Those in use stay valid.
+    pub(crate) fn resize(&self, count: usize) {
+        self.count.store(count, Ordering::Relaxed);
     }
 
     /// Takes permits until there are `count` of them, without waiting. Returns false if there are
     /// too few.
     pub(crate) fn take(&self, rank: Rank, taken: &mut Taken, count: usize) -> bool {
-        let more = count.saturating_sub(taken.count);
-        let Ok(permits) = u32::try_from(more) else { return false };
-        if permits == 0 {
-            return true;
-        }
+        let all = self.count.load(Ordering::Relaxed).max(1);
+        let limits = [all, all - all / 4, all.div_ceil(4)];
         let shares = match rank {
             Rank::Trusted => 1,
             Rank::Public => 2,
             Rank::Unknown => 3,
         };
-        for (semaphore, held) in self.shares.iter().zip(&mut taken.permits).take(shares) {
-            let Ok(permit) = Arc::clone(semaphore).try_acquire_many_owned(permits) else {
+        taken.of.get_or_insert_with(|| Arc::clone(&self.used));
+        for ((used, limit), held) in
+            self.used.iter().zip(limits).zip(&mut taken.counts).take(shares)
+        {
+            let more = count.saturating_sub(*held);
+            let add = |used: usize| used.checked_add(more).filter(|sum| *sum <= limit);
+            if more > 0 && used.fetch_update(Ordering::Relaxed, Ordering::Relaxed, add).is_err() {
                 return false;
-            };
-            match held {
-                Some(held) => held.merge(permit),
-                None => *held = Some(permit),
             }
+            *held += more;
         }
-        taken.count = count;
         true
+    }
+}
+
+impl Drop for Taken {
+    fn drop(&mut self) {
+        let shares = self.of.iter().flat_map(|used| used.iter()).zip(self.counts);
+        for (used, held) in shares.filter(|(_, held)| *held > 0) {
+            used.fetch_sub(held, Ordering::Relaxed);
+        }
     }
 }
 
@@ -85,5 +95,11 @@ mod tests {
         drop((unknown, public, trusted));
         assert_eq!(count(Rank::Public).len(), 6);
         assert_eq!(count(Rank::Trusted).len(), 8);
+
+        let in_use = count(Rank::Public);
+        permits.resize(4);
+        assert_eq!(count(Rank::Trusted).len(), 0);
+        drop(in_use);
+        assert_eq!(count(Rank::Trusted).len(), 4);
     }
 }

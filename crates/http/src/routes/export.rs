@@ -80,7 +80,8 @@ pub(super) fn lines(
 
 /// The error as the last line of an export.
 fn error_line(error: &Error) -> Bytes {
-    let mut line = serde_json::to_vec(&ErrorBody { error: error.detail() }).unwrap_or_default();
+    let mut line = serde_json::to_vec(&ErrorBody { error: error.detail(), request_id: None })
+        .unwrap_or_default();
     line.push(b'\n');
     line.into()
 }

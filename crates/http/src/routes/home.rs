@@ -4,7 +4,8 @@ use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 
 /// The links of the page, with a description.
-const LINKS: [(&str, &str); 4] = [
+const LINKS: [(&str, &str); 5] = [
+    ("/console", "customers, merges and the cluster, for people"),
     ("/docs/", "documentation and test page of the API"),
     ("/openapi.json", "the API for client generators"),
     ("/health/ready", "health of the node"),

@@ -4,6 +4,7 @@ mod agents;
 mod audit;
 mod changes;
 mod cluster;
+pub(crate) mod console;
 mod context;
 mod docs;
 mod explain;
@@ -14,12 +15,14 @@ mod home;
 mod identity;
 mod keys;
 mod lookup;
+mod node;
 mod preferences;
 mod privacy;
 mod profiles;
+mod review;
 mod rules;
 mod search;
-mod service;
+pub(crate) mod service;
 mod sources;
 mod timeline;
 pub(crate) mod tracking;
@@ -59,6 +62,10 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(rules::switch))
         .routes(routes!(identity::evidence))
         .routes(routes!(identity::doctor))
+        .routes(routes!(review::list_candidates))
+        .routes(routes!(review::list_hubs))
+        .routes(routes!(review::list_merges))
+        .routes(routes!(review::preview_fact))
         .routes(routes!(export::export))
         .routes(routes!(audit::read))
 }
@@ -74,6 +81,8 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(webhooks::delete))
         .routes(routes!(webhooks::dead_letters))
         .routes(routes!(webhooks::replay))
+        .routes(routes!(node::report))
+        .routes(routes!(node::reload))
         .routes(routes!(cluster::see))
         .routes(routes!(cluster::workers))
         .routes(routes!(cluster::init))
@@ -104,6 +113,7 @@ pub(crate) fn public() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(home::home))
         .routes(routes!(service::live))
+        .routes(routes!(service::startup))
         .routes(routes!(service::ready))
         .routes(routes!(service::metrics))
         .routes(routes!(docs::document))

@@ -1,7 +1,7 @@
 //! Health and metrics of the node.
 
-use acquaint_api::ErrorCode;
 use acquaint_api::profiles::HealthBody;
+use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_tls::ServerTls;
 use axum::Json;
 use axum::extract::State;
@@ -22,6 +22,20 @@ use crate::json_text::JsonText;
 )]
 pub(crate) async fn live() -> JsonText {
     JsonText(Bytes::from_static(br#"{"live":true}"#))
+}
+
+/// Check whether the node has opened its store. It may still wait for its cluster.
+#[utoipa::path(
+    get,
+    path = "/health/startup",
+    tag = "service",
+    responses(
+        (status = 200, description = "The store is open.", body = serde_json::Value),
+        (status = 503, description = "The node is opening its store.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn startup() -> JsonText {
+    JsonText(Bytes::from_static(br#"{"started":true}"#))
 }
 
 /// Check whether the node accepts requests.
@@ -54,7 +68,7 @@ pub(crate) async fn ready(State(app): State<App>) -> Result<Response, Failure> {
 pub(crate) async fn metrics(State(app): State<App>) -> Result<impl IntoResponse, Failure> {
     let expires = app.options.tls.as_ref().map_or(0, ServerTls::expires_at);
     app.metrics.certificate_expires.set(expires);
-    let text = app.metrics.text(app.access.metrics()).map_err(|error| {
+    let text = app.metrics.text(app.access.metrics().await).map_err(|error| {
         tracing::error!(%error, "cannot write the metrics");
         Failure::new(ErrorCode::Internal, "cannot write the metrics")
     })?;

@@ -4,7 +4,7 @@
 use axum::Router;
 use axum::routing::{get, post};
 
-use super::{agents, preferences};
+use super::{agents, console, preferences};
 use crate::app::App;
 
 /// The paths. They have a limit on concurrent requests.
@@ -14,11 +14,11 @@ pub(crate) const PATHS: [&str; 2] = ["/mcp", "/v1/preference-center"];
 pub(crate) const OAUTH_PATHS: [&str; 2] =
     ["/.well-known/oauth-protected-resource", "/.well-known/oauth-protected-resource/{*path}"];
 
-/// The router of all these paths.
+/// The router of all these paths, and of the console, which is for people.
 pub(crate) fn router() -> Router<App> {
     let [tools, center] = PATHS;
     let [of_host, of_path] = OAUTH_PATHS;
-    Router::new()
+    console::router()
         .route(of_host, get(agents::resource_metadata))
         .route(of_path, get(agents::resource_metadata))
         .route(tools, post(agents::respond))

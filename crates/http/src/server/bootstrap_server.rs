@@ -61,6 +61,7 @@ impl BootstrapServer {
             .route("/v1/cluster", get(see))
             .route("/v1/cluster/init", post(init))
             .route("/v1/cluster/join", post(join))
+            .route("/health/startup", get(routes::service::startup))
             .route("/health/ready", get(async || Failure::new(ErrorCode::Unavailable, ADVICE)))
             .merge(routes::without_node())
             .method_not_allowed_fallback(async |request| refuse(&request, ADVICE))

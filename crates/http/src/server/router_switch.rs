@@ -4,10 +4,12 @@
 //! starting ─► bootstrap ─► starting ─► node
 //! ```
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use acquaint_api::ErrorCode;
+use acquaint_telemetry::Trace;
 use arc_swap::ArcSwap;
 use axum::Router;
 use axum::extract::Request;
@@ -18,6 +20,7 @@ use tower::Service;
 use super::clients::Client;
 use crate::checked_router::CheckedRouter;
 use crate::failure::{Failure, TrackingFailure};
+use crate::request::traces;
 use crate::routes::{self, tracking};
 
 /// The current router. Cloning it is cheap.
@@ -81,8 +84,17 @@ impl RouterSwitch {
 
     /// Handles a request with the current router.
     pub(crate) async fn answer(&self, request: Request, client: &Client) -> Response {
+        let id = traces::request_id(request.headers());
+        // It is pinned here, so that the scope does not copy a large future.
+        let routed = pin!(self.route(request, client));
+        let mut response = Trace::of([id]).scope(routed).await;
+        traces::add_id(&mut response, id);
+        response
+    }
+
+    async fn route(&self, request: Request, client: &Client) -> Response {
         if self.health_only && !request.uri().path().starts_with("/health/") {
-            let message = "this address serves /health/live and /health/ready only";
+            let message = "this address serves only the paths under /health/";
             return Failure::new(ErrorCode::NotFound, message).into_response();
         }
         let version = request.version();

@@ -173,7 +173,9 @@ async fn the_start_page_links_what_is_there() {
     for link in links {
         let link = link.split('"').next().unwrap();
         assert!(text.text.contains(link), "{link}: {text:?}");
-        assert_eq!(surface.get(link).await.status, 200, "{link}");
+        // The console responds with its login form.
+        let status = if link == "/console" { 401 } else { 200 };
+        assert_eq!(surface.get(link).await.status, status, "{link}");
     }
 }
 

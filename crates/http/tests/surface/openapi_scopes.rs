@@ -18,6 +18,8 @@ use crate::{BASIC, Surface};
 
 /// Operations that can end the key of a run. They are tested last.
 const LAST: [&str; 2] = ["rotate_key", "revoke_key"];
+/// Operations that need two scopes.
+const REVIEW: [&str; 4] = ["list_candidates", "list_hubs", "list_merges", "preview_fact"];
 
 /// The configuration with a token for each scope, and one without a scope. The examples of the
 /// document name the workspace and the key of the web shop.
@@ -36,6 +38,10 @@ fn keys() -> String {
         name = "none"
         token = "token-of-none"
         scopes = []
+        [[workspace.token]]
+        name = "review"
+        token = "token-of-review"
+        scopes = ["facts:read", "profiles:read"]
     "#;
     let tokens = Scope::ALL.map(|scope| {
         format!(
@@ -106,6 +112,8 @@ async fn every_answer_is_documented() {
         test(scope.as_str(), &authorization, &own).await;
         tested.extend(usable);
     }
+    test("review", "Bearer token-of-review", &REVIEW).await;
+    tested.extend(REVIEW.map(str::to_owned));
     test("keys", "Bearer token-of-cluster:admin", &LAST).await;
     let operations = document["paths"].as_object().unwrap().values();
     let operations: usize = operations.map(|item| item.as_object().unwrap().len()).sum();

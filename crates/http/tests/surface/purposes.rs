@@ -205,6 +205,9 @@ fn requests(ids: &[String]) -> Vec<(String, String)> {
         "changes",
         "identity/doctor",
         "identity/evidence",
+        "identity/candidates",
+        "identity/hubs",
+        "identity/merges",
         // An identifier that several customers share.
         "profiles/anonymous_id:browser-of-all",
         "profiles/user_id:unknown",

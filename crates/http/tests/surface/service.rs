@@ -21,13 +21,13 @@ use crate::Surface;
 use crate::profiles::with_ada;
 
 /// The node as a service for the holder of a token.
-fn in_process(surface: &Surface, token: &str) -> NodeService {
+pub(crate) fn in_process(surface: &Surface, token: &str) -> NodeService {
     let caller = surface.node.authenticate_token(token).unwrap();
     NodeService::new(Arc::clone(&surface.node), caller)
 }
 
 /// The same service over HTTP.
-async fn over_http(surface: &Surface, token: &str) -> Client {
+pub(crate) async fn over_http(surface: &Surface, token: &str) -> Client {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = format!("http://{}", listener.local_addr().unwrap());
     let node = Arc::clone(&surface.node);

@@ -186,7 +186,11 @@ impl Node {
         Ok(())
     }
 
-    fn statement(&self, workspace: &Workspace, given: &FactStatement) -> Result<Statement, Error> {
+    pub(crate) fn statement(
+        &self,
+        workspace: &Workspace,
+        given: &FactStatement,
+    ) -> Result<Statement, Error> {
         match given {
             FactStatement::MustLink { a, b } => {
                 Ok(Statement::MustLink(identifier(workspace, a)?, identifier(workspace, b)?))
@@ -237,7 +241,7 @@ fn customers(statement: &Statement) -> Vec<IdentifierId> {
 }
 
 /// A new fact id: the time, by which facts are listed in order, then random bytes.
-fn new_fact_id(at: Timestamp) -> FactId {
+pub(crate) fn new_fact_id(at: Timestamp) -> FactId {
     let mut id: [u8; 16] = rand::rng().random();
     id[..8].copy_from_slice(&at.0.to_be_bytes());
     FactId(id)

@@ -7,6 +7,7 @@ mod keys;
 mod privacy;
 mod propose;
 mod rebuild;
+mod reload;
 mod revoke;
 mod rules;
 mod webhooks;

@@ -36,6 +36,10 @@ actions! {
     ReadGraph = "read_graph",
     ExplainIdentity = "explain_identity",
     ExamineIdentity = "examine_identity",
+    ListCandidates = "list_candidates",
+    ListHubs = "list_hubs",
+    ListMerges = "list_merges",
+    PreviewFact = "preview_fact",
     ReadChanges = "read_changes",
     ListFacts = "list_facts",
     ListSources = "list_sources",
@@ -45,6 +49,7 @@ actions! {
     ListWebhooks = "list_webhooks",
     ReadDeadLetters = "read_dead_letters",
     ReadCluster = "read_cluster",
+    ReadNode = "read_node",
     ListWorkers = "list_workers",
     ListWorkspaces = "list_workspaces",
     ExportCustomers = "export_customers",
@@ -73,6 +78,7 @@ actions! {
     TransferLeader = "transfer_leader",
     CompareStates = "compare_states",
     SetQuotas = "set_quotas",
+    ReloadConfiguration = "reload_configuration",
 }
 
 impl Action {
@@ -87,6 +93,10 @@ impl Action {
             | Self::ReadGraph
             | Self::ExplainIdentity
             | Self::ExamineIdentity
+            | Self::ListCandidates
+            | Self::ListHubs
+            | Self::ListMerges
+            | Self::PreviewFact
             | Self::ReadChanges
             | Self::ListFacts
             | Self::ListSources
@@ -96,6 +106,7 @@ impl Action {
             | Self::ListWebhooks
             | Self::ReadDeadLetters
             | Self::ReadCluster
+            | Self::ReadNode
             | Self::ListWorkers
             | Self::ListWorkspaces => AuditClass::Frequent,
             _ => AuditClass::Rare,
@@ -105,7 +116,10 @@ impl Action {
     /// Whether it shows the state of the cluster. Its answer never waits for a record, because
     /// operators need it when the registry accepts none.
     pub(crate) fn is_status(self) -> bool {
-        matches!(self, Self::ReadCluster | Self::ListWorkers | Self::ListWorkspaces)
+        matches!(
+            self,
+            Self::ReadCluster | Self::ReadNode | Self::ListWorkers | Self::ListWorkspaces
+        )
     }
 
     /// Whether it shows or changes any customer of the workspace, unless it names some.

@@ -7,21 +7,25 @@
 //! - The whole configuration is parsed after each layer, so that an error names the layer that
 //!   caused it.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use toml::de::DeTable;
 use toml::{Table, Value};
 
-use super::Config;
+use super::line::line_of;
+use super::{Config, Settings};
 
 /// The variable with the path of the configuration file.
 pub const CONFIG_VARIABLE: &str = "ACQUAINT_CONFIG";
 
-/// Variables with the prefix of the configuration that the command line uses.
-pub const RESERVED_VARIABLES: [&str; 8] = [
+/// Variables with the prefix of the configuration that the command line or the build uses.
+pub const RESERVED_VARIABLES: [&str; 9] = [
     CONFIG_VARIABLE,
     "ACQUAINT_CA_FILE",
     "ACQUAINT_CLIENT_CERTIFICATE_FILE",
     "ACQUAINT_CLIENT_KEY_FILE",
+    "ACQUAINT_COMMIT",
     "ACQUAINT_URL",
     "ACQUAINT_TOKEN",
     "ACQUAINT_WRITE_KEY",
@@ -91,6 +95,35 @@ pub enum ConfigError {
     },
 }
 
+/// The layers of a configuration. A node keeps them to read the file again.
+#[derive(Clone, Default)]
+pub struct ConfigSources {
+    /// The file, if there is one.
+    pub path: Option<PathBuf>,
+    /// The variables of the environment.
+    pub variables: Vec<(String, String)>,
+    /// The flags.
+    pub flags: Vec<Override>,
+}
+
+/// The layer of each key that has no default value.
+pub(super) type Origins = BTreeMap<String, String>;
+
+impl ConfigSources {
+    /// Reads the file, then the variables, then the flags.
+    pub fn load(&self) -> Result<(Config, Settings), ConfigError> {
+        let text = match &self.path {
+            None => String::new(),
+            Some(path) => std::fs::read_to_string(path)
+                .map_err(|source| ConfigError::Unreadable { path: path.clone(), source })?,
+        };
+        let path = self.path.as_deref().unwrap_or(Path::new("(defaults)"));
+        let (config, origins) = Config::parse(path, &text, self.variables.clone(), &self.flags)?;
+        let settings = Settings::with_origins(&config, &origins);
+        Ok((config, settings))
+    }
+}
+
 impl Config {
     /// Reads the file at `path`, if there is one, then the variables, then the flags.
     pub fn load(
@@ -98,12 +131,8 @@ impl Config {
         variables: impl IntoIterator<Item = (String, String)>,
         flags: &[Override],
     ) -> Result<Self, ConfigError> {
-        let text = match path {
-            None => String::new(),
-            Some(path) => std::fs::read_to_string(path)
-                .map_err(|source| ConfigError::Unreadable { path: path.to_owned(), source })?,
-        };
-        Self::parse(path.unwrap_or(Path::new("(defaults)")), &text, variables, flags)
+        let (path, variables) = (path.map(Path::to_owned), variables.into_iter().collect());
+        Ok(ConfigSources { path, variables, flags: flags.to_vec() }.load()?.0)
     }
 
     fn parse(
@@ -111,7 +140,7 @@ impl Config {
         text: &str,
         variables: impl IntoIterator<Item = (String, String)>,
         flags: &[Override],
-    ) -> Result<Self, ConfigError> {
+    ) -> Result<(Self, Origins), ConfigError> {
         let at_line = |error: &toml::de::Error| ConfigError::Line {
             path: path.to_owned(),
             line: line_of(text, error.span().map_or(0, |span| span.start)),
@@ -126,8 +155,10 @@ impl Config {
                 value: flag.value.clone(),
             }),
         );
+        let mut origins = lines_of_keys(path, text).map_err(|error| at_line(&error))?;
         for layer in layers {
             config = layer.lay_over(&mut table)?;
+            origins.insert(layer.path.join("."), layer.origin);
         }
         config.complete().map_err(|(key, message)| {
             match text.lines().position(|line| line.trim_start().starts_with(name_of(key))) {
@@ -139,8 +170,22 @@ impl Config {
                 None => ConfigError::Conflict { key, message },
             }
         })?;
-        Ok(config)
+        Ok((config, origins))
     }
+}
+
+/// The file and the line of each key in a text.
+fn lines_of_keys(path: &Path, text: &str) -> Result<Origins, toml::de::Error> {
+    let origin = |offset| format!("{}:{}", path.display(), line_of(text, offset));
+    let mut origins = Origins::new();
+    for (name, value) in DeTable::parse(text)?.get_ref() {
+        origins.insert(name.get_ref().to_string(), origin(name.span().start));
+        for (key, _) in value.get_ref().as_table().into_iter().flatten() {
+            origins
+                .insert(format!("{}.{}", name.get_ref(), key.get_ref()), origin(key.span().start));
+        }
+    }
+    Ok(origins)
 }
 
 /// One key from a variable or a flag.
@@ -233,12 +278,6 @@ fn named_variables(table: &Table) -> Vec<String> {
         }
     }
     names
-}
-
-/// The line of a byte, from 1.
-pub(crate) fn line_of(text: &str, offset: usize) -> usize {
-    let before = text.get(..offset).unwrap_or(text);
-    before.matches('\n').count() + 1
 }
 
 fn one_line(message: &str) -> String {

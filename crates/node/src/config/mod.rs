@@ -16,12 +16,15 @@ mod changes;
 mod cluster;
 #[cfg(test)]
 mod fuzz;
+mod line;
 mod load;
 mod oauth;
 mod privacy;
+mod reloads;
 mod rules;
 mod search;
 mod secret;
+mod settings;
 mod tls;
 
 use std::net::{IpAddr, SocketAddr};
@@ -40,14 +43,16 @@ pub(crate) use access_check::IDENTITY_SECRET_CHARACTERS_MIN;
 pub use address::listen_address;
 pub use changes::ChangesConfig;
 pub use cluster::ClusterConfig;
-pub(crate) use load::line_of;
-pub use load::{CONFIG_VARIABLE, ConfigError, Override, RESERVED_VARIABLES};
+pub(crate) use line::line_of;
+pub use load::{CONFIG_VARIABLE, ConfigError, ConfigSources, Override, RESERVED_VARIABLES};
 pub use oauth::OAuthConfig;
 pub use privacy::PrivacyFile;
+pub(crate) use reloads::Reloads;
 pub(crate) use rules::names;
 pub use rules::{RulesFile, standard_rules};
 pub use search::SearchConfig;
 pub use secret::Secret;
+pub use settings::Settings;
 pub use tls::TlsConfig;
 
 /// The configuration of a node.
@@ -162,8 +167,8 @@ pub struct HttpConfig {
     /// Concurrent requests. Further ones fail with 503.
     #[serde(deserialize_with = "between::<_, usize, 1, 1_000_000>")]
     pub requests_in_flight_max: usize,
-    /// An additional address for health checks, without TLS. It serves `/health/live` and
-    /// `/health/ready` only. Empty: none.
+    /// An additional address for health checks, without TLS. It serves only the paths under
+    /// `/health/`. Empty: none.
     #[serde(deserialize_with = "optional_address")]
     pub health_listen: String,
     /// The longest wait for requests in progress during a shutdown.
@@ -198,6 +203,14 @@ pub struct LogConfig {
     pub level: String,
     /// Text for people or JSON for collectors.
     pub format: LogFormat,
+    /// The duration from which on a request is logged as slow.
+    #[serde(deserialize_with = "between::<_, u64, 0, 3_600_000>")]
+    pub slow_request_ms: u64,
+    /// The address of a collector of traces (OTLP over HTTP). Empty: none.
+    pub otlp_url: String,
+    /// The exported percentage of the requests without `traceparent`.
+    #[serde(deserialize_with = "between::<_, u8, 0, 100>")]
+    pub otlp_percent: u8,
 }
 
 /// The format of a log line.
@@ -282,9 +295,31 @@ impl Default for AuditConfig {
     }
 }
 
+impl LogConfig {
+    fn check(&self) -> Result<(), (&'static str, String)> {
+        let level = acquaint_telemetry::log::check_level(&self.level);
+        level.map_err(|error| ("log.level", error.to_string()))?;
+        let url = &self.otlp_url;
+        let is_http = url.starts_with("http://") || url.starts_with("https://");
+        // Settings are shown, so they must have no credential.
+        if url.is_empty() || (is_http && !url.contains(['@', '?'])) {
+            return Ok(());
+        }
+        let message = "invalid address: expected a form like http://127.0.0.1:4318/v1/traces; \
+                       credentials belong in OTEL_EXPORTER_OTLP_HEADERS";
+        Err(("log.otlp_url", message.to_owned()))
+    }
+}
+
 impl Default for LogConfig {
     fn default() -> Self {
-        Self { level: "info".to_owned(), format: LogFormat::Text }
+        Self {
+            level: "info".to_owned(),
+            format: LogFormat::Text,
+            slow_request_ms: 1_000,
+            otlp_url: String::new(),
+            otlp_percent: 1,
+        }
     }
 }
 
@@ -333,6 +368,7 @@ impl Config {
         let scheme = if self.server_tls_files().is_some() { "https" } else { "http" };
         self.cluster.complete(self.listen, scheme)?;
         self.check_tls()?;
+        self.log.check()?;
         self.oauth.check(&self.workspaces)?;
         access_check::check(&self.workspaces)
     }

@@ -27,6 +27,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, IngestBatch, MessageOutcome};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, Store};
+use acquaint_telemetry::{RequestId, Trace};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
@@ -86,6 +87,7 @@ struct Queue {
 
 struct Waiting {
     batch: Batch,
+    request: Option<RequestId>,
     answer: oneshot::Sender<Answer>,
 }
 
@@ -110,8 +112,9 @@ impl Turn {
             if next.is_empty() {
                 return;
             }
+            let trace = Trace::of(next.iter().filter_map(|waiting| waiting.request));
             let (messages, parts) = join(next);
-            let done = shared.propose(messages).await;
+            let done = trace.scope(shared.propose(messages)).await;
             answer(parts, done);
         }
     }
@@ -147,7 +150,8 @@ impl Gather {
             if queue.is_busy {
                 let (answer, answered) = oneshot::channel();
                 let (workspace, bytes) = (batch.messages.workspace, batch.bytes);
-                queue.waiting.push(workspace, Waiting { batch, answer }, bytes);
+                let request = Trace::current().id();
+                queue.waiting.push(workspace, Waiting { batch, request, answer }, bytes);
                 self.shared.shorten(&mut queue.waiting);
                 Ok(answered)
             } else {
@@ -277,7 +281,7 @@ fn join(requests: Vec<Waiting>) -> (IngestBatch, Vec<(usize, oneshot::Sender<Ans
     let mut workspace = WorkspaceId(0);
     let mut messages = Vec::new();
     let mut parts = Vec::with_capacity(requests.len());
-    for Waiting { batch, answer } in requests {
+    for Waiting { batch, answer, .. } in requests {
         workspace = batch.messages.workspace;
         parts.push((batch.messages.messages.len(), answer));
         messages.extend(batch.messages.messages);

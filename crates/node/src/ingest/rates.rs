@@ -57,7 +57,7 @@ impl Node {
         caller: &Caller,
         messages: usize,
     ) -> Result<(), Error> {
-        let limiter = &self.rates.messages;
+        let limiter = &self.rates.load().messages;
         let (limit, max) = match caller.messages_per_second {
             0 => ("key_messages_per_second_max", limiter.max()),
             own => ("messages_per_second", f64::from(own)),
@@ -80,7 +80,7 @@ impl Node {
         caller: &Caller,
         entries: &[Entry],
     ) -> Result<(), Error> {
-        let Rates { strands_of_key, strands_of_anchor, .. } = &self.rates;
+        let Rates { strands_of_key, strands_of_anchor, .. } = &**self.rates.load();
         let is_limited = strands_of_key.is_enabled() || strands_of_anchor.is_enabled();
         if caller.trust != Trust::Public || !is_limited {
             return Ok(());

@@ -9,8 +9,9 @@ use acquaint_consensus::{Consensus, Count, Counters, Role, Runtime, Status};
 use acquaint_transport::{Lane, TcpTransport};
 use prometheus::{
     Counter, Gauge, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
-    core::Collector,
 };
+
+use super::{added, signed};
 
 /// The counter of the consensus layer that a metric reads.
 type Counted = fn(&Counters) -> &Count;
@@ -264,19 +265,7 @@ fn durations(registry: &Registry) -> Result<Vec<(Counter, Counted)>, prometheus:
     declared.collect()
 }
 
-fn added<C: Collector + Clone + 'static>(
-    registry: &Registry,
-    metric: C,
-) -> Result<C, prometheus::Error> {
-    registry.register(Box::new(metric.clone()))?;
-    Ok(metric)
-}
-
 /// Raises a counter to a count from elsewhere.
 fn raise(counter: &IntCounter, count: u64) {
     counter.inc_by(count.saturating_sub(counter.get()));
-}
-
-fn signed(value: u64) -> i64 {
-    i64::try_from(value).unwrap_or(i64::MAX)
 }

@@ -4,17 +4,24 @@
 //! Labels have few values, and never contain an identifier or a secret.
 
 mod cluster;
+mod scrape;
+mod store;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
+use acquaint_storage::row::QuotasRow;
 use parking_lot::Mutex;
+use prometheus::core::Collector;
 use prometheus::{
     Gauge, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts,
     Registry,
 };
 
+use crate::version;
 use cluster::ClusterMetrics;
+use store::StoreMetrics;
 
 /// Buckets in seconds: from a fast append to the longest wait of a request.
 const WAIT_BUCKETS_SECONDS: &[f64] =
@@ -87,6 +94,25 @@ pub struct Metrics {
     pub audit_dropped: IntCounter,
     /// Records that wait for the registry.
     pub audit_waiting: IntGauge,
+    /// Single lookups that were answered with cached bytes.
+    pub answer_cache_hits: IntCounter,
+    /// Single lookups that needed a fold.
+    pub answer_cache_misses: IntCounter,
+    /// Size of the cache of lookup responses.
+    pub answer_cache_bytes: IntGauge,
+    /// Log entries after the position that a reader of the local feed has stored.
+    pub feed_lag_entries: IntGaugeVec,
+    /// 1 while a worker waits after an error or after work without progress, else 0.
+    pub worker_retrying: IntGaugeVec,
+    /// The setting ingest.outbox_rows_max.
+    pub outbox_limit_rows: IntGauge,
+    /// 1 if the last reload found an invalid configuration, else 0.
+    pub config_reload_failed: IntGauge,
+    /// The quotas of the 100 largest workspaces; 0 is no limit.
+    pub quotas: IntGaugeVec,
+    store: StoreMetrics,
+    /// Held while a thread reads the gauges of the store.
+    reading_store: Arc<tokio::sync::Mutex<()>>,
     /// The metrics of the groups and of the connections to other nodes.
     pub(crate) cluster: ClusterMetrics,
 }
@@ -236,6 +262,49 @@ impl Metrics {
                 "acquaint_audit_waiting",
                 "Records that wait for the registry.",
             )?,
+            answer_cache_hits: IntCounter::new(
+                "acquaint_answer_cache_hits_total",
+                "Single lookups that were answered with cached bytes.",
+            )?,
+            answer_cache_misses: IntCounter::new(
+                "acquaint_answer_cache_misses_total",
+                "Single lookups that needed a fold.",
+            )?,
+            answer_cache_bytes: IntGauge::new(
+                "acquaint_answer_cache_bytes",
+                "Size of the cache of lookup responses.",
+            )?,
+            feed_lag_entries: IntGaugeVec::new(
+                Opts::new(
+                    "acquaint_feed_lag_entries",
+                    "Log entries after the position that a reader of the local feed has stored.",
+                ),
+                &["reader"],
+            )?,
+            worker_retrying: IntGaugeVec::new(
+                Opts::new(
+                    "acquaint_worker_retrying",
+                    "1 while a worker waits after an error or after work without progress, else 0.",
+                ),
+                &["worker"],
+            )?,
+            outbox_limit_rows: IntGauge::new(
+                "acquaint_outbox_limit_rows",
+                "The setting ingest.outbox_rows_max.",
+            )?,
+            config_reload_failed: IntGauge::new(
+                "acquaint_config_reload_failed",
+                "1 if the last reload found an invalid configuration, else 0.",
+            )?,
+            quotas: IntGaugeVec::new(
+                Opts::new(
+                    "acquaint_workspace_quota",
+                    "The quotas of the 100 largest workspaces; 0 is no limit.",
+                ),
+                &["workspace", "quota"],
+            )?,
+            store: StoreMetrics::new(&registry)?,
+            reading_store: Arc::default(),
             cluster: ClusterMetrics::new(&registry)?,
             registry,
         };
@@ -257,19 +326,39 @@ impl Metrics {
         self.quota_refusals.with_label_values(&[label, quota]).inc();
     }
 
-    /// Sets the size of every workspace.
-    pub(crate) fn set_stored_bytes(&self, mut sizes: Vec<(String, u64)>) {
-        sizes.sort_unstable_by_key(|(_, bytes)| Reverse(*bytes));
+    /// Sets the size and the quotas of every workspace.
+    fn set_workspaces(&self, mut all: Vec<(String, u64, QuotasRow)>) {
+        all.sort_unstable_by_key(|(_, bytes, _)| Reverse(*bytes));
         self.stored_bytes.reset();
-        for (index, (workspace, bytes)) in sizes.into_iter().enumerate() {
-            let label = if index < WORKSPACE_LABELS_MAX { &workspace } else { OTHERS };
-            let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
-            self.stored_bytes.with_label_values(&[label]).add(bytes);
+        self.quotas.reset();
+        for (_, bytes, _) in all.iter().skip(WORKSPACE_LABELS_MAX) {
+            self.stored_bytes.with_label_values(&[OTHERS]).add(signed(*bytes));
+        }
+        for (workspace, bytes, quotas) in all.iter().take(WORKSPACE_LABELS_MAX) {
+            self.stored_bytes.with_label_values(&[workspace]).set(signed(*bytes));
+            let quota = |name| self.quotas.with_label_values(&[workspace.as_str(), name]);
+            quota("messages_per_second").set(quotas.messages_per_second.into());
+            quota("lookups_per_second").set(quotas.lookups_per_second.into());
+            quota("stored_bytes").set(signed(quotas.stored_bytes));
         }
     }
 
     fn register(&self) -> Result<(), prometheus::Error> {
         let registry = &self.registry;
+        let build = Opts::new("acquaint_build_info", "Always 1; the labels describe the program.")
+            .const_label("version", version::PROGRAM)
+            .const_label("commit", version::COMMIT);
+        added(registry, IntGauge::with_opts(build)?)?.set(1);
+        // An alert on an increase misses the first event of a series that begins with it.
+        self.webhook_messages.with_label_values(&["given_up"]);
+        registry.register(Box::new(self.answer_cache_hits.clone()))?;
+        registry.register(Box::new(self.answer_cache_misses.clone()))?;
+        registry.register(Box::new(self.answer_cache_bytes.clone()))?;
+        registry.register(Box::new(self.feed_lag_entries.clone()))?;
+        registry.register(Box::new(self.worker_retrying.clone()))?;
+        registry.register(Box::new(self.outbox_limit_rows.clone()))?;
+        registry.register(Box::new(self.config_reload_failed.clone()))?;
+        registry.register(Box::new(self.quotas.clone()))?;
         registry.register(Box::new(self.messages.clone()))?;
         registry.register(Box::new(self.rejections.clone()))?;
         registry.register(Box::new(self.notes.clone()))?;
@@ -301,6 +390,18 @@ impl Metrics {
     }
 }
 
+fn added<C: Collector + Clone + 'static>(
+    registry: &Registry,
+    metric: C,
+) -> Result<C, prometheus::Error> {
+    registry.register(Box::new(metric.clone()))?;
+    Ok(metric)
+}
+
+fn signed(value: impl TryInto<i64>) -> i64 {
+    value.try_into().unwrap_or(i64::MAX)
+}
+
 fn histogram(name: &str, help: &str) -> Result<Histogram, prometheus::Error> {
     Histogram::with_opts(HistogramOpts::new(name, help).buckets(WAIT_BUCKETS_SECONDS.to_vec()))
 }
@@ -317,7 +418,9 @@ mod tests {
         for name in names.iter().chain(&names) {
             metrics.count_quota_refusal(name, "stored_bytes");
         }
-        metrics.set_stored_bytes(names.into_iter().map(|name| (name, 3)).collect());
+        metrics.set_workspaces(
+            names.into_iter().map(|name| (name, 3, QuotasRow::default())).collect(),
+        );
         let refusals = |name| metrics.quota_refusals.with_label_values(&[name, "stored_bytes"]);
         assert_eq!((refusals("w0").get(), refusals(OTHERS).get()), (2, 10));
         assert_eq!(metrics.stored_bytes.with_label_values(&[OTHERS]).get(), 15);

@@ -99,6 +99,11 @@ impl AnswerCache {
         Self(Cache::with_weighter(entries, bytes_max, Bytewise))
     }
 
+    /// The approximate size of all entries.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.0.weight()
+    }
+
     /// The response to a lookup, if it is cached and nothing has changed since.
     pub(super) fn get(
         &self,

@@ -245,14 +245,7 @@ fn of_profiles(context: &ReadContext<'_>, change: ProfileChange) -> Result<Chang
     let ids = |ids: BTreeSet<IdentifierId>| -> Vec<String> {
         ids.into_iter().map(render::profile_id).collect()
     };
-    let (cause, fact, strand) = match change.cause {
-        Cause::Strand(strand) => (ChangeCause::Message, None, Some(strand)),
-        Cause::Retracted(strand) => (ChangeCause::Retraction, None, Some(strand)),
-        Cause::Fact(fact) => (ChangeCause::Fact, Some(fact.to_string()), None),
-        Cause::Undo(fact) => (ChangeCause::Undo, Some(fact.to_string()), None),
-        Cause::Step => (ChangeCause::Step, None, None),
-        Cause::Rules(_) => (ChangeCause::Rules, None, None),
-    };
+    let (cause, fact, strand) = cause(change.cause);
     // Messages are evidence of the links of a customer.
     let sample_message_ids = match strand.filter(|_| context.disclosure.shows_links()) {
         Some(strand) => of_strand(context, strand)?,
@@ -260,6 +253,18 @@ fn of_profiles(context: &ReadContext<'_>, change: ProfileChange) -> Result<Chang
     };
     let body = ChangeBody::new(ids(change.old), ids(change.new), Some(cause));
     Ok(ChangeBody { fact, sample_message_ids, ..body })
+}
+
+/// The cause of a change as the API names it, with the id of its fact or with its strand.
+pub(super) fn cause(cause: Cause) -> (ChangeCause, Option<String>, Option<StrandId>) {
+    match cause {
+        Cause::Strand(strand) => (ChangeCause::Message, None, Some(strand)),
+        Cause::Retracted(strand) => (ChangeCause::Retraction, None, Some(strand)),
+        Cause::Fact(fact) => (ChangeCause::Fact, Some(fact.to_string()), None),
+        Cause::Undo(fact) => (ChangeCause::Undo, Some(fact.to_string()), None),
+        Cause::Step => (ChangeCause::Step, None, None),
+        Cause::Rules(_) => (ChangeCause::Rules, None, None),
+    }
 }
 
 /// Sample messages of a strand.

@@ -24,6 +24,7 @@ use acquaint_identity::{
 };
 use acquaint_profile::{Identifier, NamespaceSpec, Profile, ProfileId};
 use acquaint_storage::{Graph, Key, ReadBudget, View};
+use acquaint_telemetry::Trace;
 use serde::Serialize;
 
 use super::fold::extent::{Part, extent};
@@ -170,9 +171,18 @@ impl<'a> ReadContext<'a> {
     /// Notes a customer whose profile is known: the key in the request, and the profile id in the
     /// answer.
     pub(super) fn note(&self, key: &ProfileKey, profile: &ProfileView) {
+        Trace::current().count_profile(|| render::profile_id(profile.canonical));
         if let Some(trail) = &self.trail {
             trail.note(self.workspace, key, profile);
         }
+    }
+
+    /// Notes a profile id in the answer, and returns it.
+    pub(super) fn noted(&self, id: IdentifierId) -> IdentifierId {
+        if let Some(trail) = &self.trail {
+            trail.note_profile(id);
+        }
+        id
     }
 
     /// Begins the footprint of a response with the rows of the serving rules, which every response
@@ -265,9 +275,8 @@ impl<'a> ReadContext<'a> {
         let vertex = self.vertex(key)?;
         match self.resolve(|resolver| resolver.lookup(vertex))? {
             Lookup::Profile(profile) => {
-                if let Some(trail) = &self.trail {
-                    trail.note_profile(profile.canonical);
-                }
+                let id = self.noted(profile.canonical);
+                Trace::current().count_profile(|| render::profile_id(id));
                 Ok(profile)
             }
             Lookup::Unknown => {

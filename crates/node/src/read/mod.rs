@@ -32,12 +32,13 @@ mod lookup;
 pub(crate) mod options;
 pub(crate) mod pool;
 mod render;
+mod review;
 mod samples;
 mod sources;
 pub(crate) mod timeline;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_api::profiles::{
@@ -47,6 +48,7 @@ use acquaint_api::tracking::SourcesBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::{Error as StorageError, ReadBudget};
+use acquaint_telemetry::Trace;
 use bytes::Bytes;
 use serde_json::Value;
 use tokio::sync::mpsc::{Receiver, channel};
@@ -61,7 +63,7 @@ use crate::clock::now;
 use crate::config::Scope;
 use crate::privacy::Disclosure;
 use crate::replica::workspaces::Workspace;
-use crate::{Action, Caller, Error, Node, Operation};
+use crate::{Action, Caller, Error, Node, Operation, test_delays};
 pub(crate) use context::ReadContext;
 use export::chunks::Chunks;
 use export::evidence;
@@ -88,7 +90,7 @@ impl Node {
         key: &ProfileKey,
         options: &LookupOptions,
     ) -> Result<Bytes, Error> {
-        if let Some(delay) = test_delay() {
+        if let Some(delay) = *test_delays::LOOKUP {
             tokio::time::sleep(delay).await;
         }
         let workspace = self.workspace(caller.workspace)?;
@@ -128,7 +130,8 @@ impl Node {
         let Some(workspace) = self.workspaces().get(workspace) else {
             return BTreeMap::new();
         };
-        let configured = self.config().workspaces.iter().find(|one| one.name == workspace.name);
+        let config = self.config();
+        let configured = config.workspaces.iter().find(|one| one.name == workspace.name);
         configured.map(|one| one.default_preferences.clone()).unwrap_or_default()
     }
 
@@ -146,13 +149,15 @@ impl Node {
             if let Some(trail) = trail {
                 trail.note(workspace, key, &answer.view);
             }
+            self.counters().answer_cache_hits.inc();
             return Ok(answer.json.clone());
         }
+        self.counters().answer_cache_misses.inc();
         let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only: true, cancelled: None };
         let context = ReadContext::new(self, workspace, disclosure, Some(budget));
         let answer = context.and_then(|context| {
             let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
-            lookup::one(&context, kept, key, options)
+            traced(&context, lookup::one(&context, kept, key, options))
         });
         match answer {
             Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => {
@@ -407,23 +412,20 @@ impl Node {
         let run = move |cancelled| {
             let budget = ReadBudget { bytes_max, memory_only: false, cancelled: Some(cancelled) };
             let context = ReadContext::new(&node, &workspace, disclosure, Some(budget))?;
-            read(&node, &context.naming_sharers(names).with_trail(trail))
+            let context = context.naming_sharers(names).with_trail(trail);
+            traced(&context, read(&node, &context))
         };
         self.reads().run(caller.workspace, run).await
     }
 }
 
+/// Passes the result of a read on, and counts its bytes in the trace of the request.
+fn traced<T>(context: &ReadContext<'_>, result: T) -> T {
+    Trace::current().count_bytes(context.view.spent());
+    result
+}
+
 /// Whether errors may name the profiles that share an identifier.
 fn names_sharers(caller: &Caller) -> bool {
     caller.may(Scope::FactsRead)
-}
-
-/// The delay of every lookup in milliseconds, from `ACQUAINT_TEST_LOOKUP_DELAY_MS`. A test uses it
-/// to show that the benchmarks detect a slower node. The variable is read once.
-fn test_delay() -> Option<Duration> {
-    static DELAY: OnceLock<Option<Duration>> = OnceLock::new();
-    *DELAY.get_or_init(|| {
-        let text = std::env::var("ACQUAINT_TEST_LOOKUP_DELAY_MS").ok()?;
-        text.parse().ok().map(Duration::from_millis)
-    })
 }

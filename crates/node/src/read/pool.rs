@@ -21,6 +21,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use acquaint_profile::WorkspaceId;
+use acquaint_telemetry::Trace;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
 
@@ -101,8 +102,9 @@ impl ReadPool {
         let cancel = CancelOnDrop(Arc::clone(&cancelled));
         let (sender, receiver) = oneshot::channel();
         let flag = Arc::clone(&cancelled);
+        let trace = Trace::current();
         let run = move || {
-            let result = catch_unwind(AssertUnwindSafe(|| read(flag)));
+            let result = catch_unwind(AssertUnwindSafe(|| trace.enter(|| read(flag))));
             let result =
                 result.unwrap_or_else(|_| Err(Error::Inconsistent("a read panicked".into())));
             // This fails only if the caller has gone.

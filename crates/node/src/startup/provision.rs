@@ -46,7 +46,8 @@ pub(crate) async fn provision(node: &Node) -> Result<(), Error> {
     register(node, RegistryCommand::SetSlotMap(*node.slot_map())).await?;
     set_slots(node).await?;
     let open = [default_workspace()];
-    let configured = match node.config().workspaces.as_slice() {
+    let config = node.config();
+    let configured = match config.workspaces.as_slice() {
         [] => &open,
         workspaces => workspaces,
     };

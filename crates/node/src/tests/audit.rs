@@ -29,7 +29,7 @@ async fn records(node: &Arc<Node>, filters: AuditFilters) -> Vec<AuditLine> {
 }
 
 fn dropped(node: &Node) -> u64 {
-    node.metrics().audit_dropped.get()
+    node.counters().audit_dropped.get()
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,10 +1,12 @@
 //! The privacy policy is state of the cluster: the next read on every node follows a change.
 
+use acquaint_api::search::SearchRequest;
+use acquaint_api::{ErrorCode, ReadOptions, Service};
 use acquaint_storage::command::RegistryCommand;
 use serde_json::json;
 
 use super::support::{caller, ingest, key, open};
-use crate::{LookupOptions, Node};
+use crate::{LookupOptions, Node, NodeService};
 
 async fn set_policy(node: &Node, field: &str) {
     let text = format!("[purpose.desk]\nfields = [\"{field}\"]\n");
@@ -43,5 +45,22 @@ async fn the_next_read_follows_a_new_policy() {
     let node = open(dir.path(), 1).await;
     let json = node.lookup(&desk, &key, &options).await.unwrap();
     assert!(!String::from_utf8_lossy(&json).contains("Turin"));
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_read_of_the_service_uses_the_purpose_of_its_options() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 1).await;
+    let service = NodeService::new(node.clone(), caller(&node).for_purpose(Some("desk")).unwrap());
+    let at = ReadOptions { purpose: Some("other".to_owned()), ..ReadOptions::default() };
+    let errors = [
+        service.search(&SearchRequest::default(), &at).await.err(),
+        service.identifiers("user_id:a", &at).await.err(),
+        service.graph("user_id:a", &at).await.err(),
+        service.explain("user_id:a", "user_id:b", &at).await.err(),
+        service.export(&at).await.err(),
+    ];
+    assert_eq!(errors.map(|error| Some(error?.code())), [Some(ErrorCode::Forbidden); 5]);
     node.shutdown().await;
 }

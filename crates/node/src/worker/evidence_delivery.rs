@@ -94,6 +94,9 @@ impl<R: Runtime> Worker for EvidenceDelivery<R> {
             self.delivered = 0;
             return Ok(Progress::Standby);
         }
+        if let Some(delay) = *crate::test_delays::EVIDENCE {
+            R::sleep(delay).await;
+        }
         // Before the table is read: a later hint ends the next wait.
         self.parts.hints.mark_unchanged();
         let is_delivered = self.deliver().await?;

@@ -24,6 +24,7 @@ mod options;
 mod read;
 mod read_budget;
 mod replacement;
+mod statistics;
 mod view;
 mod wal_sync_marker;
 mod writes;
@@ -35,9 +36,10 @@ use std::{
         Arc, OnceLock,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
+    time::Instant,
 };
 
-use rocksdb::{Cache, DB, WriteBatch, WriteOptions};
+use rocksdb::{Cache, DB, Options, WriteBatch, WriteOptions, statistics::StatsLevel};
 
 pub use batch::Batch;
 pub use disk_space::{DiskSpace, DiskSpaceProbe};
@@ -48,6 +50,7 @@ pub use options::StoreOptions;
 pub use read::{Read, RowBytes};
 pub use read_budget::ReadBudget;
 pub use replacement::InstallStep;
+pub use statistics::StoreStatistics;
 pub use view::View;
 
 use self::{
@@ -77,6 +80,8 @@ pub struct Store {
 
 struct Inner {
     db: DB,
+    /// The options of the database, which hold its statistics.
+    database: Options,
     path: PathBuf,
     sync: bool,
     read_only: bool,
@@ -87,6 +92,7 @@ struct Inner {
     stopped: OnceLock<String>,
     fail_writes: AtomicBool,
     syncs: AtomicU64,
+    sync_micros: AtomicU64,
     checkpoints: AtomicU64,
     changes: Changes,
     writes: Writes,
@@ -99,7 +105,10 @@ impl Store {
     pub fn open(options: &StoreOptions) -> Result<Self, Error> {
         let path = &options.path;
         let cache = Cache::new_lru_cache(options.cache_bytes);
-        let db = open_db(options, &cache)?;
+        let mut database = engine::database_options();
+        database.enable_statistics();
+        database.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
+        let db = open_db(options, &database, &cache)?;
         let sync_marker = match options.read_only {
             true => None,
             false => Some(WalSyncMarker::open(path)?),
@@ -114,6 +123,7 @@ impl Store {
         );
         let inner = Inner {
             db,
+            database,
             path: path.clone(),
             sync: options.sync,
             read_only: options.read_only,
@@ -123,6 +133,7 @@ impl Store {
             stopped: OnceLock::new(),
             fail_writes: AtomicBool::new(false),
             syncs: AtomicU64::new(0),
+            sync_micros: AtomicU64::new(0),
             checkpoints: AtomicU64::new(0),
             changes: Changes::new(),
             writes: Writes::default(),
@@ -305,6 +316,7 @@ impl Store {
         self.writable()?;
         let _writing = self.inner.writes.begin();
         let sync = sync && self.inner.sync;
+        let began = Instant::now();
         // Other threads may write concurrently, so the sequence number after this write is at least
         // this.
         let reached = self.db().latest_sequence_number() + batch.len() as u64;
@@ -317,6 +329,7 @@ impl Store {
         if sync {
             self.inner.syncs.fetch_add(1, Ordering::Relaxed);
             self.raise_sync_marker(reached)?;
+            self.inner.sync_micros.fetch_add(began.elapsed().as_micros() as u64, Ordering::Relaxed);
         }
         Ok(())
     }
@@ -360,15 +373,15 @@ impl Store {
     }
 }
 
-fn open_db(options: &StoreOptions, cache: &Cache) -> Result<DB, Error> {
+fn open_db(options: &StoreOptions, database: &Options, cache: &Cache) -> Result<DB, Error> {
     let (path, db_path) = (&options.path, options.path.join("db"));
-    let (database, families) = (engine::database_options(), engine::families(cache));
+    let families = engine::families(cache);
     let is_new = format_marker::is_new(path, &db_path)?;
     let opened = if options.read_only {
         if is_new {
             return Err(Error::NoStore { path: path.clone() });
         }
-        DB::open_cf_descriptors_read_only(&database, &db_path, families, false)
+        DB::open_cf_descriptors_read_only(database, &db_path, families, false)
     } else {
         if is_new {
             fs::create_dir_all(&db_path).map_err(Error::io("create", &db_path))?;
@@ -379,7 +392,7 @@ fn open_db(options: &StoreOptions, cache: &Cache) -> Result<DB, Error> {
             // RocksDB syncs its own directory. The directories above it are new too.
             db_path.ancestors().skip(1).take(2).filter(|dir| dir.exists()).try_for_each(fsync)?;
         }
-        DB::open_cf_descriptors(&database, &db_path, families)
+        DB::open_cf_descriptors(database, &db_path, families)
     };
     opened.map_err(|error| engine::open_error(path, error))
 }

@@ -25,7 +25,7 @@ pub(super) struct Import {
 /// Creates the keys whose ids the cluster does not have. The others stay as they are, also if they
 /// were revoked.
 pub(super) async fn run(arguments: &Import) -> anyhow::Result<()> {
-    let config = arguments.source.load(Vec::new())?;
+    let config = arguments.source.layers(Vec::new()).load()?.0;
     let names: Vec<&str> = config.workspaces.iter().map(|one| one.name.as_str()).collect();
     let chosen = match &arguments.workspace {
         Some(name) => config.workspaces.iter().find(|one| one.name == *name),

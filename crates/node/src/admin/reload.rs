@@ -1,0 +1,81 @@
+//! Reads the configuration again while the node runs.
+//!
+//! - An invalid file changes nothing.
+//! - A key that needs a restart keeps its value, and every reload reports it.
+
+use std::sync::Arc;
+
+use acquaint_api::ErrorCode;
+use acquaint_api::cluster::{ProcessBody, ReloadBody, SettingChange, TakesEffect};
+use acquaint_telemetry::log;
+
+use crate::config::{ConfigSources, Settings};
+use crate::ingest::Rates;
+use crate::{Config, Error, Node, version};
+
+impl Node {
+    /// Names the sources of the configuration, with the settings that they gave at the start.
+    pub fn set_config_sources(&self, sources: ConfigSources, settings: Settings) {
+        let mut reloads = self.reloads.lock();
+        reloads.sources = Some(sources);
+        reloads.in_force = settings;
+    }
+
+    /// Calls `listener` with the configuration in force after each reload.
+    pub fn on_reload(&self, listener: impl Fn(&Config) + Send + 'static) {
+        self.reloads.lock().listeners.push(Box::new(listener));
+    }
+
+    /// Reads the configuration again, and applies the changes that need no restart.
+    pub fn reload(&self) -> Result<ReloadBody, Error> {
+        let changes = self.read_and_apply();
+        self.counters().config_reload_failed.set(changes.is_err().into());
+        let changes = changes.map_err(|error| {
+            let message = format!("cannot reload the configuration: {error}");
+            Error::refused(ErrorCode::InvalidRequest, message)
+        })?;
+        for SettingChange { key, from, to, takes_effect } in &changes {
+            match takes_effect {
+                TakesEffect::Reload => tracing::info!(key, %from, %to, "changed a setting"),
+                TakesEffect::Restart => {
+                    tracing::warn!(key, %from, %to, "a setting needs a restart")
+                }
+                TakesEffect::Never => tracing::warn!(key, %from, %to, "a setting cannot change"),
+            }
+        }
+        tracing::info!(differences = changes.len(), "reloaded the configuration");
+        Ok(ReloadBody { changes })
+    }
+
+    fn read_and_apply(&self) -> Result<Vec<SettingChange>, Box<dyn std::error::Error>> {
+        let mut reloads = self.reloads.lock();
+        let Some(sources) = &reloads.sources else { return Ok(Vec::new()) };
+        let (read, settings) = sources.load()?;
+        log::set_level(&read.log.level)?;
+
+        let earlier = self.config();
+        let mut changes = reloads.in_force.changes_to(&settings);
+        changes.extend(earlier.change_of_workspaces(&read));
+        let mut config = Config::clone(&earlier);
+        config.reload_from(&read);
+        reloads.in_force.reload_from(&settings);
+        // New limiters have full buckets, so they are replaced only for a reason.
+        if config.ingest != earlier.ingest {
+            self.rates.store(Arc::new(Rates::new(&config.ingest)));
+        }
+        reloads.listeners.iter().for_each(|listener| listener(&config));
+        self.set_config(config);
+        Ok(changes)
+    }
+
+    /// The version, the settings in force and the latest problems of this node.
+    pub fn process(&self) -> ProcessBody {
+        ProcessBody {
+            version: version::PROGRAM.to_owned(),
+            commit: version::COMMIT.to_owned(),
+            platform: format!("{} {}", std::env::consts::OS, std::env::consts::ARCH),
+            settings: self.reloads.lock().in_force.0.clone(),
+            recent_problems: log::recent_problems(),
+        }
+    }
+}
