@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Writes the Grafana dashboards of this folder. `--check` fails if one of them is out of date.
 
-Each panel has a title, a unit and its queries. `tests/tests/observability.rs` runs every query against
+Each panel has a title, a unit and its queries. `tests/tests/observability` runs every query against
 Prometheus and three live nodes, and fails if one has no data.
 """
 
 import json
+import re
 import sys
 from pathlib import Path
 
@@ -16,14 +17,21 @@ def rate(metric, by="instance", where=""):
     return f"sum by ({by}) (rate({metric}{{{where}}}{RATE}))"
 
 
-def quantile(share, metric, by="instance"):
-    return f"histogram_quantile({share}, sum by ({by}, le) (rate({metric}_bucket{RATE})))"
+def quantile(share, metric, by="instance", where=""):
+    return f"histogram_quantile({share}, sum by ({by}, le) (rate({metric}_bucket{{{where}}}{RATE})))"
 
 
 def mean(total, count):
     return f"sum by (instance) (rate({total}{RATE})) / (sum by (instance) (rate({count}{RATE})) > 0)"
 
 
+def hits(cache):
+    found, missed = rate(f"{cache}_hits_total"), rate(f"{cache}_misses_total")
+    return f"{found} / ({found} + {missed})"
+
+
+SEARCH = 'route="/v1/search"'
+WORKSPACE = 'workspace=~"$workspace"'
 LOOKUP = 'route="/v1/profiles/{key}"'
 
 DASHBOARDS = {
@@ -32,13 +40,18 @@ DASHBOARDS = {
         ("Groups without a leader", "short", ["count(sum by (group) (acquaint_group_leader) == 0) or vector(0)"]),
         ("Requests", "reqps", [rate("acquaint_http_requests_total", "status")]),
         ("Messages", "reqps", [rate("acquaint_ingest_messages_total", "verdict")]),
-        ("Lookups, p99", "s", [quantile(0.99, "acquaint_http_request_seconds", "route")]),
+        ("Lookups, p99", "s", [quantile(0.99, "acquaint_http_request_seconds", where=LOOKUP)]),
         ("Free disk space", "bytes", ["acquaint_disk_free_bytes"]),
+        ("Cores in use", "short", [rate("process_cpu_seconds_total", where='job="acquaint"')]),
+        ("Memory", "bytes", ['process_resident_memory_bytes{job="acquaint"}']),
+        ("Nodes by version", "short", ["sum by (version, commit) (acquaint_build_info)"]),
     ]),
     "lookups": ("Acquaint: lookups", [
         ("Lookups", "reqps", [rate("acquaint_http_requests_total", where=LOOKUP)]),
         ("Latency by route, p50", "s", [quantile(0.5, "acquaint_http_request_seconds", "route")]),
         ("Latency by route, p99", "s", [quantile(0.99, "acquaint_http_request_seconds", "route")]),
+        ("Hits of the cache of responses", "percentunit", [hits("acquaint_answer_cache")]),
+        ("Cache of responses", "bytes", ["acquaint_answer_cache_bytes"]),
         ("Requests in progress", "short", ["acquaint_http_requests_in_flight"]),
         ("Reads that wait for a thread", "short", ["acquaint_reads_waiting"]),
         ("Staleness of local reads", "s", ["acquaint_staleness_seconds"]),
@@ -47,7 +60,7 @@ DASHBOARDS = {
         ("Messages by verdict", "reqps", [rate("acquaint_ingest_messages_total", "verdict")]),
         ("Time until durable, p99", "s", [quantile(0.99, "acquaint_ingest_durable_seconds")]),
         ("Wait for identity, p99", "s", [quantile(0.99, "acquaint_ingest_identity_wait_seconds")]),
-        ("Evidence that waits for identity", "short", ["sum by (group) (acquaint_outbox_waiting_rows)"]),
+        ("Evidence that waits for identity", "short", ["max by (group) (acquaint_outbox_waiting_rows)"]),
         ("Pending identity work", "short", ["acquaint_identity_pending"]),
         ("Unknown outcomes", "reqps", [rate("acquaint_ingest_undetermined_total")]),
     ]),
@@ -59,21 +72,47 @@ DASHBOARDS = {
         ("Apply latency, mean", "s", [mean("acquaint_apply_seconds_total", "acquaint_applied_entries_total")]),
         ("Traffic between nodes", "Bps", [rate("acquaint_peer_bytes_total", "instance, direction")]),
     ]),
-    "storage": ("Acquaint: storage, search and feed", [
+    "storage": ("Acquaint: storage", [
         ("Free disk space", "bytes", ["acquaint_disk_free_bytes"]),
+        ("Table files by level", "bytes", ["max by (level) (acquaint_store_level_bytes)"]),
+        ("Sync latency, mean", "s", [mean("acquaint_store_sync_seconds_total", "acquaint_store_syncs_total")]),
         ("Stalls of the disk", "s", ["acquaint_disk_stall_seconds"]),
+        ("Write buffers", "bytes", ["acquaint_store_memtable_bytes"]),
+        ("Flushes", "Bps", [rate("acquaint_store_flushed_bytes_total")]),
+        ("Compactions", "Bps", [rate("acquaint_store_compacted_bytes_total")]),
+        ("Pending compactions", "bytes", ["acquaint_store_compaction_pending_bytes"]),
+        ("Time that writes wait for compactions", "percentunit", [rate("acquaint_store_stall_seconds_total")]),
+        ("Hits of the block cache", "percentunit", [hits("acquaint_store_cache")]),
+        ("Block cache", "bytes", ["acquaint_store_cache_bytes"]),
         ("Log entries", "short", ["sum by (instance) (acquaint_group_log_entries)"]),
-        ("Size of the search index", "bytes", ["acquaint_search_bytes"]),
+    ]),
+    "search": ("Acquaint: search and feed", [
+        ("Searches", "reqps", [rate("acquaint_http_requests_total", where=SEARCH)]),
+        ("Searches, p99", "s", [quantile(0.99, "acquaint_http_request_seconds", where=SEARCH)]),
         ("Lag of the search index", "short", ["acquaint_search_lag_entries"]),
+        ("Lag of the readers of the feed", "short", ["max by (instance, reader) (acquaint_feed_lag_entries)"]),
         ("Profiles in the search index", "short", ["acquaint_search_profiles"]),
+        ("Size of the search index", "bytes", ["acquaint_search_bytes"]),
+        ("Messages to webhooks", "reqps", [rate("acquaint_webhook_messages_total", "result")]),
+        ("Errors of workers", "ops", [rate("acquaint_worker_errors_total", "worker")]),
     ]),
     "workspaces": ("Acquaint: workspaces", [
-        ("Stored bytes", "bytes", ["max by (workspace) (acquaint_workspace_stored_bytes)"]),
-        ("Messages by source", "reqps", [rate("acquaint_http_messages_total", "source")]),
-        ("Refusals by quota", "reqps", [f"sum(rate(acquaint_quota_refusals_total{RATE})) or vector(0)"]),
-        ("Refusals by rate", "reqps", [f"sum(rate(acquaint_ingest_rate_refusals_total{RATE})) or vector(0)"]),
+        ("Stored bytes", "bytes", [f"max by (workspace) (acquaint_workspace_stored_bytes{{{WORKSPACE}}})"]),
+        ("Quotas (0 is no limit)", "short", [f"max by (workspace, quota) (acquaint_workspace_quota{{{WORKSPACE}}})"]),
+        ("Refusals by quota", "reqps", [rate("acquaint_quota_refusals_total", "workspace, quota", WORKSPACE)]),
+        ("Refusals by rate", "reqps", [rate("acquaint_ingest_rate_refusals_total", "workspace, key", WORKSPACE)]),
+        ("Messages by source, all workspaces", "reqps", [rate("acquaint_http_messages_total", "source")]),
     ]),
 }
+
+
+def legend(query):
+    """The labels by which a query groups, or else the node."""
+    if query.startswith(("sum(", "count(")):
+        return "cluster"
+    grouped = re.search(r"by \((.*?)\)", query)
+    labels = grouped[1].split(", ") if grouped else ["instance"]
+    return " ".join("{{" + label + "}}" for label in labels if label != "le")
 
 
 def panel(number, title, unit, queries):
@@ -86,12 +125,17 @@ def panel(number, title, unit, queries):
         "datasource": source,
         "gridPos": {"x": 12 * (number % 2), "y": 8 * (number // 2), "w": 12, "h": 8},
         "fieldConfig": {"defaults": {"unit": unit, "min": 0}, "overrides": []},
-        "targets": [{**target, "datasource": source} for target in targets],
+        "targets": [{**target, "legendFormat": legend(target["expr"]), "datasource": source} for target in targets],
     }
 
 
 def dashboard(name, title, panels):
     source = {"name": "source", "type": "datasource", "query": "prometheus", "label": "Prometheus"}
+    workspace = {
+        "name": "workspace", "type": "query", "multi": True, "includeAll": True, "allValue": ".*",
+        "refresh": 2, "datasource": {"type": "prometheus", "uid": "${source}"},
+        "query": "label_values(acquaint_workspace_stored_bytes, workspace)",
+    }
     return {
         "uid": f"acquaint-{name}",
         "title": title,
@@ -99,7 +143,8 @@ def dashboard(name, title, panels):
         "schemaVersion": 39,
         "refresh": "10s",
         "time": {"from": "now-1h", "to": "now"},
-        "templating": {"list": [source]},
+        "templating": {"list": [source, workspace] if name == "workspaces" else [source]},
+        "links": [{"type": "dashboards", "tags": ["acquaint"], "asDropdown": True, "title": "Acquaint"}],
         "panels": [panel(number, *one) for number, one in enumerate(panels)],
     }
 

@@ -77,6 +77,7 @@ tests:
     interval: 1m
     input_series:
       - {series: "acquaint_outbox_waiting_rows{instance=\"n1\",group=\"anchors-0\"}", values: "0x9 200000x12 0x20"}
+      - {series: "acquaint_outbox_limit_rows{instance=\"n1\"}", values: "1000000x45"}
     promql_expr_test:
       - eval_time: 8m
         expr: 'count(ALERTS{alertname="AcquaintIdentityBehind", alertstate="firing"}) or vector(0)'
@@ -205,15 +206,15 @@ tests:
   - name: AcquaintWorkerFails
     interval: 1m
     input_series:
-      - {series: "acquaint_worker_errors_total{instance=\"n1\",worker=\"search-indexer\"}", values: "0x9 0+2x10 20x40"}
+      - {series: "acquaint_worker_errors_total{instance=\"n1\"}", values: "0 20x8 20+5x12 80x20"}
     promql_expr_test:
       - eval_time: 8m
         expr: 'count(ALERTS{alertname="AcquaintWorkerFails", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
-      - eval_time: 18m
+      - eval_time: 20m
         expr: 'count(ALERTS{alertname="AcquaintWorkerFails", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 1}]
-      - eval_time: 45m
+      - eval_time: 35m
         expr: 'count(ALERTS{alertname="AcquaintWorkerFails", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintManyElections
@@ -229,4 +230,47 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
       - eval_time: 45m
         expr: 'count(ALERTS{alertname="AcquaintManyElections", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintDiskSlow
+    interval: 1m
+    input_series:
+      - {series: "acquaint_store_sync_seconds_total{instance=\"n1\"}", values: "0x9 0+50x12 600x20"}
+      - {series: "acquaint_store_syncs_total{instance=\"n1\"}", values: "0+100x45"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintDiskSlow", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="AcquaintDiskSlow", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintDiskSlow", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintCompactionBehind
+    interval: 1m
+    input_series:
+      - {series: "acquaint_store_stall_seconds_total{instance=\"n1\"}", values: "0x9 0+30x12 360x20"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintCompactionBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="AcquaintCompactionBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintCompactionBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintConfigurationInvalid
+    interval: 1m
+    input_series:
+      - {series: "acquaint_config_reload_failed{instance=\"n1\"}", values: "0x9 1x12 0x20"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintConfigurationInvalid", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="AcquaintConfigurationInvalid", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintConfigurationInvalid", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]

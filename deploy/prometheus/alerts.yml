@@ -1,8 +1,19 @@
-# Alerts for a cluster. `promtool test rules alerts.test.yml` shows that each fires and resolves.
+# Rules for a cluster. `promtool test rules alerts.test.yml` shows that alerts fire and resolve.
 # Every alert has a page in docs/runbooks/.
 groups:
   - name: acquaint
     rules:
+      - record: instance:acquaint_http_failures:ratio_rate5m
+        expr: "sum by (instance) (rate(acquaint_http_requests_total{status=~\"5..\"}[5m])) / sum by (instance) (rate(acquaint_http_requests_total[5m]))"
+      - record: instance:acquaint_lookup_seconds:p99_rate5m
+        expr: "histogram_quantile(0.99, sum by (instance, le) (rate(acquaint_http_request_seconds_bucket{route=\"/v1/profiles/{key}\"}[5m])))"
+      - record: instance:acquaint_store_sync_seconds:mean_rate5m
+        expr: "sum by (instance) (rate(acquaint_store_sync_seconds_total[5m])) / sum by (instance) (rate(acquaint_store_syncs_total[5m]))"
+      - record: instance:acquaint_outbox_fill:ratio
+        expr: "max by (instance) (acquaint_outbox_waiting_rows) / max by (instance) (acquaint_outbox_limit_rows)"
+      # Nodes with a fault that has an alert of its own. Alerts about its symptoms leave them out.
+      - record: instance:acquaint_known_cause:recent5m
+        expr: "group by (instance) (max_over_time(acquaint_disk_stall_seconds[5m]) > 0 or min_over_time(instance:acquaint_outbox_fill:ratio[5m]) > 0.1 and max_over_time(instance:acquaint_outbox_fill:ratio[5m]) >= 1)"
       - alert: AcquaintNodeDown
         expr: "up{job=\"acquaint\"} == 0"
         for: 2m
@@ -31,43 +42,44 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes, because its disk is almost full."
           runbook: docs/runbooks/disk-full.md
+      # It does not wait, because the node stops after one minute.
       - alert: AcquaintDiskStalls
         expr: "acquaint_disk_stall_seconds > 0"
-        for: 1m
+        for: 0m
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} does not complete writes."
           runbook: docs/runbooks/disk-stalls.md
       - alert: AcquaintIdentityBehind
-        expr: "sum by (instance, group) (acquaint_outbox_waiting_rows) > 100000"
+        expr: "max(instance:acquaint_outbox_fill:ratio) > 0.1"
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.group }} has {{ $value }} rows that identity has not applied."
+          summary: "The backlog of identity is at {{ $value | humanizePercentage }} of its limit."
           runbook: docs/runbooks/identity-behind.md
       - alert: AcquaintStaleReplica
-        expr: "acquaint_staleness_seconds > 30"
+        expr: "acquaint_staleness_seconds > 30 unless on (instance) instance:acquaint_known_cause:recent5m"
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "Local reads of {{ $labels.instance }} are {{ $value }} seconds old."
           runbook: docs/runbooks/stale-replica.md
       - alert: AcquaintOutcomesUnknown
-        expr: "rate(acquaint_ingest_undetermined_total[5m]) > 0"
+        expr: "rate(acquaint_ingest_undetermined_total[5m]) > 0 unless on (instance) instance:acquaint_known_cause:recent5m"
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Senders get 503, because the outcome of their messages is unknown."
           runbook: docs/runbooks/outcomes-unknown.md
       - alert: AcquaintRequestsFail
-        expr: "sum by (instance) (rate(acquaint_http_requests_total{status=~\"5..\"}[5m])) / sum by (instance) (rate(acquaint_http_requests_total[5m])) > 0.01"
+        expr: "instance:acquaint_http_failures:ratio_rate5m > 0.01 unless on (instance) instance:acquaint_known_cause:recent5m"
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} fail."
           runbook: docs/runbooks/requests-fail.md
       - alert: AcquaintLookupsSlow
-        expr: "histogram_quantile(0.99, sum by (instance, le) (rate(acquaint_http_request_seconds_bucket{route=\"/v1/profiles/{key}\"}[5m]))) > 0.1"
+        expr: "instance:acquaint_lookup_seconds:p99_rate5m > 0.1 unless on (instance) instance:acquaint_known_cause:recent5m"
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -101,9 +113,10 @@ groups:
         annotations:
           summary: "The audit log of {{ $labels.instance }} lacks reads."
           runbook: docs/runbooks/audit-incomplete.md
+      # Workers fail for a moment at each election, so only lasting errors count.
       - alert: AcquaintWorkerFails
-        expr: "increase(acquaint_worker_errors_total[15m]) > 5"
-        for: 0m
+        expr: "increase(acquaint_worker_errors_total[2m]) > 0 unless on (instance) instance:acquaint_known_cause:recent5m"
+        for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.worker }} fails on {{ $labels.instance }}."
@@ -115,3 +128,24 @@ groups:
         annotations:
           summary: "{{ $labels.group }} has elected {{ $value }} leaders in ten minutes."
           runbook: docs/runbooks/many-elections.md
+      - alert: AcquaintDiskSlow
+        expr: "instance:acquaint_store_sync_seconds:mean_rate5m > 0.1"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A sync on {{ $labels.instance }} takes {{ $value | humanizeDuration }}."
+          runbook: docs/runbooks/disk-slow.md
+      - alert: AcquaintCompactionBehind
+        expr: "rate(acquaint_store_stall_seconds_total[5m]) > 0.05"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes on {{ $labels.instance }} wait for compactions."
+          runbook: docs/runbooks/compaction-behind.md
+      - alert: AcquaintConfigurationInvalid
+        expr: "acquaint_config_reload_failed > 0"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The configuration file of {{ $labels.instance }} is invalid."
+          runbook: docs/runbooks/configuration-invalid.md
