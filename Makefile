@@ -230,6 +230,10 @@ bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/
 bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
 	$(CARGO) run --release --locked -p acquaint-benches --bin bench -- quick
 
+.PHONY: bench-conversation
+bench-conversation: build ## Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
+	$(CARGO) run --release --locked -p acquaint-benches --bin bench -- conversation
+
 .PHONY: bench-programs
 bench-programs: tools
 	@sh deploy/install-tools.sh bench || echo "bench: some peers are not installed; their ratios will be missing" >&2

@@ -15,7 +15,7 @@ use crate::results::{Part, Row};
 pub(crate) const CONNECTIONS: usize = 16;
 const HOT_CUSTOMERS: usize = 1_000;
 /// The share of the highest rate at which tail latencies are measured.
-const STEADY_SHARE: f64 = 0.5;
+pub(crate) const STEADY_SHARE: f64 = 0.5;
 
 /// The contenders of lookups.
 pub(crate) struct Lookups<'a> {

@@ -3,6 +3,7 @@
 //! ```text
 //! bench full  [--before FILE]   all results ─► docs/benchmarks.md, docs/pictures/, JSON
 //! bench quick                   six ratios ─► standard output, benches/history.ndjson
+//! bench conversation            latencies of contexts and preferences ─► standard output
 //! bench report [--before FILE]  the JSON of an earlier `full` ─► docs/benchmarks.md again
 //! ```
 //!
@@ -16,6 +17,7 @@
 
 mod cluster;
 mod contender;
+mod conversation;
 mod full;
 mod history;
 mod identity;
@@ -46,6 +48,7 @@ async fn main() -> ExitCode {
         Ok(options) => match options.mode {
             Mode::Full => full::run(&options).await,
             Mode::Quick => quick::run(&options).await,
+            Mode::Conversation => conversation::run(&options).await,
             Mode::Report => full::render_again(&options),
         },
         Err(reason) => Err(reason),

@@ -10,6 +10,7 @@ use acquaint_testing::repository;
 pub(crate) enum Mode {
     Full,
     Quick,
+    Conversation,
     Report,
 }
 
@@ -46,7 +47,8 @@ pub(crate) const CACHE_BYTES: u64 = 256 << 20;
 /// The cache size for reads of a store that does not fit.
 pub(crate) const CACHE_BYTES_COLD: u64 = 8 << 20;
 
-const USAGE: &str = "expected full, quick or report, and --before FILE, --json FILE, --out FOLDER";
+const USAGE: &str =
+    "expected full, quick, conversation or report, and --before FILE, --json FILE, --out FOLDER";
 
 impl Options {
     pub(crate) fn parse(arguments: &[String]) -> Result<Self, String> {
@@ -54,6 +56,7 @@ impl Options {
         let mode = match words.next().map(String::as_str) {
             Some("full") => Mode::Full,
             Some("quick") => Mode::Quick,
+            Some("conversation") => Mode::Conversation,
             Some("report") => Mode::Report,
             _ => return Err(USAGE.to_owned()),
         };
