@@ -152,9 +152,5 @@ async fn ambiguous<S: Service>(
 }
 
 pub(crate) fn invalid(message: impl Into<String>) -> ServiceError {
-    refused(ErrorCode::InvalidRequest, message)
-}
-
-pub(crate) fn refused(code: ErrorCode, message: impl Into<String>) -> ServiceError {
-    ServiceError::Refused { code, message: message.into(), retry_after: None, successors: None }
+    ServiceError::refused(ErrorCode::InvalidRequest, message)
 }

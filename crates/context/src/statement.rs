@@ -8,7 +8,7 @@ use acquaint_api::{ErrorCode, ProfileKey, ReadOptions, Service, ServiceError};
 use serde_json::{Map, Value, json};
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::service::{invalid, refused};
+use crate::service::invalid;
 
 /// The ids that the tracking API has members for, best first.
 const MEMBERS: [(&str, &str); 2] = [("user_id", "userId"), ("anonymous_id", "anonymousId")];
@@ -109,7 +109,7 @@ async fn state_all<S: Service, const COUNT: usize>(
     let (namespace, value) = match key.parse::<ProfileKey>() {
         Ok(ProfileKey::Identifier { namespace, value }) => (namespace, value),
         Ok(ProfileKey::Profile(id)) => strongest(service, &id).await?,
-        Err(error) => return Err(refused(ErrorCode::InvalidKey, error.to_string())),
+        Err(error) => return Err(ServiceError::refused(ErrorCode::InvalidKey, error.to_string())),
     };
     let messages = messages.map(|mut message| {
         add_identifier(&mut message, &namespace, &value);
@@ -139,7 +139,7 @@ async fn strongest<S: Service>(service: &S, id: &str) -> Result<(String, String)
     let best = member.or_else(|| identifiers.iter().find(is_whole)).ok_or_else(|| {
         let message = "cannot write to this profile id: the token sees no whole identifier of it; \
                        use an identifier as the key";
-        refused(ErrorCode::Forbidden, message)
+        ServiceError::refused(ErrorCode::Forbidden, message)
     })?;
     Ok((best.namespace.clone(), best.value.clone()))
 }

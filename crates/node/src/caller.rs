@@ -51,6 +51,14 @@ impl Caller {
             || (scope == Scope::ProfilesRead && self.scopes.contains(&Scope::ProfilesMasked))
     }
 
+    /// Fails unless the key has this scope, or one that includes it.
+    pub fn require(&self, scope: Scope) -> Result<(), Error> {
+        if self.may(scope) {
+            return Ok(());
+        }
+        Err(Error::refused(ErrorCode::Forbidden, format!("the token lacks the scope `{scope}`")))
+    }
+
     /// Whether the key sees identifiers in masked form only, in every response.
     pub fn is_masked(&self) -> bool {
         !self.scopes.contains(&Scope::ProfilesRead) && self.scopes.contains(&Scope::ProfilesMasked)

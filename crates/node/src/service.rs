@@ -55,11 +55,8 @@ impl NodeService {
 
     /// The caller, if it has the scope.
     fn caller(&self, scope: Scope) -> Result<&Caller, Error> {
-        if self.caller.may(scope) {
-            return Ok(&self.caller);
-        }
-        let message = format!("the token lacks the scope `{scope}`");
-        Err(Error::refused(ErrorCode::Forbidden, message))
+        self.caller.require(scope)?;
+        Ok(&self.caller)
     }
 
     /// Reads the state of the cluster.

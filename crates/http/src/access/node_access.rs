@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::HealthBody;
-use acquaint_node::config::Scope;
 use acquaint_node::{Error, Node};
 use axum::http::HeaderMap;
 use prometheus::Registry;
@@ -136,7 +135,8 @@ impl NodeAccess {
         mut caller: acquaint_node::Caller,
         headers: &HeaderMap,
     ) -> Result<Caller<S>, Failure> {
-        require(&caller, S::SCOPE)?;
+        let lacking = |error: Error| Failure { missing_scope: Some(S::SCOPE), ..error.into() };
+        caller.require(S::SCOPE).map_err(lacking)?;
         caller.reason = reason::of(headers)?;
         Ok(Caller::new(&self.node, caller))
     }
@@ -150,18 +150,5 @@ impl NodeAccess {
         let caller = self.node.anonymous();
         let caller = caller.ok_or_else(|| Failure::new(ErrorCode::Unauthorized, refusal))?;
         self.with_scope(caller, headers)
-    }
-}
-
-fn require(caller: &acquaint_node::Caller, scope: Scope) -> Result<(), Failure> {
-    match caller.may(scope) {
-        true => Ok(()),
-        false => {
-            let message = format!("the token lacks the scope `{scope}`");
-            Err(Failure {
-                missing_scope: Some(scope),
-                ..Failure::new(ErrorCode::Forbidden, message)
-            })
-        }
     }
 }

@@ -84,10 +84,7 @@ impl Node {
         action: Action,
         read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        if !caller.may(Scope::ProfilesRead) {
-            let message = format!("the token lacks the scope `{}`", Scope::ProfilesRead);
-            return Err(Error::refused(ErrorCode::Forbidden, message));
-        }
+        caller.require(Scope::ProfilesRead)?;
         self.check_lookups(caller, 1)?;
         self.read(caller, action, |_, context| {
             context.disclosure.require_links("the review of identities")?;
