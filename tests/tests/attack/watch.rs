@@ -190,7 +190,7 @@ impl Observed {
             broken.push(format!("memory exceeds {MEMORY_MIB_MAX} MiB"));
         }
         if let Some(reason) = self.failures().next() {
-            let reason: String = reason.chars().take(120).collect();
+            let reason: String = reason.chars().take(400).collect();
             broken.push(format!("another workspace was refused: {reason}"));
         }
         broken

@@ -149,15 +149,16 @@ impl Clients {
     /// on requests of all of them.
     pub(super) async fn admit(self: &Arc<Self>, client: &Arc<Client>) -> Place {
         loop {
-            if let Some(number) = self.try_admit(client) {
-                return Place { clients: Arc::clone(self), number };
+            if let Some(place) = self.try_admit(client) {
+                return place;
             }
             // The end of a request is not reported, to keep requests fast.
             let _ = tokio::time::timeout(BUSY_PAUSE, self.ended.notified()).await;
         }
     }
 
-    fn try_admit(&self, client: &Arc<Client>) -> Option<u64> {
+    /// Like [`Clients::admit`], but returns `None` instead of waiting.
+    pub(super) fn try_admit(self: &Arc<Self>, client: &Arc<Client>) -> Option<Place> {
         let mut open = lock(&self.open);
         if open.clients.len() >= self.max {
             let waiting = open.clients.iter();
@@ -170,7 +171,7 @@ impl Clients {
         let number = open.next;
         open.next += 1;
         open.clients.insert(number, Arc::clone(client));
-        Some(number)
+        Some(Place { clients: Arc::clone(self), number })
     }
 }
 

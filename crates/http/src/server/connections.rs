@@ -10,6 +10,8 @@
 //!   Nor do requests share a thread with consensus, which runs on the threads of the caller.
 //! - The number of connections in each state is limited: without a first byte, with health checks,
 //!   with requests. If there are more, see [`Clients`].
+//! - A connection that loses its place before its first byte moves to those with requests. A burst
+//!   fills these places in milliseconds, which is no reason to close a connection.
 //! - The head of the first request must arrive within `head_time_max`. This applies to every
 //!   protocol, so a client that sends nothing, or sends it slowly, cannot hold a connection.
 //! - The head of each later request must arrive within `idle_time_max`.
@@ -34,7 +36,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
 use super::Options;
-use super::clients::{Client, Clients, lock};
+use super::clients::{Client, Clients, Place, lock};
 use super::idle_timer::IdleTimer;
 use super::router_switch::RouterSwitch;
 use super::tls::encrypt;
@@ -70,6 +72,13 @@ struct Shared {
     /// `None` once the server stops.
     graceful: Mutex<Option<GracefulShutdown>>,
     requests: Handle,
+}
+
+/// A connection that will be served.
+struct Admitted {
+    place: Place,
+    client: Arc<Client>,
+    is_health_check: bool,
 }
 
 /// A runtime. Its threads end in the background, since it can be dropped in an async task.
@@ -168,14 +177,7 @@ impl Shared {
                     let place = self.silent.admit(&client).await;
                     let shared = Arc::clone(&self);
                     tokio::spawn(async move {
-                        let began = tokio::select! {
-                            is_health_check = begins_with_health_check(&stream) => is_health_check,
-                            () = client.closed() => return,
-                            () = tokio::time::sleep(shared.head_time_max) => return,
-                        };
-                        // An error means that the client has gone.
-                        let Ok(is_health_check) = began else { return };
-                        shared.direct(stream, client, is_health_check).await;
+                        shared.direct(stream, &client).await;
                         drop(place);
                     });
                 }
@@ -188,22 +190,39 @@ impl Shared {
         }
     }
 
+    /// Finds the place of a connection that is among those without a first byte as `silent`. `None`
+    /// if it must be closed.
+    async fn admit(&self, stream: &TcpStream, silent: &Client) -> Option<Admitted> {
+        let by_first_bytes = async {
+            let began = tokio::time::timeout(self.head_time_max, begins_with_health_check(stream));
+            // An error means that the client has gone.
+            let is_health_check = began.await.ok()?.ok()?;
+            let clients = if is_health_check { &self.health } else { &self.open };
+            let client = Arc::new(Client::new());
+            Some(Admitted { place: clients.admit(&client).await, client, is_health_check })
+        };
+        tokio::select! {
+            biased;
+            admitted = by_first_bytes => admitted,
+            () = silent.closed() => {
+                let client = Arc::new(Client::new());
+                let place = self.open.try_admit(&client)?;
+                Some(Admitted { place, client, is_health_check: false })
+            }
+        }
+    }
+
     /// Serves a connection on the threads for its first request.
-    async fn direct(
-        self: Arc<Self>,
-        stream: TcpStream,
-        client: Arc<Client>,
-        is_health_check: bool,
-    ) {
+    async fn direct(self: Arc<Self>, stream: TcpStream, silent: &Client) {
+        let admitted = self.admit(&stream, silent).await;
+        let Some(Admitted { place, client, is_health_check }) = admitted else { return };
         if is_health_check {
-            let place = self.health.admit(&client).await;
             tokio::spawn(async move {
                 self.serve(stream, client, true).await;
                 drop(place);
             });
             return;
         }
-        let place = self.open.admit(&client).await;
         let requests = self.requests.clone();
         requests.spawn(async move {
             // Registers the socket with the threads for requests.

@@ -1,6 +1,7 @@
 //! Clients that keep the server waiting, or ask for too much, cannot keep others out.
 
 use std::io::{Read, Write};
+use std::iter::zip;
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::thread;
@@ -115,6 +116,24 @@ async fn idle_connections_make_room_and_those_of_callers_with_a_token_stay() {
         assert_eq!(status(begin(address, &request)), "HTTP/1.1 200", "a new connection");
         known.write_all(request.as_bytes()).unwrap();
         assert_eq!(status(known), "HTTP/1.1 200", "the first connection");
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_burst_within_the_limit_closes_no_connection_before_its_request() {
+    const CONNECTIONS: usize = 32;
+    let surface = Surface::open().await;
+    let options = Options { connections_max: CONNECTIONS, ..Options::default() };
+    let address = serving(&surface, options).await;
+    beside(move || {
+        let burst: Vec<TcpStream> = (0..CONNECTIONS).map(|_| begin(address, "")).collect();
+        // Connections are accepted in order, so this response follows the whole burst.
+        assert_eq!(status(begin(address, &get("/health/live", "none"))), "HTTP/1.1 200");
+        for (mut connection, path) in zip(burst, ["/health/live", "/v1/facts"].iter().cycle()) {
+            connection.write_all(get(path, TOKEN).as_bytes()).unwrap();
+            assert_eq!(status(connection), "HTTP/1.1 200", "{path}");
+        }
     })
     .await;
 }
