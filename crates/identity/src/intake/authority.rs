@@ -74,9 +74,11 @@ impl Authority {
         evidence: &Evidence,
         vertices: &[End],
     ) -> Result<Self, R::Error> {
+        // No vertex has more trust than a server, so its evidence needs no read.
+        let is_stated = evidence.trust == Trust::Server;
         let mut describes = Flags::new();
         for (vertex, _) in vertices {
-            describes.push(describes_now(graph, *vertex, evidence)?);
+            describes.push(is_stated || describes_now(graph, *vertex, evidence)?);
         }
         Ok(Self::new(graph, evidence, vertices, describes))
     }

@@ -229,7 +229,9 @@ fn replace_trait<R: Reader>(
     let had = held.is_some();
     let mut row =
         held.unwrap_or_else(|| TraitRow { value: value.to_owned(), days: SortedMap::new() });
+    let use_before = row.login_use();
     let other_days = days.count(&mut row.days);
+    let other_use = row.login_use() != use_before;
     let has = !row.days.is_empty();
     if had != has
         && kind != TraitKind::Seen
@@ -243,9 +245,10 @@ fn replace_trait<R: Reader>(
         graph.delete(key);
     }
     if kind == TraitKind::Seen {
-        return invalidate::login_seen(graph, vertex, work);
-    }
-    if other_days {
+        if other_use {
+            invalidate::login_seen(graph, vertex, work)?;
+        }
+    } else if other_days {
         invalidate::traits_changed(graph, vertex, had != has, work)?;
     }
     Ok(())

@@ -14,7 +14,7 @@
 use std::sync::Arc;
 
 use crate::intake::evidence_counts::replace_evidence;
-use crate::model::{Evidence, Reader, RowKey, RowPrefix, SourceId};
+use crate::model::{Evidence, KeyId, Reader, RowKey, RowPrefix, SourceId, Stage};
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -46,6 +46,11 @@ pub(crate) fn store<R: Reader>(
             graph.delete(row);
             graph.delete(by_source);
         }
+    }
+    let is_settled = graph.pending_before()? == 0 && !work.contains(Stage::SOURCE, KeyId(source.0));
+    if is_settled && graph.revoked(source)?.is_none() {
+        // All evidence of the source is counted, so the index entry need not be read.
+        return replace_evidence(graph, old, new, work);
     }
     count(graph, old, new, work)
 }

@@ -178,6 +178,21 @@ pub struct TraitRow {
     pub days: SortedMap<Day, u32>,
 }
 
+/// The part of the days of a login that other rows depend on.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct LoginUse {
+    pub(crate) last_day: Option<Day>,
+    pub(crate) is_single_day: bool,
+}
+
+impl TraitRow {
+    /// The use of a login with these days.
+    pub(crate) fn login_use(&self) -> LoginUse {
+        let last_day = self.days.keys().next_back().copied();
+        LoginUse { last_day, is_single_day: self.days.len() == 1 }
+    }
+}
+
 /// An identifier.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdentifierRow {

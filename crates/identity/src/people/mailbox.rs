@@ -173,13 +173,13 @@ fn login<R: Reader>(
     let people = row.neighbours.iter().filter(|(rank, _)| rules.names_people(**rank));
     let people: u32 = people.map(|(_, count)| *count).sum();
     let seen = graph.trait_row(vertex, TraitKind::Seen, ValueId::of(""))?;
-    let days = seen.as_ref().map_or(0, |seen| seen.days.len());
+    let used = seen.map(|seen| seen.login_use()).unwrap_or_default();
     Ok(Some(Login {
         vertex,
         link,
         names: first_names(graph, vertex, &row)?,
-        last_seen: seen.and_then(|seen| seen.days.keys().next_back().copied()),
-        is_guest: people == 1 && days == 1,
+        last_seen: used.last_day,
+        is_guest: people == 1 && used.is_single_day,
     }))
 }
 

@@ -286,7 +286,7 @@ fn enqueue_mailboxes<R: Reader>(
     Ok(())
 }
 
-/// The days of a login changed. They say whether it was given up.
+/// The use of a login changed, which says whether it was given up or belongs to a guest.
 pub(crate) fn login_seen<R: Reader>(
     graph: &mut Graph<'_, R>,
     login: KeyId,
