@@ -27,7 +27,7 @@ pub(crate) fn value(spec: &NamespaceSpec, raw: &str) -> Result<String, Error> {
     if trimmed.len() > RAW_BYTES_MAX {
         return Err(too_long());
     }
-    let text: String = trimmed.nfc().collect();
+    let text = composed(trimmed.to_owned());
     if is_placeholder(&text) {
         return Err(Error::Placeholder { namespace: what() });
     }
@@ -57,7 +57,12 @@ pub(crate) fn value(spec: &NamespaceSpec, raw: &str) -> Result<String, Error> {
 /// Lower-cases ASCII letters and composes again: some letters combine with a mark only in lower
 /// case.
 pub(super) fn lower_case(text: &str) -> String {
-    text.to_ascii_lowercase().nfc().collect()
+    composed(text.to_ascii_lowercase())
+}
+
+/// The text in Unicode normalization form C. ASCII is in every normalization form.
+pub(super) fn composed(text: String) -> String {
+    if text.is_ascii() { text } else { text.nfc().collect() }
 }
 
 fn is_control(c: char) -> bool {

@@ -2,7 +2,7 @@
 
 use unicode_normalization::UnicodeNormalization;
 
-use super::canonical::{RAW_BYTES_MAX, is_invisible, lower_case};
+use super::canonical::{RAW_BYTES_MAX, composed, is_invisible, lower_case};
 use super::quoting::unquoted;
 
 /// Schemes that programs write before an address.
@@ -14,7 +14,10 @@ const SEPARATORS: [char; 7] = [',', ';', '|', '/', '\n', '\r', '\t'];
 /// around it.
 pub(super) fn canonical(text: &str) -> Option<String> {
     // Keyboards for Chinese and Japanese write full-width letters and marks.
-    let mut visible: String = text.chars().filter(|c| !is_invisible(*c)).nfkc().collect();
+    let mut visible: String = match text.is_ascii() {
+        true => text.to_owned(),
+        false => text.chars().filter(|c| !is_invisible(*c)).nfkc().collect(),
+    };
     if !visible.contains('@') {
         visible = visible.replace("%40", "@");
     }
@@ -96,7 +99,7 @@ pub(super) fn mailbox(email: &str) -> String {
 /// The address in lower case, with an internationalised domain in its Unicode form. Browsers send
 /// `xn--mnchen-3ya.example` for `münchen.example`.
 pub(super) fn address(email: &str) -> String {
-    let lower: String = email.to_lowercase().nfc().collect();
+    let lower = composed(email.to_lowercase());
     match lower.split_once('@') {
         Some((mailbox, domain)) if !domain.is_ascii() || domain.contains("xn--") => {
             match idna::domain_to_unicode(domain) {
@@ -111,7 +114,9 @@ pub(super) fn address(email: &str) -> String {
 
 /// The address that a login is, if it could exist on the internet.
 pub(super) fn of_login(login: &str) -> Option<String> {
-    if login.len() > RAW_BYTES_MAX {
+    // Other logins can have an `@` that is encoded or of full width.
+    let has_no_at = login.is_ascii() && !login.contains(['@', '%']);
+    if has_no_at || login.len() > RAW_BYTES_MAX {
         return None;
     }
     let address = canonical(login)?;

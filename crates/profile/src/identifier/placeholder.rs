@@ -175,9 +175,9 @@ fn is_zeros(text: &str) -> bool {
 /// Whether the text is the name of a variable: `userId`, `user_id`, `$user.id`.
 fn is_name(text: &str) -> bool {
     const MARKS: &[u8] = b"_-.:$%#&<>{}[]()/|*=\\ ";
-    let letters = text.bytes().filter(|byte| !MARKS.contains(byte));
-    let letters = letters.map(|byte| byte.to_ascii_lowercase());
-    NAMES.iter().any(|name| letters.clone().eq(name.bytes()))
+    let letters = text.bytes().filter(|byte| byte.is_ascii_alphanumeric() || !MARKS.contains(byte));
+    let letters: Vec<u8> = letters.map(|byte| byte.to_ascii_lowercase()).collect();
+    NAMES.iter().any(|name| letters == name.as_bytes())
 }
 
 fn is_template(text: &str) -> bool {
