@@ -9,7 +9,7 @@
 //!
 //! - A cached response is never stale. It is used only if a new view would read the same rows, and
 //!   until the next preference or consent expires ([`acquaint_storage::Footprint`]).
-//! - Only responses from point reads are cached. Range reads, as for a timeline, have no footprint.
+//! - Only responses with a footprint are cached. Of ranges, only interactions have one.
 //! - A response depends on the workspace, its choice of orders, the disclosure to the caller, and
 //!   the options alone. Any other input must become a part of [`Question`].
 
@@ -35,6 +35,8 @@ use crate::replica::workspaces::Workspace;
 const ENTRY_BYTES: u64 = 512;
 /// The size of a member in the profile view of an entry.
 const MEMBER_BYTES: u64 = 256;
+/// The largest cached response with interactions.
+const WITH_INTERACTIONS_BYTES_MAX: usize = 128 << 10;
 /// The typical size of an entry, for the number of entries.
 const ENTRY_BYTES_USUAL: u64 = 2_048;
 
@@ -52,6 +54,7 @@ struct Question {
     key: ProfileKey,
     sections: Option<BTreeSet<Section>>,
     verbose: bool,
+    interactions: usize,
 }
 
 /// The same key, borrowed from a request. Its fields have the same order, so that its hash is
@@ -64,6 +67,7 @@ struct Asked<'a> {
     key: &'a ProfileKey,
     sections: &'a Option<BTreeSet<Section>>,
     verbose: bool,
+    interactions: usize,
 }
 
 /// A response, with the rows that it depends on.
@@ -126,10 +130,10 @@ impl AnswerCache {
         options: &LookupOptions,
     ) -> Option<Arc<Answer>> {
         let asked = Asked::new(workspace, disclosure, key, options);
-        (options.interactions == 0).then(|| self.0.get(&asked)).flatten()
+        self.0.get(&asked)
     }
 
-    /// Adds a response, unless it has interactions: the key of an entry does not include them.
+    /// Adds a response, unless its interactions would displace many others.
     pub(super) fn keep(
         &self,
         workspace: &Workspace,
@@ -138,7 +142,7 @@ impl AnswerCache {
         options: &LookupOptions,
         answer: Answer,
     ) {
-        if options.interactions > 0 {
+        if options.interactions > 0 && answer.json.len() > WITH_INTERACTIONS_BYTES_MAX {
             return;
         }
         let sections = options.sections.clone();
@@ -149,6 +153,7 @@ impl AnswerCache {
             key: key.clone(),
             sections,
             verbose: options.verbose,
+            interactions: options.interactions,
         };
         self.0.insert(question, Arc::new(answer));
     }
@@ -168,6 +173,7 @@ impl<'a> Asked<'a> {
             key,
             sections: &options.sections,
             verbose: options.verbose,
+            interactions: options.interactions,
         }
     }
 }
@@ -180,6 +186,7 @@ impl Equivalent<Question> for Asked<'_> {
             && *self.key == question.key
             && *self.sections == question.sections
             && self.verbose == question.verbose
+            && self.interactions == question.interactions
     }
 }
 
@@ -211,6 +218,7 @@ mod tests {
                     key: &key,
                     sections: &options.sections,
                     verbose: false,
+                    interactions: 5,
                 };
                 let question = Question {
                     workspace: WorkspaceId(7),
@@ -219,6 +227,7 @@ mod tests {
                     key: key.clone(),
                     sections: sections.clone(),
                     verbose: false,
+                    interactions: 5,
                 };
                 assert_eq!(state.hash_one(&asked), state.hash_one(&question));
                 assert!(asked.equivalent(&question));

@@ -9,11 +9,10 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::answer_cache::{Answer, AnswerCache};
-use super::context::ReadContext;
-use super::fold::extent::extent;
+use super::context::{Folded, ReadContext};
 use super::fold::rollups::Earlier;
 use super::render::{self, ProfileJson};
-use super::{LookupOptions, TimelineOptions, timeline};
+use super::{LookupOptions, timeline};
 use crate::Error;
 use crate::clock::now;
 use crate::privacy::Disclosed;
@@ -54,7 +53,7 @@ pub(super) fn one(
 
     let at = now();
     let disclosed = context.disclosed_of(&view, &folded);
-    let (interactions, is_complete) = latest(context, &disclosed, &view, options)?;
+    let (interactions, is_complete) = latest(context, &disclosed, &view, &folded, options)?;
     let mut json = Vec::with_capacity(JSON_BYTES);
     let profile = ProfileJson {
         context,
@@ -69,8 +68,10 @@ pub(super) fn one(
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
-    let json = Bytes::from(json);
-    if let Some((footprint, identity)) = context.view.footprint().zip(identity) {
+    // A copy has no spare capacity, which the cache would not count.
+    let json = Bytes::copy_from_slice(&json);
+    // A page that ended early depends on the limits in the configuration.
+    if is_complete && let Some((footprint, identity)) = context.view.footprint().zip(identity) {
         let valid_until = folded.profile.valid_until(at);
         let answer = Answer { json: json.clone(), footprint, valid_until, view, identity, rollups };
         kept.keep(context.workspace, &context.disclosure, key, options, answer);
@@ -84,15 +85,13 @@ fn latest(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
     view: &ProfileView,
+    folded: &Folded,
     options: &LookupOptions,
 ) -> Result<(Option<Vec<InteractionBody>>, bool), Error> {
     if options.interactions == 0 || !disclosed.shows_interactions() {
         return Ok((None, true));
     }
-    let latest = TimelineOptions { limit: options.interactions, ..TimelineOptions::default() };
-    // The fold has found every part of the profile.
-    let parts = extent(&context.workspace.namespaces, view);
-    let page = timeline::page(context, disclosed, &parts, &latest)?;
+    let page = timeline::latest(context, disclosed, view, folded, options.interactions)?;
     let is_complete = page.next.is_none() || page.interactions.len() == options.interactions;
     let bodies = page.interactions.iter().map(|one| render::interaction(disclosed, one));
     Ok((Some(bodies.collect()), is_complete))

@@ -16,13 +16,14 @@ use std::collections::{BinaryHeap, VecDeque};
 
 use acquaint_api::profiles::TimelinePage;
 use acquaint_api::{PageToken, ProfileKey};
+use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, Timestamp, WorkspaceId};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{InteractionId, Key, KeyRange, Order, Slot};
 
 use super::TimelineOptions;
-use super::context::ReadContext;
-use super::fold::extent::Part;
+use super::context::{Folded, ReadContext};
+use super::fold::extent::{Part, extent};
 use super::fold::{after, astray, interactions_at_once};
 use super::render;
 use crate::Error;
@@ -34,6 +35,10 @@ const PAGE_ROWS_MAX: usize = 20_000;
 /// Keys that are read ahead, at first for all parts together, later for each part. Most parts of a
 /// large profile, such as hundreds of browsers, contribute nothing to a page, so one key is enough.
 const CHUNK_KEYS_MAX: usize = 64;
+
+/// The interactions of a short history. Its keys are read whole and in ascending order: that uses
+/// the bloom filters, and a step back in a write buffer costs a whole search.
+const SHORT_ROWS_MAX: usize = 128;
 
 /// The position of an interaction in a timeline.
 type TimelinePosition = (Timestamp, InteractionId);
@@ -63,7 +68,7 @@ pub(crate) fn body(
 ) -> Result<TimelinePage, Error> {
     let view = context.profile(key)?;
     let disclosed = context.disclosed(&view)?;
-    let page = page(context, &disclosed, &context.extent(&view)?, options)?;
+    let page = page(context, &disclosed, &context.extent(&view)?, options, Order::Descending)?;
     let interactions = page.interactions.iter();
     Ok(TimelinePage {
         id: render::profile_id(view.canonical),
@@ -74,18 +79,36 @@ pub(crate) fn body(
     })
 }
 
-/// Reads a page of the visible interactions of these parts.
-pub(crate) fn page(
+/// The latest visible interactions of a profile that was folded from the same view.
+pub(crate) fn latest(
+    context: &ReadContext<'_>,
+    disclosed: &Disclosed<'_>,
+    view: &ProfileView,
+    folded: &Folded,
+    limit: usize,
+) -> Result<Page, Error> {
+    // The fold has found every part of the profile.
+    let parts = extent(&context.workspace.namespaces, view);
+    let is_short = !folded.truncated && folded.profile.rollup.seen.count <= SHORT_ROWS_MAX as u64;
+    let order = if is_short { Order::Ascending } else { Order::Descending };
+    let options = TimelineOptions { limit, ..TimelineOptions::default() };
+    page(context, disclosed, &parts, &options, order)
+}
+
+/// Reads a page of the visible interactions of these parts. The order in which their keys are read
+/// affects only the speed.
+fn page(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
     parts: &[Part],
     options: &TimelineOptions,
+    order: Order,
 ) -> Result<Page, Error> {
     if !disclosed.shows_interactions() {
         return Ok(Page { interactions: Vec::new(), next: None });
     }
     let question = question(options);
-    let mut merge = Merge::new(context, parts, options)?;
+    let mut merge = Merge::new(context, parts, options, order)?;
     let mut page = Page { interactions: Vec::new(), next: None };
     let (mut rows_read, mut bytes_read) = (0, 0);
     let rows_at_once = interactions_at_once(context.part_bytes_max);
@@ -148,10 +171,12 @@ impl<'a> Merge<'a> {
         context: &'a ReadContext<'a>,
         parts: &[Part],
         options: &TimelineOptions,
+        order: Order,
     ) -> Result<Self, Error> {
         let below = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
         let chunk = (CHUNK_KEYS_MAX / parts.len().max(1)).max(1);
-        let cursors = parts.iter().map(|part| Cursor::new(context, part, options, below, chunk));
+        let cursors =
+            parts.iter().map(|part| Cursor::new(context, part, options, below, chunk, order));
         let mut merge = Self { context, cursors: cursors.collect(), heads: BinaryHeap::new() };
         for number in 0..merge.cursors.len() {
             merge.advance(number)?;
@@ -191,6 +216,7 @@ struct Cursor {
     ranges: Vec<KeyRange>,
     buffer: VecDeque<(TimelinePosition, Key)>,
     chunk: usize,
+    order: Order,
 }
 
 impl Cursor {
@@ -200,6 +226,7 @@ impl Cursor {
         options: &TimelineOptions,
         below: Option<TimelinePosition>,
         chunk: usize,
+        order: Order,
     ) -> Self {
         let workspace = context.workspace.id;
         let end = below.map(|position| position_key(workspace, part, position));
@@ -228,7 +255,29 @@ impl Cursor {
                 })
                 .collect(),
         };
-        Self { ranges, buffer: VecDeque::new(), chunk }
+        Self { ranges, buffer: VecDeque::new(), chunk, order }
+    }
+
+    /// The last keys of a range, latest first. The rest of the range is kept for later.
+    fn read(&mut self, context: &ReadContext<'_>, range: KeyRange) -> Result<Vec<Vec<u8>>, Error> {
+        if self.order == Order::Ascending {
+            let mut keys = context.view.scan_keys(&range, Order::Ascending, SHORT_ROWS_MAX + 1)?;
+            if keys.len() <= SHORT_ROWS_MAX {
+                keys.reverse();
+                return Ok(keys);
+            }
+            self.order = Order::Descending;
+        }
+        let keys = context.view.scan_keys(&range, Order::Descending, self.chunk)?;
+        if let Some(last) = keys.last()
+            && keys.len() == self.chunk
+        {
+            self.ranges.push(range.before(&Key::decode(last)?));
+        }
+        if !keys.is_empty() {
+            self.chunk = CHUNK_KEYS_MAX.min(2 * self.chunk);
+        }
+        Ok(keys)
     }
 
     /// The position of the next interaction. Reads ahead if the buffer is empty.
@@ -236,16 +285,7 @@ impl Cursor {
         while self.buffer.is_empty()
             && let Some(range) = self.ranges.pop()
         {
-            let keys = context.view.scan_keys(&range, Order::Descending, self.chunk)?;
-            if let Some(last) = keys.last()
-                && keys.len() == self.chunk
-            {
-                self.ranges.push(range.before(&Key::decode(last)?));
-            }
-            if !keys.is_empty() {
-                self.chunk = CHUNK_KEYS_MAX.min(2 * self.chunk);
-            }
-            for key in keys {
+            for key in self.read(context, range)? {
                 // The index of a strand refers to the interactions.
                 let key = match Key::decode(&key)? {
                     Key::StrandInteraction { slot, workspace, anchor, time, row, .. } => {

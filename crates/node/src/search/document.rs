@@ -10,8 +10,7 @@ use acquaint_search::{Named, ProfileDocument, VALUES_MAX};
 
 use crate::Error;
 use crate::ingest::contribution::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
-use crate::read::fold::extent::extent;
-use crate::read::{ReadContext, TimelineOptions, timeline};
+use crate::read::{ReadContext, timeline};
 
 /// The latest interactions whose texts are indexed.
 const INTERACTIONS_MAX: usize = 50;
@@ -47,12 +46,9 @@ pub(crate) fn document(
     add_traits(&mut document, &folded.profile, at);
     add_counts(&mut document, context, &folded.profile);
 
-    let latest = TimelineOptions { limit: INTERACTIONS_MAX, ..TimelineOptions::default() };
-    // The fold has found every part of the profile.
-    let parts = extent(&context.workspace.namespaces, view);
-    for interaction in
-        &timeline::page(context, &context.disclosed(view)?, &parts, &latest)?.interactions
-    {
+    let disclosed = context.disclosed_of(view, &folded);
+    let latest = timeline::latest(context, &disclosed, view, &folded, INTERACTIONS_MAX)?;
+    for interaction in &latest.interactions {
         add_texts(&mut document, interaction);
     }
     Ok(document)

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use acquaint_api::profiles::{FactRequest, FactStatement};
+use acquaint_api::profiles::{FactRequest, FactStatement, InteractionBody, ProfileBody};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 
-use super::support::{caller, config, ingest, key, lookup, open};
-use crate::{LookupOptions, Node};
+use super::support::{caller, config, ingest, key, lookup, open, track};
+use crate::{LookupOptions, Node, TimelineOptions};
 
 const PEOPLE: usize = 6;
 const STEPS: usize = 150;
@@ -38,6 +38,17 @@ fn message(random: &mut StdRng, number: usize) -> Value {
     message
 }
 
+fn ids(interactions: Vec<InteractionBody>) -> Vec<String> {
+    interactions.into_iter().map(|interaction| interaction.message_id).collect()
+}
+
+/// The ids of the latest messages in a lookup.
+async fn latest(node: &Arc<Node>, text: &str, interactions: usize) -> Option<Vec<String>> {
+    let options = LookupOptions { interactions, ..LookupOptions::default() };
+    let json = node.lookup(&caller(node), &key(text), &options).await.ok()?;
+    serde_json::from_slice::<ProfileBody>(&json).unwrap().interactions.map(ids)
+}
+
 /// Compares all keys of the messages on a node with a cache and on one without.
 async fn assert_equal(keeping: &Arc<Node>, folding: &Arc<Node>, after: &str) {
     let mut keys = Vec::new();
@@ -55,6 +66,12 @@ async fn assert_equal(keeping: &Arc<Node>, folding: &Arc<Node>, after: &str) {
                 folded.map_err(|error| error.to_string()),
                 "{text} after {after}"
             );
+        }
+        for limit in [1, 20] {
+            let options = TimelineOptions { limit, ..TimelineOptions::default() };
+            let page = folding.timeline(&caller(folding), key(&text), options).await;
+            let expected = page.ok().map(|page| ids(page.interactions));
+            assert_eq!(latest(keeping, &text, limit).await, expected, "{text} after {after}");
         }
     }
 }
@@ -126,5 +143,23 @@ async fn a_reader_never_goes_back_in_time() {
         ended.unwrap();
     }
     assert_eq!(newest.load(Ordering::SeqCst).max(400), 400);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_latest_interactions_of_short_and_long_histories_are_cached() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    for number in 0..140_u64 {
+        let mut message = track(&format!("m{number}"), "u", "Seen");
+        message["timestamp"] =
+            json!(format!("2026-01-01T10:{:02}:{:02}Z", number / 60, number % 60));
+        ingest(&node, &[message]).await;
+        let expected: Vec<_> = (0..=number).rev().take(3).map(|one| format!("m{one}")).collect();
+        for _ in 0..2 {
+            assert_eq!(latest(&node, "user_id:u", 3).await.unwrap(), expected);
+        }
+        assert_eq!(node.counters().answer_cache_hits.get(), number + 1);
+    }
     node.shutdown().await;
 }

@@ -132,6 +132,12 @@ async fn a_customer_is_unavailable_while_a_snapshot_replaces_the_group() {
             install.hold_at(step);
             let when = format!("when {group} is {step:?}");
             assert_unavailable(reads(&node, &first).await, &when);
+            for range in node.slot_map().ranges(group) {
+                assert!(
+                    node.store().view().scan_keys(&range, Order::Ascending, 1).is_err(),
+                    "{when}"
+                );
+            }
             let other = lookup(&node, &format!("user_id:{second}")).await;
             assert_eq!(other.is_ok(), group != IDENTITY, "{when}: {other:?}");
             install.finish();

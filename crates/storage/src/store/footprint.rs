@@ -14,8 +14,10 @@
 //!   its rows are marked before the write and have a later time after it.
 //! - Rows share [`CELLS`] cells by their hash, so another row can invalidate a footprint. This
 //!   costs an extra read.
-//! - Only rows that are read often are tracked: rollups and the identity graph. A read of any other
-//!   row, or of a range, leaves no footprint.
+//! - Only rows that are read often are tracked: rollups, the identity graph and interactions. A
+//!   read of any other row leaves no footprint.
+//! - All interactions of an anchor share one cell, so a range of them has a footprint, which a new
+//!   row in it ends. Other ranges have none.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -23,8 +25,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::engine::PREFIX_BYTES;
+use crate::KeyRange;
 use crate::keys::kind;
 
+/// The offset of the kind in a key, after the section.
+const KIND_AT: usize = 2;
 /// The number of cells that track changes, with eight bytes each. A power of two.
 const CELLS: usize = 1 << 20;
 /// The bits of a cell that count active writes. The other bits are the time of the last change.
@@ -73,7 +79,8 @@ impl Changes {
     /// Marks the rows with these keys as being written. Call this before the write becomes visible,
     /// and drop the result afterwards.
     pub(crate) fn begin<'k>(&self, keys: impl Iterator<Item = &'k [u8]>) -> Changing<'_> {
-        let cells: Vec<u32> = keys.filter_map(cell).collect();
+        let mut cells: Vec<u32> = keys.filter_map(cell).collect();
+        cells.dedup();
         for cell in &cells {
             self.cells[*cell as usize].fetch_add(1, Ordering::SeqCst);
         }
@@ -128,8 +135,12 @@ impl Drop for Changing<'_> {
 impl Reads {
     /// Records the read of a row.
     pub(crate) fn row(&self, key: &[u8]) {
+        self.add(cell(key));
+    }
+
+    fn add(&self, cell: Option<u32>) {
         let mut cells = self.cells.borrow_mut();
-        match cell(key) {
+        match cell {
             Some(cell) => cells.iter_mut().for_each(|cells| cells.push(cell)),
             None => *cells = None,
         }
@@ -161,8 +172,8 @@ impl Reads {
     }
 
     /// Records the read of a range.
-    pub(crate) fn range(&self) {
-        *self.cells.borrow_mut() = None;
+    pub(crate) fn range(&self, range: &KeyRange) {
+        self.add(interactions_cell(&range.from).filter(|_| range.is_within(PREFIX_BYTES)));
     }
 
     /// Forgets all reads, except for the rows of `footprint`.
@@ -171,16 +182,32 @@ impl Reads {
     }
 
     pub(crate) fn footprint(&self) -> Option<Footprint> {
-        let cells = self.cells.borrow();
-        Some(Footprint { at: self.at, cells: cells.as_deref()?.into() })
+        let mut cells = self.cells.borrow_mut();
+        let cells = cells.as_mut()?;
+        cells.sort_unstable();
+        cells.dedup();
+        Some(Footprint { at: self.at, cells: cells.as_slice().into() })
     }
 }
 
 /// The cell of a row, if the row is tracked.
 fn cell(key: &[u8]) -> Option<u32> {
-    // The kind follows the two bytes of the section.
-    let is_remembered = matches!(key.get(2), Some(&(kind::ROLLUP | kind::IDENTITY)));
-    is_remembered.then(|| (xxh3_64(key) as usize & (CELLS - 1)) as u32)
+    match key.get(KIND_AT) {
+        Some(&(kind::ROLLUP | kind::IDENTITY)) => Some(cell_by_hash(key)),
+        _ => interactions_cell(key),
+    }
+}
+
+/// The cell of all interactions of an anchor, if the key begins like one of them.
+fn interactions_cell(key: &[u8]) -> Option<u32> {
+    match key.get(KIND_AT..PREFIX_BYTES)? {
+        [kind::INTERACTION | kind::STRAND_INTERACTION, anchor @ ..] => Some(cell_by_hash(anchor)),
+        _ => None,
+    }
+}
+
+fn cell_by_hash(bytes: &[u8]) -> u32 {
+    (xxh3_64(bytes) as usize & (CELLS - 1)) as u32
 }
 
 #[cfg(test)]
@@ -235,11 +262,11 @@ mod tests {
     }
 
     #[test]
-    fn interactions_and_ranges_leave_no_footprint() {
+    fn other_rows_and_ranges_leave_no_footprint() {
         let changes = Changes::new();
-        assert!(read(&changes, &[ROLLUP, b"\x00\x07i one"]).is_none());
+        assert!(read(&changes, &[ROLLUP, b"\x00\x07s one"]).is_none());
         let reads = changes.record();
-        reads.range();
+        reads.range(&KeyRange::outbox(crate::GroupId::Anchors(0)));
         reads.row(ROLLUP);
         assert!(reads.footprint().is_none());
     }

@@ -171,7 +171,7 @@ impl<'a> View<'a> {
         }
         self.replaced.check_range(range)?;
         if let Some(reads) = &self.reads {
-            reads.range();
+            reads.range(range);
         }
         self.meter.apply(&mut options);
         let mut counted = Ok(());
@@ -197,8 +197,9 @@ impl<'a> View<'a> {
         if limit == 0 || range.is_empty() {
             return Ok(keys);
         }
+        self.replaced.check_range(range)?;
         if let Some(reads) = &self.reads {
-            reads.range();
+            reads.range(range);
         }
         let mut options = row_range_options(range, order);
         self.meter.apply(&mut options);

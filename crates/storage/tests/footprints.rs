@@ -1,0 +1,63 @@
+//! Footprints of reads of interactions, compared with the rows that a new view reads.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
+use acquaint_storage::row::StrandInteractionRow;
+use acquaint_storage::{
+    GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Slot, Store, StoreOptions,
+};
+use proptest::prelude::*;
+
+const WORKSPACE: WorkspaceId = WorkspaceId(1);
+const STRAND: StrandId = StrandId([7; 16]);
+/// The range of the second ends at a prefix that is shorter than its own.
+const ANCHORS: [IdentifierId; 2] = [IdentifierId([1; 16]), IdentifierId([0xFF; 16])];
+
+fn key(anchor: IdentifierId, time: i64, is_of_strand: bool) -> Key {
+    let (slot, workspace, time) = (Slot::of(&anchor), WORKSPACE, Timestamp(time));
+    let row = InteractionId::of(MessageHash::of("m"), &STRAND);
+    match is_of_strand {
+        true => Key::StrandInteraction { slot, workspace, anchor, strand: STRAND, time, row },
+        false => Key::Interaction { slot, workspace, anchor, time, row },
+    }
+}
+
+fn ranges(anchor: &IdentifierId) -> [KeyRange; 3] {
+    [
+        KeyRange::interactions_between(WORKSPACE, anchor, None, None),
+        KeyRange::interactions_between(WORKSPACE, anchor, Some(Timestamp(1)), Some(Timestamp(3))),
+        KeyRange::strand_interactions_between(WORKSPACE, anchor, &STRAND, None, None),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 8, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn a_footprint_of_interactions_ends_with_a_change_under_their_anchor(
+        writes in prop::collection::vec((0..2_usize, 0..4_i64, any::<[bool; 2]>()), 40),
+    ) {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
+        let read = |range: &KeyRange| {
+            let view = store.recording_view();
+            (view.scan_keys(range, Order::Descending, 10).unwrap(), view.footprint())
+        };
+        let of_slot = KeyRange::workspace_interactions(Slot::of(&ANCHORS[0]), WORKSPACE);
+        prop_assert!(read(&of_slot.after(&key(ANCHORS[0], 0, false))).1.is_none());
+        for (written, time, [is_of_strand, is_deleted]) in writes {
+            let before = ANCHORS.map(|anchor| ranges(&anchor).map(|range| (read(&range), range)));
+            let key = key(ANCHORS[written], time, is_of_strand);
+            let mut batch = store.batch(GroupId::Anchors(0));
+            if is_deleted { batch.delete(&key) } else { batch.put(&key, &StrandInteractionRow) }
+            batch.commit().unwrap();
+            for (number, reads) in before.into_iter().enumerate() {
+                for ((keys, footprint), range) in reads {
+                    let holds = store.holds(&footprint.unwrap());
+                    prop_assert!(!holds || read(&range).0 == keys, "{key} was missed");
+                    prop_assert!(holds || number == written, "{key} is of another anchor");
+                }
+            }
+        }
+    }
+}
