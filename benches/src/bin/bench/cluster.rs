@@ -9,7 +9,7 @@ use acquaint_testing::Server;
 
 use crate::contender::{Heading, Runs, measure, peer_reason, reason};
 use crate::lookups::{CONNECTIONS, settings};
-use crate::node::{runs as contender, target_of, test_environment};
+use crate::node::{indexed, runs as contender, target_of, test_environment};
 use crate::options::Options;
 use crate::peers::{Peer, etcd_puts};
 use crate::results::{Part, Row};
@@ -34,6 +34,7 @@ impl Cluster {
         let profiles = options.profiles.min(PROFILES_MAX);
         let population = Population { profiles, talkers: 0, seed: 1 };
         load(&target, population).await.map_err(reason)?;
+        indexed(&target).await?;
         Ok(Self {
             options: Options { profiles, ..options.clone() },
             _servers: servers,

@@ -12,10 +12,6 @@ use crate::results::Part;
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let node = Node::start(CACHE_BYTES).await?;
     node.load(options).await?;
-    // The search index catches up with the load first.
-    while node.server.get("/v1/search?q=a&consistency=strong").await.0 == 503 {
-        tokio::time::sleep(options.warm_up).await;
-    }
     let mut runs = Runs::new();
     for (id, workload) in [("context", Workload::Context), ("preferences", Workload::Preferences)] {
         let bytes = node.answer_bytes(&node.customer_lookups(&format!("/{id}"))).await?;

@@ -5,7 +5,7 @@ use acquaint_benches::peers::Postgres;
 
 use crate::contender::{Contender, Heading, Runs, Sample, measure, reason, together};
 use crate::lookups::settings;
-use crate::node::Node;
+use crate::node::{Node, indexed};
 use crate::options::Options;
 use crate::peers::{POSTGRES_MERGE, Peer, Write, postgres_writes, write_once};
 use crate::results::{Part, Row};
@@ -91,6 +91,7 @@ impl Ingests<'_> {
             async move {
                 let first = run(target, &settings[0]).await.map_err(reason)?;
                 let second = run(target, &settings[1]).await.map_err(reason)?;
+                indexed(target).await?;
                 Ok(together(Sample::from(first), Sample::from(second)))
             }
         });

@@ -1,7 +1,10 @@
 //! The measured node and its HTTP floor.
 
+use std::time::{Duration, Instant};
+
 use acquaint_bench::{
-    Customer, HttpSession, Keys, Loaded, Population, Settings, Talker, Target, load, run, run_with,
+    BenchError, Customer, HttpSession, Keys, Loaded, Population, Settings, Talker, Target, load,
+    run, run_with,
 };
 use acquaint_benches::{FloorServer, bytes_below};
 use acquaint_testing::{Server, ServerOptions, TOKEN, WRITE_KEY_SERVER};
@@ -13,6 +16,9 @@ use crate::options::Options;
 const TEST_VARIABLES: &str = "ACQUAINT_TEST_";
 /// The number of responses whose mean length sets the size of a floor's response.
 const ANSWERS: usize = 32;
+/// The longest wait for the search index, and the pause between two requests.
+const INDEXED_WITHIN: Duration = Duration::from_secs(1_800);
+const INDEXED_PAUSE: Duration = Duration::from_millis(100);
 
 /// A node with a process and a directory of its own.
 pub(crate) struct Node {
@@ -43,7 +49,9 @@ impl Node {
     pub(crate) async fn load(&self, options: &Options) -> Result<Loaded, String> {
         let population =
             Population { profiles: options.profiles, talkers: options.talkers, seed: 1 };
-        load(&self.target, population).await.map_err(reason)
+        let loaded = load(&self.target, population).await.map_err(reason)?;
+        indexed(&self.target).await?;
+        Ok(loaded)
     }
 
     /// A contender that runs a workload against this node.
@@ -92,12 +100,35 @@ pub(crate) fn target_of(servers: &[&Server]) -> Target {
     Target::new(nodes, Some(TOKEN.into()), Some(WRITE_KEY_SERVER.into()))
 }
 
+/// Waits until the search indexes have all changes. Their backlog would slow the next contender.
+pub(crate) async fn indexed(target: &Target) -> Result<(), String> {
+    let search = target.get("/v1/search?q=missing&consistency=strong");
+    let begun = Instant::now();
+    for node in target.nodes() {
+        let mut session = HttpSession::new(node.clone());
+        loop {
+            match session.send(&search).await {
+                // An earlier program has no search.
+                Ok(_) | Err(BenchError::Refused { status: 404, .. }) => break,
+                Err(BenchError::Refused { status: 503, .. })
+                    if begun.elapsed() < INDEXED_WITHIN =>
+                {
+                    tokio::time::sleep(INDEXED_PAUSE).await;
+                }
+                Err(error) => return Err(reason(error)),
+            }
+        }
+    }
+    Ok(())
+}
+
 /// A contender that runs a workload.
 pub(crate) fn runs<'a>(name: &str, target: &'a Target, settings: Settings) -> Contender<'a> {
     Contender::new(name, move |number| {
         let settings = Settings { run: number, ..settings.clone() };
         async move {
             let report = run(target, &settings).await.map_err(reason)?;
+            indexed(target).await?;
             Ok(Sample::from(report))
         }
     })

@@ -67,7 +67,10 @@ impl Options {
             profiles: number("BENCH_PROFILES", if is_quick { 20_000.0 } else { 100_000.0 })?
                 as usize,
             talkers: 512,
-            time: Duration::from_secs_f64(number("BENCH_SECONDS", 2.0)?),
+            time: Duration::from_secs_f64(number(
+                "BENCH_SECONDS",
+                if mode == Mode::Full { 1.0 } else { 2.0 },
+            )?),
             warm_up: Duration::ZERO,
             rounds: number("BENCH_ROUNDS", if is_quick { 3.0 } else { 5.0 })? as usize,
             identifiers: if is_quick { 30_000 } else { 100_000 },

@@ -13,6 +13,8 @@ and appends them to `benches/history.ndjson`. [operations.md](operations.md#meas
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
 - **Rates** are medians of the rounds, with the lowest and the highest. Latencies are medians of each round's quantile.
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.
+- **The search index catches up after each turn of the node**, outside the timing, so that it does not slow the next contender. At full
+  speed it falls behind: a rate of ingest that it can follow for hours is lower.
 - **Closed loop** unless a table says otherwise: each connection sends its next request after the answer.
 ";
 
