@@ -144,7 +144,7 @@ impl<'a> View<'a> {
         order: Order,
         row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
-        self.read_range(range, order, row_range_options(range, order), row)
+        self.read_range(range, order, row_range_options(range, order), row_bytes, row)
     }
 
     /// Like [`View::for_each`], in ascending order and past the block cache. A read of a whole
@@ -156,14 +156,16 @@ impl<'a> View<'a> {
     ) -> Result<(), Error> {
         let mut options = row_range_options(range, Order::Ascending);
         options.fill_cache(false);
-        self.read_range(range, Order::Ascending, options, row)
+        self.read_range(range, Order::Ascending, options, row_bytes, row)
     }
 
+    /// Reads a range. `cost` gives the bytes that a row takes from the budget.
     fn read_range(
         &self,
         range: &KeyRange,
         order: Order,
         mut options: ReadOptions,
+        cost: impl Fn(&[u8], &[u8]) -> usize,
         mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
         if range.is_empty() {
@@ -179,7 +181,7 @@ impl<'a> View<'a> {
             self.snapshot.raw_iterator_cf_opt(family(self.store.db(), DATA)?, options),
             order,
             |key, value| {
-                counted = self.meter.spend(key.len() + value.len());
+                counted = self.meter.spend(cost(key, value));
                 if counted.is_err() { ControlFlow::Break(()) } else { row(key, value) }
             },
         )?;
@@ -194,27 +196,15 @@ impl<'a> View<'a> {
         limit: usize,
     ) -> Result<Vec<Vec<u8>>, Error> {
         let mut keys = Vec::new();
-        if limit == 0 || range.is_empty() {
+        if limit == 0 {
             return Ok(keys);
         }
-        self.replaced.check_range(range)?;
-        if let Some(reads) = &self.reads {
-            reads.range(range);
-        }
-        let mut options = row_range_options(range, order);
-        self.meter.apply(&mut options);
-        let mut counted = Ok(());
-        for_each(
-            self.snapshot.raw_iterator_cf_opt(family(self.store.db(), DATA)?, options),
-            order,
-            |key, _| {
-                counted = self.meter.spend(key.len());
-                keys.push(key.to_vec());
-                let is_last = counted.is_err() || keys.len() >= limit;
-                if is_last { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-            },
-        )?;
-        counted.map(|()| keys)
+        let key_bytes = |key: &[u8], _: &[u8]| key.len();
+        self.read_range(range, order, row_range_options(range, order), key_bytes, |key, _| {
+            keys.push(key.to_vec());
+            if keys.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })?;
+        Ok(keys)
     }
 
     /// Metadata of a group's state in this view.
@@ -223,6 +213,10 @@ impl<'a> View<'a> {
         let found = self.snapshot.get_cf(family(self.store.db(), META)?, key);
         found.map_err(Error::engine("read the state of a group"))
     }
+}
+
+fn row_bytes(key: &[u8], value: &[u8]) -> usize {
+    key.len() + value.len()
 }
 
 impl Read for View<'_> {
