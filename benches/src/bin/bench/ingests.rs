@@ -34,6 +34,17 @@ fn connections_of(batch: usize) -> usize {
     }
 }
 
+/// The people of a workload, for titles.
+fn people(workload: Workload) -> &'static str {
+    match workload {
+        Workload::IngestNew => "new people",
+        Workload::IngestMerge => "every third message joins two profiles",
+        Workload::IngestOmnichannel => "eight channels",
+        Workload::IngestSameDay => "known people on the same day",
+        _ => "known people",
+    }
+}
+
 impl Ingests<'_> {
     fn settings(&self, workload: Workload, batch: usize) -> Settings {
         Settings { batch, ..settings(self.options, workload, connections_of(batch)) }
@@ -44,6 +55,7 @@ impl Ingests<'_> {
             Workload::IngestNew => Kind::New,
             Workload::IngestMerge => Kind::Merge,
             Workload::IngestOmnichannel => Kind::Omnichannel,
+            Workload::IngestSameDay => Kind::SameDay(self.options.profiles),
             _ => Kind::Known(self.options.profiles),
         }
     }
@@ -59,16 +71,10 @@ impl Ingests<'_> {
         if is_simple && matches!(batch, 1 | 100) {
             contenders.push(peer(Write::Insert));
         }
-        let people = match workload {
-            Workload::IngestNew => "new people",
-            Workload::IngestMerge => "every third message joins two profiles",
-            Workload::IngestOmnichannel => "eight channels",
-            _ => "known people",
-        };
         let heading = Heading {
             id: &format!("{workload}-{batch}"),
             part: Part::Ingest,
-            title: &format!("{people}, batches of {batch}"),
+            title: &format!("{}, batches of {batch}", people(workload)),
             unit: "messages/s",
             connections,
         };
@@ -118,18 +124,18 @@ impl Ingests<'_> {
     }
 
     /// One client that waits for each response, beside consecutive fdatasync calls.
-    async fn one_client(&self, runs: &mut Runs) -> Row {
-        let settings = settings(self.options, Workload::IngestKnown, 1);
-        let kind = self.kind(Workload::IngestKnown);
+    async fn one_client(&self, workload: Workload, runs: &mut Runs) -> Row {
+        let settings = settings(self.options, workload, 1);
+        let kind = self.kind(workload);
         let contenders = vec![
             self.node.runs(settings),
             fdatasync(self.node.server.dir(), self.options.time.mul_f64(0.5)),
             postgres_writes(self.postgres, self.options, Write::Merge, kind, 1, 1),
         ];
         let heading = Heading {
-            id: "ingest-known-one-client",
+            id: &format!("{workload}-one-client"),
             part: Part::Ingest,
-            title: "known people, one client, one message at a time",
+            title: &format!("{}, one client, one message at a time", people(workload)),
             unit: "messages/s",
             connections: 1,
         };
@@ -138,7 +144,7 @@ impl Ingests<'_> {
 
     /// All results of ingest.
     pub(crate) async fn rows(&self, runs: &mut Runs) -> Vec<Row> {
-        let mut rows = vec![self.one_client(runs).await];
+        let mut rows = vec![self.one_client(Workload::IngestKnown, runs).await];
         for workload in [
             Workload::IngestKnown,
             Workload::IngestNew,
@@ -150,6 +156,10 @@ impl Ingests<'_> {
             }
         }
         rows.push(self.new_and_known(runs).await);
+        rows.push(self.one_client(Workload::IngestSameDay, runs).await);
+        for batch in [1, 100] {
+            rows.push(self.row(Workload::IngestSameDay, batch, runs).await);
+        }
         rows
     }
 

@@ -68,13 +68,23 @@ impl Customer {
         format!("user_id:user-{}", self.number)
     }
 
+    /// The day of the first message, and the generator of all other values.
+    fn first_day(self, seed: u64) -> (usize, ChaCha8Rng) {
+        let mut rng = ChaCha8Rng::seed_from_u64(seed ^ (self.number as u64) << 20);
+        (rng.random_range(0..300), rng)
+    }
+
+    /// The day of the last of the four messages.
+    pub(crate) fn last_day(self, seed: u64) -> usize {
+        self.first_day(seed).0 + 3
+    }
+
     /// All messages, drawn from the seed of the population.
     pub fn messages(self, seed: u64) -> Vec<Message> {
         let number = self.number;
-        let mut rng = ChaCha8Rng::seed_from_u64(seed ^ (number as u64) << 20);
+        let (day, mut rng) = self.first_day(seed);
         let user = self.user();
         let browser = uuid(1, number as u64);
-        let day = rng.random_range(0..300);
         let message = |kind, channel, index: usize| {
             let id = format!("load-{number}-{index}");
             Message::new(kind, channel, id, time(day + index, 32_400 + index)).user(user.clone())

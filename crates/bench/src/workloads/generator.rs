@@ -70,6 +70,7 @@ impl Generator {
             Workload::IngestNew => Kind::New,
             Workload::IngestMerge => Kind::Merge,
             Workload::IngestOmnichannel => Kind::Omnichannel,
+            Workload::IngestSameDay => Kind::SameDay(keys.customers),
             _ => Kind::Known(keys.customers),
         };
         Self {
@@ -103,9 +104,10 @@ impl Generator {
             Workload::LookupProfileId => self.lookup_profile_id(),
             Workload::LookupBatch => self.lookup_batch(),
             Workload::IngestOmnichannel => self.ingest(self.batch, Expect::Taken),
-            Workload::IngestNew | Workload::IngestKnown | Workload::IngestMerge => {
-                self.ingest(self.batch, Expect::Accepted)
-            }
+            Workload::IngestNew
+            | Workload::IngestKnown
+            | Workload::IngestSameDay
+            | Workload::IngestMerge => self.ingest(self.batch, Expect::Accepted),
             Workload::Mixed95 => self.mixed(5),
             Workload::Mixed50 => self.mixed(50),
             Workload::MidConversation => self.mid_conversation(),

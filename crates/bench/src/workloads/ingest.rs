@@ -17,6 +17,8 @@ pub enum Kind {
     New,
     /// Customers of the population, so many.
     Known(usize),
+    /// The same on the day of their last visit, in the population of the same seed.
+    SameDay(usize),
     /// Every third message joins two profiles.
     Merge,
     /// Eight channels.
@@ -27,6 +29,7 @@ pub enum Kind {
 #[derive(Debug)]
 pub struct Ingest {
     kind: Kind,
+    seed: u64,
     run: u64,
     connection: usize,
     rng: ChaCha8Rng,
@@ -40,6 +43,7 @@ impl Ingest {
         let stream = seed ^ run.rotate_left(24) ^ (connection as u64) << 48;
         Self {
             kind,
+            seed,
             run,
             connection,
             rng: ChaCha8Rng::seed_from_u64(stream),
@@ -60,7 +64,7 @@ impl Ingest {
         let id = format!("{}-{}-{count}", self.run, self.connection);
         match self.kind {
             Kind::New => self.new_person(id),
-            Kind::Known(customers) => self.known_person(id, customers),
+            Kind::Known(customers) | Kind::SameDay(customers) => self.known_person(id, customers),
             Kind::Merge => self.merging(id, count),
             Kind::Omnichannel => self.mix.message(id, &mut self.rng),
         }
@@ -80,7 +84,11 @@ impl Ingest {
 
     fn known_person(&mut self, id: String, customers: usize) -> Message {
         let number = self.rng.random_range(0..customers.max(1));
-        let time = time(self.rng.random_range(0..300), 30_000);
+        let day = match self.kind {
+            Kind::SameDay(_) => Customer { number }.last_day(self.seed),
+            _ => self.rng.random_range(0..300),
+        };
+        let time = time(day, 30_000);
         let properties = Properties {
             sku: Some(format!("sku-{}", self.rng.random_range(0..500))),
             ..Properties::default()
@@ -118,7 +126,8 @@ mod tests {
 
     use super::*;
 
-    const KINDS: [Kind; 4] = [Kind::New, Kind::Known(50), Kind::Merge, Kind::Omnichannel];
+    const KINDS: [Kind; 5] =
+        [Kind::New, Kind::SameDay(50), Kind::Known(50), Kind::Merge, Kind::Omnichannel];
 
     #[test]
     fn seed_run_and_connection_decide() {
@@ -127,6 +136,18 @@ mod tests {
             assert_eq!(batch(1, 2, 3), batch(1, 2, 3), "{kind:?}");
             assert_ne!(batch(1, 2, 3), batch(2, 2, 3), "{kind:?}");
             assert_ne!(batch(1, 2, 3), batch(1, 2, 4), "{kind:?}");
+        }
+    }
+
+    #[test]
+    fn a_message_of_the_same_day_repeats_the_last_visit() {
+        let visit = |message: &Message| {
+            (message.user_id.clone(), message.anonymous_id.clone(), message.timestamp / 86_400_000)
+        };
+        let last = (0..50).filter_map(|number| Customer { number }.messages(7).pop());
+        let last: BTreeSet<_> = last.map(|message| visit(&message)).collect();
+        for message in Ingest::new(Kind::SameDay(50), 7, 2, 3).batch(200) {
+            assert!(last.contains(&visit(&message)), "{message:?}");
         }
     }
 

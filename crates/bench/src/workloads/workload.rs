@@ -22,8 +22,10 @@ pub enum Workload {
     LookupStrong,
     /// Messages about new people.
     IngestNew,
-    /// Messages about known people.
+    /// Messages about known people on any day. Most of them are new evidence for identity.
     IngestKnown,
+    /// Messages about known people on the day of their last visit. They are no new evidence.
+    IngestSameDay,
     /// Messages of which every third joins two profiles.
     IngestMerge,
     /// Messages of eight channels with shared devices and cookie churn.
@@ -44,7 +46,7 @@ pub enum Workload {
 
 impl Workload {
     /// All workloads.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::LookupHot,
         Self::LookupZipf,
         Self::LookupUniform,
@@ -53,6 +55,7 @@ impl Workload {
         Self::LookupStrong,
         Self::IngestNew,
         Self::IngestKnown,
+        Self::IngestSameDay,
         Self::IngestMerge,
         Self::IngestOmnichannel,
         Self::Mixed95,
@@ -74,6 +77,7 @@ impl Workload {
             Self::LookupStrong => "lookup-strong",
             Self::IngestNew => "ingest-new",
             Self::IngestKnown => "ingest-known",
+            Self::IngestSameDay => "ingest-same-day",
             Self::IngestMerge => "ingest-merge",
             Self::IngestOmnichannel => "ingest-omnichannel",
             Self::Mixed95 => "mixed-95-5",
@@ -98,6 +102,9 @@ impl Workload {
             Self::LookupStrong => "lookups of 1,000 customers with consistency=strong",
             Self::IngestNew => "messages about new people, --batch per request",
             Self::IngestKnown => "messages about known people, --batch per request",
+            Self::IngestSameDay => {
+                "the same on the day of their last visit, which identity has already"
+            }
             Self::IngestMerge => {
                 "messages of which every third merges two profiles, --batch per request"
             }
@@ -130,6 +137,7 @@ impl Workload {
             Self::LookupBatch
                 | Self::IngestNew
                 | Self::IngestKnown
+                | Self::IngestSameDay
                 | Self::IngestMerge
                 | Self::IngestOmnichannel
         )
