@@ -83,7 +83,7 @@ DASHBOARDS = {
         ("Pending compactions", "bytes", ["acquaint_store_compaction_pending_bytes"]),
         ("Time that writes wait for compactions", "percentunit", [rate("acquaint_store_stall_seconds_total")]),
         ("Hits of the block cache", "percentunit", [hits("acquaint_store_cache")]),
-        ("Block cache", "bytes", ["acquaint_store_cache_bytes"]),
+        ("Cache of blocks and rollups", "bytes", ["acquaint_store_cache_bytes"]),
         ("Log entries", "short", ["sum by (instance) (acquaint_group_log_entries)"]),
     ]),
     "search": ("Acquaint: search and feed", [

@@ -69,7 +69,7 @@ pub struct Config {
     /// directory is created.
     #[serde(deserialize_with = "between::<_, u16, 1, 256>")]
     pub anchors_groups: u16,
-    /// The block cache of the store, which all groups share.
+    /// The cache of the store for blocks and rollups, which all groups share.
     #[serde(deserialize_with = "between::<_, u64, 8_388_608, 1_099_511_627_776>")]
     pub cache_bytes: u64,
     /// The cache of lookup responses. An entry is valid until the data that it shows changes. 0

@@ -18,7 +18,7 @@ const GAUGES: &[Declared<u64>] = &[
     ("acquaint_store_compactions_running", "Compactions in progress.", |store| {
         store.compactions_running
     }),
-    ("acquaint_store_cache_bytes", "Used part of the block cache.", |store| store.cache_bytes),
+    ("acquaint_store_cache_bytes", "Used part of the store's cache.", |store| store.cache_bytes),
 ];
 
 const COUNTERS: &[Declared<f64>] = &[

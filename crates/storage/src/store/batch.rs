@@ -57,6 +57,8 @@ impl<'a> Batch<'a> {
         let store = self.store;
         let mut keys: Vec<Vec<u8>> = keys.into_iter().map(Key::encode).collect();
         keys.retain(|key| !self.rows.contains_key(key) && !self.fetched.contains_key(key));
+        let at = store.changes().now();
+        keys.retain(|key| store.rollups().get(store.changes(), key, at).is_none());
         keys.sort_unstable();
         let family = family(store.db(), DATA)?;
         let found = store.db().batched_multi_get_cf(family, &keys, true);
@@ -113,8 +115,14 @@ impl<'a> Batch<'a> {
         for (key, row) in &self.metas {
             writes.put_cf(meta, key, row);
         }
-        let _changing = self.store.changes().begin(self.rows.keys().map(Vec::as_slice));
-        self.store.write("write the state of a group", writes, false)
+        let mut changing = self.store.changes().begin(self.rows.keys().map(Vec::as_slice));
+        self.store.write("write the state of a group", writes, false)?;
+        // Only this batch writes to the group, so these are its rows at the end of the write.
+        let at = changing.end();
+        for (key, row) in &self.rows {
+            self.store.rollups().add(key, row.as_deref(), at);
+        }
+        Ok(())
     }
 
     /// The changed rows in a range, in the given order.
@@ -143,8 +151,14 @@ impl Read for Batch<'_> {
             (Some(own), _) => own.as_deref().map(read).transpose(),
             (None, Some(fetched)) => fetched.as_deref().map(read).transpose(),
             (None, None) => {
-                let found = self.store.db().get_pinned_cf(family(self.store.db(), DATA)?, key);
-                found.map_err(Error::engine("read a row"))?.map(|bytes| read(&bytes)).transpose()
+                let (store, at) = (self.store, self.store.changes().now());
+                if let Some(cached) = store.rollups().get(store.changes(), &key, at) {
+                    return cached.value().map(read).transpose();
+                }
+                let found = store.db().get_pinned_cf(family(store.db(), DATA)?, &key);
+                let row = found.map_err(Error::engine("read a row"))?;
+                store.rollups().add(&key, row.as_deref(), at);
+                row.as_deref().map(read).transpose()
             }
         }
     }

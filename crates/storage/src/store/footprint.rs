@@ -93,15 +93,25 @@ impl Changes {
         Changing { changes: self, cells: Vec::new(), all: true }
     }
 
+    /// The present time. A reader takes it before its view.
+    pub(crate) fn now(&self) -> u64 {
+        self.clock.load(Ordering::SeqCst)
+    }
+
     /// Starts recording reads. Call this before taking the view.
     pub(crate) fn record(&self) -> Reads {
-        Reads { at: self.clock.load(Ordering::SeqCst), cells: RefCell::new(Some(Vec::new())) }
+        Reads { at: self.now(), cells: RefCell::new(Some(Vec::new())) }
     }
 
     /// Whether a view taken now would read the same rows.
     pub(crate) fn holds(&self, footprint: &Footprint) -> bool {
         self.is_unchanged(&self.all, footprint.at)
             && footprint.cells.iter().all(|cell| self.is_cell_unchanged(*cell, footprint.at))
+    }
+
+    /// Whether the row in this cell is neither being written, nor was written after a time.
+    pub(crate) fn is_row_unchanged(&self, cell: u32, since: u64) -> bool {
+        self.is_unchanged(&self.all, since) && self.is_cell_unchanged(cell, since)
     }
 
     fn is_cell_unchanged(&self, cell: u32, since: u64) -> bool {
@@ -116,6 +126,15 @@ impl Changes {
 
 impl Drop for Changing<'_> {
     fn drop(&mut self) {
+        if self.all || !self.cells.is_empty() {
+            self.end();
+        }
+    }
+}
+
+impl Changing<'_> {
+    /// Ends the write, and returns the time of the change.
+    pub(crate) fn end(&mut self) -> u64 {
         let now = self.changes.clock.fetch_add(1, Ordering::SeqCst) + 1;
         let changed = |cell: &AtomicU64| {
             let ended = |state: u64| {
@@ -125,10 +144,11 @@ impl Drop for Changing<'_> {
             // The closure always returns a value, so the update always succeeds.
             let _ = cell.fetch_update(Ordering::SeqCst, Ordering::SeqCst, ended);
         };
-        self.cells.iter().for_each(|cell| changed(&self.changes.cells[*cell as usize]));
-        if self.all {
+        self.cells.drain(..).for_each(|cell| changed(&self.changes.cells[cell as usize]));
+        if std::mem::take(&mut self.all) {
             changed(&self.changes.all);
         }
+        now
     }
 }
 
@@ -162,9 +182,7 @@ impl Reads {
     /// footprint.
     pub(crate) fn reuse_row(&self, changes: &Changes, key: &[u8], since: &Footprint) -> bool {
         let Some(cell) = cell(key) else { return false };
-        let is_unchanged = since.at <= self.at
-            && changes.is_unchanged(&changes.all, since.at)
-            && changes.is_cell_unchanged(cell, since.at);
+        let is_unchanged = since.at <= self.at && changes.is_row_unchanged(cell, since.at);
         if is_unchanged && let Some(cells) = &mut *self.cells.borrow_mut() {
             cells.push(cell);
         }
@@ -196,6 +214,11 @@ fn cell(key: &[u8]) -> Option<u32> {
         Some(&(kind::ROLLUP | kind::IDENTITY)) => Some(cell_by_hash(key)),
         _ => interactions_cell(key),
     }
+}
+
+/// The cell of a row, if it is a rollup.
+pub(super) fn rollup_cell(key: &[u8]) -> Option<u32> {
+    (key.get(KIND_AT) == Some(&kind::ROLLUP)).then(|| cell_by_hash(key))
 }
 
 /// The cell of all interactions of an anchor, if the key begins like one of them.

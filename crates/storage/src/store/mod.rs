@@ -24,6 +24,7 @@ mod options;
 mod read;
 mod read_budget;
 mod replacement;
+mod rollup_cache;
 mod statistics;
 mod view;
 mod wal_sync_marker;
@@ -59,6 +60,7 @@ use self::{
     engine::{DATA, LOG, META, family},
     footprint::Changes,
     replacement::Replacements,
+    rollup_cache::RollupCache,
     wal_sync_marker::WalSyncMarker,
     writes::Writes,
 };
@@ -71,6 +73,9 @@ use crate::{
 
 /// The error message of writes that [`Store::fail_writes`] makes fail.
 const INJECTED_FAILURE: &str = "failure injected by a test";
+
+/// Rollups have one of so many parts of the cache. The others are for blocks.
+const ROLLUP_CACHE_PART: usize = 8;
 
 /// A handle to the store of a node. Clones share the store.
 #[derive(Clone)]
@@ -86,6 +91,7 @@ struct Inner {
     sync: bool,
     read_only: bool,
     cache: Cache,
+    rollups: RollupCache,
     disk_space: DiskSpaceGuard,
     /// `None` if the store is read-only.
     sync_marker: Option<WalSyncMarker>,
@@ -104,7 +110,9 @@ impl Store {
     /// interrupted.
     pub fn open(options: &StoreOptions) -> Result<Self, Error> {
         let path = &options.path;
-        let cache = Cache::new_lru_cache(options.cache_bytes);
+        let rollups_bytes = options.cache_bytes / ROLLUP_CACHE_PART;
+        // A hit takes no lock. With 0, the cache adapts its table to the size of the blocks.
+        let cache = Cache::new_hyper_clock_cache(options.cache_bytes - rollups_bytes, 0);
         let mut database = engine::database_options();
         database.enable_statistics();
         database.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
@@ -128,6 +136,7 @@ impl Store {
             sync: options.sync,
             read_only: options.read_only,
             cache,
+            rollups: RollupCache::new(rollups_bytes)?,
             disk_space,
             sync_marker,
             stopped: OnceLock::new(),
@@ -282,6 +291,10 @@ impl Store {
 
     pub(crate) fn replacements(&self) -> &Replacements {
         &self.inner.replacements
+    }
+
+    pub(crate) fn rollups(&self) -> &RollupCache {
+        &self.inner.rollups
     }
 
     pub(crate) fn cache(&self) -> &Cache {

@@ -10,6 +10,7 @@ use super::{
     footprint::Reads,
     read_budget::{Meter, read_error},
     replacement::Replaced,
+    rollup_cache::CachedRow,
 };
 use crate::{
     Error, GroupId, Key, KeyRange, StateMeta,
@@ -28,6 +29,8 @@ const SINGLE_GETS_MAX: usize = 2;
 pub struct View<'a> {
     store: &'a Store,
     snapshot: Snapshot<'a>,
+    /// The time before the snapshot, on the clock of the footprints.
+    at: u64,
     /// The groups of which it has only a part.
     replaced: Replaced,
     /// The rows read through this view, if they are recorded.
@@ -37,8 +40,9 @@ pub struct View<'a> {
 
 impl<'a> View<'a> {
     pub(crate) fn new(store: &'a Store) -> Self {
+        let at = store.changes().now();
         let (snapshot, replaced) = store.replacements().during(|| store.db().snapshot());
-        Self { store, snapshot, replaced, reads: None, meter: Meter::default() }
+        Self { store, snapshot, at, replaced, reads: None, meter: Meter::default() }
     }
 
     /// A view that records which rows are read through it.
@@ -127,14 +131,38 @@ impl<'a> View<'a> {
         let mut options = ReadOptions::default();
         options.set_snapshot(&self.snapshot);
         self.meter.apply(&mut options);
-        let found = self.store.db().batched_multi_get_cf_opt(family, &bytes, false, &options);
         let mut rows = Vec::with_capacity(keys.len());
-        for row in found {
+        let mut missing = Vec::new();
+        for (place, key) in bytes.iter().enumerate() {
+            let cached = self.cached(key);
+            missing.extend(cached.is_none().then_some(place));
+            rows.push(self.counted(cached.as_ref().and_then(CachedRow::value), &read)?);
+        }
+        if missing.is_empty() {
+            return Ok(rows);
+        }
+        let keys = missing.iter().map(|place| &bytes[*place]);
+        let found = self.store.db().batched_multi_get_cf_opt(family, keys, false, &options);
+        for (place, row) in missing.into_iter().zip(found) {
             let row = row.map_err(read_error("read rows"))?;
-            self.meter.spend(row.as_ref().map_or(0, |bytes| bytes.len()))?;
-            rows.push(row.map(|bytes| read(&bytes)).transpose()?);
+            self.store.rollups().add(&bytes[place], row.as_deref(), self.at);
+            rows[place] = self.counted(row.as_deref(), &read)?;
         }
         Ok(rows)
+    }
+
+    fn cached(&self, key: &[u8]) -> Option<CachedRow> {
+        self.store.rollups().get(self.store.changes(), key, self.at)
+    }
+
+    /// Counts a row against the budget, and calls `read` with it.
+    fn counted<T>(
+        &self,
+        row: Option<&[u8]>,
+        read: impl FnOnce(&[u8]) -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        self.meter.spend(row.map_or(0, <[u8]>::len))?;
+        row.map(read).transpose()
     }
 
     /// Calls `row` with the bytes of each key and value in a range, until it breaks.
@@ -230,12 +258,15 @@ impl Read for View<'_> {
         if let Some(reads) = &self.reads {
             reads.row(&key);
         }
+        if let Some(cached) = self.cached(&key) {
+            return self.counted(cached.value(), read);
+        }
         let mut options = ReadOptions::default();
         self.meter.apply(&mut options);
-        let found = self.snapshot.get_pinned_cf_opt(family(self.store.db(), DATA)?, key, options);
+        let found = self.snapshot.get_pinned_cf_opt(family(self.store.db(), DATA)?, &key, options);
         let row = found.map_err(read_error("read a row"))?;
-        self.meter.spend(row.as_ref().map_or(0, |bytes| bytes.len()))?;
-        row.map(|bytes| read(&bytes)).transpose()
+        self.store.rollups().add(&key, row.as_deref(), self.at);
+        self.counted(row.as_deref(), read)
     }
 
     fn scan_bytes(

@@ -1,0 +1,154 @@
+//! The cache of rollup rows in front of RocksDB.
+//!
+//! A rollup is read several times within a second of a message: by the next lookup,
+//! the search indexer and the next message. In RocksDB, each read searches a write buffer.
+//!
+//! - An entry is a row, or its absence, at a time on the clock of the footprints. A reader uses it
+//!   only if the row has not changed since that time, nor since its own view was taken.
+//! - Entries are therefore never invalidated, and their order of insertion does not matter.
+
+use std::sync::Arc;
+
+use quick_cache::sync::{Cache, DefaultLifecycle};
+use quick_cache::{DefaultHashBuilder, OptionsBuilder, Weighter};
+
+use super::footprint::{Changes, rollup_cell};
+use crate::Error;
+
+/// The largest cached row.
+const ROW_BYTES_MAX: usize = 16 << 10;
+/// The size of an entry without its key and row.
+const ENTRY_BYTES: usize = 128;
+/// The typical size of an entry, for the number of entries.
+const ENTRY_BYTES_USUAL: usize = 512;
+/// The share of the cache for rows that were read again. A new row waits for that in the rest.
+const REUSED_SHARE: f64 = 0.5;
+
+/// The rows of rollups, by their cell in the footprints.
+pub(crate) struct RollupCache(Cache<u32, CachedRow, Bytewise>);
+
+/// A row or its absence.
+#[derive(Clone)]
+pub(crate) struct CachedRow {
+    /// The time of the view or the write that it comes from.
+    at: u64,
+    key_bytes: usize,
+    exists: bool,
+    /// The key, then the value.
+    bytes: Arc<[u8]>,
+}
+
+impl CachedRow {
+    fn new(key: &[u8], value: Option<&[u8]>, at: u64) -> Option<Self> {
+        let (exists, value) = (value.is_some(), value.unwrap_or_default());
+        (value.len() <= ROW_BYTES_MAX).then(|| Self {
+            at,
+            key_bytes: key.len(),
+            exists,
+            bytes: [key, value].concat().into(),
+        })
+    }
+
+    /// The value, if the row exists.
+    pub(crate) fn value(&self) -> Option<&[u8]> {
+        self.exists.then(|| &self.bytes[self.key_bytes..])
+    }
+}
+
+/// Weighs entries by their size in memory.
+#[derive(Clone)]
+struct Bytewise;
+
+impl Weighter<u32, CachedRow> for Bytewise {
+    fn weight(&self, _cell: &u32, row: &CachedRow) -> u64 {
+        (ENTRY_BYTES + row.bytes.len()) as u64
+    }
+}
+
+impl RollupCache {
+    /// Creates a cache of about this size.
+    pub(crate) fn new(bytes_max: usize) -> Result<Self, Error> {
+        let options = OptionsBuilder::new()
+            .weight_capacity(bytes_max as u64)
+            .estimated_items_capacity(bytes_max / ENTRY_BYTES_USUAL)
+            .hot_allocation(REUSED_SHARE)
+            .build()
+            .map_err(|error| Error::Engine {
+                action: "create the cache of rollups",
+                message: error.to_string(),
+            })?;
+        let (hasher, lifecycle) = (DefaultHashBuilder::default(), DefaultLifecycle::default());
+        Ok(Self(Cache::with_options(options, Bytewise, hasher, lifecycle)))
+    }
+
+    /// The approximate size of all entries.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.0.weight()
+    }
+
+    /// The row for a reader that began at the time `at`.
+    pub(crate) fn get(&self, changes: &Changes, key: &[u8], at: u64) -> Option<CachedRow> {
+        let cell = rollup_cell(key)?;
+        let row = self.0.get(&cell)?;
+        let is_same = row.bytes[..row.key_bytes] == *key;
+        (is_same && changes.is_row_unchanged(cell, row.at.min(at))).then_some(row)
+    }
+
+    /// Adds a row, if it is a rollup. `at` is the start of its read, or the end of its write.
+    pub(crate) fn add(&self, key: &[u8], value: Option<&[u8]>, at: u64) {
+        if let Some(cell) = rollup_cell(key)
+            && let Some(row) = CachedRow::new(key, value, at)
+        {
+            self.0.insert(cell, row);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+
+    fn key(number: u32) -> Vec<u8> {
+        [&b"\x00\x07r"[..], &number.to_be_bytes()].concat()
+    }
+
+    #[test]
+    fn rows_of_one_cell_are_not_confused() {
+        let (cache, changes) = (RollupCache::new(1 << 20).unwrap(), Changes::new());
+        let mut keys = std::collections::BTreeMap::new();
+        let pair = |number| Some((keys.insert(rollup_cell(&key(number)), number)?, number));
+        let (one, other) = (0..100_000).find_map(pair).unwrap();
+        cache.add(&key(one), Some(b"one"), 0);
+        assert_eq!(cache.get(&changes, &key(one), 0).unwrap().value(), Some(&b"one"[..]));
+        assert!(cache.get(&changes, &key(other), 0).is_none());
+    }
+
+    #[test]
+    fn a_row_is_unusable_from_the_start_of_a_write_or_an_install() {
+        let (cache, changes, key) = (RollupCache::new(1 << 20).unwrap(), Changes::new(), key(1));
+        let is_usable = || cache.get(&changes, &key, changes.now()).is_some();
+        for is_install in [false, true] {
+            cache.add(&key, None, changes.now());
+            assert!(is_usable());
+            let changing = match is_install {
+                true => changes.begin_all(),
+                false => changes.begin([&key[..]].into_iter()),
+            };
+            assert!(!is_usable());
+            cache.add(&key, None, changes.now());
+            drop(changing);
+            assert!(!is_usable(), "it may have been read before the write");
+        }
+    }
+
+    #[test]
+    fn the_size_is_bounded() {
+        let cache = RollupCache::new(1 << 20).unwrap();
+        cache.add(&key(0), Some(&[0; ROW_BYTES_MAX + 1]), 0);
+        assert_eq!(cache.bytes(), 0);
+        (0..10_000).for_each(|number| cache.add(&key(number), Some(&[0; 1_000]), 0));
+        assert!((1 << 19..=1 << 20).contains(&cache.bytes()));
+    }
+}

@@ -1,0 +1,104 @@
+//! Reads of rollups, which pass a cache, compared with what was written.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use acquaint_profile::{IdentifierId, WorkspaceId};
+use acquaint_storage::row::StoredBytesRow as Number;
+use acquaint_storage::{Error, GroupId, Key, Read, ReadBudget, Slot, Store, StoreOptions};
+use proptest::prelude::*;
+use tempfile::TempDir;
+
+const GROUP: GroupId = GroupId::Anchors(0);
+const KEYS: usize = 4;
+
+fn open() -> (TempDir, Store, [Key; KEYS]) {
+    let directory = tempfile::tempdir().unwrap();
+    let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
+    let keys = std::array::from_fn(|number| {
+        let anchor = IdentifierId([u8::try_from(number).unwrap(); 16]);
+        Key::Rollup { slot: Slot::of(&anchor), workspace: WorkspaceId(1), anchor, day: None }
+    });
+    (directory, store, keys)
+}
+
+fn write(store: &Store, keys: &[Key], row: Option<Number>) -> Result<(), Error> {
+    let mut batch = store.batch(GROUP);
+    for key in keys {
+        match &row {
+            Some(row) => batch.put(key, row),
+            None => batch.delete(key),
+        }
+    }
+    batch.commit()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 16, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn every_view_reads_the_rollups_of_its_time(
+        steps in prop::collection::vec((0..6, 0..KEYS, any::<Option<u64>>(), 0..3_usize), 300),
+    ) {
+        let (_directory, store, keys) = open();
+        let mut model = [None; KEYS];
+        let mut views = [(); 3].map(|()| (store.view(), model));
+        for (step, key, value, number) in steps {
+            let (view, then) = &views[number];
+            match step {
+                0 => {
+                    model[key] = value.map(|bytes| Number { bytes });
+                    write(&store, &keys[key..=key], model[key]).unwrap();
+                }
+                1 => views[number] = (store.view(), model),
+                2 => prop_assert_eq!(view.get(&keys[key]).unwrap(), then[key]),
+                3 => prop_assert_eq!(view.multi_get(&keys).unwrap(), then.to_vec()),
+                _ => {
+                    let mut batch = store.batch(GROUP);
+                    batch.fetch(&keys[..number]).unwrap();
+                    prop_assert_eq!(batch.get(&keys[key]).unwrap(), model[key]);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_reader_beside_a_writer_sees_whole_batches_in_order() {
+    let (_directory, store, keys) = open();
+    std::thread::scope(|scope| {
+        let writer = scope.spawn(|| {
+            for bytes in 0..20_000 {
+                write(&store, &keys, Some(Number { bytes })).unwrap();
+                assert_eq!(store.batch(GROUP).get(&keys[0]).unwrap(), Some(Number { bytes }));
+            }
+        });
+        let mut last = None;
+        while !writer.is_finished() {
+            let rows = store.view().multi_get::<Number>(&keys).unwrap();
+            assert_eq!(rows, [rows[0]; KEYS]);
+            let now = rows[0].map(|row| row.bytes);
+            assert!(std::mem::replace(&mut last, now) <= now);
+        }
+    });
+}
+
+#[test]
+fn a_written_rollup_is_in_memory_and_counts_against_the_budget() {
+    let (_directory, store, keys) = open();
+    write(&store, &keys, Some(Number { bytes: 7 })).unwrap();
+    store.flush().unwrap();
+    let read = |bytes_max| {
+        let mut view = store.view();
+        view.limit(ReadBudget { bytes_max, memory_only: true, cancelled: None });
+        view.get(&keys[0])
+    };
+    assert_eq!(read(100).unwrap(), Some(Number { bytes: 7 }));
+    assert!(matches!(read(1), Err(Error::ReadTooLarge { .. })));
+}
+
+#[test]
+fn a_failed_write_is_not_read() {
+    let (_directory, store, keys) = open();
+    store.fail_writes(true);
+    assert!(write(&store, &keys, Some(Number { bytes: 7 })).is_err());
+    assert_eq!(store.view().get::<Number>(&keys[0]).unwrap(), None);
+}
