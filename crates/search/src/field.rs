@@ -52,6 +52,13 @@ impl<'a> Field<'a> {
 
     /// The end of the terms of this field in the index. The letters are stored.
     pub(crate) fn encode(self) -> String {
+        let mut text = String::new();
+        self.append_to(&mut text);
+        text
+    }
+
+    /// Appends the same text to a term.
+    pub(crate) fn append_to(self, term: &mut String) {
         let (letter, detail) = match self {
             Self::Id => ('#', ""),
             Self::Name => ('n', ""),
@@ -63,8 +70,8 @@ impl<'a> Field<'a> {
             Self::Channel => ('c', ""),
             Self::Text(event) => ('x', event),
         };
-        let detail: String = detail.chars().filter(|c| !c.is_control()).collect();
-        format!("{letter}{detail}")
+        term.push(letter);
+        term.extend(detail.chars().filter(|c| !c.is_control()));
     }
 
     /// The field of a term in the index.

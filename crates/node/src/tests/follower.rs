@@ -173,3 +173,21 @@ async fn a_copy_is_built_again_after_a_snapshot_with_changes_that_it_missed() {
     assert_eq!(copy.built, 2);
     node.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn many_single_messages_are_one_part_of_the_feed() {
+    const MESSAGES: usize = 200;
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    let mut copy = Derived::new(&node);
+    copy.follow(&node).await;
+    for number in 0..MESSAGES {
+        ingest(&node, &[track("one", &format!("u{number}"), "Seen")]).await;
+    }
+    let Followed::Changes(changes) = copy.follower.next(&node).unwrap() else {
+        panic!("the cursor is lost");
+    };
+    let changed = changes.workspaces[&caller(&node).workspace].changed.len();
+    assert_eq!((changed, changes.more), (MESSAGES, false));
+    node.shutdown().await;
+}

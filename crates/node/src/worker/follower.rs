@@ -13,8 +13,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use acquaint_feed::{FeedCursor, FeedHolds, FeedPage};
+use acquaint_feed::{Feed, FeedCursor, FeedHolds, FeedPage};
 use acquaint_profile::{IdentifierId, ProfileId, WorkspaceId};
+use acquaint_storage::View;
 use acquaint_storage::row::{AddedInteractions, FeedChange};
 use tokio::sync::watch;
 
@@ -22,6 +23,9 @@ use crate::privacy::Disclosure;
 use crate::read::ReadContext;
 use crate::read::fold::attribution::{Attribution, current_profile};
 use crate::{Error, Node};
+
+/// The changed anchors and profiles after which no further page of the feed is read.
+const CHANGES_ENOUGH: usize = 2_048;
 
 /// A reader of the local feed.
 pub(crate) struct Follower {
@@ -91,7 +95,7 @@ impl Follower {
         let page = {
             let view = node.store().view();
             let page = match &self.cursor {
-                Some(cursor) => feed.after(cursor, &view)?,
+                Some(cursor) => pages_after(feed, cursor, &view)?,
                 None => None,
             };
             match page {
@@ -132,6 +136,34 @@ impl Node {
     /// Ends the waits of all followers, for a request that needs an index without changes.
     pub(crate) fn wake_followers(&self) {
         self.replica().feed_news.wake_all();
+    }
+}
+
+/// The next pages of the feed, as one. A page of single messages has too few changes for a commit.
+fn pages_after(
+    feed: &Feed,
+    cursor: &FeedCursor,
+    view: &View<'_>,
+) -> Result<Option<FeedPage>, Error> {
+    let mut all = FeedPage { changes: Vec::new(), cursor: cursor.clone(), more: true };
+    let mut count = 0;
+    while all.more && count < CHANGES_ENOUGH {
+        let Some(page) = feed.after(&all.cursor, view)? else {
+            return Ok(None);
+        };
+        count += page.changes.iter().map(|(_, change)| size(change)).sum::<usize>();
+        all.changes.extend(page.changes);
+        (all.cursor, all.more) = (page.cursor, page.more);
+    }
+    Ok(Some(all))
+}
+
+/// The number of anchors or profiles in a change.
+fn size(change: &FeedChange) -> usize {
+    match change {
+        FeedChange::Interactions(added) => added.len(),
+        FeedChange::Profiles { changes, members } => changes.len() + members.len(),
+        FeedChange::All(_) => 1,
     }
 }
 

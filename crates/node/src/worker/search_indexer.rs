@@ -1,16 +1,19 @@
 //! Keeps the search index up to date: on every node, each its own.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::{Progress, Worker};
 use crate::priority::with_niceness;
 use crate::search::Indexing;
 use crate::{Error, Node};
 
-/// The pause between two commits, in which changes gather. Several changes of one profile then cost
-/// one document.
+/// The shortest pause between two commits, in which changes gather. Several changes of one profile
+/// then cost one document.
 const GATHER_TIME: Duration = Duration::from_millis(100);
+/// The time from the start of one step to that of the next, unless a search waits or the index is
+/// behind. Each commit syncs several files on the disk of the log, and leaves a segment to merge.
+const STEP_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The increment of the `nice` value of indexing. It gets a tenth of the time of a request that
 /// needs the same processor.
@@ -21,12 +24,23 @@ pub(crate) struct SearchIndexer {
     node: Weak<Node>,
     /// None after a panic.
     indexing: Option<Indexing>,
+    /// The start of the last step.
+    began: Instant,
 }
 
 impl SearchIndexer {
     /// Registers the indexer as a reader of the feed.
     pub(crate) fn new(node: &Arc<Node>) -> Self {
-        Self { node: Arc::downgrade(node), indexing: Some(Indexing::new(node)) }
+        Self {
+            node: Arc::downgrade(node),
+            indexing: Some(Indexing::new(node)),
+            began: Instant::now(),
+        }
+    }
+
+    /// Whether a search waits for the index.
+    fn is_awaited(&self) -> bool {
+        self.node.upgrade().is_some_and(|node| node.indexed().receiver_count() > 0)
     }
 }
 
@@ -39,6 +53,7 @@ impl Worker for SearchIndexer {
         let Some(node) = self.node.upgrade() else {
             return Ok(Progress::Finished);
         };
+        self.began = Instant::now();
         let mut indexing = self.indexing.take().unwrap_or_else(|| Indexing::new(&node));
         let step = node.run_blocking(move |node| {
             let step = with_niceness(NICENESS, || indexing.step(node));
@@ -59,5 +74,10 @@ impl Worker for SearchIndexer {
             indexing.wait().await;
         }
         tokio::time::sleep(GATHER_TIME).await;
+        while let Some(left) = STEP_INTERVAL.checked_sub(self.began.elapsed())
+            && !self.is_awaited()
+        {
+            tokio::time::sleep(left.min(GATHER_TIME)).await;
+        }
     }
 }

@@ -24,7 +24,10 @@ const MERGE_THREADS: usize = 1;
 /// Segments with fewer documents count as equally large. With the default of 10,000, the result of
 /// a merge is merged again with the next ones, which took half a processor at 2,000 changes a
 /// second.
-const SMALL_SEGMENT_DOCUMENTS: u32 = 3_000;
+const SMALL_SEGMENT_DOCUMENTS: u32 = 200;
+/// Segments are merged with those of at least a quarter of their size. With the default of 0.75,
+/// there would be more than twice as many levels, each with up to seven segments to search.
+const LEVEL_SIZE_LOG2: f64 = 2.0;
 
 /// The state that a commit holds beside its documents.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -169,24 +172,24 @@ impl IndexDirectory {
         let writer = self.index.writer_with_options(self.options.clone())?;
         let mut merges = LogMergePolicy::default();
         merges.set_min_layer_size(SMALL_SEGMENT_DOCUMENTS);
+        merges.set_level_log_size(LEVEL_SIZE_LOG2);
         writer.set_merge_policy(Box::new(merges));
         Ok(writer)
     }
 
     fn write(&self, writer: &mut IndexWriter, update: Update, mark: &Mark) -> Result<(), Error> {
-        let delete = |workspace, class, content: &str| {
-            let term = Terms(workspace).start(class, content);
+        let delete = |term: String| {
             writer.delete_term(Term::from_field_text(self.schema.keys, &term));
         };
         for (workspace, id) in &update.removed {
-            delete(*workspace, Class::Profile, &id.to_string());
+            delete(Terms(*workspace).profile(*id));
         }
         for document in update.documents {
-            delete(document.workspace, Class::Profile, &document.id.to_string());
+            delete(Terms(document.workspace).profile(document.id));
             writer.add_document(self.schema.document(document)?)?;
         }
         for (workspace, edition) in &update.expired {
-            delete(*workspace, Class::Edition, &edition.to_string());
+            delete(Terms(*workspace).start(Class::Edition, &edition.to_string()));
         }
         let mut commit = writer.prepare_commit()?;
         commit.set_payload(&serde_json::to_string(mark).map_err(Error::Document)?);

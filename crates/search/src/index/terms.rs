@@ -6,18 +6,19 @@
 //! | digits | three adjacent digits of a phone number, or its last two and an end mark |
 //! | start | the first one or two letters of a name |
 //! | sound | the sound of a name |
-//! | whole | an identifier without punctuation |
+//! | whole | an identifier or a profile id, without punctuation |
 //! | number | the name of a trait, and its value in an order that can be searched |
 //! | value | the name of a field, and its value for facets |
 //! | consent | a consent that the customer has granted, with its expiry if it has one |
-//! | profile, edition, everyone | keys by which documents are deleted and selected |
+//! | edition, everyone | keys by which documents are deleted and selected |
 //!
 //! - Every term begins with its workspace, so no search reads a term of another one.
 //! - The field is at the end, so one range of terms has a word in all fields.
 
 use std::collections::BTreeSet;
 
-use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
+use data_encoding::HEXLOWER;
 
 use super::tokenizer::{BREAK, SAME_PLACE, TERM_END};
 use crate::ProfileDocument;
@@ -37,6 +38,8 @@ pub(crate) const START_CHARS_MAX: usize = 2;
 const NUMBERED_NAME_CHARS_MIN: usize = 3;
 /// The limit of a value that facets count.
 const FACET_BYTES_MAX: usize = 48;
+/// The size of the workspace, class and field in most terms.
+const FRAME_BYTES_USUAL: usize = 32;
 
 /// The class of a term. The letters are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,13 +52,12 @@ pub(crate) enum Class {
     Number,
     Value,
     Consent,
-    Profile,
     Edition,
     Everyone,
 }
 
 impl Class {
-    const ALL: [Self; 11] = [
+    const ALL: [Self; 10] = [
         Self::Word,
         Self::Digits,
         Self::Start,
@@ -64,7 +66,6 @@ impl Class {
         Self::Number,
         Self::Value,
         Self::Consent,
-        Self::Profile,
         Self::Edition,
         Self::Everyone,
     ];
@@ -79,7 +80,6 @@ impl Class {
             Self::Number => 'n',
             Self::Value => 'v',
             Self::Consent => 'c',
-            Self::Profile => 'p',
             Self::Edition => 'e',
             Self::Everyone => 'a',
         }
@@ -98,12 +98,25 @@ pub(crate) struct Terms(pub(crate) WorkspaceId);
 impl Terms {
     /// A term without a field, or the start of terms with one.
     pub(crate) fn start(self, class: Class, content: &str) -> String {
-        format!("{:08x}{}{content}", self.0.0, class.letter())
+        // Without `format!`: a document has about a hundred terms.
+        let mut term = String::with_capacity(content.len() + FRAME_BYTES_USUAL);
+        HEXLOWER.encode_append(&self.0.0.to_be_bytes(), &mut term);
+        term.push(class.letter());
+        term.push_str(content);
+        term
     }
 
     /// The term of a content in a field.
     pub(crate) fn in_field(self, class: Class, content: &str, field: Field<'_>) -> String {
-        format!("{}{SEPARATOR}{}", self.start(class, content), field.encode())
+        let mut term = self.start(class, content);
+        term.push(SEPARATOR);
+        field.append_to(&mut term);
+        term
+    }
+
+    /// The term of a single profile, by which it is found and deleted.
+    pub(crate) fn profile(self, id: ProfileId) -> String {
+        self.in_field(Class::Whole, &compact(&id.to_string()), Field::Id)
     }
 
     /// The term of the customers who have granted a consent.
@@ -210,7 +223,6 @@ impl DocumentTerms {
         let id = document.id.to_string();
         let mut keys = BTreeSet::from([
             terms.start(Class::Everyone, ""),
-            terms.start(Class::Profile, &id),
             terms.start(Class::Edition, &document.edition.to_string()),
         ]);
         keys.extend(document.consents.iter().map(|consent| terms.consent(consent)));

@@ -126,11 +126,11 @@ fn profile_of(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<Identif
             _ => None,
         })
     };
-    let person = match placement(vertex)? {
-        Some(Placement::Owned { owner, .. }) => owner,
-        _ => vertex,
+    let (person, of_person) = match placement(vertex)? {
+        Some(Placement::Owned { owner, .. }) => (owner, placement(owner)?),
+        own => (vertex, own),
     };
-    let root = match placement(person)? {
+    let root = match of_person {
         Some(Placement::Profile { root }) => root,
         _ => person,
     };
