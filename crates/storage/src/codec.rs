@@ -90,6 +90,17 @@ pub fn decode_body<Old: DeserializeOwned>(
     }
 }
 
+/// Decodes a body of version 1 for a type of version 2. `First` is the type as it was then.
+pub(crate) fn decode_first<T: Stored, First: DeserializeOwned>(
+    version: u8,
+    body: &[u8],
+) -> Result<First, Error> {
+    match version {
+        1 => decode_body(T::NAME, version, body),
+        _ => Err(broken::<T>(version, "expected version 1 or 2".to_owned())),
+    }
+}
+
 fn broken<T: Stored>(version: u8, message: String) -> Error {
     Error::Decode { name: T::NAME, version, message }
 }

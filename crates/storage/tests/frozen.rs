@@ -118,7 +118,10 @@ fn rows_of_anchors_are_frozen() {
         ),
     ]);
     check(&[("seen", SeenRow { strand: STRAND, reused: true, time: TIME, row: ROW })]);
-    check(&[("rollup", RollupRow { rollup: samples::rollup() })]);
+    let rollup = |has_texts| RollupRow { rollup: samples::rollup(), has_texts };
+    check(&[("rollup", rollup(false))]);
+    let first = &frozen("RollupRow.v1.txt", &[])["rollup"];
+    assert_eq!(codec::decode::<RollupRow>(first).unwrap(), rollup(true));
     check(&[
         ("new", StrandRow { sources: sources.clone(), last_outbox: None }),
         ("known", StrandRow { sources, last_outbox: Some(POSITION) }),

@@ -54,7 +54,7 @@ pub(super) struct Ingest {
     workspace: WorkspaceId,
     /// The added interactions by anchor, strand and day, with the sections that they change.
     added: BTreeMap<(IdentifierId, StrandId, Day), FactSections>,
-    rollups: BTreeMap<Key, Rollup>,
+    rollups: BTreeMap<Key, RollupRow>,
     strands: BTreeMap<Key, StrandRow>,
     /// The (strand, source) pairs with changed evidence, and the sequence numbers of their outbox
     /// rows.
@@ -224,16 +224,19 @@ impl Ingest {
         *facts = facts.with(sections(&own));
         let mut kept_apart = false;
         for key in self.rollup_keys(location, interaction, by_day) {
-            let rollup = match self.rollups.entry(key) {
-                Entry::Occupied(rollup) => rollup.into_mut(),
+            let row = match self.rollups.entry(key) {
+                Entry::Occupied(row) => row.into_mut(),
                 Entry::Vacant(empty) => {
                     let row = batch.get::<RollupRow>(empty.key())?;
-                    empty.insert(row.map_or_else(Rollup::empty, |row| row.rollup))
+                    empty.insert(
+                        row.unwrap_or(RollupRow { rollup: Rollup::empty(), has_texts: false }),
+                    )
                 }
             };
             // The rollup of a day is a part of that of the anchor.
-            kept_apart = kept_apart || rollup.overrules(&own);
-            rollup.merge(&own);
+            kept_apart = kept_apart || row.rollup.overrules(&own);
+            row.rollup.merge(&own);
+            row.has_texts = row.has_texts || interaction.has_texts();
         }
         Ok(kept_apart)
     }
@@ -296,8 +299,8 @@ impl Ingest {
 
     /// Writes rollups, changed strands and the outbox. Returns the outbox rows.
     fn write(self, batch: &mut Batch<'_>) -> Vec<(FeedPosition, OutboxRow)> {
-        for (key, rollup) in self.rollups {
-            batch.put(&key, &RollupRow { rollup });
+        for (key, row) in self.rollups {
+            batch.put(&key, &row);
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;

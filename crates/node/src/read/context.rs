@@ -58,6 +58,8 @@ pub(crate) struct Folded {
     pub(crate) profile: Profile,
     /// Whether [`FOLD_ROWS_MAX`] or [`ReadContext::part_bytes_max`] was reached.
     pub(crate) truncated: bool,
+    /// Whether an interaction of the profile may have a note or a text.
+    pub(crate) has_texts: bool,
 }
 
 /// The identity rows of a view, with the known number of pending rows.
@@ -344,7 +346,8 @@ impl<'a> ReadContext<'a> {
             return self.fold_cached(profile, None);
         }
         let kept = if sum.is_full() { Vec::new() } else { kept };
-        let folded = Folded { truncated: sum.is_full(), profile: Profile { rollup: sum.rollup } };
+        let (truncated, has_texts) = (sum.is_full(), sum.has_texts || sum.is_full());
+        let folded = Folded { truncated, has_texts, profile: Profile { rollup: sum.rollup } };
         Ok((folded, kept))
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Consent, Tally};
-use acquaint_profile::{IdentifierId, Interaction, Profile, ProfileId, Timestamp, Value};
+use acquaint_profile::{IdentifierId, Interaction, Profile, ProfileId, Timestamp};
 use acquaint_search::{Named, ProfileDocument, VALUES_MAX};
 
 use crate::Error;
@@ -18,21 +18,6 @@ const INTERACTIONS_MAX: usize = 50;
 const PHONE: &str = "phone";
 /// Traits that are also identifiers, which are indexed already.
 const IDENTIFIER_TRAITS: [&str; 2] = ["email", "phone"];
-/// Properties with a note of an employee.
-const NOTE_PROPERTIES: [&str; 2] = ["note", "notes"];
-/// Properties with the words of a conversation.
-const TEXT_PROPERTIES: [&str; 10] = [
-    "text",
-    "message",
-    "subject",
-    "body",
-    "transcript",
-    "summary",
-    "comment",
-    "question",
-    "answer",
-    "description",
-];
 
 /// The document of a profile at a time, at which its preferences are valid.
 pub(crate) fn document(
@@ -45,6 +30,9 @@ pub(crate) fn document(
     add_identifiers(&mut document, context, view);
     add_traits(&mut document, &folded.profile, at);
     add_counts(&mut document, context, &folded.profile);
+    if !folded.has_texts {
+        return Ok(document);
+    }
 
     let disclosed = context.disclosed_of(view, &folded);
     let latest = timeline::latest(context, &disclosed, view, &folded, INTERACTIONS_MAX)?;
@@ -131,14 +119,11 @@ fn latest_first<'a>(names: impl Iterator<Item = (&'a str, &'a Tally)>) -> Vec<St
 /// sent again has the place of the latest.
 fn add_texts(document: &mut ProfileDocument, interaction: &Interaction) {
     let event = interaction.event.as_deref().unwrap_or(interaction.kind.as_str());
-    for (names, texts) in
-        [(&NOTE_PROPERTIES[..], &mut document.notes), (&TEXT_PROPERTIES, &mut document.texts)]
-    {
-        let properties = names.iter().filter_map(|name| interaction.properties.get(*name));
-        for text in properties.filter_map(Value::as_str).map(str::trim) {
-            if !text.is_empty() && !texts.iter().any(|known| known.value == text) {
-                texts.push(Named::new(event, text));
-            }
+    let add = |texts: &mut Vec<Named>, text: &str| {
+        if !texts.iter().any(|known| known.value == text) {
+            texts.push(Named::new(event, text));
         }
-    }
+    };
+    interaction.notes().for_each(|note| add(&mut document.notes, note));
+    interaction.texts().for_each(|text| add(&mut document.texts, text));
 }

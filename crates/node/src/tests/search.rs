@@ -8,6 +8,8 @@ use acquaint_api::search::{SearchBody, SearchRequest};
 use serde_json::{Value, json};
 
 use super::support::{caller, ingest, open};
+use crate::privacy::Disclosure;
+use crate::read::ReadContext;
 use crate::{Error, Node, ReadGuarantee};
 
 /// Searches after everything that was acknowledged.
@@ -128,5 +130,32 @@ async fn a_deleted_index_is_built_again() {
 
     let node = open(dir.path(), 2).await;
     assert_eq!(search(&node, "ada").await.unwrap().total, 30);
+    node.shutdown().await;
+}
+
+/// The indexer reads interactions only if a rollup of the profile records a text.
+#[tokio::test(flavor = "multi_thread")]
+async fn texts_are_found_under_every_anchor_and_after_other_messages() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 2).await;
+    let track = |id: &str, sender: &str, value: &str, properties: Value| {
+        json!({"type": "track", "messageId": id, sender: value, "event": "Contact",
+            "properties": properties})
+    };
+    let has_texts = |key: &str| {
+        let workspace = node.workspace(caller(&node).workspace).unwrap();
+        let context = ReadContext::new(&node, &workspace, Disclosure::everything(), None).unwrap();
+        context.fold(&context.profile(&key.parse().unwrap()).unwrap()).unwrap().has_texts
+    };
+    let mut login = identify("1", "u-1", &json!({"name": "Mira Vale"}));
+    ingest(&node, &[login.clone(), track("2", "userId", "u-1", json!({"text": " "}))]).await;
+    assert!(!has_texts("user_id:u-1"));
+    // The second browser makes three anchors, whose rollups are added in another way.
+    for (browser, property, word) in [("b-1", "note", "flickers"), ("b-2", "subject", "hums")] {
+        ingest(&node, &[track("3", "anonymousId", browser, json!({property: word}))]).await;
+        login["anonymousId"] = browser.into();
+        ingest(&node, &[track("4", "anonymousId", browser, json!({})), login.clone()]).await;
+        assert_eq!(names(&node, word).await, ["Mira Vale"], "{word}");
+    }
     node.shutdown().await;
 }

@@ -5,6 +5,7 @@ mod fact_event;
 mod flags;
 mod kind;
 mod message_id;
+mod texts;
 mod trust;
 
 use std::collections::BTreeMap;

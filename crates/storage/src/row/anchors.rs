@@ -10,7 +10,8 @@ use acquaint_profile::{IdentifierId, Interaction, Rollup, StrandId, Timestamp, W
 use serde::{Deserialize, Serialize};
 
 use super::stored;
-use crate::InteractionId;
+use crate::codec::{Stored, decode_first};
+use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
 /// within it.
@@ -63,6 +64,18 @@ pub struct SeenRow {
 pub struct RollupRow {
     /// The sum of the interactions.
     pub rollup: Rollup,
+    /// Whether an interaction may have a note or a text. If not, the search index reads none.
+    pub has_texts: bool,
+}
+
+/// Version 1 was the rollup alone.
+impl Stored for RollupRow {
+    const NAME: &'static str = "RollupRow";
+    const VERSION: u8 = 2;
+
+    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
+        Ok(Self { rollup: decode_first::<Self, _>(version, body)?, has_texts: true })
+    }
 }
 
 /// The identity evidence of a strand.
@@ -120,7 +133,6 @@ stored!(
     FeedPosition,
     InteractionRow,
     SeenRow,
-    RollupRow,
     StrandRow,
     StrandInteractionRow,
     OutboxRow,

@@ -244,11 +244,7 @@ impl Stored for AccessKeyRow {
     const VERSION: u8 = 2;
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        if version != 1 {
-            let message = "expected version 1 or 2".to_owned();
-            return Err(Error::Decode { name: Self::NAME, version, message });
-        }
-        codec::decode_body::<FirstAccessKeyRow>(Self::NAME, version, body).map(Self::from)
+        codec::decode_first::<Self, FirstAccessKeyRow>(version, body).map(Self::from)
     }
 }
 
@@ -259,12 +255,8 @@ impl Stored for NodeRow {
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
         type First = ([u8; 16], u64, SlotMap, BTreeMap<u64, String>, bool);
-        if version != 1 {
-            let message = "expected version 1 or 2".to_owned();
-            return Err(Error::Decode { name: Self::NAME, version, message });
-        }
         let (cluster, node, slot_map, peers, is_first) =
-            codec::decode_body::<First>(Self::NAME, version, body)?;
+            codec::decode_first::<Self, First>(version, body)?;
         Ok(Self { cluster, node, slot_map, peers, is_first, generation: 0 })
     }
 }

@@ -40,6 +40,8 @@ pub(crate) struct Fold<'a> {
     view: &'a View<'a>,
     workspace: WorkspaceId,
     pub(crate) rollup: Rollup,
+    /// Whether an added interaction may have a note or a text.
+    pub(crate) has_texts: bool,
     pub(crate) rows_left: usize,
     bytes_left: usize,
     bytes_max: usize,
@@ -56,6 +58,7 @@ impl<'a> Fold<'a> {
             view,
             workspace,
             rollup: Rollup::empty(),
+            has_texts: false,
             rows_left: rows_max,
             bytes_left: bytes_max,
             bytes_max,
@@ -95,8 +98,9 @@ impl<'a> Fold<'a> {
     }
 
     /// Adds a rollup that remains in a cache, with the size of its row.
-    pub(crate) fn add_cached(&mut self, rollup: &Rollup, row_bytes: usize) {
-        self.rollup.merge(rollup);
+    pub(crate) fn add_cached(&mut self, row: &RollupRow, row_bytes: usize) {
+        self.rollup.merge(&row.rollup);
+        self.has_texts |= row.has_texts;
         self.count(row_bytes);
     }
 
@@ -110,7 +114,7 @@ impl<'a> Fold<'a> {
     pub(crate) fn read_whole(
         &mut self,
         anchors: &[IdentifierId],
-        mut add: impl FnMut(&mut Self, IdentifierId, Rollup, usize),
+        mut add: impl FnMut(&mut Self, IdentifierId, RollupRow, usize),
     ) -> Result<usize, Error> {
         let mut found = 0;
         for anchors in anchors.chunks(rollups_at_once(self.bytes_max)) {
@@ -123,7 +127,7 @@ impl<'a> Fold<'a> {
                 if let Some((row, row_bytes)) = row
                     && !self.is_full()
                 {
-                    add(self, *anchor, row.rollup, row_bytes);
+                    add(self, *anchor, row, row_bytes);
                     found += 1;
                 }
             }
@@ -138,7 +142,7 @@ impl<'a> Fold<'a> {
         days: RangeInclusive<Day>,
     ) -> Result<(), Error> {
         let range = KeyRange::rollups_of_days(self.workspace, &anchor, *days.start(), *days.end());
-        self.add_range(range, |row: RollupRow| Ok(row.rollup))
+        self.add_range(range, Ok)
     }
 
     /// Adds the interactions under a strong anchor on these days, which has no rollups by day.
@@ -149,14 +153,14 @@ impl<'a> Fold<'a> {
     ) -> Result<(), Error> {
         let (from, to) = (days.start().start(), after(*days.end()));
         let range = KeyRange::interactions_between(self.workspace, &anchor, Some(from), Some(to));
-        self.add_range(range, |row: InteractionRow| rollup_of(&row.interaction))
+        self.add_range(range, sum_of_one)
     }
 
     /// Adds the rows of a range, one after the other, until a limit is reached.
     fn add_range<T: Stored>(
         &mut self,
         range: KeyRange,
-        rollup: impl Fn(T) -> Result<Rollup, acquaint_storage::Error>,
+        rollup: impl Fn(T) -> Result<RollupRow, acquaint_storage::Error>,
     ) -> Result<(), Error> {
         let view = self.view;
         let mut decoded = Ok(());
@@ -202,7 +206,7 @@ impl<'a> Fold<'a> {
             for row in self.view.multi_get_sized::<InteractionRow>(&keys)? {
                 let (row, row_bytes) = row.ok_or_else(astray)?;
                 if !self.is_full() {
-                    self.add(rollup_of(&row.interaction)?, row_bytes);
+                    self.add(sum_of_one(row)?, row_bytes);
                 }
             }
         }
@@ -210,8 +214,9 @@ impl<'a> Fold<'a> {
     }
 
     /// Adds a rollup, with the size of the row that it comes from.
-    pub(crate) fn add(&mut self, rollup: Rollup, row_bytes: usize) {
-        self.rollup.absorb(rollup);
+    pub(crate) fn add(&mut self, row: RollupRow, row_bytes: usize) {
+        self.rollup.absorb(row.rollup);
+        self.has_texts |= row.has_texts;
         self.count(row_bytes);
     }
 
@@ -219,6 +224,11 @@ impl<'a> Fold<'a> {
         self.rows_left = self.rows_left.saturating_sub(1);
         self.bytes_left = self.bytes_left.saturating_sub(row_bytes);
     }
+}
+
+/// The rollup of a single interaction.
+fn sum_of_one(row: InteractionRow) -> Result<RollupRow, acquaint_storage::Error> {
+    Ok(RollupRow { rollup: rollup_of(&row.interaction)?, has_texts: row.interaction.has_texts() })
 }
 
 /// The number of rows in one read, so that large ones exceed `bytes_max` at most twice.

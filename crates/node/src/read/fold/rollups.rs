@@ -10,7 +10,8 @@
 
 use std::sync::Arc;
 
-use acquaint_profile::{IdentifierId, Rollup};
+use acquaint_profile::IdentifierId;
+use acquaint_storage::row::RollupRow;
 use acquaint_storage::{Footprint, View};
 
 use super::Fold;
@@ -28,7 +29,7 @@ const MEMORY_FACTOR: usize = 4;
 #[derive(Clone)]
 pub(crate) struct CachedRollup {
     anchor: IdentifierId,
-    rollup: Arc<Rollup>,
+    rollup: Arc<RollupRow>,
     row_bytes: usize,
 }
 
