@@ -15,6 +15,11 @@ use std::fmt;
 /// The separator of a word and its field in a term of the index.
 pub(crate) const SEPARATOR: char = '\u{1f}';
 
+/// The namespaces that have a letter of their own in terms. Their values are mostly unique, so the
+/// dictionary handles the end of the term once for each of them. The letters are stored.
+const SHORT_NAMESPACES: [(char, &str); 4] =
+    [('A', "anonymous_id"), ('D', "device_id"), ('E', "email"), ('U', "user_id")];
+
 /// A text field of a profile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Field<'a> {
@@ -62,7 +67,10 @@ impl<'a> Field<'a> {
         let (letter, detail) = match self {
             Self::Id => ('#', ""),
             Self::Name => ('n', ""),
-            Self::Identifier(namespace) => ('i', namespace),
+            Self::Identifier(namespace) => {
+                let short = SHORT_NAMESPACES.iter().find(|(_, name)| *name == namespace);
+                short.map_or(('i', namespace), |(letter, _)| (*letter, ""))
+            }
             Self::Trait(path) => ('t', path),
             Self::Preference(topic) => ('p', topic),
             Self::Note(event) => ('o', event),
@@ -89,7 +97,7 @@ impl<'a> Field<'a> {
             'e' => Self::Event(detail),
             'c' => Self::Channel,
             'x' => Self::Text(detail),
-            _ => return None,
+            _ => Self::Identifier(SHORT_NAMESPACES.iter().find(|(own, _)| *own == letter)?.1),
         })
     }
 }
@@ -172,7 +180,8 @@ mod tests {
 
     #[test]
     fn a_field_survives_its_encoding() {
-        for field in FIELDS {
+        let namespaces = SHORT_NAMESPACES.map(|(_, name)| name).into_iter().chain(["phone", "U"]);
+        for field in FIELDS.into_iter().chain(namespaces.map(Field::Identifier)) {
             assert_eq!(Field::decode(&field.encode()), Some(field));
         }
         assert_eq!(Field::decode(""), None);

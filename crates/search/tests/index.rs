@@ -197,3 +197,31 @@ fn updates_and_restarts_equal_a_new_index() {
         assert_eq!(left, right, "{query}");
     }
 }
+
+#[test]
+fn a_uuid_is_found_as_a_whole_and_by_its_ends() {
+    const UUID: &str = "9B2E41D7-8001-4c1a-b7e0-5f3a9c27d614";
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    let (mut anna, mut bruno) = (document(1, "Anna"), document(2, "Bruno"));
+    anna.identifiers.push(Named::new("anonymous_id", UUID));
+    bruno.traits.push(Named::new("zip", "8001"));
+    // It has the lengths of a UUID, in bytes.
+    bruno.identifiers.push(Named::new("user_id", "müllers-shop-nord-west-kundennummer"));
+    index.begin_build().unwrap();
+    index.finish_build(update(vec![anna, bruno], b"")).unwrap();
+    let starts = (4..=UUID.len()).map(|end| UUID[..end].to_lowercase());
+    let others = [
+        format!("\"{UUID}\""),
+        format!("anonymous_id:{UUID}"),
+        UUID.replace('-', ""),
+        "5f3a9c27d614".to_owned(),
+    ];
+    for query in starts.chain(others) {
+        assert_eq!(names(&index, &query), ["Anna"], "{query}");
+    }
+    assert!(names(&index, &format!("user_id:{UUID}")).is_empty());
+    for query in ["8001", "nord", "\"shop nord\""] {
+        assert_eq!(names(&index, query), ["Bruno"], "{query}");
+    }
+}

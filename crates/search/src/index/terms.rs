@@ -260,6 +260,11 @@ pub(crate) fn last_member(path: &str) -> String {
 /// The words of a value, with the forms that they have in its field. A first name of two words is
 /// often written as one, and an address often has a number after the name.
 fn field_words(field: Field<'_>, value: &str) -> Vec<Word> {
+    if let Field::Identifier(_) = field
+        && let Some(ends) = text::uuid_ends(value)
+    {
+        return ends.into();
+    }
     let mut words = text::words(value);
     if let Field::Identifier(_) = field {
         for word in &mut words {

@@ -14,7 +14,7 @@ use crate::field::{SEPARATOR, Selector};
 use crate::index::{Terms, last_member, phone_digits};
 use crate::query::{Clause, End, Node, QueryError, Value};
 use crate::span::{Span, sortable};
-use crate::text::{Word, words};
+use crate::text::{Word, uuid_ends, words};
 use crate::{Measure, Visibility};
 
 /// The digits from which a text can be a part of a phone number.
@@ -191,7 +191,11 @@ impl Planner<'_> {
             }]),
             own => Way::Phrase(own.iter().map(|word| word.main().to_owned()).collect()),
         };
-        self.text_clause(text, field, vec![way])
+        let mut ways = vec![way];
+        // An identifier that is a UUID does not have all of its words.
+        let whole = uuid_ends(text).and_then(|_| IdentifierMatcher::new(text, false));
+        ways.extend(whole.map(|whole| Way::Identifier(Arc::new(whole), own.len())));
+        self.text_clause(text, field, ways)
     }
 
     /// A filter for traits with a number or a date in a range.

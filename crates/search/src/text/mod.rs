@@ -16,4 +16,4 @@ mod words;
 
 pub(crate) use latin::latin;
 pub(crate) use sound::sound;
-pub(crate) use words::{Word, compact, words};
+pub(crate) use words::{Word, compact, uuid_ends, words};

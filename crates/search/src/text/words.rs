@@ -53,8 +53,20 @@ pub(crate) fn words(text: &str) -> Vec<Word> {
 /// The letters and digits of a text in Latin letters, as one word: the form in which identifiers
 /// are compared as a whole.
 pub(crate) fn compact(text: &str) -> String {
-    let letters = any_ascii::any_ascii(text);
-    letters.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
+    let mut letters = if text.is_ascii() { text.to_owned() } else { any_ascii::any_ascii(text) };
+    letters.retain(|letter| letter.is_ascii_alphanumeric());
+    letters.make_ascii_lowercase();
+    letters
+}
+
+/// The first and the last group of a UUID, which people quote. None for any other text.
+///
+/// The groups between them have four characters, and match numbers in queries by chance.
+pub(crate) fn uuid_ends(text: &str) -> Option<[Word; 2]> {
+    let is_uuid = text.split('-').map(str::len).eq([8, 4, 4, 4, 12])
+        && text.bytes().all(|letter| letter == b'-' || letter.is_ascii_hexdigit());
+    let word = |start, end| Word { start, end, forms: vec![text[start..end].to_ascii_lowercase()] };
+    is_uuid.then(|| [word(0, 8), word(24, 36)])
 }
 
 /// The places of the words.
@@ -94,7 +106,7 @@ fn is_unspaced(letter: char) -> bool {
 /// scripts are those of ASCII.
 fn folded(word: &str) -> String {
     if word.bytes().all(|letter| letter.is_ascii_alphanumeric()) {
-        return word.chars().take(WORD_CHARS_MAX).map(|c| c.to_ascii_lowercase()).collect();
+        return word[..word.len().min(WORD_CHARS_MAX)].to_ascii_lowercase();
     }
     let mut folded = String::with_capacity(word.len());
     let mut letters = String::new();
