@@ -191,3 +191,22 @@ async fn many_single_messages_are_one_part_of_the_feed() {
     assert_eq!((changed, changes.more), (MESSAGES, false));
     node.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn many_messages_of_a_few_customers_change_each_of_them_once() {
+    const CUSTOMERS: usize = 30;
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    let mut copy = Derived::new(&node);
+    copy.follow(&node).await;
+    for round in 0..150 {
+        let message = |number| track(&format!("m{round}"), &format!("u{number}"), "Seen");
+        ingest(&node, &(0..CUSTOMERS).map(message).collect::<Vec<_>>()).await;
+    }
+    let Followed::Changes(changes) = copy.follower.next(&node).unwrap() else {
+        panic!("the cursor is lost");
+    };
+    let changed = changes.workspaces[&caller(&node).workspace].changed.len();
+    assert_eq!((changed, changes.more), (CUSTOMERS, false));
+    node.shutdown().await;
+}

@@ -26,6 +26,10 @@ use crate::{Error, Node};
 
 /// The changed anchors and profiles after which no further page of the feed is read.
 const CHANGES_ENOUGH: usize = 2_048;
+/// The changed profiles after which no further part of the feed is added to a result.
+const PROFILES_ENOUGH: usize = 1_024;
+/// The limit of the parts in one result. Messages of a few customers can arrive without end.
+const PARTS_MAX: usize = 8;
 
 /// A reader of the local feed.
 pub(crate) struct Follower {
@@ -58,6 +62,26 @@ pub(crate) struct ChangedProfiles {
     pub(crate) more: bool,
 }
 
+impl ChangedProfiles {
+    /// The number of profiles.
+    fn count(&self) -> usize {
+        self.workspaces.values().map(|one| one.changed.len() + one.ended.len()).sum()
+    }
+
+    /// Adds the next part of the feed, which decides whether a profile exists.
+    fn append(&mut self, next: Self) {
+        (self.cursor, self.more) = (next.cursor, next.more);
+        for (workspace, next) in next.workspaces {
+            let known = self.workspaces.entry(workspace).or_default();
+            known.all |= next.all;
+            known.changed.retain(|id| !next.ended.contains(id));
+            known.ended.retain(|id| !next.changed.contains(id));
+            known.changed.extend(next.changed);
+            known.ended.extend(next.ended);
+        }
+    }
+}
+
 /// The changed profiles of a workspace.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct WorkspaceChanges {
@@ -88,9 +112,25 @@ impl Follower {
     }
 
     /// The changes after the last returned ones. It reads the store, for milliseconds.
+    ///
+    /// After an error, the caller must [rewind](Self::rewind).
     pub(crate) fn next(&mut self, node: &Node) -> Result<Followed, Error> {
         // Before the rows are read: later news end the next wait.
         self.news.mark_unchanged();
+        let mut all = ChangedProfiles::default();
+        for _ in 0..PARTS_MAX {
+            match self.next_part(node)? {
+                Followed::Changes(part) => all.append(part),
+                lost @ Followed::Lost(_) => return Ok(lost),
+            }
+            if !all.more || all.count() >= PROFILES_ENOUGH {
+                break;
+            }
+        }
+        Ok(Followed::Changes(all))
+    }
+
+    fn next_part(&mut self, node: &Node) -> Result<Followed, Error> {
         let feed = &node.replica().feed;
         let page = {
             let view = node.store().view();
@@ -215,4 +255,22 @@ impl Rows {
 
 fn profile_id(id: acquaint_identity::IdentifierId) -> ProfileId {
     ProfileId(IdentifierId(id.0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn part(all: bool, changed: &[u8], ended: &[u8]) -> ChangedProfiles {
+        let ids = |of: &[u8]| of.iter().map(|byte| ProfileId(IdentifierId([*byte; 16]))).collect();
+        let changes = WorkspaceChanges { all, changed: ids(changed), ended: ids(ended) };
+        ChangedProfiles { workspaces: [(WorkspaceId(1), changes)].into(), ..Default::default() }
+    }
+
+    #[test]
+    fn the_later_part_decides_whether_a_profile_exists() {
+        let mut all = part(true, &[1, 2], &[3, 4]);
+        all.append(part(false, &[3, 5], &[2]));
+        assert_eq!(all.workspaces, part(true, &[1, 3, 5], &[2, 4]).workspaces);
+    }
 }
