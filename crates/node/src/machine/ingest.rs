@@ -222,6 +222,7 @@ impl Ingest {
         let place = (location.anchor, location.strand, interaction.time.day());
         let facts = self.added.entry(place).or_default();
         *facts = facts.with(sections(&own));
+        let has_texts = interaction.has_texts();
         let mut kept_apart = false;
         for key in self.rollup_keys(location, interaction, by_day) {
             let row = match self.rollups.entry(key) {
@@ -236,7 +237,7 @@ impl Ingest {
             // The rollup of a day is a part of that of the anchor.
             kept_apart = kept_apart || row.rollup.overrules(&own);
             row.rollup.merge(&own);
-            row.has_texts = row.has_texts || interaction.has_texts();
+            row.has_texts |= has_texts;
         }
         Ok(kept_apart)
     }

@@ -45,7 +45,7 @@ impl CachedRow {
             at,
             key_bytes: key.len(),
             exists,
-            bytes: [key, value].concat().into(),
+            bytes: key.iter().chain(value).copied().collect(),
         })
     }
 

@@ -10,9 +10,10 @@
 //!   the next one.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use acquaint_identity::{
-    IdentifierId, KeyId, Placement, Reader, RowKey, RowValue, Scope, SortedMap, StrandId,
+    IdentifierId, KeyId, Placement, Reader, RowKey, RowValue, Scope, SortedMap, StrandId, VertexRow,
 };
 use acquaint_profile::Day;
 
@@ -28,8 +29,8 @@ type Holders = SortedMap<KeyId, Scope>;
 #[derive(Default)]
 pub(crate) struct Attribution {
     anchor: Option<IdentifierId>,
-    /// The vertex of the anchor and its holders. None if identity does not know the anchor.
-    vertex: Option<(KeyId, Holders)>,
+    /// The vertex of the anchor and its row. None if identity does not know the anchor.
+    vertex: Option<(KeyId, Arc<VertexRow>)>,
     strands: BTreeMap<StrandId, Holders>,
     profiles: BTreeMap<KeyId, Option<IdentifierId>>,
 }
@@ -44,10 +45,10 @@ impl Attribution {
         day: Day,
     ) -> Result<Option<IdentifierId>, Error> {
         self.turn_to(context, IdentifierId(anchor.0))?;
-        let Some((vertex, holders)) = &self.vertex else {
+        let Some((vertex, row)) = &self.vertex else {
             return Ok(None);
         };
-        let vertex = *vertex;
+        let (vertex, holders) = (*vertex, &row.holders);
         let by_strand = holders.values().any(|scope| *scope == Scope::Strands);
         let holders = if by_strand {
             let strand = StrandId(strand.0);
@@ -69,7 +70,10 @@ impl Attribution {
         if let Some(found) = self.profiles.get(&holder) {
             return Ok(*found);
         }
-        let found = profile_of(context, holder)?;
+        let found = match holder == vertex {
+            true => profile_of_placed(context, vertex, Some(row.placement.clone()))?,
+            false => profile_of(context, holder)?,
+        };
         keep(&mut self.profiles, holder, found);
         Ok(found)
     }
@@ -84,7 +88,7 @@ impl Attribution {
             && let Some(RowValue::Vertex(of_vertex)) =
                 rows.get(&RowKey::Vertex { vertex: row.vertex })?
         {
-            self.vertex = Some((row.vertex, of_vertex.holders.clone()));
+            self.vertex = Some((row.vertex, of_vertex));
         }
         Ok(())
     }
@@ -119,22 +123,31 @@ pub(crate) fn current_profile(
 
 /// The id of the profile of a vertex: its own, that of its person, or that of its owner.
 fn profile_of(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<IdentifierId>, Error> {
-    let rows = context.rows();
-    let placement = |vertex| -> Result<Option<Placement>, Error> {
-        Ok(match rows.get(&RowKey::Vertex { vertex })? {
-            Some(RowValue::Vertex(row)) => Some(row.placement.clone()),
-            _ => None,
-        })
-    };
-    let (person, of_person) = match placement(vertex)? {
-        Some(Placement::Owned { owner, .. }) => (owner, placement(owner)?),
+    profile_of_placed(context, vertex, placement(context, vertex)?)
+}
+
+fn placement(context: &ReadContext<'_>, vertex: KeyId) -> Result<Option<Placement>, Error> {
+    Ok(match context.rows().get(&RowKey::Vertex { vertex })? {
+        Some(RowValue::Vertex(row)) => Some(row.placement.clone()),
+        _ => None,
+    })
+}
+
+/// The id of the profile of a vertex with this placement.
+fn profile_of_placed(
+    context: &ReadContext<'_>,
+    vertex: KeyId,
+    placed: Option<Placement>,
+) -> Result<Option<IdentifierId>, Error> {
+    let (person, of_person) = match placed {
+        Some(Placement::Owned { owner, .. }) => (owner, placement(context, owner)?),
         own => (vertex, own),
     };
     let root = match of_person {
         Some(Placement::Profile { root }) => root,
         _ => person,
     };
-    Ok(match rows.get(&RowKey::Profile { root })? {
+    Ok(match context.rows().get(&RowKey::Profile { root })? {
         Some(RowValue::Profile(row)) => Some(row.canonical),
         _ => None,
     })
