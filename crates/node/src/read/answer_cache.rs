@@ -4,7 +4,7 @@
 //! ```text
 //! lookup ─► cached? ─► are all its rows unchanged? ─► the same bytes
 //!                       └ those of identity? ─► the same profile view
-//!                                                 └─► cached rollups, changed ones read ─► JSON
+//!                                                 └─► running sum + increments ─► JSON
 //! ```
 //!
 //! - A cached response is never stale. It is used only if a new view would read the same rows, and
@@ -22,10 +22,12 @@ use acquaint_identity::ProfileView;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::{Footprint, Store};
 use bytes::Bytes;
+use parking_lot::Mutex;
 use quick_cache::sync::Cache;
 use quick_cache::{Equivalent, Weighter};
+use serde_json::value::RawValue;
 
-use super::fold::rollups::CachedRollup;
+use super::fold::running_sum::RunningSum;
 use super::options::LookupOptions;
 use crate::clock::now;
 use crate::privacy::Disclosure;
@@ -81,8 +83,12 @@ pub(super) struct Answer {
     pub(super) view: Arc<ProfileView>,
     /// The rows that the profile view depends on.
     pub(super) identity: Footprint,
-    /// The rollups of its anchors, where the footprint covers them.
-    pub(super) rollups: Vec<CachedRollup>,
+    /// The JSON of the visible identifiers in the profile view.
+    pub(super) identifiers: Option<Arc<RawValue>>,
+    /// Its fold. The first lookup after a change takes it, and concurrent ones fold again.
+    pub(super) sum: Mutex<Option<Box<RunningSum>>>,
+    /// The size of the fold. The weight of an entry must not change when the fold is taken.
+    pub(super) sum_bytes: usize,
 }
 
 impl Answer {
@@ -193,8 +199,10 @@ impl Equivalent<Question> for Asked<'_> {
 impl Weighter<Question, Arc<Answer>> for Bytewise {
     fn weight(&self, _question: &Question, answer: &Arc<Answer>) -> u64 {
         let members = answer.view.members.len() as u64;
-        let rollups: usize = answer.rollups.iter().map(CachedRollup::bytes).sum();
-        ENTRY_BYTES + members * MEMBER_BYTES + (answer.json.len() + rollups) as u64
+        let identifiers = answer.identifiers.as_ref().map_or(0, |json| json.get().len());
+        ENTRY_BYTES
+            + members * MEMBER_BYTES
+            + (answer.json.len() + answer.sum_bytes + identifiers) as u64
     }
 }
 

@@ -22,14 +22,13 @@ use acquaint_identity::{
     HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Reader, Resolver, RowKey, RowPrefix,
     RowValue,
 };
-use acquaint_profile::{Identifier, NamespaceSpec, Profile, ProfileId};
+use acquaint_profile::{Identifier, NamespaceSpec, ProfileId};
 use acquaint_storage::{Graph, Key, ReadBudget, View};
 use acquaint_telemetry::Trace;
 use serde::Serialize;
 
 use super::fold::extent::{Part, extent};
-use super::fold::rollups::{CachedRollup, Earlier, add_anchors};
-use super::fold::{Fold, rollups_at_once};
+use super::fold::{Fold, Folded, lags, rollups_at_once};
 use super::render;
 use crate::audit::Trail;
 use crate::privacy::Disclosure;
@@ -45,22 +44,6 @@ pub(crate) const FOLD_ROWS_MAX: usize = 20_000;
 /// The share of a read's budget for the rows of one fold, and for the interactions of one page. The
 /// rest is for identity and the response.
 const PART_OF_BUDGET: u64 = 4;
-
-/// The error for a profile whose interactions are not on this node.
-pub(super) fn lags() -> Error {
-    let message = "this node has not applied all interactions of the profile yet";
-    Error::Unavailable { message: message.to_owned() }
-}
-
-/// The result of a fold.
-pub(crate) struct Folded {
-    /// The profile.
-    pub(crate) profile: Profile,
-    /// Whether [`FOLD_ROWS_MAX`] or [`ReadContext::part_bytes_max`] was reached.
-    pub(crate) truncated: bool,
-    /// Whether an interaction of the profile may have a note or a text.
-    pub(crate) has_texts: bool,
-}
 
 /// The identity rows of a view, with the known number of pending rows.
 pub(crate) struct Counted<'r, 'a> {
@@ -316,21 +299,11 @@ impl<'a> ReadContext<'a> {
 
     /// Folds all interactions of a profile.
     pub(crate) fn fold(&self, profile: &ProfileView) -> Result<Folded, Error> {
-        self.fold_cached(profile, None).map(|(folded, _)| folded)
-    }
-
-    /// The same, with the cached rollups of an earlier fold. Returns the rollups to cache.
-    pub(super) fn fold_cached(
-        &self,
-        profile: &ProfileView,
-        earlier: Option<&Earlier<'_>>,
-    ) -> Result<(Folded, Vec<CachedRollup>), Error> {
-        let mut sum = Fold::new(&self.view, self.workspace.id, FOLD_ROWS_MAX, self.part_bytes_max);
+        let mut sum = self.empty_fold();
         let parts = extent(&self.workspace.namespaces, profile);
         let whole: Vec<_> =
             (parts.iter().filter(|part| part.is_whole())).map(|part| part.anchor).collect();
-        let (found, kept) = add_anchors(&mut sum, &self.view, &whole, earlier)?;
-        if found < whole.len() && !sum.is_full() {
+        if sum.add_whole(&whole)? < whole.len() && !sum.is_full() {
             return Err(lags());
         }
         let others = || parts.iter().filter(|part| !part.is_whole());
@@ -341,14 +314,12 @@ impl<'a> ReadContext<'a> {
             }
             sum.add_part(part)?;
         }
-        if sum.is_full() && earlier.is_some_and(|earlier| !earlier.rollups.is_empty()) {
-            // Cached rollups are added first, so others would be left out than without a cache.
-            return self.fold_cached(profile, None);
-        }
-        let kept = if sum.is_full() { Vec::new() } else { kept };
-        let (truncated, has_texts) = (sum.is_full(), sum.has_texts || sum.is_full());
-        let folded = Folded { truncated, has_texts, profile: Profile { rollup: sum.rollup } };
-        Ok((folded, kept))
+        Ok(sum.into())
+    }
+
+    /// A sum without rows, with the limits of a fold.
+    pub(super) fn empty_fold(&self) -> Fold<'_> {
+        Fold::new(&self.view, self.workspace.id, FOLD_ROWS_MAX, self.part_bytes_max)
     }
 
     /// The parts of a profile, which this node has at least in part.

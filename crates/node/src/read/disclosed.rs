@@ -2,7 +2,8 @@
 
 use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowKey, RowValue};
 
-use super::context::{Folded, ReadContext};
+use super::context::ReadContext;
+use super::fold::Folded;
 use crate::Error;
 use crate::privacy::Disclosed;
 

@@ -9,8 +9,10 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::answer_cache::{Answer, AnswerCache};
-use super::context::{Folded, ReadContext};
-use super::fold::rollups::Earlier;
+use super::context::ReadContext;
+use super::fold::Folded;
+use super::fold::extent::extent;
+use super::fold::running_sum::RunningSum;
 use super::render::{self, ProfileJson};
 use super::{LookupOptions, timeline};
 use crate::Error;
@@ -47,19 +49,29 @@ pub(super) fn one(
         None => Arc::new(context.profile(key)?),
     };
     let identity = context.view.footprint();
-    let earlier =
-        last.as_ref().map(|last| Earlier { footprint: &last.footprint, rollups: &last.rollups });
-    let (folded, rollups) = context.fold_cached(&view, earlier.as_ref())?;
+    // Most customers are looked up once, so parts are kept from the second response on.
+    let sum = match &last {
+        Some(last) => fold_again(context, last)?,
+        None => RunningSum::once(context.fold(&view)?),
+    };
+    let folded = &sum.folded;
 
     let at = now();
-    let disclosed = context.disclosed_of(&view, &folded);
-    let (interactions, is_complete) = latest(context, &disclosed, &view, &folded, options)?;
+    let disclosed = context.disclosed_of(&view, folded);
+    let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
+    let identifiers = match last.as_ref().map(|last| &last.identifiers) {
+        Some(None) => {
+            render::identifiers_json(context, &disclosed, &view, options).map_err(unwritten)?
+        }
+        known => known.cloned().flatten(),
+    };
     let mut json = Vec::with_capacity(JSON_BYTES);
     let profile = ProfileJson {
         context,
         disclosed: &disclosed,
         view: &view,
-        folded: &folded,
+        identifiers: identifiers.as_deref(),
+        folded,
         options,
         at,
         interactions,
@@ -73,10 +85,34 @@ pub(super) fn one(
     // A page that ended early depends on the limits in the configuration.
     if is_complete && let Some((footprint, identity)) = context.view.footprint().zip(identity) {
         let valid_until = folded.profile.valid_until(at);
-        let answer = Answer { json: json.clone(), footprint, valid_until, view, identity, rollups };
+        let sum = sum.for_next();
+        let answer = Answer {
+            json: json.clone(),
+            footprint,
+            valid_until,
+            view,
+            identity,
+            identifiers,
+            sum_bytes: sum.as_deref().map_or(0, RunningSum::bytes),
+            sum: sum.into(),
+        };
         kept.keep(context.workspace, &context.disclosure, key, options, answer);
     }
     Ok(json)
+}
+
+/// Folds the profile view of an earlier response.
+fn fold_again(context: &ReadContext<'_>, last: &Answer) -> Result<RunningSum, Error> {
+    let (sum, fold) = (last.sum.lock().take(), context.empty_fold());
+    if let Some(sum) = sum
+        && let Some(advanced) = sum.advance(&fold, &last.footprint)?
+    {
+        return Ok(advanced);
+    }
+    match RunningSum::begin(fold, &extent(&context.workspace.namespaces, &last.view))? {
+        Some(sum) => Ok(sum),
+        None => context.fold(&last.view).map(RunningSum::once),
+    }
 }
 
 /// The latest interactions, if they were requested and are visible, and whether these are all of
@@ -147,6 +183,9 @@ pub(super) fn many(
 }
 
 fn write(json: &mut Vec<u8>, value: &impl Serialize) -> Result<(), Error> {
-    serde_json::to_writer(json, value)
-        .map_err(|error| Error::Inconsistent(format!("cannot write a profile as JSON: {error}")))
+    serde_json::to_writer(json, value).map_err(unwritten)
+}
+
+fn unwritten(error: serde_json::Error) -> Error {
+    Error::Inconsistent(format!("cannot write a profile as JSON: {error}"))
 }

@@ -14,8 +14,9 @@ use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{KeyRange, Order};
 
-use super::context::{ReadContext, lags};
+use super::context::ReadContext;
 use super::fold::interaction;
+use super::fold::lags;
 use crate::Error;
 
 /// Interactions of one strand that are read.

@@ -22,9 +22,9 @@ use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{InteractionId, Key, KeyRange, Order, Slot};
 
 use super::TimelineOptions;
-use super::context::{Folded, ReadContext};
+use super::context::ReadContext;
 use super::fold::extent::{Part, extent};
-use super::fold::{after, astray, interactions_at_once};
+use super::fold::{Folded, after, astray, interactions_at_once};
 use super::render;
 use crate::Error;
 use crate::privacy::Disclosed;

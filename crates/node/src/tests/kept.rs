@@ -142,7 +142,7 @@ async fn a_reader_never_goes_back_in_time() {
     while let Some(ended) = readers.join_next().await {
         ended.unwrap();
     }
-    assert_eq!(newest.load(Ordering::SeqCst).max(400), 400);
+    assert!((2..=400).contains(&newest.load(Ordering::SeqCst)), "readers ran beside the writer");
     node.shutdown().await;
 }
 

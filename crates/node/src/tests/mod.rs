@@ -11,6 +11,7 @@ mod budgets;
 mod changes;
 mod cluster;
 mod convergence;
+mod conversation;
 mod doctor;
 mod epochs;
 mod every_node;

@@ -20,8 +20,12 @@ impl ProfileId {
 
 impl fmt::Display for ProfileId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = data_encoding::BASE32_NOPAD.encode(&self.0.0).to_ascii_lowercase();
-        write!(f, "{}{text}", Self::PREFIX)
+        // Without allocations: every response about a customer has an id.
+        let mut text = [0; 26];
+        data_encoding::BASE32_NOPAD.encode_mut(&self.0.0, &mut text);
+        text.make_ascii_lowercase();
+        f.write_str(Self::PREFIX)?;
+        f.write_str(str::from_utf8(&text).map_err(|_| fmt::Error)?)
     }
 }
 

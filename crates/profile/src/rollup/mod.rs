@@ -14,6 +14,7 @@
 
 mod days;
 mod facts;
+mod increment;
 mod latest;
 mod not_taken;
 mod preference;

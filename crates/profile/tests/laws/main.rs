@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod absorbing;
+mod advancing;
 mod associative;
 mod bounded;
 mod commutative;

@@ -33,6 +33,8 @@ use crate::keys::kind;
 const KIND_AT: usize = 2;
 /// The number of cells that track changes, with eight bytes each. A power of two.
 const CELLS: usize = 1 << 20;
+/// The initial capacity of a footprint, sufficient for most lookups.
+const CELLS_USUAL: usize = 32;
 /// The bits of a cell that count active writes. The other bits are the time of the last change.
 const WRITERS_BITS: u32 = 20;
 const WRITERS_MASK: u64 = (1 << WRITERS_BITS) - 1;
@@ -196,7 +198,9 @@ impl Reads {
 
     /// Forgets all reads, except for the rows of `footprint`.
     pub(crate) fn restart(&self, footprint: &Footprint) {
-        *self.cells.borrow_mut() = Some(footprint.cells.to_vec());
+        let mut cells = Vec::with_capacity(CELLS_USUAL);
+        cells.extend_from_slice(&footprint.cells);
+        *self.cells.borrow_mut() = Some(cells);
     }
 
     pub(crate) fn footprint(&self) -> Option<Footprint> {

@@ -13,12 +13,12 @@
 
 pub(crate) mod attribution;
 pub(crate) mod extent;
-pub(crate) mod rollups;
+pub(crate) mod running_sum;
 
 use std::ops::{ControlFlow, RangeInclusive};
 
 use acquaint_profile::{
-    Day, IdentifierId, Monoid, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
+    Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
 };
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, RollupRow};
@@ -34,6 +34,29 @@ const ROLLUP_BYTES: usize = 1 << 20;
 const INTERACTION_BYTES: usize = 256 << 10;
 /// Rows in one read, at most.
 const ROWS_AT_ONCE_MAX: usize = 256;
+
+/// The error for a profile whose interactions are not on this node.
+pub(super) fn lags() -> Error {
+    let message = "this node has not applied all interactions of the profile yet";
+    Error::Unavailable { message: message.to_owned() }
+}
+
+/// The result of a fold.
+pub(crate) struct Folded {
+    /// The profile.
+    pub(crate) profile: Profile,
+    /// Whether the limit of the rows or of their size was reached.
+    pub(crate) truncated: bool,
+    /// Whether an interaction of the profile may have a note or a text.
+    pub(crate) has_texts: bool,
+}
+
+impl From<Fold<'_>> for Folded {
+    fn from(sum: Fold<'_>) -> Self {
+        let (truncated, has_texts) = (sum.is_full(), sum.has_texts || sum.is_full());
+        Self { truncated, has_texts, profile: Profile { rollup: sum.rollup } }
+    }
+}
 
 /// A sum, with the number of rows and bytes that it may still read.
 pub(crate) struct Fold<'a> {
@@ -92,18 +115,6 @@ impl<'a> Fold<'a> {
         Ok(())
     }
 
-    /// The key of the rollup of everything under an anchor.
-    pub(crate) fn rollup_key(&self, anchor: IdentifierId) -> Key {
-        Key::Rollup { slot: Slot::of(&anchor), workspace: self.workspace, anchor, day: None }
-    }
-
-    /// Adds a rollup that remains in a cache, with the size of its row.
-    pub(crate) fn add_cached(&mut self, row: &RollupRow, row_bytes: usize) {
-        self.rollup.merge(&row.rollup);
-        self.has_texts |= row.has_texts;
-        self.count(row_bytes);
-    }
-
     /// Adds everything under anchors. Returns the number of anchors with a rollup.
     pub(crate) fn add_whole(&mut self, anchors: &[IdentifierId]) -> Result<usize, Error> {
         self.read_whole(anchors, |sum, _, rollup, row_bytes| sum.add(rollup, row_bytes))
@@ -121,7 +132,8 @@ impl<'a> Fold<'a> {
             if self.is_full() {
                 break;
             }
-            let keys: Vec<Key> = anchors.iter().map(|anchor| self.rollup_key(*anchor)).collect();
+            let keys: Vec<Key> =
+                anchors.iter().map(|anchor| rollup_key(self.workspace, *anchor)).collect();
             let rows = self.view.multi_get_sized::<RollupRow>(&keys)?;
             for (anchor, row) in anchors.iter().zip(rows) {
                 if let Some((row, row_bytes)) = row
@@ -217,13 +229,14 @@ impl<'a> Fold<'a> {
     pub(crate) fn add(&mut self, row: RollupRow, row_bytes: usize) {
         self.rollup.absorb(row.rollup);
         self.has_texts |= row.has_texts;
-        self.count(row_bytes);
-    }
-
-    fn count(&mut self, row_bytes: usize) {
         self.rows_left = self.rows_left.saturating_sub(1);
         self.bytes_left = self.bytes_left.saturating_sub(row_bytes);
     }
+}
+
+/// The key of the rollup of everything under an anchor.
+fn rollup_key(workspace: WorkspaceId, anchor: IdentifierId) -> Key {
+    Key::Rollup { slot: Slot::of(&anchor), workspace, anchor, day: None }
 }
 
 /// The rollup of a single interaction.

@@ -6,23 +6,29 @@
 //! - No text is copied: strings are borrowed from the fold and the view, and times and ids are
 //!   formatted into the output.
 
+use std::sync::Arc;
+
 use acquaint_api::profiles::{InteractionBody, Section, Thousandths as Shown, WithheldBody};
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
 use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
+use serde_json::value::{RawValue, to_raw_value};
 
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
 use crate::privacy::{Disclosed, Names};
 use crate::read::LookupOptions;
-use crate::read::context::{Folded, ReadContext};
+use crate::read::context::ReadContext;
+use crate::read::fold::Folded;
 
 /// The serialized form of a profile.
 pub(crate) struct ProfileJson<'a> {
     pub(crate) context: &'a ReadContext<'a>,
     pub(crate) disclosed: &'a Disclosed<'a>,
     pub(crate) view: &'a ProfileView,
+    /// The result of [`identifiers_json`] for the same view, disclosure and options, if known.
+    pub(crate) identifiers: Option<&'a RawValue>,
     pub(crate) folded: &'a Folded,
     pub(crate) options: &'a LookupOptions,
     /// The time at which preferences are evaluated.
@@ -82,6 +88,9 @@ impl ProfileJson<'_> {
             }
         }
         if let Some(names) = self.names(Section::Identifiers) {
+            if let Some(json) = self.identifiers {
+                return map.serialize_entry("identifiers", json);
+            }
             let listed = Listed::of(self.context, self.disclosed, names, self.view);
             let listed = listed.iter().map(|one| one.json(self.disclosed, verbose));
             map.serialize_entry("identifiers", &Seq(|| listed.clone()))?;
@@ -212,6 +221,22 @@ impl Serialize for ProfileJson<'_> {
         map.serialize_entry("pending", &self.view.pending)?;
         map.end()
     }
+}
+
+/// The section of the identifiers. None if it is not visible, or not requested.
+pub(crate) fn identifiers_json(
+    context: &ReadContext<'_>,
+    disclosed: &Disclosed<'_>,
+    view: &ProfileView,
+    options: &LookupOptions,
+) -> serde_json::Result<Option<Arc<RawValue>>> {
+    let names = disclosed.names(Section::Identifiers);
+    let Some(names) = names.filter(|_| options.has(Section::Identifiers)) else {
+        return Ok(None);
+    };
+    let listed = Listed::of(context, disclosed, names, view);
+    let json = to_raw_value(&Seq(|| listed.iter().map(|one| one.json(disclosed, options.verbose))));
+    Ok(Some(json?.into()))
 }
 
 /// A line of an export.
