@@ -15,8 +15,7 @@ use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{KeyRange, Order};
 
 use super::context::ReadContext;
-use super::fold::interaction;
-use super::fold::lags;
+use super::fold::{interaction, lags};
 use crate::Error;
 
 /// Interactions of one strand that are read.
