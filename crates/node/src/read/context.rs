@@ -303,9 +303,8 @@ impl<'a> ReadContext<'a> {
         let parts = extent(&self.workspace.namespaces, profile);
         let whole: Vec<_> =
             (parts.iter().filter(|part| part.is_whole())).map(|part| part.anchor).collect();
-        if sum.add_whole(&whole)? < whole.len() && !sum.is_full() {
-            return Err(lags());
-        }
+        let found = sum.add_whole(&whole)?;
+        sum.check_found(found, &whole)?;
         let others = || parts.iter().filter(|part| !part.is_whole());
         self.check_presence(others())?;
         for part in others() {

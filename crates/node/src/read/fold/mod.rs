@@ -93,6 +93,14 @@ impl<'a> Fold<'a> {
         self.rows_left == 0 || self.bytes_left == 0
     }
 
+    /// Fails if fewer rollups were found than there are anchors, unless a limit ended the read.
+    pub(crate) fn check_found(&self, found: usize, anchors: &[IdentifierId]) -> Result<(), Error> {
+        if found < anchors.len() && !self.is_full() {
+            return Err(lags());
+        }
+        Ok(())
+    }
+
     /// Adds a part of a profile.
     pub(crate) fn add_part(&mut self, part: &Part) -> Result<(), Error> {
         let Some(ranges) = &part.days else {

@@ -62,9 +62,7 @@ impl RunningSum {
             }
             sum.add(row, row_bytes);
         })?;
-        if found < ids.len() && !sum.is_full() {
-            return Err(lags());
-        }
+        sum.check_found(found, &ids)?;
         if anchors.len() < ids.len() {
             anchors.clear();
         }

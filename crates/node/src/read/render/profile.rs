@@ -92,8 +92,7 @@ impl ProfileJson<'_> {
                 return map.serialize_entry("identifiers", json);
             }
             let listed = Listed::of(self.context, self.disclosed, names, self.view);
-            let listed = listed.iter().map(|one| one.json(self.disclosed, verbose));
-            map.serialize_entry("identifiers", &Seq(|| listed.clone()))?;
+            map.serialize_entry("identifiers", &list(&listed, self.disclosed, verbose))?;
         }
         Ok(())
     }
@@ -235,8 +234,16 @@ pub(crate) fn identifiers_json(
         return Ok(None);
     };
     let listed = Listed::of(context, disclosed, names, view);
-    let json = to_raw_value(&Seq(|| listed.iter().map(|one| one.json(disclosed, options.verbose))));
-    Ok(Some(json?.into()))
+    Ok(Some(to_raw_value(&list(&listed, disclosed, options.verbose))?.into()))
+}
+
+/// The serialized form of a list of identifiers.
+fn list<'a>(
+    listed: &'a [Listed<'a>],
+    disclosed: &'a Disclosed<'a>,
+    verbose: bool,
+) -> impl Serialize {
+    Seq(move || listed.iter().map(move |one| one.json(disclosed, verbose)))
 }
 
 /// A line of an export.
