@@ -25,6 +25,9 @@ case "$(uname -m)" in
 x86_64) checksums="-msse4.2 -mpclmul" ;;
 *) checksums="" ;;
 esac
+# The allocator refuses to start on larger pages than it was built for. Arm kernels have up to
+# 64 KiB.
+if [ "$(uname -m)" = aarch64 ]; then export JEMALLOC_SYS_WITH_LG_PAGE=16; fi
 
 ROCKSDB_COMPILE=1 RUSTFLAGS="$rust" CFLAGS="$c" CXXFLAGS="$c $checksums" \
     "${CARGO:-cargo}" build --release --locked --bin acquaint --target-dir "$target"

@@ -30,7 +30,7 @@ BUNDLED = {
     "librocksdb-sys": ("facebook/rocksdb", "Apache-2.0 AND BSD-3-Clause"),
     "lz4-sys": ("lz4/lz4", "BSD-2-Clause"),
     "zstd-sys": ("facebook/zstd", "BSD-3-Clause"),
-    "libmimalloc-sys": ("microsoft/mimalloc", "MIT"),
+    "tikv-jemalloc-sys": ("jemalloc/jemalloc", "BSD-2-Clause"),
     SWAGGER: ("swagger-api/swagger-ui", "Apache-2.0"),
 }
 LICENCE_FILE = re.compile(r"(licen[cs]e|unlicense|copying|copyright|notice)(?!.*\.rs$)", re.I)

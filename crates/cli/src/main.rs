@@ -4,10 +4,9 @@ use std::process::ExitCode;
 
 use clap::Parser;
 
-/// The allocator of the Rust code, whose allocations are small and short-lived. RocksDB keeps the
-/// system allocator.
+/// The allocator of the Rust code and of RocksDB: see decision 0045.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
     let arguments = acquaint_cli::Arguments::parse();
