@@ -3,6 +3,7 @@
 use acquaint_profile::{ProfileId, Timestamp, Value, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
+use crate::measure::Measures;
 use crate::{Field, Measure};
 
 /// The limit of the values of one kind: names, identifiers, traits, texts and so on. The first ones
@@ -131,12 +132,15 @@ impl ProfileDocument {
         add_value(&mut self.preferences, topic, value);
     }
 
-    /// Cuts lists and values to their limits.
+    /// Cuts lists and values to their limits. Events and channels are then sorted, so that a
+    /// repeated event changes only the measures.
     pub(crate) fn bound(&mut self) {
         for values in [&mut self.names, &mut self.consents, &mut self.events, &mut self.channels] {
             values.truncate(VALUES_MAX);
             values.iter_mut().for_each(|value| cut(value, VALUE_BYTES_MAX));
         }
+        self.events.sort_unstable();
+        self.channels.sort_unstable();
         for values in [&mut self.identifiers, &mut self.traits, &mut self.preferences] {
             values.truncate(VALUES_MAX);
             values.iter_mut().for_each(|named| cut(&mut named.value, VALUE_BYTES_MAX));
@@ -186,6 +190,18 @@ impl ProfileDocument {
             Measure::Revenue => Some(self.revenue),
         }
     }
+
+    /// Replaces the values of all measures, and returns the previous ones.
+    pub(crate) fn replace_measures(&mut self, new: Measures) -> Measures {
+        let previous = Measures::new(|measure| self.measure(measure));
+        let count = |measure| new.get(measure).map_or(0, i64::unsigned_abs);
+        self.first_seen = new.get(Measure::FirstSeen).map(Timestamp);
+        self.last_seen = new.get(Measure::LastSeen).map(Timestamp);
+        self.interactions = count(Measure::Interactions);
+        self.orders = count(Measure::Orders);
+        self.revenue = new.get(Measure::Revenue).unwrap_or_default();
+        previous
+    }
 }
 
 fn add_value(values: &mut Vec<Named>, path: &str, value: &Value) {
@@ -215,15 +231,15 @@ fn cut(text: &mut String, bytes_max: usize) {
 }
 
 /// The stored form of a profile id: its text.
-mod id_text {
+pub(crate) mod id_text {
     use acquaint_profile::ProfileId;
     use serde::{Deserialize, Deserializer, Serializer, de::Error};
 
-    pub(super) fn serialize<S: Serializer>(id: &ProfileId, to: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(id: &ProfileId, to: S) -> Result<S::Ok, S::Error> {
         to.collect_str(id)
     }
 
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<ProfileId, D::Error> {
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<ProfileId, D::Error> {
         String::deserialize(from)?.parse().map_err(D::Error::custom)
     }
 }

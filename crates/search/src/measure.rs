@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 /// A time or a number of a profile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Measure {
@@ -48,5 +50,26 @@ impl Measure {
 impl fmt::Display for Measure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.as_str())
+    }
+}
+
+/// The values of all measures of a profile.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Measures([i64; Measure::ALL.len()]);
+
+impl Measures {
+    /// No value of any measure.
+    pub(crate) const NONE: Self = Self([Self::MISSING; Measure::ALL.len()]);
+    /// The mark of a missing value, which takes half the memory of an option.
+    const MISSING: i64 = i64::MIN;
+
+    /// The measures with these values.
+    pub(crate) fn new(value: impl Fn(Measure) -> Option<i64>) -> Self {
+        Self(Measure::ALL.map(|measure| value(measure).unwrap_or(Self::MISSING)))
+    }
+
+    /// The value of a measure.
+    pub(crate) fn get(&self, measure: Measure) -> Option<i64> {
+        Some(self.0[measure as usize]).filter(|value| *value != Self::MISSING)
     }
 }

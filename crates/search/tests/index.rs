@@ -225,3 +225,24 @@ fn a_uuid_is_found_as_a_whole_and_by_its_ends() {
         assert_eq!(names(&index, query), ["Bruno"], "{query}");
     }
 }
+
+/// The first change after a restart deletes a document, while a merge of its segment begins.
+#[test]
+fn a_replaced_document_stays_deleted_after_restarts_and_merges() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    let annas = |numbers: std::ops::Range<u8>| numbers.map(|one| document(one, "Anna")).collect();
+    index.begin_build().unwrap();
+    index.update_build(update(annas(100..200), b"")).unwrap();
+    index.finish_build(update(annas(0..50), b"")).unwrap();
+    drop(index);
+    for number in 0..20 {
+        let index = open(directory.path());
+        index.update(update(vec![document(number, "Bruno")], b"")).unwrap();
+        // A restart ends a merge. Every third writer lives until one has had time to end.
+        for _ in (0..20).filter(|_| number % 3 == 0) {
+            index.update(Update::default()).unwrap();
+        }
+        assert_eq!(index.size().profiles, 150, "after the change of profile {number}");
+    }
+}

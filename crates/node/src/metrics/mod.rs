@@ -82,6 +82,8 @@ pub struct Metrics {
     pub search_profiles: IntGauge,
     /// Segments of the search index.
     pub search_segments: IntGauge,
+    /// Profiles whose newest times and counts are outside their search document.
+    pub search_amendments: IntGauge,
     /// The size of the search index.
     pub search_bytes: IntGauge,
     /// Log entries that the search index does not include yet.
@@ -235,6 +237,10 @@ impl Metrics {
                 "acquaint_search_segments",
                 "Segments of the search index; a search reads all of them, and merges reduce their number.",
             )?,
+            search_amendments: IntGauge::new(
+                "acquaint_search_amendments",
+                "Profiles whose newest times and counts are outside their search document.",
+            )?,
             search_bytes: IntGauge::new(
                 "acquaint_search_bytes",
                 "Size of the search index on the disk.",
@@ -381,6 +387,7 @@ impl Metrics {
         registry.register(Box::new(self.reads_waiting.clone()))?;
         registry.register(Box::new(self.search_profiles.clone()))?;
         registry.register(Box::new(self.search_segments.clone()))?;
+        registry.register(Box::new(self.search_amendments.clone()))?;
         registry.register(Box::new(self.search_bytes.clone()))?;
         registry.register(Box::new(self.search_lag_entries.clone()))?;
         registry.register(Box::new(self.webhook_messages.clone()))?;

@@ -90,6 +90,7 @@ impl Node {
             |gauge: &IntGauge, value: u64| gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
         gauge(&metrics.search_profiles, size.profiles);
         gauge(&metrics.search_segments, size.segments as u64);
+        gauge(&metrics.search_amendments, size.amendments as u64);
         gauge(&metrics.search_bytes, size.bytes);
         let indexed = self.indexed().borrow().clone();
         let lag = self.groups().map(|group| group.applied().saturating_sub(indexed.at(group.id())));

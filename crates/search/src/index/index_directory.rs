@@ -8,11 +8,13 @@ use data_encoding::BASE64;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tantivy::indexer::{IndexWriterOptions, LogMergePolicy};
-use tantivy::{Executor, Index, IndexReader, IndexWriter, ReloadPolicy, Searcher, Term};
+use tantivy::{Executor, Index, IndexReader, IndexWriter, ReloadPolicy};
 
+use super::amendments::Amendments;
+use super::changes::Changes;
+use super::journal::Journal;
 use super::schema::{READABLE_VERSION_MIN, Schema, VERSION};
-use super::terms::{Class, Terms};
-use super::{IndexSize, Options, Update};
+use super::{IndexSize, Options, Snapshot, Update};
 use crate::Error;
 
 /// The minimum of the memory of one thread that writes.
@@ -28,35 +30,59 @@ const SMALL_SEGMENT_DOCUMENTS: u32 = 200;
 /// Segments are merged with those of at least a quarter of their size. With the default of 0.75,
 /// there would be more than twice as many levels, each with up to seven segments to search.
 const LEVEL_SIZE_LOG2: f64 = 2.0;
+/// The bytes of `memory_bytes_max` for each amendment. One takes 72 bytes, in up to three states of
+/// the index at a time.
+const BYTES_PER_AMENDMENT: usize = 512;
 
 /// The state that a commit holds beside its documents.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Mark {
     version: u32,
     /// Whether the index has every profile. Only then it serves.
     complete: bool,
     /// The cursor of the writer, in base64.
     cursor: String,
+    /// The amendments of this commit.
+    journal: Journal,
+}
+
+impl Mark {
+    /// The mark of the last commit. None if there is none, or it has another form.
+    fn read(index: &Index) -> Result<Option<Self>, Error> {
+        Ok(index.load_metas()?.payload.and_then(|mark| serde_json::from_str(&mark).ok()))
+    }
 }
 
 /// An index in its directory.
 pub(super) struct IndexDirectory {
     path: PathBuf,
-    schema: Schema,
     index: Index,
     reader: IndexReader,
     /// None before the first update, and after an error.
     writer: Mutex<Option<IndexWriter>>,
     options: IndexWriterOptions,
-    mark: ArcSwap<Mark>,
+    amendments_max: usize,
+    last: ArcSwap<Commit>,
 }
 
-/// The state of an index after one commit.
-pub(crate) struct Snapshot {
-    pub(crate) searcher: Searcher,
-    pub(crate) schema: Schema,
-    /// The cursor of this commit, or of an earlier one.
-    pub(crate) cursor: Vec<u8>,
+/// A commit, as searches see it.
+struct Commit {
+    mark: Mark,
+    snapshot: Snapshot,
+}
+
+impl Commit {
+    /// The commit with this mark, which the reader has loaded.
+    fn read(path: &Path, schema: &Schema, reader: &IndexReader, mark: Mark) -> Result<Self, Error> {
+        let snapshot = Snapshot {
+            searcher: reader.searcher(),
+            schema: schema.clone(),
+            amendments: Amendments::default(),
+            cursor: BASE64.decode(mark.cursor.as_bytes()).unwrap_or_default(),
+        };
+        let amendments = Amendments::default().place(mark.journal.read(path)?, &snapshot)?;
+        Ok(Self { mark, snapshot: Snapshot { amendments, ..snapshot } })
+    }
 }
 
 impl IndexDirectory {
@@ -70,7 +96,7 @@ impl IndexDirectory {
         std::fs::create_dir_all(path)
             .map_err(|source| Error::Directory { path: path.to_owned(), source })?;
         let index = Index::create_in_dir(path, schema.tantivy())?;
-        let mark = Mark { version: VERSION, complete: false, cursor: String::new() };
+        let mark = Mark { version: VERSION, ..Mark::default() };
         Self::with(path, schema, index, mark, options, searching)
     }
 
@@ -82,10 +108,8 @@ impl IndexDirectory {
         searching: &Executor,
     ) -> Result<Option<Self>, Error> {
         let index = Index::open_in_dir(path)?;
-        let mark = index.load_metas()?.payload;
-        let mark: Option<Mark> = mark.and_then(|mark| serde_json::from_str(&mark).ok());
         let is_readable = |mark: &Mark| (READABLE_VERSION_MIN..=VERSION).contains(&mark.version);
-        match mark.filter(is_readable) {
+        match Mark::read(&index)?.filter(is_readable) {
             Some(mark) if index.schema() == schema.tantivy() => {
                 Self::with(path, schema, index, mark, options, searching).map(Some)
             }
@@ -105,96 +129,109 @@ impl IndexDirectory {
         index.set_executor(searching.clone());
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
         Ok(Self {
+            last: ArcSwap::from_pointee(Commit::read(path, schema, &reader, mark)?),
             path: path.to_owned(),
-            schema: schema.clone(),
             index,
             reader,
             writer: Mutex::default(),
             options: writer_options(options),
-            mark: ArcSwap::from_pointee(mark),
+            amendments_max: options.memory_bytes_max / BYTES_PER_AMENDMENT,
         })
     }
 
     /// Whether the index has every profile.
     pub(super) fn is_complete(&self) -> bool {
-        self.mark.load().complete
+        self.last.load().mark.complete
     }
 
     /// Whether the documents have an earlier form than new ones.
     pub(super) fn is_outdated(&self) -> bool {
-        self.mark.load().version < VERSION
+        self.last.load().mark.version < VERSION
     }
 
     /// The cursor of the last commit.
     pub(super) fn cursor(&self) -> Vec<u8> {
-        BASE64.decode(self.mark.load().cursor.as_bytes()).unwrap_or_default()
+        self.last.load().snapshot.cursor.clone()
     }
 
     /// The state after the last commit.
     pub(super) fn snapshot(&self) -> Snapshot {
-        // The cursor first: the documents then include everything that it covers.
-        let cursor = self.cursor();
-        Snapshot { searcher: self.reader.searcher(), schema: self.schema.clone(), cursor }
+        self.last.load().snapshot.clone()
     }
 
     /// The size after the last commit.
     pub(super) fn size(&self) -> IndexSize {
-        let searcher = self.reader.searcher();
+        let Snapshot { searcher, amendments, .. } = self.snapshot();
         let files = std::fs::read_dir(&self.path).into_iter().flatten().flatten();
-        let bytes = files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum();
-        let segments = searcher.segment_readers().len();
-        IndexSize { profiles: searcher.num_docs(), segments, bytes }
+        IndexSize {
+            profiles: searcher.num_docs(),
+            segments: searcher.segment_readers().len(),
+            amendments: amendments.len(),
+            bytes: files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum(),
+        }
     }
 
-    /// Applies an update in one commit. After an error, the index is as it was before.
+    /// Applies an update in one commit. After an error, the index has all of it or nothing.
     pub(super) fn update(&self, update: Update, complete: bool) -> Result<(), Error> {
-        let mark = Mark {
-            // Old documents remain until the next build.
-            version: self.mark.load().version,
-            complete,
-            cursor: BASE64.encode(&update.cursor),
-        };
         let mut writer = self.writer.lock();
         let mut own = match writer.take() {
             Some(own) => own,
             None => self.writer()?,
         };
         // A writer is dropped with its error, which takes back what it has not committed.
-        self.write(&mut own, update, &mark)?;
+        let commit = self.commit(&mut own, update, complete)?;
+        self.last.store(Arc::new(commit));
         *writer = Some(own);
-        drop(writer);
-        self.reader.reload()?;
-        self.mark.store(Arc::new(mark));
         Ok(())
     }
 
+    /// A new writer. An update may have failed after its commit, so the last one is read again.
     fn writer(&self) -> Result<IndexWriter, Error> {
-        let writer = self.index.writer_with_options(self.options.clone())?;
+        let writer: IndexWriter = self.index.writer_with_options(self.options.clone())?;
+        // Tantivy 0.27 gives the first operation the number of the last commit. A merge takes a
+        // deletion with that number for committed, and can lose it. This uses up the number.
+        writer.run([])?;
         let mut merges = LogMergePolicy::default();
         merges.set_min_layer_size(SMALL_SEGMENT_DOCUMENTS);
         merges.set_level_log_size(LEVEL_SIZE_LOG2);
         writer.set_merge_policy(Box::new(merges));
+        if let Some(mark) = Mark::read(&self.index)? {
+            self.reader.reload()?;
+            let commit = Commit::read(&self.path, &self.snapshot().schema, &self.reader, mark)?;
+            self.last.store(Arc::new(commit));
+        }
         Ok(writer)
     }
 
-    fn write(&self, writer: &mut IndexWriter, update: Update, mark: &Mark) -> Result<(), Error> {
-        let delete = |term: String| {
-            writer.delete_term(Term::from_field_text(self.schema.keys, &term));
+    fn commit(
+        &self,
+        writer: &mut IndexWriter,
+        update: Update,
+        complete: bool,
+    ) -> Result<Commit, Error> {
+        let last = self.last.load_full();
+        let schema = &last.snapshot.schema;
+        let Update { removed, documents, expired, cursor } = update;
+        let mut changes = Changes::new(&last.snapshot, writer)?;
+        changes.apply(removed, documents, self.amendments_max)?;
+        let (amendments, records) = changes.finish(&expired);
+        let mark = Mark {
+            // Old documents remain until the next build.
+            version: last.mark.version,
+            complete,
+            cursor: BASE64.encode(&cursor),
+            journal: last.mark.journal.write(&self.path, &records, &amendments)?,
         };
-        for (workspace, id) in &update.removed {
-            delete(Terms(*workspace).profile(*id));
-        }
-        for document in update.documents {
-            delete(Terms(document.workspace).profile(document.id));
-            writer.add_document(self.schema.document(document)?)?;
-        }
-        for (workspace, edition) in &update.expired {
-            delete(Terms(*workspace).start(Class::Edition, &edition.to_string()));
-        }
         let mut commit = writer.prepare_commit()?;
-        commit.set_payload(&serde_json::to_string(mark).map_err(Error::Document)?);
+        commit.set_payload(&serde_json::to_string(&mark).map_err(Error::Document)?);
         commit.commit()?;
-        Ok(())
+        last.mark.journal.delete_if_replaced(&self.path, &mark.journal)?;
+
+        self.reader.reload()?;
+        let searcher = self.reader.searcher();
+        let mut snapshot = Snapshot { searcher, schema: schema.clone(), amendments, cursor };
+        snapshot.amendments = snapshot.amendments.after_merges(&snapshot)?;
+        Ok(Commit { mark, snapshot })
     }
 
     /// Stops the writer, and deletes the directory. Searches in progress can still read the files.

@@ -19,7 +19,8 @@ use crate::{Error, ProfileDocument, Visibility};
 pub struct Options {
     /// The directory. Its content is deleted if it cannot be read.
     pub directory: PathBuf,
-    /// The memory for documents that are not written yet.
+    /// The memory for documents that are not written yet. It also limits the amendments of an
+    /// index, which take up to half as much again.
     pub memory_bytes_max: usize,
     /// The threads that write documents.
     pub threads: usize,
@@ -48,6 +49,8 @@ pub struct IndexSize {
     pub profiles: u64,
     /// The segments. Each search reads all of them, and merges reduce their number.
     pub segments: usize,
+    /// The profiles whose newest measures are outside their document.
+    pub amendments: usize,
     /// The size of the files.
     pub bytes: u64,
 }

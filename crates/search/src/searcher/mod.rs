@@ -9,6 +9,7 @@
 mod facets;
 mod highlights;
 mod matchers;
+mod measures;
 mod page;
 mod plan;
 mod planner;
@@ -190,6 +191,7 @@ impl<'n> Searcher<'n> {
         let collector = PageCollector {
             order: search.order,
             tie: index.schema.tie_column(),
+            amendments: index.amendments.clone(),
             limit: search.limit,
             after: search.after.map(|after| (after.key, after.tie)),
             now: visibility.sees_measure(Measure::LastSeen).then_some(search.now),
@@ -214,7 +216,7 @@ impl<'n> Searcher<'n> {
         plan: &Plan,
         search: &Search<'_>,
     ) -> Result<CustomerMatch, Error> {
-        let document = self.index.schema.read(&self.index.searcher.doc(address)?)?;
+        let document = self.index.document(address)?;
         let id = document.id.to_string();
         let values = Values::of(&document, &id, &self.visibility);
         let found = plan.find(&values).unwrap_or_default();

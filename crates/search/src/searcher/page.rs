@@ -5,12 +5,14 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 
 use tantivy::collector::{Collector, SegmentCollector};
-use tantivy::columnar::{Column, ColumnValues};
+use tantivy::columnar::ColumnValues;
 use tantivy::index::SegmentReader;
 use tantivy::{BitSet, DocAddress, DocId, Score, SegmentOrdinal};
 
+use super::measures::MeasureColumn;
 use super::ranking;
 use crate::Measure;
+use crate::index::Amendments;
 
 /// The order of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +33,7 @@ pub(super) struct PageCollector {
     pub(super) order: Order,
     /// The name of the column for equal sort keys.
     pub(super) tie: &'static str,
+    pub(super) amendments: Amendments,
     pub(super) limit: usize,
     /// The last profile of the previous page.
     pub(super) after: Option<SortKey>,
@@ -65,7 +68,7 @@ impl Collector for PageCollector {
             Order::Relevance => self.now.map(|_| Measure::LastSeen),
             Order::Descending(measure) | Order::Ascending(measure) => Some(measure),
         };
-        let measure = measure.map(|measure| columns.i64(measure.as_str())).transpose()?;
+        let measure = measure.map(|measure| MeasureColumn::open(measure, reader, &self.amendments));
         Ok(SegmentPage {
             segment,
             order: self.order,
@@ -73,7 +76,7 @@ impl Collector for PageCollector {
             after: self.after,
             now: self.now,
             tie: columns.column_first_or_default(self.tie)?,
-            measure,
+            measure: measure.transpose()?,
             best: BinaryHeap::new(),
             total: 0,
             all: self.keeps_all.then(|| BitSet::with_max_value(reader.max_doc())),
@@ -106,7 +109,7 @@ pub(super) struct SegmentPage {
     now: Option<i64>,
     tie: Arc<dyn ColumnValues<u64>>,
     /// The column of the order, or that of the last interaction.
-    measure: Option<Column<i64>>,
+    measure: Option<MeasureColumn>,
     /// The best profiles, worst first.
     best: BinaryHeap<Reverse<(SortKey, DocId)>>,
     total: u64,
@@ -114,8 +117,8 @@ pub(super) struct SegmentPage {
 }
 
 impl SegmentPage {
-    fn key(&self, doc: DocId, score: Score) -> u64 {
-        let value = self.measure.as_ref().and_then(|column| column.first(doc));
+    fn key(&mut self, doc: DocId, score: Score) -> u64 {
+        let value = self.measure.as_mut().and_then(|column| column.value(doc));
         // Profiles without a value come last.
         let value_or = |invert: bool| {
             value.map_or(0, |value| {

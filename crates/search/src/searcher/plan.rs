@@ -9,6 +9,7 @@ use tantivy::query::{BooleanQuery, ConstScoreQuery, Occur, Query, RangeQuery, Te
 use tantivy::schema::IndexRecordOption;
 use tantivy::{Score, Term};
 
+use super::measures::MeasureQuery;
 use super::text_clause::TextClause;
 use super::values::{Found, Values};
 use crate::Measure;
@@ -59,10 +60,8 @@ impl Plan {
             Self::Text(clause) => clause.query(index)?,
             Self::Filter(clause) => Box::new(ConstScoreQuery::new(clause.query(index)?, 0.0)),
             Self::Measure(measure, from, to) => {
-                let field = index.schema.measure(*measure);
-                let term = |value: i64| Term::from_field_i64(field, value);
-                let range = RangeQuery::new(from.map(term), to.map(term));
-                Box::new(ConstScoreQuery::new(Box::new(range), 0.0))
+                let range = MeasureQuery::new(index, *measure, *from, *to);
+                Box::new(ConstScoreQuery::new(Box::new(range), NO_POINTS))
             }
         })
     }

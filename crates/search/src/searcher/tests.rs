@@ -29,7 +29,7 @@ const NAMES: [&str; 12] = [
 const CITIES: [&str; 5] = ["Berlin", "New York", "York", "Bern", "Berlingen"];
 const TEXTS: [&str; 4] =
     ["my lamp is broken", "the broken lamp", "Anna called about the lamp", "lamp 4711 refund"];
-const QUERIES: [&str; 40] = [
+const QUERIES: [&str; 46] = [
     "",
     "anna",
     "anna ",
@@ -60,6 +60,12 @@ const QUERIES: [&str; 40] = [
     "anna OR bob",
     "(anna OR bob) berlin",
     "orders:>2",
+    "-orders:0",
+    "anna -orders:1..3",
+    "bob OR -last_seen:2026",
+    "orders:<0",
+    "orders:>99999999999999999999",
+    "revenue:>-99999999999999999999",
     "revenue:1..3 anna",
     "last_seen:2026",
     "floor:>=3",
@@ -94,6 +100,11 @@ fn document(number: usize) -> ProfileDocument {
     document
 }
 
+/// Whether the measures of a profile arrive after its document.
+fn is_amended(document: &ProfileDocument) -> bool {
+    document.id.0.0[7] % 7 > 3
+}
+
 /// Some of the fields, for a caller who does not see everything.
 fn restricted() -> Visibility {
     let sees = |field: Field<'_>| !matches!(field, Field::Name | Field::Trait("floor"));
@@ -114,10 +125,15 @@ fn the_index_agrees_with_every_single_profile() {
     let documents: Vec<ProfileDocument> = (0..120).map(document).collect();
     // Several segments.
     for documents in documents.chunks(50) {
-        let documents = documents.to_vec();
+        let mut documents = documents.to_vec();
+        for outdated in documents.iter_mut().filter(|one| is_amended(one)) {
+            (outdated.last_seen, outdated.orders, outdated.revenue) = (None, 3, 2_000_000);
+        }
         index.update_build(Update { documents, ..Update::default() }).unwrap();
     }
-    index.finish_build(Update::default()).unwrap();
+    let amended: Vec<_> = documents.iter().filter(|one| is_amended(one)).cloned().collect();
+    index.finish_build(Update { documents: amended, ..Update::default() }).unwrap();
+    assert_eq!(index.size().amendments, 51);
 
     for visibility in [Visibility::everything(), restricted()] {
         let searcher = index.searcher(WORKSPACE, visibility, NameRules::standard()).unwrap();
@@ -147,10 +163,7 @@ fn compare(
     let by_index: BTreeMap<ProfileId, u64> = page
         .profiles
         .iter()
-        .map(|((score, _), address)| {
-            let row = searcher.index.searcher.doc(*address).unwrap();
-            (searcher.index.schema.read(&row).unwrap().id, *score)
-        })
+        .map(|((score, _), address)| (searcher.index.document(*address).unwrap().id, *score))
         .collect();
     let by_profile = documents.iter().filter_map(|document| {
         let id = document.id.to_string();

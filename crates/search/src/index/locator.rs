@@ -1,0 +1,59 @@
+//! Finds the documents of profiles.
+
+use std::sync::Arc;
+
+use tantivy::columnar::ColumnValues;
+use tantivy::index::{InvertedIndexReader, SegmentId, SegmentReader};
+use tantivy::schema::IndexRecordOption;
+use tantivy::{DocId, DocSet, TERMINATED, Term};
+
+use super::Snapshot;
+use super::schema::DIGEST;
+
+/// Finds documents in the segments of one snapshot.
+pub(super) struct Locator<'a> {
+    segments: Vec<Segment<'a>>,
+}
+
+struct Segment<'a> {
+    reader: &'a SegmentReader,
+    keys: Arc<InvertedIndexReader>,
+    digests: Arc<dyn ColumnValues<u64>>,
+}
+
+/// The address and the digest of a document.
+pub(super) struct Located {
+    pub(super) segment: SegmentId,
+    pub(super) doc: DocId,
+    pub(super) digest: u64,
+}
+
+impl<'a> Locator<'a> {
+    pub(super) fn new(snapshot: &'a Snapshot) -> tantivy::Result<Self> {
+        let mut segments = Vec::new();
+        for reader in snapshot.searcher.segment_readers() {
+            let keys = reader.inverted_index(snapshot.schema.keys)?;
+            let digests = reader.fast_fields().column_first_or_default(DIGEST)?;
+            segments.push(Segment { reader, keys, digests });
+        }
+        Ok(Self { segments })
+    }
+
+    /// The document with the term of a profile, unless it is deleted.
+    pub(super) fn find(&self, profile: &Term) -> tantivy::Result<Option<Located>> {
+        for Segment { reader, keys, digests } in &self.segments {
+            let Some(mut docs) = keys.read_postings(profile, IndexRecordOption::Basic)? else {
+                continue;
+            };
+            while docs.doc() != TERMINATED {
+                let doc = docs.doc();
+                if !reader.is_deleted(doc) {
+                    let (segment, digest) = (reader.segment_id(), digests.get_val(doc));
+                    return Ok(Some(Located { segment, doc, digest }));
+                }
+                docs.advance();
+            }
+        }
+        Ok(None)
+    }
+}
