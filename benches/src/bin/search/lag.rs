@@ -24,7 +24,7 @@ const GROUP: usize = 50;
 const FOUND_WITHIN: Duration = Duration::from_secs(120);
 
 /// Measures a node with the index, and one without.
-pub(crate) async fn measure() {
+pub(crate) async fn measure(workload: Workload) {
     let mut reached = Vec::new();
     for sections in ["[search]\nenabled = false\n", "[search]\nenabled = true\n"] {
         let server = Server::start(&ServerOptions { sections, ..ServerOptions::default() }).await;
@@ -37,9 +37,9 @@ pub(crate) async fn measure() {
             change(&server, "settled").await;
             until_found(&server, "settled").await;
         }
-        println!("\n{}", if has_index { "with the index" } else { "without the index" });
+        println!("\n{workload} {}", if has_index { "with the index" } else { "without the index" });
 
-        let paced = send(&target, Pace::Rate(MESSAGES_PER_SECOND / BATCH as f64), 1);
+        let paced = send(&target, workload, Pace::Rate(MESSAGES_PER_SECOND / BATCH as f64), 1);
         let (report, lags) = match has_index {
             true => tokio::join!(paced, probe(&server)),
             false => (paced.await, Vec::new()),
@@ -49,7 +49,7 @@ pub(crate) async fn measure() {
             let at = |percent: usize| lags[lags.len() * percent / 100].as_millis();
             println!("  index lag in ms: p50 {}, p99 {} of {}", at(50), at(99), lags.len());
         }
-        let report = send(&target, Pace::Full, 2).await;
+        let report = send(&target, workload, Pace::Full, 2).await;
         print(&report);
         reached.push(report.items_per_second);
         if has_index {
@@ -62,13 +62,9 @@ pub(crate) async fn measure() {
     println!("\nmessages with the index ÷ without it: {:.2}", reached[1] / reached[0]);
 }
 
-async fn send(target: &Target, pace: Pace, number: u64) -> Report {
-    let settings = Settings {
-        pace,
-        batch: BATCH,
-        time: seconds(),
-        ..Settings::new(Workload::IngestKnown, number)
-    };
+async fn send(target: &Target, workload: Workload, pace: Pace, number: u64) -> Report {
+    let settings =
+        Settings { pace, batch: BATCH, time: seconds(), ..Settings::new(workload, number) };
     run(target, &settings).await.expect("the node answers")
 }
 

@@ -22,9 +22,10 @@ mod scores;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use acquaint_bench::Workload;
 use acquaint_benches::peers::{PeerError, Postgres};
 use acquaint_benches::setting;
-use acquaint_search::Options;
+use acquaint_search::{Options, SearchIndex, Update};
 
 use population::Customer;
 use questions::{Kind, Question};
@@ -34,6 +35,8 @@ use scores::Scores;
 const QUESTIONS_OF_A_KIND: usize = 100;
 /// The memory of the index for documents that are not written yet, which is twice the default.
 const MEMORY_BYTES: usize = 128 << 20;
+/// The customers that get an amendment: the limit of a node with the default memory.
+const AMENDED: usize = 131_072;
 
 #[tokio::main]
 async fn main() {
@@ -47,7 +50,9 @@ async fn main() {
         }
     }
     if only != "judged" {
-        lag::measure().await;
+        // Messages of known customers cost the index an amendment, those of new ones a document.
+        lag::measure(Workload::IngestKnown).await;
+        lag::measure(Workload::IngestNew).await;
     }
 }
 
@@ -69,10 +74,21 @@ fn judge(customers: &[Customer], questions: &[Question]) {
         size.bytes / size.profiles.max(1),
         size.segments
     );
+    ask_all(&index, questions);
+
+    let mut documents: Vec<_> = customers.iter().take(AMENDED).map(Customer::document).collect();
+    documents.iter_mut().for_each(|document| document.interactions += 1);
+    index.update(Update { documents, ..Update::default() }).expect("the index takes an update");
+    println!("\nthe same with {} amendments\n", index.size().amendments);
+    ask_all(&index, questions);
+}
+
+/// Prints the scores and the latency of all questions.
+fn ask_all(index: &SearchIndex, questions: &[Question]) {
     let mut times = Vec::new();
     let (scores, missed) = scores::judge(questions, |query| {
         let began = Instant::now();
-        let found = scores::ask(&index, query, false);
+        let found = scores::ask(index, query, false);
         times.push(began.elapsed().as_micros());
         found.customers.into_iter().map(|customer| customer.id).collect()
     });
