@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use acquaint_api::cluster::ClusterBody;
 use acquaint_testing::{Host, Server, ServerOptions, form_cluster, run_command};
 
-/// The number of anchors groups. With the registry and the identity group there are sixteen.
-const ANCHORS_GROUPS: u16 = 14;
+/// The number of anchors groups, as in `config/cluster`.
+const ANCHORS_GROUPS: u16 = 4;
 /// The number of all groups.
 pub const GROUPS: u16 = ANCHORS_GROUPS + 2;
 const CACHE_BYTES: u64 = 128 << 20;

@@ -18,7 +18,7 @@ image:
 # the certificates. A change restarts one node after the other.
 config:
   # Fixed when the cluster is created.
-  anchors_groups: 14
+  anchors_groups: 4
   log:
     format: json
   # The chart adds the tokens `operator` and `membership` to the first workspace. These values are
