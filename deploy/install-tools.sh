@@ -7,7 +7,7 @@
 #   sh deploy/install-tools.sh sdk      python3 with venv, node 20 or later, npm
 #   sh deploy/install-tools.sh openapi  the same, and Chromium
 #   sh deploy/install-tools.sh pictures pngquant and the font for the pictures of the console
-#   sh deploy/install-tools.sh faults   ip and nft (network partitions), libfaketime (wrong clocks)
+#   sh deploy/install-tools.sh faults   ip and nft (network partitions)
 #   sh deploy/install-tools.sh observe  Prometheus, not started as a service
 #   sh deploy/install-tools.sh deploy   the same, python3, node, systemd-analyze, strace, ip
 #   sh deploy/install-tools.sh bench    PostgreSQL, Redis and etcd, not started as services
@@ -106,7 +106,6 @@ deploy)
 faults)
     have ip || want iproute2
     have nft || want nftables
-    ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || want libfaketime
     ;;
 bench)
     ls /usr/lib/postgresql/*/bin/postgres >/dev/null 2>&1 || have postgres || want postgresql

@@ -20,7 +20,7 @@ use acquaint_power_loss::DiskOptions;
 use acquaint_testing::faults::{Fault, FaultyCluster, draw_length};
 use acquaint_testing::{
     Isolation, Network, Observations, Observer, PoweredServer, Server, ServerOptions,
-    assert_same_bytes, form_cluster, isolated, number_from, run_command, seed_from, skip,
+    assert_same_bytes, form_cluster, isolated, number_from, run_command, seed_from,
 };
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
@@ -57,9 +57,6 @@ async fn survive(
 ) -> Result<(), String> {
     let mut dice = ChaCha8Rng::seed_from_u64(seed);
     let mut cluster = start(nodes, seed).await?;
-    if !cluster.has_fake_clocks() {
-        skip("wrong clocks", "libfaketime is not installed");
-    }
     let observations = Arc::new(Observations::new(strong_asks));
     let stop = Arc::new(AtomicBool::new(false));
     let urls: Vec<String> = cluster.nodes.iter().map(|node| node.server.url("")).collect();

@@ -1,11 +1,10 @@
 //! A cluster into which a test injects faults.
 
-use std::path::PathBuf;
-
 use acquaint_power_loss::DiskOptions;
 use rand::Rng;
 use rand_chacha::ChaCha8Rng;
 
+use super::wrong_clock::WrongClock;
 use super::{Fault, Network};
 use crate::nodes::PoweredServer;
 
@@ -13,8 +12,6 @@ use crate::nodes::PoweredServer;
 const FULL_BYTES: u64 = 1 << 20;
 /// The largest clock offset, in either direction.
 const CLOCK_OFFSET_SECONDS_MAX: i64 = 3_600;
-/// The folder with libfaketime on Debian, one subfolder per architecture.
-const FAKE_CLOCKS: &str = "/usr/lib";
 
 /// A cluster with its network and the current faults.
 #[derive(Debug)]
@@ -22,19 +19,13 @@ pub struct FaultyCluster {
     /// The nodes.
     pub nodes: Vec<PoweredServer>,
     network: Network,
-    /// The path of libfaketime, if it is installed.
-    fake_clock: Option<PathBuf>,
+    wrong_clock: WrongClock,
 }
 
 impl FaultyCluster {
     /// A cluster without faults.
     pub fn new(nodes: Vec<PoweredServer>, network: Network) -> Self {
-        Self { nodes, network, fake_clock: find_fake_clock() }
-    }
-
-    /// Whether clocks can be set wrong on this machine.
-    pub fn has_fake_clocks(&self) -> bool {
-        self.fake_clock.is_some()
+        Self { nodes, network, wrong_clock: WrongClock::build() }
     }
 
     /// Injects a fault.
@@ -96,21 +87,12 @@ impl FaultyCluster {
 
     /// Environment variables that set a wrong clock, or none.
     pub fn draw_clock(&self, rng: &mut ChaCha8Rng) -> Vec<(String, String)> {
-        let Some(library) = &self.fake_clock else {
-            return Vec::new();
-        };
         let offset = match rng.random_range(0..3) {
             0 => return Vec::new(),
             1 => rng.random_range(-10..=10),
             _ => rng.random_range(-CLOCK_OFFSET_SECONDS_MAX..=CLOCK_OFFSET_SECONDS_MAX),
         };
-        let pairs = [
-            ("LD_PRELOAD", library.display().to_string()),
-            ("FAKETIME", format!("{offset:+}s")),
-            // The monotonic clock stays right, as on real machines.
-            ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),
-        ];
-        pairs.map(|(name, value)| (name.to_owned(), value)).into()
+        self.wrong_clock.environment(offset)
     }
 
     fn node(&mut self, node: u8) -> &mut PoweredServer {
@@ -127,12 +109,4 @@ impl FaultyCluster {
             }
         }
     }
-}
-
-fn find_fake_clock() -> Option<PathBuf> {
-    let architectures = std::fs::read_dir(FAKE_CLOCKS).ok()?;
-    let libraries = architectures
-        .filter_map(Result::ok)
-        .map(|entry| entry.path().join("faketime/libfaketimeMT.so.1"));
-    libraries.into_iter().find(|path| path.is_file())
 }

@@ -4,6 +4,7 @@ mod fault;
 mod faulty_cluster;
 mod isolation;
 mod network;
+mod wrong_clock;
 
 pub use fault::{Fault, draw_length};
 pub use faulty_cluster::FaultyCluster;
