@@ -43,3 +43,10 @@ pub enum Error {
     #[error("cannot convert a search document")]
     Document(#[source] serde_json::Error),
 }
+
+impl Error {
+    /// Converts an error of the file system in this directory.
+    pub(crate) fn directory(path: &std::path::Path) -> impl Fn(std::io::Error) -> Self {
+        |source| Self::Directory { path: path.to_owned(), source }
+    }
+}

@@ -1,8 +1,8 @@
 //! Turns an update into documents to write and amendments.
 //!
 //! ```text
-//! document ─► the same digest as the one in the index? ─┬─ yes ─► an amendment
-//!                                                       └─ no ──► written, its amendment ends
+//! document ─► the same digest? ─┬─ yes ─► an amendment
+//!                               └─ no ──► written, its amendment ends
 //! ```
 //!
 //! - The digest covers everything except the measures.

@@ -93,8 +93,7 @@ impl IndexDirectory {
         options: &Options,
         searching: &Executor,
     ) -> Result<Self, Error> {
-        std::fs::create_dir_all(path)
-            .map_err(|source| Error::Directory { path: path.to_owned(), source })?;
+        std::fs::create_dir_all(path).map_err(Error::directory(path))?;
         let index = Index::create_in_dir(path, schema.tantivy())?;
         let mark = Mark { version: VERSION, ..Mark::default() };
         Self::with(path, schema, index, mark, options, searching)

@@ -45,11 +45,11 @@ impl Journal {
         if self.bytes > 0 {
             let file = File::open(self.path(directory));
             let read = file.and_then(|file| file.take(self.bytes).read_to_end(&mut bytes));
-            read.map_err(failed(directory))?;
+            read.map_err(Error::directory(directory))?;
         }
         if crc32fast::hash(&bytes) != self.checksum {
             let damage = io::Error::other("the journal of amendments has a wrong checksum");
-            return Err(failed(directory)(damage));
+            return Err(Error::directory(directory)(damage));
         }
         let mut amendments = BTreeMap::new();
         for record in serde_json::Deserializer::from_slice(&bytes).into_iter() {
@@ -83,7 +83,9 @@ impl Journal {
         }
         // The commit first: after a power loss, the previous one would need the file.
         let synced = File::open(directory).and_then(|directory| directory.sync_all());
-        synced.and_then(|()| fs::remove_file(self.path(directory))).map_err(failed(directory))
+        synced
+            .and_then(|()| fs::remove_file(self.path(directory)))
+            .map_err(Error::directory(directory))
     }
 
     fn append(&self, directory: &Path, records: &[Record]) -> Result<Self, Error> {
@@ -103,7 +105,7 @@ impl Journal {
             // Tantivy syncs the directory before a commit.
             file.sync_data()
         };
-        write().map_err(failed(directory))?;
+        write().map_err(Error::directory(directory))?;
         let mut checksum = crc32fast::Hasher::new_with_initial(self.checksum);
         checksum.update(&bytes);
         Ok(Self {
@@ -117,8 +119,4 @@ impl Journal {
     fn path(&self, directory: &Path) -> PathBuf {
         directory.join(if self.is_second { "amendments-2.ndjson" } else { "amendments-1.ndjson" })
     }
-}
-
-fn failed(directory: &Path) -> impl Fn(io::Error) -> Error {
-    |source| Error::Directory { path: directory.to_owned(), source }
 }

@@ -180,5 +180,5 @@ fn numbers(options: &Options) -> Result<Vec<u64>, Error> {
         numbers.sort_unstable();
         Ok(numbers)
     };
-    read().map_err(|source| Error::Directory { path: options.directory.clone(), source })
+    read().map_err(Error::directory(&options.directory))
 }
