@@ -35,8 +35,7 @@ pub struct Loaded {
 /// A node refuses, or the store holds a population of another seed.
 pub async fn load(target: &Target, population: Population) -> Result<Loaded, BenchError> {
     let begun = Instant::now();
-    let mut session = HttpSession::new(target.node_of(0));
-    let found = Population::find(&mut session, target).await?;
+    let found = Population::find(&mut HttpSession::new(target.node_of(0)), target).await?;
     let first = match found {
         Some(found) if found.seed != population.seed => {
             let text =
@@ -52,6 +51,8 @@ pub async fn load(target: &Target, population: Population) -> Result<Loaded, Ben
         talkers: population.talkers.max(first.talkers),
         ..population
     };
+    // This is a new connection: the node closes one that is idle during a long load.
+    let mut session = HttpSession::new(target.node_of(0));
     let record = target.ingest_json(&json!([whole.message()]));
     send(&mut session, &record).await?;
     let anchors = match whole.talkers {
@@ -140,4 +141,32 @@ async fn anchors(
         return Err(BenchError::Load(text));
     }
     Ok(anchors)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_load_survives_the_end_of_an_idle_connection() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let target = Target::new(vec![listener.local_addr().unwrap()], None, None);
+        let node = tokio::spawn(async move {
+            // The lookup of the record and its write. Each connection ends without notice.
+            for status in ["404 Not Found", "200 OK"] {
+                let (mut stream, _) = listener.accept().await.unwrap();
+                assert!(stream.read(&mut [0; 4_096]).await.unwrap() > 0);
+                let answer = format!("HTTP/1.1 {status}\r\ncontent-length: 2\r\n\r\n{{}}");
+                stream.write_all(answer.as_bytes()).await.unwrap();
+            }
+        });
+        let loaded = load(&target, Population { profiles: 0, talkers: 0, seed: 1 }).await;
+        assert_eq!(loaded.unwrap().messages, 1);
+        node.await.unwrap();
+    }
 }
