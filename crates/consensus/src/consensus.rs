@@ -326,12 +326,14 @@ async fn report_fatal<R: Runtime>(
     report: Report,
     stopped: WatchReceiverOf<R, bool>,
 ) {
-    let mut metrics = group.raft().metrics();
-    let ended = metrics.wait_until(|metrics| metrics.running_state.is_err()).await;
+    // This channel closes when the replica ends. The reason is in the other metrics, which would
+    // wake this task several times for each entry.
+    let mut of_server = group.raft().server_metrics();
+    while of_server.changed().await.is_ok() {}
     if *stopped.borrow_watched() {
         return;
     }
-    let reason = ended.ok().and_then(|metrics| metrics.running_state.err());
+    let reason = group.raft().metrics().borrow_watched().running_state.clone().err();
     let reason = reason.map_or("the group has ended".to_string(), |fatal| fatal.to_string());
     report(format!("{} failed: {reason}", group.id()));
 }
@@ -348,5 +350,29 @@ async fn purge_regularly<R: Runtime>(
                 tracing::warn!(group = %group.id(), %error, "cannot purge the log");
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use acquaint_storage::{SlotMap, Store, StoreOptions};
+
+    use super::*;
+    use crate::machine::{Machine, Nothing};
+    use crate::runtime::TokioRuntime;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn the_end_of_a_replica_fails_the_node_with_its_reason() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
+        let groups = vec![(GroupId::Registry, Arc::new(Nothing) as Arc<dyn Machine>)];
+        let options = Options::new(NodeId(1), store, SlotMap::new(1), groups);
+        let node = Consensus::<TokioRuntime>::start(options).await.unwrap();
+        assert_eq!(node.failure(), None);
+        node.group(GroupId::Registry).unwrap().raft().shutdown().await.unwrap();
+        assert_eq!(node.failed().await, "registry failed: raft stopped");
+        node.shutdown().await;
     }
 }

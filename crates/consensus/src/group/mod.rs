@@ -169,9 +169,16 @@ impl<R: Runtime> Group<R> {
 
     /// Waits until this node leads the group. Never returns if the replica has ended.
     pub async fn wait_for_leadership(&self) {
-        let me = self.inner.node_id;
-        let mut metrics = self.inner.raft.metrics();
-        let led = metrics.wait_until(|metrics| metrics.current_leader == Some(me));
+        let me = Some(self.inner.node_id);
+        let led = async {
+            // The metrics of the server change only with elections and members. The others would
+            // wake this task several times for each entry.
+            let mut of_server = self.inner.raft.server_metrics();
+            of_server.wait_until(|metrics| metrics.current_leader == me).await?;
+            // `is_leader` reads the others, which are sent a moment later.
+            let mut all = self.inner.raft.metrics();
+            all.wait_until(|metrics| metrics.current_leader == me).await
+        };
         // The replica has ended and will never lead. The caller is being stopped too.
         if led.await.is_err() {
             std::future::pending::<()>().await;

@@ -1,12 +1,17 @@
 //! Three nodes in one process: proposals, loss of the leader, read barriers, new members, digests.
 
 use std::collections::BTreeSet;
+use std::future::poll_fn;
+use std::pin::pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use acquaint_consensus::{Change, Error, TokioRuntime};
 use acquaint_storage::{Key, Store};
 use acquaint_transport::NodeId;
 use bytes::Bytes;
+use futures::future::select_all;
 
 use crate::ledger::{entries, group, propose};
 use crate::wires::{Cluster, eventually};
@@ -63,6 +68,40 @@ fn what_was_acknowledged_survives_the_loss_of_the_leader() {
             cluster.nodes[&node].barrier().await.unwrap();
             assert_eq!(entries(&cluster.stores[&node], group(0)).count, acknowledged + 1);
         }
+    });
+}
+
+#[test]
+fn a_wait_for_leadership_sleeps_through_entries_and_ends_with_an_election() {
+    const ENTRIES: usize = 100;
+    run(async {
+        let nodes = [1, 2, 3].map(NodeId);
+        let mut cluster = Cluster::form(&nodes, 1).await;
+        let leader = cluster.leader(NodeId(1), 0).await;
+        let polls = Arc::new(AtomicUsize::new(0));
+        let wait = |node| {
+            let (group, polls) = (cluster.group(node, 0), Arc::clone(&polls));
+            tokio::spawn(async move {
+                let mut led = pin!(group.wait_for_leadership());
+                let counted = poll_fn(|context| {
+                    polls.fetch_add(1, Ordering::Relaxed);
+                    led.as_mut().poll(context)
+                });
+                counted.await;
+                group.is_leader()
+            })
+        };
+        let waits: Vec<_> = nodes.into_iter().filter(|node| *node != leader).map(wait).collect();
+        for _ in 0..ENTRIES {
+            propose(&cluster.group(leader, 0), b"command").await;
+        }
+        let polls = polls.load(Ordering::Relaxed);
+        assert!(polls < ENTRIES / 2, "{polls} polls");
+
+        cluster.stop(leader).await;
+        let (is_leader, _, others) = select_all(waits).await;
+        assert!(is_leader.unwrap());
+        others.iter().for_each(tokio::task::JoinHandle::abort);
     });
 }
 
