@@ -51,6 +51,8 @@ const HEALTH_CONNECTIONS_MAX: usize = 64;
 const SILENT_SHARE: usize = 4;
 /// Concurrent requests on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 64;
+/// The length of the timer in [`tick`], which is below the time limits of a request.
+const TICK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The connections of one server.
 pub(crate) struct Connections {
@@ -105,6 +107,7 @@ impl Connections {
     pub(crate) fn new(router: RouterSwitch, options: &Options) -> io::Result<Self> {
         let front = Threads::start(one_thread(), "http front")?;
         let requests = Threads::start(runtime::Builder::new_multi_thread(), "http request")?;
+        requests.1.spawn(tick());
         Ok(Self::on(front, requests, router, options))
     }
 
@@ -272,6 +275,14 @@ impl Shared {
             () = no_request(&begun, self.head_time_max) => {}
             () = client.closed() => {}
         }
+    }
+}
+
+/// Keeps a short timer running. Tokio wakes a parked thread for each new timer that is the
+/// earliest, as all time limits of a request would be on a quiet node.
+async fn tick() {
+    loop {
+        tokio::time::sleep(TICK_INTERVAL).await;
     }
 }
 
