@@ -41,6 +41,11 @@ const PUBLIC: u8 = b'p';
 const VERIFIED: u8 = b'q';
 const SERVER: u8 = b's';
 
+/// Whether every command with evidence reads the table with this letter.
+pub(crate) fn is_table_of_every_command(table: &u8) -> bool {
+    [EPOCHS, PENDING_COUNT, REVOKED].contains(table)
+}
+
 /// Appends a graph key.
 pub(crate) fn write(key: &RowKey, to: KeyWriter) -> KeyWriter {
     let join = |table: u8, parts: &[&[u8]]| {

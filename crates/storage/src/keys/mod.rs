@@ -18,6 +18,7 @@ pub use key_hash::{InteractionId, KeyDigest, MessageHash, NameHash};
 pub use key_range::KeyRange;
 pub use meta_key::{LogMeta, StateMeta};
 
+pub(crate) use identity_key::is_table_of_every_command;
 pub(crate) use key::kind;
 pub(crate) use key_bytes::hex;
 pub(crate) use meta_key::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, log_key_end, parse_log_key};

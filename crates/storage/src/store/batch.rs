@@ -15,6 +15,8 @@ use rocksdb::{DBPinnableSlice, WriteBatch};
 use super::{
     Order, Read, RowBytes, Store,
     engine::{DATA, META, family, for_each, row_range_options},
+    row_cache::CachedRow,
+    view::SINGLE_GETS_MAX,
 };
 use crate::{
     Error, GroupId, Key, KeyRange, StateMeta,
@@ -25,6 +27,28 @@ use crate::{
 /// A changed row. Without a value it is deleted.
 type Change<'a> = (&'a Vec<u8>, &'a Option<Vec<u8>>);
 
+/// The size of a record in RocksDB's batch beyond its key and value, at most: type, column family
+/// and two lengths.
+const RECORD_BYTES: usize = 12;
+/// The size of the header of RocksDB's batch together with the usual metadata.
+const HEADER_BYTES: usize = 64;
+
+/// A row that was read ahead.
+enum Fetched<'a> {
+    Cached(CachedRow),
+    Stored(Option<DBPinnableSlice<'a>>),
+}
+
+impl Fetched<'_> {
+    /// The value, if the row exists.
+    fn value(&self) -> Option<&[u8]> {
+        match self {
+            Self::Cached(row) => row.value(),
+            Self::Stored(row) => row.as_deref(),
+        }
+    }
+}
+
 /// Unwritten changes to the state of one group.
 pub struct Batch<'a> {
     store: &'a Store,
@@ -32,7 +56,7 @@ pub struct Batch<'a> {
     rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     /// Rows read ahead by [`Batch::fetch`]. They stay valid, because only this batch writes to the
     /// group.
-    fetched: BTreeMap<Vec<u8>, Option<DBPinnableSlice<'a>>>,
+    fetched: BTreeMap<Vec<u8>, Fetched<'a>>,
     metas: BTreeMap<[u8; 3], Vec<u8>>,
 }
 
@@ -52,18 +76,26 @@ impl<'a> Batch<'a> {
         self.group
     }
 
-    /// Reads rows ahead in one operation, which is cheaper than single reads.
+    /// Reads rows ahead in one operation, if that is cheaper than single reads.
     pub fn fetch<'k>(&mut self, keys: impl IntoIterator<Item = &'k Key>) -> Result<(), Error> {
-        let store = self.store;
-        let mut keys: Vec<Vec<u8>> = keys.into_iter().map(Key::encode).collect();
-        keys.retain(|key| !self.rows.contains_key(key) && !self.fetched.contains_key(key));
-        let at = store.changes().now();
-        keys.retain(|key| store.rollups().get(store.changes(), key, at).is_none());
-        keys.sort_unstable();
-        let family = family(store.db(), DATA)?;
-        let found = store.db().batched_multi_get_cf(family, &keys, true);
-        for (key, row) in keys.into_iter().zip(found) {
-            self.fetched.insert(key, row.map_err(Error::engine("read rows"))?);
+        let (store, at) = (self.store, self.store.changes().now());
+        let mut missing = Vec::new();
+        for key in keys.into_iter().map(Key::encode) {
+            if self.rows.contains_key(&key) || self.fetched.contains_key(&key) {
+                continue;
+            }
+            match store.row_cache().get(store.changes(), &key, at) {
+                Some(row) => drop(self.fetched.insert(key, Fetched::Cached(row))),
+                None => missing.push(key),
+            }
+        }
+        if missing.len() <= SINGLE_GETS_MAX {
+            return Ok(());
+        }
+        missing.sort_unstable();
+        let found = store.db().batched_multi_get_cf(family(store.db(), DATA)?, &missing, true);
+        for (key, row) in missing.into_iter().zip(found) {
+            self.fetched.insert(key, Fetched::Stored(row.map_err(Error::engine("read rows"))?));
         }
         Ok(())
     }
@@ -105,7 +137,9 @@ impl<'a> Batch<'a> {
     pub fn commit(self) -> Result<(), Error> {
         let db = self.store.db();
         let (data, meta) = (family(db, DATA)?, family(db, META)?);
-        let mut writes = WriteBatch::default();
+        let bytes = |(key, row): Change<'_>| key.len() + row.as_ref().map_or(0, Vec::len);
+        let bytes = self.rows.iter().map(bytes).sum::<usize>() + self.rows.len() * RECORD_BYTES;
+        let mut writes = WriteBatch::with_capacity_bytes(HEADER_BYTES + bytes);
         for (key, row) in &self.rows {
             match row {
                 Some(row) => writes.put_cf(data, key, row),
@@ -120,7 +154,7 @@ impl<'a> Batch<'a> {
         // Only this batch writes to the group, so these are its rows at the end of the write.
         let at = changing.end();
         for (key, row) in &self.rows {
-            self.store.rollups().add(key, row.as_deref(), at);
+            self.store.row_cache().add(key, row.as_deref(), at);
         }
         Ok(())
     }
@@ -147,20 +181,20 @@ impl Read for Batch<'_> {
         read: impl FnOnce(&[u8]) -> Result<T, Error>,
     ) -> Result<Option<T>, Error> {
         let key = key.encode();
-        match (self.rows.get(&key), self.fetched.get(&key)) {
-            (Some(own), _) => own.as_deref().map(read).transpose(),
-            (None, Some(fetched)) => fetched.as_deref().map(read).transpose(),
-            (None, None) => {
-                let (store, at) = (self.store, self.store.changes().now());
-                if let Some(cached) = store.rollups().get(store.changes(), &key, at) {
-                    return cached.value().map(read).transpose();
-                }
-                let found = store.db().get_pinned_cf(family(store.db(), DATA)?, &key);
-                let row = found.map_err(Error::engine("read a row"))?;
-                store.rollups().add(&key, row.as_deref(), at);
-                row.as_deref().map(read).transpose()
-            }
+        if let Some(own) = self.rows.get(&key) {
+            return own.as_deref().map(read).transpose();
         }
+        if let Some(fetched) = self.fetched.get(&key) {
+            return fetched.value().map(read).transpose();
+        }
+        let (store, at) = (self.store, self.store.changes().now());
+        if let Some(cached) = store.row_cache().get(store.changes(), &key, at) {
+            return cached.value().map(read).transpose();
+        }
+        let found = store.db().get_pinned_cf(family(store.db(), DATA)?, &key);
+        let row = found.map_err(Error::engine("read a row"))?;
+        store.row_cache().add(&key, row.as_deref(), at);
+        row.as_deref().map(read).transpose()
     }
 
     fn scan_bytes(

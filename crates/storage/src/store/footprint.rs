@@ -14,7 +14,7 @@
 //!   its rows are marked before the write and have a later time after it.
 //! - Rows share [`CELLS`] cells by their hash, so another row can invalidate a footprint. This
 //!   costs an extra read.
-//! - Only rows that are read often are tracked: rollups, the identity graph and interactions. A
+//! - Only rows that are read often are tracked: cached rows, the identity graph and interactions. A
 //!   read of any other row leaves no footprint.
 //! - All interactions of an anchor share one cell, so a range of them has a footprint, which a new
 //!   row in it ends. Other ranges have none.
@@ -27,10 +27,12 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::engine::PREFIX_BYTES;
 use crate::KeyRange;
-use crate::keys::kind;
+use crate::keys::{is_table_of_every_command, kind};
 
 /// The offset of the kind in a key, after the section.
 const KIND_AT: usize = 2;
+/// The offset of the table in a key of the identity graph, after workspace and epoch.
+const TABLE_AT: usize = KIND_AT + 9;
 /// The number of cells that track changes, with eight bytes each. A power of two.
 const CELLS: usize = 1 << 20;
 /// The initial capacity of a footprint, sufficient for most lookups.
@@ -215,14 +217,20 @@ impl Reads {
 /// The cell of a row, if the row is tracked.
 fn cell(key: &[u8]) -> Option<u32> {
     match key.get(KIND_AT) {
-        Some(&(kind::ROLLUP | kind::IDENTITY)) => Some(cell_by_hash(key)),
-        _ => interactions_cell(key),
+        Some(&kind::IDENTITY) => Some(cell_by_hash(key)),
+        _ => cached_cell(key).or_else(|| interactions_cell(key)),
     }
 }
 
-/// The cell of a row, if it is a rollup.
-pub(super) fn rollup_cell(key: &[u8]) -> Option<u32> {
-    (key.get(KIND_AT) == Some(&kind::ROLLUP)).then(|| cell_by_hash(key))
+/// The cell of a row, if the cache of rows holds its kind.
+pub(super) fn cached_cell(key: &[u8]) -> Option<u32> {
+    let is_cached = match key.get(KIND_AT..)? {
+        // The length tells a watermark from a webhook, which has the same letter.
+        [kind::ROLLUP | kind::STORED_BYTES, ..] | [kind::WATERMARK, _, _] => true,
+        [kind::IDENTITY, ..] => key.get(TABLE_AT).is_some_and(is_table_of_every_command),
+        _ => false,
+    };
+    is_cached.then(|| cell_by_hash(key))
 }
 
 /// The cell of all interactions of an anchor, if the key begins like one of them.

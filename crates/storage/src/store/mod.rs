@@ -24,7 +24,7 @@ mod options;
 mod read;
 mod read_budget;
 mod replacement;
-mod rollup_cache;
+mod row_cache;
 mod statistics;
 mod view;
 mod wal_sync_marker;
@@ -60,7 +60,7 @@ use self::{
     engine::{DATA, LOG, META, family},
     footprint::Changes,
     replacement::Replacements,
-    rollup_cache::RollupCache,
+    row_cache::RowCache,
     wal_sync_marker::WalSyncMarker,
     writes::Writes,
 };
@@ -74,8 +74,8 @@ use crate::{
 /// The error message of writes that [`Store::fail_writes`] makes fail.
 const INJECTED_FAILURE: &str = "failure injected by a test";
 
-/// Rollups have one of so many parts of the cache. The others are for blocks.
-const ROLLUP_CACHE_PART: usize = 8;
+/// Rows have one of so many parts of the cache. The others are for blocks.
+const ROW_CACHE_PART: usize = 8;
 
 /// A handle to the store of a node. Clones share the store.
 #[derive(Clone)]
@@ -91,7 +91,7 @@ struct Inner {
     sync: bool,
     read_only: bool,
     cache: Cache,
-    rollups: RollupCache,
+    row_cache: RowCache,
     disk_space: DiskSpaceGuard,
     /// `None` if the store is read-only.
     sync_marker: Option<WalSyncMarker>,
@@ -110,9 +110,9 @@ impl Store {
     /// interrupted.
     pub fn open(options: &StoreOptions) -> Result<Self, Error> {
         let path = &options.path;
-        let rollups_bytes = options.cache_bytes / ROLLUP_CACHE_PART;
+        let rows_bytes = options.cache_bytes / ROW_CACHE_PART;
         // A hit takes no lock. With 0, the cache adapts its table to the size of the blocks.
-        let cache = Cache::new_hyper_clock_cache(options.cache_bytes - rollups_bytes, 0);
+        let cache = Cache::new_hyper_clock_cache(options.cache_bytes - rows_bytes, 0);
         let mut database = engine::database_options();
         database.enable_statistics();
         database.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
@@ -136,7 +136,7 @@ impl Store {
             sync: options.sync,
             read_only: options.read_only,
             cache,
-            rollups: RollupCache::new(rollups_bytes)?,
+            row_cache: RowCache::new(rows_bytes)?,
             disk_space,
             sync_marker,
             stopped: OnceLock::new(),
@@ -293,8 +293,8 @@ impl Store {
         &self.inner.replacements
     }
 
-    pub(crate) fn rollups(&self) -> &RollupCache {
-        &self.inner.rollups
+    pub(crate) fn row_cache(&self) -> &RowCache {
+        &self.inner.row_cache
     }
 
     pub(crate) fn cache(&self) -> &Cache {

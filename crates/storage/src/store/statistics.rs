@@ -29,7 +29,7 @@ pub struct StoreStatistics {
     pub flushed_bytes: u64,
     /// The time that writes have waited for flushes and compactions.
     pub stalled: Duration,
-    /// The used part of the cache, for blocks and rollups.
+    /// The used part of the cache, for blocks and rows.
     pub cache_bytes: u64,
     /// The blocks that were found in the cache.
     pub cache_hits: u64,
@@ -61,7 +61,7 @@ impl Store {
             compacted_bytes: count(Ticker::CompactWriteBytes),
             flushed_bytes: count(Ticker::FlushWriteBytes),
             stalled: Duration::from_micros(count(Ticker::StallMicros)),
-            cache_bytes: self.cache().get_usage() as u64 + self.rollups().bytes(),
+            cache_bytes: self.cache().get_usage() as u64 + self.row_cache().bytes(),
             cache_hits: count(Ticker::BlockCacheHit),
             cache_misses: count(Ticker::BlockCacheMiss),
             syncs: self.syncs(),

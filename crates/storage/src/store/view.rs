@@ -10,7 +10,7 @@ use super::{
     footprint::Reads,
     read_budget::{Meter, read_error},
     replacement::Replaced,
-    rollup_cache::CachedRow,
+    row_cache::CachedRow,
 };
 use crate::{
     Error, GroupId, Key, KeyRange, StateMeta,
@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The maximum number of rows that are read one by one. Batched reads have a fixed cost.
-const SINGLE_GETS_MAX: usize = 2;
+pub(super) const SINGLE_GETS_MAX: usize = 2;
 
 /// A consistent view of all rows at one time. Hold it for one request only: RocksDB cannot free the
 /// space of old rows while a view can see them.
@@ -145,14 +145,14 @@ impl<'a> View<'a> {
         let found = self.store.db().batched_multi_get_cf_opt(family, keys, false, &options);
         for (place, row) in missing.into_iter().zip(found) {
             let row = row.map_err(read_error("read rows"))?;
-            self.store.rollups().add(&bytes[place], row.as_deref(), self.at);
+            self.store.row_cache().add(&bytes[place], row.as_deref(), self.at);
             rows[place] = self.counted(row.as_deref(), &read)?;
         }
         Ok(rows)
     }
 
     fn cached(&self, key: &[u8]) -> Option<CachedRow> {
-        self.store.rollups().get(self.store.changes(), key, self.at)
+        self.store.row_cache().get(self.store.changes(), key, self.at)
     }
 
     /// Counts a row against the budget, and calls `read` with it.
@@ -265,7 +265,7 @@ impl Read for View<'_> {
         self.meter.apply(&mut options);
         let found = self.snapshot.get_pinned_cf_opt(family(self.store.db(), DATA)?, &key, options);
         let row = found.map_err(read_error("read a row"))?;
-        self.store.rollups().add(&key, row.as_deref(), self.at);
+        self.store.row_cache().add(&key, row.as_deref(), self.at);
         self.counted(row.as_deref(), read)
     }
 

@@ -1,6 +1,7 @@
-//! Reads of rollups, which pass a cache, compared with what was written.
+//! Reads of the rows that pass a cache, compared with what was written.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use acquaint_identity::{RowKey, SourceId};
 use acquaint_profile::{IdentifierId, WorkspaceId};
 use acquaint_storage::row::StoredBytesRow as Number;
 use acquaint_storage::{Error, GroupId, Key, Read, ReadBudget, Slot, Store, StoreOptions};
@@ -8,15 +9,27 @@ use proptest::prelude::*;
 use tempfile::TempDir;
 
 const GROUP: GroupId = GroupId::Anchors(0);
-const KEYS: usize = 4;
+const KEYS: usize = 8;
 
 fn open() -> (TempDir, Store, [Key; KEYS]) {
     let directory = tempfile::tempdir().unwrap();
     let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
-    let keys = std::array::from_fn(|number| {
-        let anchor = IdentifierId([u8::try_from(number).unwrap(); 16]);
-        Key::Rollup { slot: Slot::of(&anchor), workspace: WorkspaceId(1), anchor, day: None }
-    });
+    let (workspace, identity) = (WorkspaceId(1), GroupId::Identity(0));
+    let rollup = |byte| {
+        let anchor = IdentifierId([byte; 16]);
+        Key::Rollup { slot: Slot::of(&anchor), workspace, anchor, day: None }
+    };
+    let of_graph = |row| Key::identity(identity, workspace, 1, row);
+    let keys = [
+        rollup(0),
+        rollup(1),
+        rollup(2),
+        Key::StoredBytes { group: GROUP, workspace },
+        Key::Watermark { identity, from: GROUP },
+        of_graph(RowKey::Epochs),
+        of_graph(RowKey::PendingCount),
+        of_graph(RowKey::Revoked { source: SourceId([1; 16]) }),
+    ];
     (directory, store, keys)
 }
 
@@ -35,7 +48,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 16, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_view_reads_the_rollups_of_its_time(
+    fn every_view_reads_the_rows_of_its_time(
         steps in prop::collection::vec((0..6, 0..KEYS, any::<Option<u64>>(), 0..3_usize), 300),
     ) {
         let (_directory, store, keys) = open();
@@ -53,7 +66,7 @@ proptest! {
                 3 => prop_assert_eq!(view.multi_get(&keys).unwrap(), then.to_vec()),
                 _ => {
                     let mut batch = store.batch(GROUP);
-                    batch.fetch(&keys[..number]).unwrap();
+                    batch.fetch(&keys[..number * KEYS / 2]).unwrap();
                     prop_assert_eq!(batch.get(&keys[key]).unwrap(), model[key]);
                 }
             }
@@ -82,17 +95,19 @@ fn a_reader_beside_a_writer_sees_whole_batches_in_order() {
 }
 
 #[test]
-fn a_written_rollup_is_in_memory_and_counts_against_the_budget() {
+fn a_written_row_is_in_memory_and_counts_against_the_budget() {
     let (_directory, store, keys) = open();
     write(&store, &keys, Some(Number { bytes: 7 })).unwrap();
     store.flush().unwrap();
-    let read = |bytes_max| {
+    let read = |key, bytes_max| {
         let mut view = store.view();
         view.limit(ReadBudget { bytes_max, memory_only: true, cancelled: None });
-        view.get(&keys[0])
+        view.get(key)
     };
-    assert_eq!(read(100).unwrap(), Some(Number { bytes: 7 }));
-    assert!(matches!(read(1), Err(Error::ReadTooLarge { .. })));
+    for key in &keys {
+        assert_eq!(read(key, 100).unwrap(), Some(Number { bytes: 7 }), "{key}");
+        assert!(matches!(read(key, 1), Err(Error::ReadTooLarge { .. })), "{key}");
+    }
 }
 
 #[test]

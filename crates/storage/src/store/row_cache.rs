@@ -1,7 +1,7 @@
-//! The cache of rollup rows in front of RocksDB.
+//! The cache of rows in front of RocksDB, in which each read searches a write buffer.
 //!
-//! A rollup is read several times within a second of a message: by the next lookup,
-//! the search indexer and the next message. In RocksDB, each read searches a write buffer.
+//! It holds rollups, which are read several times within a second of a message: by the next lookup,
+//! the search indexer and the next message. It also holds the few rows that every command reads.
 //!
 //! - An entry is a row, or its absence, at a time on the clock of the footprints. A reader uses it
 //!   only if the row has not changed since that time, nor since its own view was taken.
@@ -12,7 +12,7 @@ use std::sync::Arc;
 use quick_cache::sync::{Cache, DefaultLifecycle};
 use quick_cache::{DefaultHashBuilder, OptionsBuilder, Weighter};
 
-use super::footprint::{Changes, rollup_cell};
+use super::footprint::{Changes, cached_cell};
 use crate::Error;
 
 /// The largest cached row.
@@ -24,8 +24,8 @@ const ENTRY_BYTES_USUAL: usize = 512;
 /// The share of the cache for rows that were read again. A new row waits for that in the rest.
 const REUSED_SHARE: f64 = 0.5;
 
-/// The rows of rollups, by their cell in the footprints.
-pub(crate) struct RollupCache(Cache<u32, CachedRow, Bytewise>);
+/// The cached rows, by their cell in the footprints.
+pub(crate) struct RowCache(Cache<u32, CachedRow, Bytewise>);
 
 /// A row or its absence.
 #[derive(Clone)]
@@ -65,7 +65,7 @@ impl Weighter<u32, CachedRow> for Bytewise {
     }
 }
 
-impl RollupCache {
+impl RowCache {
     /// Creates a cache of about this size.
     pub(crate) fn new(bytes_max: usize) -> Result<Self, Error> {
         let options = OptionsBuilder::new()
@@ -74,7 +74,7 @@ impl RollupCache {
             .hot_allocation(REUSED_SHARE)
             .build()
             .map_err(|error| Error::Engine {
-                action: "create the cache of rollups",
+                action: "create the cache of rows",
                 message: error.to_string(),
             })?;
         let (hasher, lifecycle) = (DefaultHashBuilder::default(), DefaultLifecycle::default());
@@ -88,15 +88,15 @@ impl RollupCache {
 
     /// The row for a reader that began at the time `at`.
     pub(crate) fn get(&self, changes: &Changes, key: &[u8], at: u64) -> Option<CachedRow> {
-        let cell = rollup_cell(key)?;
+        let cell = cached_cell(key)?;
         let row = self.0.get(&cell)?;
         let is_same = row.bytes[..row.key_bytes] == *key;
         (is_same && changes.is_row_unchanged(cell, row.at.min(at))).then_some(row)
     }
 
-    /// Adds a row, if it is a rollup. `at` is the start of its read, or the end of its write.
+    /// Adds a row of a cached kind. `at` is the start of its read, or the end of its write.
     pub(crate) fn add(&self, key: &[u8], value: Option<&[u8]>, at: u64) {
-        if let Some(cell) = rollup_cell(key)
+        if let Some(cell) = cached_cell(key)
             && let Some(row) = CachedRow::new(key, value, at)
         {
             self.0.insert(cell, row);
@@ -116,9 +116,9 @@ mod tests {
 
     #[test]
     fn rows_of_one_cell_are_not_confused() {
-        let (cache, changes) = (RollupCache::new(1 << 20).unwrap(), Changes::new());
+        let (cache, changes) = (RowCache::new(1 << 20).unwrap(), Changes::new());
         let mut keys = std::collections::BTreeMap::new();
-        let pair = |number| Some((keys.insert(rollup_cell(&key(number)), number)?, number));
+        let pair = |number| Some((keys.insert(cached_cell(&key(number)), number)?, number));
         let (one, other) = (0..100_000).find_map(pair).unwrap();
         cache.add(&key(one), Some(b"one"), 0);
         assert_eq!(cache.get(&changes, &key(one), 0).unwrap().value(), Some(&b"one"[..]));
@@ -127,7 +127,7 @@ mod tests {
 
     #[test]
     fn a_row_is_unusable_from_the_start_of_a_write_or_an_install() {
-        let (cache, changes, key) = (RollupCache::new(1 << 20).unwrap(), Changes::new(), key(1));
+        let (cache, changes, key) = (RowCache::new(1 << 20).unwrap(), Changes::new(), key(1));
         let is_usable = || cache.get(&changes, &key, changes.now()).is_some();
         for is_install in [false, true] {
             cache.add(&key, None, changes.now());
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn the_size_is_bounded() {
-        let cache = RollupCache::new(1 << 20).unwrap();
+        let cache = RowCache::new(1 << 20).unwrap();
         cache.add(&key(0), Some(&[0; ROW_BYTES_MAX + 1]), 0);
         assert_eq!(cache.bytes(), 0);
         (0..10_000).for_each(|number| cache.add(&key(number), Some(&[0; 1_000]), 0));
