@@ -18,10 +18,7 @@ use std::sync::Arc;
 
 use acquaint_api::{ErrorCode, ProfileKey, Successors};
 use acquaint_consensus::Runtime;
-use acquaint_identity::{
-    HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Reader, Resolver, RowKey, RowPrefix,
-    RowValue,
-};
+use acquaint_identity::{HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Resolver};
 use acquaint_profile::{Identifier, NamespaceSpec, ProfileId};
 use acquaint_storage::{Graph, Key, ReadBudget, View};
 use acquaint_telemetry::Trace;
@@ -29,6 +26,7 @@ use serde::Serialize;
 
 use super::fold::extent::{Part, extent};
 use super::fold::{Fold, Folded, lags, rollups_at_once};
+use super::identity_rows::{IdentityRows, RecentRows};
 use super::render;
 use crate::audit::Trail;
 use crate::privacy::Disclosure;
@@ -44,35 +42,6 @@ pub(crate) const FOLD_ROWS_MAX: usize = 20_000;
 /// The share of a read's budget for the rows of one fold, and for the interactions of one page. The
 /// rest is for identity and the response.
 const PART_OF_BUDGET: u64 = 4;
-
-/// The identity rows of a view, with the known number of pending rows.
-pub(crate) struct Counted<'r, 'a> {
-    rows: Graph<'r, View<'a>>,
-    pending_rows: u64,
-}
-
-impl Reader for Counted<'_, '_> {
-    type Error = acquaint_storage::Error;
-
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Self::Error> {
-        match key {
-            RowKey::PendingCount => {
-                let rows = self.pending_rows;
-                Ok((rows > 0).then_some(RowValue::PendingCount(rows)))
-            }
-            key => self.rows.get(key),
-        }
-    }
-
-    fn scan(
-        &self,
-        prefix: &RowPrefix,
-        after: Option<&RowKey>,
-        limit: usize,
-    ) -> Result<Vec<(RowKey, RowValue)>, Self::Error> {
-        self.rows.scan(prefix, after, limit)
-    }
-}
 
 /// A writer that only counts.
 struct ByteCount(usize);
@@ -98,6 +67,8 @@ pub(crate) struct ReadContext<'a> {
     pub(super) masks: RefCell<BTreeMap<String, Vec<KeyId>>>,
     /// The serving rules, and the number of pending rows.
     serving: Arc<ServingState>,
+    /// The last identity rows, if they are kept.
+    recent: Option<RecentRows>,
     /// Whether errors may name the profiles that share an identifier.
     names_sharers: bool,
     /// The customers in the audit record of the read, if there is one.
@@ -120,6 +91,19 @@ impl<'a> ReadContext<'a> {
         Self::of_replica(node.replica(), workspace, disclosure, budget, part_bytes_max)
     }
 
+    /// A context for the derived data of many profiles: it shows everything, and has no budget.
+    ///
+    /// It keeps the last identity rows, because the way from an interaction to its profile and the
+    /// lookup of this profile read the same ones. A kept row would be missing in a new footprint,
+    /// so its results are not for the cache of responses.
+    pub(crate) fn for_derived_data(
+        node: &'a Node,
+        workspace: &'a Workspace,
+    ) -> Result<Self, Error> {
+        let context = Self::new(node, workspace, Disclosure::everything(), None)?;
+        Ok(Self { recent: Some(RecentRows::default()), ..context })
+    }
+
     /// A view of the workspace on a replica.
     pub(crate) fn of_replica<R: Runtime>(
         replica: &'a Replica<R>,
@@ -135,6 +119,7 @@ impl<'a> ReadContext<'a> {
             disclosure,
             masks: RefCell::default(),
             serving,
+            recent: None,
             names_sharers: false,
             trail: None,
             part_bytes_max,
@@ -198,8 +183,12 @@ impl<'a> ReadContext<'a> {
     }
 
     /// The identity rows of the workspace in this view.
-    pub(crate) fn rows(&self) -> Graph<'_, View<'a>> {
-        Graph::new(&self.view, self.serving_rules().partition)
+    pub(crate) fn rows(&self) -> IdentityRows<'_, 'a> {
+        IdentityRows {
+            graph: Graph::new(&self.view, self.serving_rules().partition),
+            pending_rows: self.serving.pending_rows,
+            recent: self.recent.as_ref(),
+        }
     }
 
     /// The serving rules.
@@ -210,10 +199,9 @@ impl<'a> ReadContext<'a> {
     /// Runs a query of the resolver.
     pub(crate) fn resolve<T>(
         &self,
-        question: impl FnOnce(&Resolver<'_, Counted<'_, 'a>>) -> Result<T, acquaint_storage::Error>,
+        question: impl FnOnce(&Resolver<'_, IdentityRows<'_, 'a>>) -> Result<T, acquaint_storage::Error>,
     ) -> Result<T, Error> {
-        let rows = Counted { rows: self.rows(), pending_rows: self.serving.pending_rows };
-        Ok(question(&Resolver::new(&rows, &self.serving_rules().rules))?)
+        Ok(question(&Resolver::new(&self.rows(), &self.serving_rules().rules))?)
     }
 
     /// The vertex of a key. It need not exist.
@@ -282,6 +270,18 @@ impl<'a> ReadContext<'a> {
                 format!("{key} is blocked: it identifies no customer"),
             )),
         }
+    }
+
+    /// The customer with this profile id. None if the id leads to another profile, to a shared or
+    /// blocked identifier, or nowhere.
+    pub(crate) fn customer(&self, id: IdentifierId) -> Result<Option<ProfileView>, Error> {
+        let Some(vertex) = self.resolve(|resolver| resolver.resolve(id))? else {
+            return Ok(None);
+        };
+        Ok(match self.resolve(|resolver| resolver.lookup(vertex))? {
+            Lookup::Profile(profile) if profile.canonical == id => Some(profile),
+            _ => None,
+        })
     }
 
     /// The reason why a shared identifier names no customer.

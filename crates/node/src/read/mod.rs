@@ -27,6 +27,7 @@ mod facts;
 pub(crate) mod fold;
 mod freshness;
 mod graph;
+mod identity_rows;
 mod link_body;
 mod lookup;
 pub(crate) mod options;

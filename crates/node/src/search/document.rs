@@ -26,7 +26,8 @@ pub(crate) fn document(
     at: Timestamp,
 ) -> Result<ProfileDocument, Error> {
     let folded = context.fold(view)?;
-    let mut document = ProfileDocument::new(context.workspace.id, profile_id(view));
+    let id = ProfileId(IdentifierId(view.canonical.0));
+    let mut document = ProfileDocument::new(context.workspace.id, id);
     add_identifiers(&mut document, context, view);
     add_traits(&mut document, &folded.profile, at);
     add_counts(&mut document, context, &folded.profile);
@@ -40,11 +41,6 @@ pub(crate) fn document(
         add_texts(&mut document, interaction);
     }
     Ok(document)
-}
-
-/// The id of a profile, as documents have it.
-pub(super) fn profile_id(view: &ProfileView) -> ProfileId {
-    ProfileId(IdentifierId(view.canonical.0))
 }
 
 fn add_identifiers(document: &mut ProfileDocument, context: &ReadContext<'_>, view: &ProfileView) {

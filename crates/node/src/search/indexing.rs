@@ -15,18 +15,16 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
 use acquaint_search::{ProfileDocument, SearchIndex, Update};
 
-use super::document::{document, profile_id};
+use super::document::document;
 use super::progress::{IndexProgress, WorkspaceScan};
 use crate::clock::now;
-use crate::privacy::Disclosure;
 use crate::read::ReadContext;
 use crate::replica::workspaces::Workspace;
-use crate::worker::follower::{ChangedProfiles, Followed, Follower, WorkspaceChanges};
+use crate::worker::follower::{ChangedProfile, FeedPart, Followed, Follower};
 use crate::{Error, Node};
 
 /// The name of this reader of the feed.
@@ -106,7 +104,7 @@ impl Indexing {
         }
         let changes = match (self.follower.next(node)?, self.progress.take()) {
             (Followed::Changes(changes), Some(progress)) => (changes, progress),
-            (Followed::Changes(ChangedProfiles { cursor, .. }) | Followed::Lost(cursor), _) => {
+            (Followed::Changes(FeedPart { cursor, .. }) | Followed::Lost(cursor), _) => {
                 self.begin_build(node, cursor, true)?;
                 return Ok(Step::MORE);
             }
@@ -173,7 +171,7 @@ fn commit(
 /// Adds the changed profiles.
 fn add_changes(
     node: &Node,
-    changes: ChangedProfiles,
+    changes: FeedPart,
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
@@ -181,8 +179,18 @@ fn add_changes(
         if changes.all {
             progress.scan_again(id);
         }
-        let workspace = workspace(node, id)?;
-        add_profiles(node, &workspace, changes, progress.edition(id), update)?;
+        let (workspace, edition) = (workspace(node, id)?, progress.edition(id));
+        let (context, at) = (ReadContext::for_derived_data(node, &workspace)?, now());
+        changes.for_each_profile(&context, |profile| {
+            match profile {
+                ChangedProfile::Customer(view) => {
+                    let document = document(&context, &view, at)?;
+                    update.documents.push(ProfileDocument { edition, ..document });
+                }
+                ChangedProfile::Ended(profile) => update.removed.push((id, profile)),
+            }
+            Ok(())
+        })?;
     }
     progress.feed = changes.cursor;
     Ok(())
@@ -194,18 +202,13 @@ fn add_scan(node: &Node, progress: &mut IndexProgress, update: &mut Update) -> R
         return Ok(());
     };
     let (workspace, edition) = (workspace(node, id)?, progress.edition(id));
-    let context = ReadContext::new(node, &workspace, Disclosure::everything(), None)?;
+    let context = ReadContext::for_derived_data(node, &workspace)?;
     let page = context.resolve(|resolver| resolver.profiles(after, SCAN_PROFILES))?;
     let at = now();
     for view in &page {
         // An identifier that several customers share has a profile of its own, and is no customer.
-        if view.members.len() == 1
-            && let Err(error) = context.profile(&ProfileKey::Profile(profile_id(view).to_string()))
-        {
-            if is_gone(&error) {
-                continue;
-            }
-            return Err(error);
+        if view.members.len() == 1 && context.customer(view.canonical)?.is_none() {
+            continue;
         }
         update.documents.push(ProfileDocument { edition, ..document(&context, view, at)? });
     }
@@ -221,46 +224,7 @@ fn add_scan(node: &Node, progress: &mut IndexProgress, update: &mut Update) -> R
     Ok(())
 }
 
-/// Adds the changed profiles of a workspace.
-fn add_profiles(
-    node: &Node,
-    workspace: &Workspace,
-    changes: WorkspaceChanges,
-    edition: u32,
-    update: &mut Update,
-) -> Result<(), Error> {
-    let removed = changes.ended.iter().map(|id| (workspace.id, *id));
-    update.removed.extend(removed);
-    let context = ReadContext::new(node, workspace, Disclosure::everything(), None)?;
-    let at = now();
-    for id in changes.changed {
-        let view = match context.profile(&ProfileKey::Profile(id.to_string())) {
-            // A profile with another id has changed again, and a later change names it.
-            Ok(view) if profile_id(&view) == id => view,
-            Ok(_) => {
-                update.removed.push((workspace.id, id));
-                continue;
-            }
-            Err(error) if is_gone(&error) => {
-                update.removed.push((workspace.id, id));
-                continue;
-            }
-            Err(error) => return Err(error),
-        };
-        update.documents.push(ProfileDocument { edition, ..document(&context, &view, at)? });
-    }
-    Ok(())
-}
-
-/// Whether the error says that there is no such customer any more.
-fn is_gone(error: &Error) -> bool {
-    matches!(
-        error.code(),
-        ErrorCode::ProfileNotFound | ErrorCode::IdentifierShared | ErrorCode::IdentifierBlocked
-    )
-}
-
-/// A workspace that the feed names.
+/// A workspace that the feed names. The registry of this node can be behind its other groups.
 fn workspace(node: &Node, id: WorkspaceId) -> Result<Arc<Workspace>, Error> {
     node.workspaces().get(id).ok_or_else(|| Error::Unavailable {
         message: "this node has not applied the definition of a workspace yet".to_owned(),

@@ -4,14 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement, ProfileBody, RulesRequest};
+use acquaint_profile::{IdentifierId, ProfileId};
 use acquaint_storage::{GroupId, SnapshotFiles};
 use serde_json::{Value, json};
 
 use super::epochs::{has_left, is_ready};
 use super::steps::{messages, settle};
-use super::support::{caller, export, ingest, lookup, open, track};
+use super::support::{caller, export, ingest, key, lookup, open, track};
 use crate::Node;
-use crate::worker::follower::{Followed, Follower};
+use crate::read::ReadContext;
+use crate::worker::follower::{ChangedProfile, Followed, Follower, WorkspaceChanges};
 
 /// A copy of all profiles that follows the feed.
 struct Derived {
@@ -43,6 +45,32 @@ pub(super) async fn all(node: &Arc<Node>) -> BTreeMap<String, ProfileBody> {
     profiles
 }
 
+/// The profiles of changes.
+#[derive(Default)]
+struct Resolved {
+    customers: Vec<String>,
+    ended: Vec<String>,
+    /// The size of the rows that were read to find them.
+    bytes: u64,
+}
+
+fn resolve(node: &Node, changes: WorkspaceChanges) -> Resolved {
+    let workspace = node.workspace(caller(node).workspace).unwrap();
+    let context = ReadContext::for_derived_data(node, &workspace).unwrap();
+    let (mut resolved, before) = (Resolved::default(), context.view.spent());
+    let add = |profile| {
+        match profile {
+            ChangedProfile::Customer(view) => {
+                resolved.customers.push(ProfileId(IdentifierId(view.canonical.0)).to_string());
+            }
+            ChangedProfile::Ended(id) => resolved.ended.push(id.to_string()),
+        }
+        Ok(())
+    };
+    changes.for_each_profile(&context, add).unwrap();
+    Resolved { bytes: context.view.spent() - before, ..resolved }
+}
+
 impl Derived {
     fn new(node: &Node) -> Self {
         let follower = Follower::new(node, "test", None);
@@ -64,11 +92,11 @@ impl Derived {
                 if changes.all {
                     self.build(node).await;
                 }
-                for id in changes.ended {
-                    self.profiles.remove(&id.to_string());
+                let Resolved { customers, ended, .. } = resolve(node, changes);
+                for id in ended {
+                    self.profiles.remove(&id);
                 }
-                for id in changes.changed {
-                    let id = id.to_string();
+                for id in customers {
                     match profile(node, &id).await {
                         Some(profile) => self.profiles.insert(id.clone(), profile),
                         None => self.profiles.remove(&id),
@@ -81,6 +109,15 @@ impl Derived {
                 return;
             }
         }
+    }
+
+    /// The profiles of the next part of the feed, which must be the last one.
+    fn last_part(&mut self, node: &Node) -> Resolved {
+        let Followed::Changes(mut part) = self.follower.next(node).unwrap() else {
+            panic!("the cursor is lost");
+        };
+        assert!(!part.more);
+        resolve(node, part.workspaces.remove(&caller(node).workspace).unwrap())
     }
 
     async fn build(&mut self, node: &Arc<Node>) {
@@ -184,11 +221,7 @@ async fn many_single_messages_are_one_part_of_the_feed() {
     for number in 0..MESSAGES {
         ingest(&node, &[track("one", &format!("u{number}"), "Seen")]).await;
     }
-    let Followed::Changes(changes) = copy.follower.next(&node).unwrap() else {
-        panic!("the cursor is lost");
-    };
-    let changed = changes.workspaces[&caller(&node).workspace].changed.len();
-    assert_eq!((changed, changes.more), (MESSAGES, false));
+    assert_eq!(copy.last_part(&node).customers.len(), MESSAGES);
     node.shutdown().await;
 }
 
@@ -203,10 +236,42 @@ async fn many_messages_of_a_few_customers_change_each_of_them_once() {
         let message = |number| track(&format!("m{round}"), &format!("u{number}"), "Seen");
         ingest(&node, &(0..CUSTOMERS).map(message).collect::<Vec<_>>()).await;
     }
-    let Followed::Changes(changes) = copy.follower.next(&node).unwrap() else {
-        panic!("the cursor is lost");
+    assert_eq!(copy.last_part(&node).customers.len(), CUSTOMERS);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_changed_customer_costs_the_identity_rows_of_one_lookup() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 2).await;
+    let mut copy = Derived::new(&node);
+    copy.follow(&node).await;
+    // The rows of lookups by the profile id, and by the id of one more identifier.
+    let lookup_bytes = async |also: Option<&str>| {
+        let identifiers = node.identifiers(&caller(&node), key("user_id:u1")).await.unwrap();
+        let other = identifiers.identifiers.iter().find(|one| Some(one.value.as_str()) == also);
+        let ids = [Some(&identifiers.id), other.and_then(|one| one.profile_id.as_ref())];
+        let workspace = node.workspace(caller(&node).workspace).unwrap();
+        let context = ReadContext::for_derived_data(&node, &workspace).unwrap();
+        let before = context.view.spent();
+        for id in ids.into_iter().flatten() {
+            context.profile(&key(id)).unwrap();
+        }
+        context.view.spent() - before
     };
-    let changed = changes.workspaces[&caller(&node).workspace].changed.len();
-    assert_eq!((changed, changes.more), (CUSTOMERS, false));
+    for (id, when) in [("first", "new"), ("second", "known")] {
+        ingest(&node, &[track(id, "u1", "Seen")]).await;
+        assert_eq!(copy.last_part(&node).bytes, lookup_bytes(None).await, "{when}");
+    }
+
+    let pages = |user: Option<&str>, id: &str| -> Vec<Value> {
+        let page = |browser| json!({"type": "page", "messageId": id, "userId": user, "anonymousId": browser});
+        ["b-1", "b-2", "b-3", "b-4"].map(page).into()
+    };
+    ingest(&node, &[pages(Some("u1"), "login"), pages(None, "page")].concat()).await;
+    copy.check(&node, "with browsers").await;
+    ingest(&node, &pages(None, "next page")).await;
+    let Resolved { customers, bytes, .. } = copy.last_part(&node);
+    assert_eq!((customers.len(), bytes), (1, lookup_bytes(Some("b-1")).await));
     node.shutdown().await;
 }

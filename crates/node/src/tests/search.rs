@@ -1,5 +1,6 @@
 //! The search index follows the profiles.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_api::cluster::Consistency;
@@ -130,6 +131,42 @@ async fn a_deleted_index_is_built_again() {
 
     let node = open(dir.path(), 2).await;
     assert_eq!(search(&node, "ada").await.unwrap().total, 30);
+    node.shutdown().await;
+}
+
+/// A browser that was handed on, a shared one and a kiosk are no customers in either of them.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_index_has_the_customers_of_one_that_followed() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 2).await;
+    let visits = [
+        ("sold", vec![(1, "ada"), (2, "ada"), (20, "bo"), (21, "bo")]),
+        ("family", vec![(1, "ada"), (2, "bo"), (3, "ada"), (4, "bo")]),
+        ("kiosk", (1..10).zip(["a", "b", "c", "d", "e", "f", "g", "h", "i"]).collect()),
+    ];
+    // The first search waits for the empty index, so that all messages arrive as changes.
+    search(&node, "channel:web").await.unwrap();
+    for (browser, logins) in visits {
+        let logins = logins.into_iter().map(|(day, user)| (day, Some(format!("user-{user}"))));
+        for (day, user) in logins.chain([(10, None), (25, None)]) {
+            let page = json!({"type": "page", "messageId": format!("{browser}-{day}"),
+                "anonymousId": browser, "userId": user, "context": {"channel": "web"},
+                "timestamp": format!("2026-02-{day:02}T10:00:00Z")});
+            ingest(&node, &[page]).await;
+        }
+    }
+    let ids = async |node: &Arc<Node>| {
+        let found = search(node, "channel:web").await.unwrap();
+        (found.total, found.customers.into_iter().map(|one| one.id).collect::<BTreeSet<_>>())
+    };
+    let followed = ids(&node).await;
+    assert_eq!(followed.0, 11);
+    node.shutdown().await;
+    drop(node);
+    std::fs::remove_dir_all(dir.path().join("search")).unwrap();
+
+    let node = open(dir.path(), 2).await;
+    assert_eq!(ids(&node).await, followed);
     node.shutdown().await;
 }
 

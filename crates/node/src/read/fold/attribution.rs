@@ -147,6 +147,10 @@ fn profile_of_placed(
         Some(Placement::Profile { root }) => root,
         _ => person,
     };
+    // Lookups read the extent, so it is more often in memory. A very large profile has none.
+    if let Some(RowValue::Extent(row)) = context.rows().get(&RowKey::Extent { root })? {
+        return Ok(Some(row.canonical));
+    }
     Ok(match context.rows().get(&RowKey::Profile { root })? {
         Some(RowValue::Profile(row)) => Some(row.canonical),
         _ => None,
