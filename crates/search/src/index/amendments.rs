@@ -41,12 +41,16 @@ impl Amendment {
 /// An amendment with the number of its document in a segment.
 pub(crate) type Placed = (DocId, Amendment);
 
+/// The amendments of a segment, in the order of its documents. The conversion to a shared slice
+/// would copy megabytes in each update.
+pub(crate) type SegmentAmendments = Arc<Vec<Placed>>;
+
 /// New amendments by segment and document. None ends an amendment.
 pub(super) type Edits = BTreeMap<SegmentId, BTreeMap<DocId, Option<Amendment>>>;
 
-/// The amendments of each segment, in the order of its documents. Cheap to clone.
+/// The amendments of each segment. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Amendments(BTreeMap<SegmentId, Arc<[Placed]>>);
+pub(crate) struct Amendments(BTreeMap<SegmentId, SegmentAmendments>);
 
 impl Amendments {
     /// The number of amended documents.
@@ -54,8 +58,8 @@ impl Amendments {
         self.0.values().map(|placed| placed.len()).sum()
     }
 
-    /// The amendments of a segment, in the order of its documents.
-    pub(crate) fn of_segment(&self, segment: SegmentId) -> Arc<[Placed]> {
+    /// The amendments of a segment.
+    pub(crate) fn of_segment(&self, segment: SegmentId) -> SegmentAmendments {
         self.0.get(&segment).cloned().unwrap_or_default()
     }
 

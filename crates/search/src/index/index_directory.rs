@@ -58,11 +58,21 @@ pub(super) struct IndexDirectory {
     path: PathBuf,
     index: Index,
     reader: IndexReader,
-    /// None before the first update, and after an error.
-    writer: Mutex<Option<IndexWriter>>,
+    writer: Mutex<Writer>,
     options: IndexWriterOptions,
     amendments_max: usize,
     last: ArcSwap<Commit>,
+}
+
+/// The writer of an index.
+#[derive(Default)]
+enum Writer {
+    /// The first update opens it.
+    #[default]
+    Closed,
+    Open(Box<IndexWriter>),
+    /// An update has failed, possibly after its commit.
+    Failed,
 }
 
 /// A commit, as searches see it.
@@ -173,19 +183,22 @@ impl IndexDirectory {
     /// Applies an update in one commit. After an error, the index has all of it or nothing.
     pub(super) fn update(&self, update: Update, complete: bool) -> Result<(), Error> {
         let mut writer = self.writer.lock();
-        let mut own = match writer.take() {
-            Some(own) => own,
-            None => self.writer()?,
+        let mut own = match std::mem::replace(&mut *writer, Writer::Failed) {
+            Writer::Open(own) => own,
+            Writer::Closed => self.open_writer()?,
+            Writer::Failed => {
+                self.reload()?;
+                self.open_writer()?
+            }
         };
         // A writer is dropped with its error, which takes back what it has not committed.
         let commit = self.commit(&mut own, update, complete)?;
         self.last.store(Arc::new(commit));
-        *writer = Some(own);
+        *writer = Writer::Open(own);
         Ok(())
     }
 
-    /// A new writer. An update may have failed after its commit, so the last one is read again.
-    fn writer(&self) -> Result<IndexWriter, Error> {
+    fn open_writer(&self) -> Result<Box<IndexWriter>, Error> {
         let writer: IndexWriter = self.index.writer_with_options(self.options.clone())?;
         // Tantivy 0.27 gives the first operation the number of the last commit. A merge takes a
         // deletion with that number for committed, and can lose it. This uses up the number.
@@ -194,12 +207,17 @@ impl IndexDirectory {
         merges.set_min_layer_size(SMALL_SEGMENT_DOCUMENTS);
         merges.set_level_log_size(LEVEL_SIZE_LOG2);
         writer.set_merge_policy(Box::new(merges));
+        Ok(Box::new(writer))
+    }
+
+    /// Reads the last commit again.
+    fn reload(&self) -> Result<(), Error> {
         if let Some(mark) = Mark::read(&self.index)? {
             self.reader.reload()?;
             let commit = Commit::read(&self.path, &self.snapshot().schema, &self.reader, mark)?;
             self.last.store(Arc::new(commit));
         }
-        Ok(writer)
+        Ok(())
     }
 
     fn commit(
@@ -235,7 +253,7 @@ impl IndexDirectory {
 
     /// Stops the writer, and deletes the directory. Searches in progress can still read the files.
     pub(super) fn delete(&self) {
-        drop(self.writer.lock().take());
+        *self.writer.lock() = Writer::Closed;
         delete(&self.path);
     }
 }

@@ -28,7 +28,7 @@ use acquaint_profile::{ProfileId, WorkspaceId};
 
 pub use search_index::{IndexSize, Options, SearchIndex, Update};
 
-pub(crate) use amendments::{Amendments, Placed};
+pub(crate) use amendments::{Amendments, Placed, SegmentAmendments};
 pub(crate) use schema::Schema;
 pub(crate) use snapshot::Snapshot;
 pub(crate) use terms::{

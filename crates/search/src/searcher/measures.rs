@@ -1,7 +1,6 @@
 //! Reads measures: from the amendment of a document if it has one, else from the columns.
 
 use std::ops::{Bound, RangeInclusive};
-use std::sync::Arc;
 
 use tantivy::columnar::Column;
 use tantivy::index::SegmentReader;
@@ -12,13 +11,13 @@ use tantivy::{BitSet, DocId, Score};
 
 use super::terms_query::explain;
 use crate::Measure;
-use crate::index::{Amendments, Placed, Snapshot};
+use crate::index::{Amendments, Placed, SegmentAmendments, Snapshot};
 
 /// The values of a measure in one segment.
 pub(super) struct MeasureColumn {
     measure: Measure,
     written: Column<i64>,
-    amendments: Arc<[Placed]>,
+    amendments: SegmentAmendments,
     /// The index of the first amendment after the last read document.
     next: usize,
 }
