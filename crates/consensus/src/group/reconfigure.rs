@@ -142,6 +142,18 @@ impl<R: Runtime> Group<R> {
         let _ = R::timeout(SILENCE_MAX, heard).await;
     }
 
+    /// A new leader does not know the log of a follower yet. Waits for its first response, or for
+    /// the end of the leadership.
+    async fn await_replication(&self, follower: NodeId) {
+        let mut metrics = self.raft().metrics();
+        let matched = metrics.wait_until(|metrics| {
+            let logs = metrics.replication.as_ref();
+            logs.and_then(|logs| logs.get(&follower)).is_none_or(Option::is_some)
+        });
+        // The check reports a follower without a response.
+        let _ = R::timeout(SILENCE_MAX, matched).await;
+    }
+
     /// Checks that the remaining voters can form a majority, also for the change itself.
     fn check_majority_without(&self, node: NodeId, members: &Members) -> Result<(), Error> {
         let status = self.status();
@@ -183,6 +195,10 @@ impl<R: Runtime> Group<R> {
             return Err(self.rejected(format!("node {to} is not a voter of the group")));
         }
         // The group accepts no writes during a transfer, so check the new leader first.
+        self.await_replication(to).await;
+        if !self.is_leader() {
+            return Err(self.not_leader(self.leader()));
+        }
         self.check_caught_up([to].iter())?;
         self.check_would_lead(to).await?;
         let trigger = self.raft().trigger();

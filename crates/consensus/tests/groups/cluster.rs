@@ -154,6 +154,25 @@ fn leadership_is_handed_over_on_request() {
     });
 }
 
+#[test]
+fn a_new_leader_waits_for_the_first_answer_of_its_successor() {
+    run(async {
+        let cluster = Cluster::form(&[1, 2, 3].map(NodeId), 1).await;
+        propose(&cluster.group(NodeId(1), 0), b"before").await;
+        let (first, [second, third]) = followers(&cluster).await;
+        cluster.wires.unplug(third);
+        cluster.group(first, 0).change(Change::TransferLeader { to: second }).await.unwrap();
+        let group = cluster.group(second, 0);
+        group.wait_for_leadership().await;
+
+        let mut handed = pin!(group.change(Change::TransferLeader { to: third }));
+        assert!(futures::poll!(handed.as_mut()).is_pending());
+        cluster.wires.plug_in(third);
+        handed.await.unwrap();
+        cluster.group(third, 0).wait_for_leadership().await;
+    });
+}
+
 /// The leader, and its followers once they are alive and caught up.
 async fn followers(cluster: &Cluster) -> (NodeId, [NodeId; 2]) {
     let leader = cluster.leader(NodeId(1), 0).await;
