@@ -120,7 +120,11 @@ impl Node {
                 self.counters().disk_refusals.inc();
                 low(free_bytes, free_bytes_min)
             }
-            other => Error::Storage(other),
+            // Nothing was proposed, so the sender can repeat the request at another node.
+            other => {
+                tracing::debug!(error = %other, "a write is refused");
+                Error::Unavailable { message: stalled_disk(None) }
+            }
         })
     }
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::tracking::{RejectReason, VerdictKind};
-use acquaint_storage::GroupId;
+use acquaint_storage::{DiskSpaceProbe, GroupId};
 use serde_json::{Value, json};
 
 use super::support::{config, ingest, lookup, open, state, track, try_ingest};
@@ -63,6 +63,21 @@ async fn writes_are_refused_on_a_full_disk_and_reads_go_on() {
     assert_eq!(refused.unwrap_err().code(), ErrorCode::DiskLow);
     assert!(!node.health().await.unwrap().writable);
     lookup(&node, "user_id:u1").await.unwrap();
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_write_can_be_repeated_after_an_error_of_the_disk() {
+    let directory = tempfile::tempdir().unwrap();
+    let (data, away) = (directory.path().join("data"), directory.path().join("away"));
+    let node = open(&data, 1).await;
+    let messages = [track("one", "u1", "Seen")];
+    std::fs::rename(&data, &away).unwrap();
+    tokio::time::sleep(DiskSpaceProbe::INTERVAL).await;
+    let error = try_ingest(&node, &messages, &IngestOptions::default()).await.unwrap_err();
+    assert_eq!(error.code(), ErrorCode::Unavailable, "{error}");
+    std::fs::rename(&away, &data).unwrap();
+    assert_eq!(ingest(&node, &messages).await.verdicts[0].verdict, VerdictKind::Accepted);
     node.shutdown().await;
 }
 
