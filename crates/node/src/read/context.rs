@@ -20,7 +20,7 @@ use acquaint_api::{ErrorCode, ProfileKey, Successors};
 use acquaint_consensus::Runtime;
 use acquaint_identity::{HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Resolver};
 use acquaint_profile::{Identifier, NamespaceSpec, ProfileId};
-use acquaint_storage::{Graph, Key, ReadBudget, View};
+use acquaint_storage::{Error as StorageError, Graph, Key, ReadBudget, View};
 use acquaint_telemetry::Trace;
 use serde::Serialize;
 
@@ -199,7 +199,7 @@ impl<'a> ReadContext<'a> {
     /// Runs a query of the resolver.
     pub(crate) fn resolve<T>(
         &self,
-        question: impl FnOnce(&Resolver<'_, IdentityRows<'_, 'a>>) -> Result<T, acquaint_storage::Error>,
+        question: impl FnOnce(&Resolver<'_, IdentityRows<'_, 'a>>) -> Result<T, StorageError>,
     ) -> Result<T, Error> {
         Ok(question(&Resolver::new(&self.rows(), &self.serving_rules().rules))?)
     }

@@ -265,7 +265,7 @@ async fn a_changed_customer_costs_the_identity_rows_of_one_lookup() {
     }
 
     let pages = |user: Option<&str>, id: &str| -> Vec<Value> {
-        let page = |browser| json!({"type": "page", "messageId": id, "userId": user, "anonymousId": browser});
+        let page = |of| json!({"type": "page", "messageId": id, "userId": user, "anonymousId": of});
         ["b-1", "b-2", "b-3", "b-4"].map(page).into()
     };
     ingest(&node, &[pages(Some("u1"), "login"), pages(None, "page")].concat()).await;
