@@ -70,7 +70,10 @@ async fn writes_are_refused_on_a_full_disk_and_reads_go_on() {
 async fn a_write_can_be_repeated_after_an_error_of_the_disk() {
     let directory = tempfile::tempdir().unwrap();
     let (data, away) = (directory.path().join("data"), directory.path().join("away"));
-    let node = open(&data, 1).await;
+    let mut config = config(&data, 1);
+    // The first build of an index would create the directory again.
+    config.search.enabled = false;
+    let node = Node::open(config).await.unwrap();
     let messages = [track("one", "u1", "Seen")];
     std::fs::rename(&data, &away).unwrap();
     tokio::time::sleep(DiskSpaceProbe::INTERVAL).await;
