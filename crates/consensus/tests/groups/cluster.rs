@@ -75,9 +75,10 @@ fn what_was_acknowledged_survives_the_loss_of_the_leader() {
 fn a_wait_for_leadership_sleeps_through_entries_and_ends_with_an_election() {
     const ENTRIES: usize = 100;
     run(async {
-        let nodes = [1, 2, 3].map(NodeId);
-        let mut cluster = Cluster::form(&nodes, 1).await;
-        let leader = cluster.leader(NodeId(1), 0).await;
+        let mut cluster = Cluster::form(&[1, 2, 3].map(NodeId), 1).await;
+        // The first leader of a new cluster can be replaced at once.
+        propose(&cluster.group(NodeId(1), 0), b"before").await;
+        let (leader, followers) = followers(&cluster).await;
         let polls = Arc::new(AtomicUsize::new(0));
         let wait = |node| {
             let (group, polls) = (cluster.group(node, 0), Arc::clone(&polls));
@@ -91,7 +92,7 @@ fn a_wait_for_leadership_sleeps_through_entries_and_ends_with_an_election() {
                 group.is_leader()
             })
         };
-        let waits: Vec<_> = nodes.into_iter().filter(|node| *node != leader).map(wait).collect();
+        let waits = followers.map(wait);
         for _ in 0..ENTRIES {
             propose(&cluster.group(leader, 0), b"command").await;
         }
