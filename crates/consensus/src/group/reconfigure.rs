@@ -77,7 +77,9 @@ impl<R: Runtime> Group<R> {
         };
         match &change {
             Change::Promote { nodes } => {
-                self.check_caught_up(nodes.difference(&members.voters))?;
+                for node in nodes.difference(&members.voters) {
+                    self.check_caught_up(*node).await?;
+                }
             }
             Change::Remove { node } => {
                 self.await_heartbeats().await;
@@ -112,22 +114,21 @@ impl<R: Runtime> Group<R> {
         let _ = R::timeout(self.limits().propose_timeout, seen).await;
     }
 
-    /// Checks that new voters have caught up. A voter that lags far behind could block the
-    /// majority.
-    fn check_caught_up<'a>(&self, nodes: impl Iterator<Item = &'a NodeId>) -> Result<(), Error> {
-        let status = self.status();
-        for node in nodes {
-            let follower = status.followers.iter().find(|follower| follower.node == *node);
-            let lag = follower.filter(|follower| follower.matched.is_some());
-            match lag.map(|follower| follower.lag_entries) {
-                Some(entries) if entries <= CAUGHT_UP_ENTRIES => {}
-                Some(entries) => {
-                    return Err(self.rejected(format!("node {node} is {entries} entries behind")));
-                }
-                None => return Err(self.rejected(format!("node {node} has not answered yet"))),
-            }
+    /// Checks that a new voter or leader has caught up. One that lags far behind could block the
+    /// group.
+    async fn check_caught_up(&self, node: NodeId) -> Result<(), Error> {
+        self.await_replication(node).await;
+        if !self.is_leader() {
+            return Err(self.not_leader(self.leader()));
         }
-        Ok(())
+        let status = self.status();
+        let follower = status.followers.iter().find(|follower| follower.node == node);
+        let lag = follower.filter(|follower| follower.matched.is_some());
+        match lag.map(|follower| follower.lag_entries) {
+            Some(entries) if entries <= CAUGHT_UP_ENTRIES => Ok(()),
+            Some(entries) => Err(self.rejected(format!("node {node} is {entries} entries behind"))),
+            None => Err(self.rejected(format!("node {node} has not answered yet"))),
+        }
     }
 
     /// A new leader has no heartbeat responses yet. Waits for them before judging which followers
@@ -195,11 +196,7 @@ impl<R: Runtime> Group<R> {
             return Err(self.rejected(format!("node {to} is not a voter of the group")));
         }
         // The group accepts no writes during a transfer, so check the new leader first.
-        self.await_replication(to).await;
-        if !self.is_leader() {
-            return Err(self.not_leader(self.leader()));
-        }
-        self.check_caught_up([to].iter())?;
+        self.check_caught_up(to).await?;
         self.check_would_lead(to).await?;
         let trigger = self.raft().trigger();
         let triggered = trigger.transfer_leader(to).await;

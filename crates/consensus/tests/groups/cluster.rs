@@ -174,6 +174,30 @@ fn a_new_leader_waits_for_the_first_answer_of_its_successor() {
     });
 }
 
+#[test]
+fn a_new_leader_waits_for_the_first_answer_of_a_learner() {
+    run(async {
+        let mut cluster = Cluster::form(&[1, 2, 3].map(NodeId), 1).await;
+        propose(&cluster.group(NodeId(1), 0), b"before").await;
+        let (first, [second, _]) = followers(&cluster).await;
+        let node = NodeId(4);
+        cluster.start(node, None).await;
+        cluster.wires.unplug(node);
+        let learner = Change::AddLearner { node, address: "node-4".to_owned() };
+        cluster.group(first, 0).change(learner).await.unwrap();
+        cluster.group(first, 0).change(Change::TransferLeader { to: second }).await.unwrap();
+        let group = cluster.group(second, 0);
+        group.wait_for_leadership().await;
+        propose(&group, b"after").await;
+
+        let mut promoted = pin!(group.change(Change::Promote { nodes: BTreeSet::from([node]) }));
+        assert!(futures::poll!(promoted.as_mut()).is_pending());
+        cluster.wires.plug_in(node);
+        promoted.await.unwrap();
+        assert!(group.members().voters.contains(&node));
+    });
+}
+
 /// The leader, and its followers once they are alive and caught up.
 async fn followers(cluster: &Cluster) -> (NodeId, [NodeId; 2]) {
     let leader = cluster.leader(NodeId(1), 0).await;
