@@ -121,10 +121,8 @@ impl Node {
                 low(free_bytes, free_bytes_min)
             }
             // Nothing was proposed, so the sender can repeat the request at another node.
-            other => {
-                tracing::debug!(error = %other, "a write is refused");
-                Error::Unavailable { message: stalled_disk(None) }
-            }
+            // The store logs the cause.
+            _ => Error::Unavailable { message: stalled_disk(None) },
         })
     }
 }

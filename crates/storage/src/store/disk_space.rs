@@ -78,6 +78,8 @@ pub(crate) struct DiskSpaceGuard {
     free_bytes_min: u64,
     last: Mutex<Option<(Instant, u64)>>,
     is_asking: AtomicBool,
+    /// Whether the last probe failed.
+    has_failed: AtomicBool,
 }
 
 impl DiskSpaceGuard {
@@ -88,6 +90,7 @@ impl DiskSpaceGuard {
             free_bytes_min,
             last: Mutex::new(None),
             is_asking: AtomicBool::new(false),
+            has_failed: AtomicBool::new(false),
         }
     }
 
@@ -104,7 +107,15 @@ impl DiskSpaceGuard {
         }
         let asked = (self.probe.0)(&self.path);
         self.is_asking.store(false, Ordering::Release);
-        let free_bytes = asked.map_err(Error::io("find the free space of", &self.path))?;
+        let asked = asked.map_err(Error::io("find the free space of", &self.path));
+        // Each refused write probes again, so only the first failure is logged.
+        let had_failed = self.has_failed.swap(asked.is_err(), Ordering::AcqRel);
+        if let Err(error) = &asked
+            && !had_failed
+        {
+            tracing::warn!(%error, "writes are refused");
+        }
+        let free_bytes = asked?;
         *self.last.lock() = Some((Instant::now(), free_bytes));
         Ok(DiskSpace { free_bytes, free_bytes_min })
     }
