@@ -100,7 +100,8 @@ group=identity-0
 cluster transfer-leader "$group" 1 --url "$(url 2)" || fail "cannot transfer $group to node 1"
 say "loading $(basename "$sample") through node 2; node 1 leads $group"
 load() {
-    "$binary" import "$sample" --url "$(url 2)" --batch 100 --retries 60 --rejects "$work/rejects.ndjson" --json
+    "$binary" import "$sample" --url "$(url 2)" --batch 100 --retries 60 --json \
+        --rejects "$work/rejects.ndjson" --notes "$work/notes.ndjson"
 }
 load >"$work/first.json" 2>"$work/import.log" &
 import=$!
