@@ -215,6 +215,11 @@ release: ## Write program, symbols, SBOM, licences, chart and checksums into tar
 	@python3 -B deploy/release/package.py $(if $(filter 1,$(NOT_PORTABLE)),--not-portable) \
 		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" target/dist
 
+.PHONY: tuned
+tuned: ## Build a faster program with profile-guided optimization (two full builds; installs Clang)
+	@sh deploy/install-tools.sh build && sh deploy/install-tools.sh tune
+	@sh deploy/release/tune.sh "$(CARGO_TARGET_DIR)/tuned"
+
 .PHONY: deploy-check
 deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit and release, and run their nodes (installs the tools; TEST=part_of_a_name)
 	$(if $(GIVEN),,$(CARGO) build --locked --workspace --bins)

@@ -4,7 +4,8 @@
 #   sh deploy/release/build.sh DIRECTORY
 #
 # RocksDB is compiled into the program, whichever library .cargo/config.toml names. The result
-# contains no path of the builder and no time of the build.
+# contains no path of the builder and no time of the build. ACQUAINT_PGO is one more flag of both
+# compilers, without its prefix: see tune.sh.
 set -eu
 
 mkdir -p "${1:?the target directory}"
@@ -29,5 +30,6 @@ esac
 # 64 KiB.
 if [ "$(uname -m)" = aarch64 ]; then export JEMALLOC_SYS_WITH_LG_PAGE=16; fi
 
-ROCKSDB_COMPILE=1 RUSTFLAGS="$rust" CFLAGS="$c" CXXFLAGS="$c $checksums" \
+ROCKSDB_COMPILE=1 RUSTFLAGS="$rust${ACQUAINT_PGO:+ -C$ACQUAINT_PGO}" \
+    CFLAGS="$c" CXXFLAGS="$c $checksums${ACQUAINT_PGO:+ -f$ACQUAINT_PGO}" \
     "${CARGO:-cargo}" build --release --locked --bin acquaint --target-dir "$target"
