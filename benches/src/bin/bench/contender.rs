@@ -7,6 +7,7 @@ use acquaint_bench::{BenchError, LatencySummary, Measured, Report};
 use acquaint_benches::peers::PeerError;
 
 use crate::results::{Other, Outcome, Part, Row, Series, Spread};
+use crate::steal::Ticks;
 
 /// One measurement of one contender.
 #[derive(Clone, Debug)]
@@ -81,15 +82,18 @@ pub(crate) async fn measure(
     runs: &mut Runs,
 ) -> Row {
     let mut samples: Vec<Vec<Sample>> = contenders.iter().map(|_| Vec::new()).collect();
+    let mut steals = Vec::new();
     for _ in 0..rounds {
         for (contender, samples) in contenders.iter_mut().zip(&mut samples) {
             let Kind::Ready(measure) = &mut contender.kind else {
                 continue;
             };
+            let before = Ticks::now();
             match measure(runs.next()).await {
                 Ok(sample) => samples.push(sample),
                 Err(reason) => contender.kind = Kind::Missing(reason),
             }
+            steals.extend(before.and_then(|before| Ticks::now()?.steal_since(before)));
         }
     }
     let rates = |samples: &[Sample]| samples.iter().map(|one| one.per_second).collect::<Vec<_>>();
@@ -113,6 +117,7 @@ pub(crate) async fn measure(
         connections: heading.connections,
         node: node.unwrap_or_else(|| outcome(&[])),
         others: all.collect(),
+        steal: steals.into_iter().reduce(f64::max),
     };
     eprintln!("{}", line(&row));
     row
@@ -154,6 +159,9 @@ fn line(row: &Row) -> String {
     for other in &row.others {
         let ratio = other.ratio.map_or_else(String::new, |ratio| format!("{:.3} x ", ratio.median));
         text.push_str(&format!(" | {ratio}{} {}", other.name, rate(&other.outcome)));
+    }
+    if let Some(steal) = row.steal {
+        text.push_str(&format!(" | steal up to {:.0} %", steal * 100.0));
     }
     text
 }

@@ -26,6 +26,8 @@ pub(crate) struct Entry {
     ratios: BTreeMap<&'static str, Option<f64>>,
     /// Items per second of the node and of the other contender.
     rates: BTreeMap<&'static str, [Option<f64>; 2]>,
+    /// The highest share of steal time in one turn.
+    steal: BTreeMap<&'static str, f64>,
     /// The reasons of ratios that are `null`.
     missing: BTreeMap<&'static str, String>,
 }
@@ -35,6 +37,7 @@ impl Entry {
         let digits = |number: f64| (number * 1e4).round() / 1e4;
         let value = |ratio: &Ratio| (ratio.name, ratio.value().ok().map(digits));
         let rates = |ratio: &Ratio| (ratio.name, ratio.rates().map(|rate| rate.map(f64::round)));
+        let steal = |ratio: &Ratio| Some((ratio.name, digits(ratio.row.as_ref().ok()?.steal?)));
         let reason = |ratio: &Ratio| Some((ratio.name, ratio.value().err()?));
         Self {
             date: machine::date(),
@@ -46,6 +49,7 @@ impl Entry {
             switches: switches(),
             ratios: ratios.iter().map(value).collect(),
             rates: ratios.iter().map(rates).collect(),
+            steal: ratios.iter().filter_map(steal).collect(),
             missing: ratios.iter().filter_map(reason).collect(),
         }
     }

@@ -32,6 +32,7 @@ mod pictures;
 mod prose;
 mod quick;
 mod results;
+mod steal;
 mod store;
 
 use std::process::ExitCode;

@@ -39,6 +39,8 @@ pub(crate) struct Row {
     pub(crate) connections: usize,
     pub(crate) node: Outcome,
     pub(crate) others: Vec<Other>,
+    /// The highest share of [steal time](crate::steal) in one turn of a contender, from 0 to 1.
+    pub(crate) steal: Option<f64>,
 }
 
 /// A table of the report.
