@@ -72,18 +72,21 @@ pub async fn number(server: &Server) -> u64 {
     number.expect("a node of a cluster has a number")
 }
 
-/// Waits until all nodes have caught up and leaderships are balanced.
-pub async fn settled(server: &Server) {
+/// Waits until all nodes have caught up, every group has a leader, and leaderships are balanced.
+/// Returns this status.
+pub async fn settled(server: &Server) -> ClusterBody {
     let begun = Instant::now();
     loop {
-        let nodes = cluster(server).await.nodes;
-        let leads = || nodes.iter().map(|node| node.leads);
+        let status = cluster(server).await;
+        let leads = || status.nodes.iter().map(|node| node.leads);
         let (most, fewest) = (leads().max().unwrap_or(0), leads().min().unwrap_or(0));
-        let caught_up = nodes.iter().all(|node| node.caught_up != Some(false));
-        if caught_up && fewest > 0 && most < fewest + 2 {
-            return;
+        let caught_up = status.nodes.iter().all(|node| node.caught_up != Some(false));
+        // The others can be balanced while a group has no leader during its handover.
+        let are_led = status.groups.iter().all(|group| group.leader.is_some());
+        if caught_up && are_led && fewest > 0 && most < fewest + 2 {
+            return status;
         }
-        assert!(begun.elapsed() < SETTLED_WITHIN, "{nodes:#?}");
+        assert!(begun.elapsed() < SETTLED_WITHIN, "{status:#?}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }

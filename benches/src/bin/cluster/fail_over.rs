@@ -51,8 +51,9 @@ pub(crate) async fn measure(rounds: usize) {
 /// The node that leads most groups, with these groups.
 async fn leads_most(servers: &[Server; 3]) -> (usize, Vec<String>) {
     let mut led: BTreeMap<u64, Vec<String>> = BTreeMap::new();
-    for (leader, group) in leaders(&servers[0]).await {
-        led.entry(leader).or_default().push(group);
+    for group in nodes::settled(&servers[0]).await.groups {
+        let leader = group.leader.expect("every group has a leader");
+        led.entry(leader).or_default().push(group.group);
     }
     let most = led.into_iter().max_by_key(|(_, groups)| groups.len());
     let (number, groups) = most.expect("there are groups");
@@ -62,19 +63,6 @@ async fn leads_most(servers: &[Server; 3]) -> (usize, Vec<String>) {
         }
     }
     panic!("node {number} is none of ours");
-}
-
-/// Each group with its leader. A group has none during a handover, so this waits for its end.
-async fn leaders(server: &Server) -> Vec<(u64, String)> {
-    let begun = Instant::now();
-    loop {
-        let groups = nodes::cluster(server).await.groups.into_iter();
-        if let Some(leaders) = groups.map(|group| Some((group.leader?, group.group))).collect() {
-            return leaders;
-        }
-        assert!(begun.elapsed() < GIVEN_UP_AFTER, "a group has no leader");
-        tokio::time::sleep(BETWEEN_TRIES).await;
-    }
 }
 
 /// One customer in every anchors group.
