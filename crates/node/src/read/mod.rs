@@ -1,9 +1,9 @@
 //! The queries about customers.
 //!
 //! ```text
-//! lookup ─► cached answer? ─► small, and in memory? ─► on the thread of the request
-//!                                 └ no ─┐
-//! every other read ─────────────────────┴─► pool: fair between workspaces, bounded
+//! lookup ─► cached answer? ─┬─► small, and in memory? ─► on the thread of the request
+//! short page of a timeline ─┘       └ no ─┐
+//! every other read ───────────────────────┴─► pool: fair between workspaces, bounded
 //! ```
 //!
 //! - Every query reads one consistent view. A lookup uses point reads and short ranges
@@ -69,9 +69,12 @@ pub(crate) use context::ReadContext;
 use export::chunks::Chunks;
 use export::evidence;
 
-/// The budget of a lookup on the thread of its request. Such a lookup takes less than a
-/// millisecond.
+/// The budget of a read on the thread of its request. Such a read takes less than a millisecond.
 const INLINE_BYTES_MAX: u64 = 128 << 10;
+
+/// The longest page of a timeline that is tried within this budget. A longer one would mostly be
+/// read twice.
+const INLINE_INTERACTIONS_MAX: usize = 100;
 
 /// Chunks of an export that are buffered for a slow receiver.
 const EXPORT_CHUNKS_MAX: usize = 4;
@@ -154,22 +157,15 @@ impl Node {
             return Ok(answer.json.clone());
         }
         self.counters().answer_cache_misses.inc();
-        let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only: true, cancelled: None };
-        let context = ReadContext::new(self, workspace, disclosure, Some(budget));
-        let answer = context.and_then(|context| {
-            let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
-            traced(&context, lookup::one(&context, kept, key, options))
-        });
-        match answer {
-            Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => {
-                let (key, options) = (key.clone(), options.clone());
-                let read = move |node: &Node, context: &ReadContext<'_>| {
-                    lookup::one(context, node.answers(), &key, &options)
-                };
-                self.read_in_pool(caller, self.config().read.bytes_max, trail, read).await
-            }
-            answer => answer,
+        let read = |_: &Node, context: &ReadContext<'_>| lookup::one(context, kept, key, options);
+        if let Some(json) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
+            return Ok(json);
         }
+        let (key, options) = (key.clone(), options.clone());
+        let read = move |node: &Node, context: &ReadContext<'_>| {
+            lookup::one(context, node.answers(), &key, &options)
+        };
+        self.read_in_pool(caller, self.config().read.bytes_max, trail, read).await
     }
 
     /// The customers with these keys in the same order, all from one view, as the JSON of a
@@ -199,11 +195,33 @@ impl Node {
                 "the page token belongs to other filters: repeat the request without `page`";
             return Err(Error::refused(ErrorCode::InvalidToken, message));
         }
-        self.check_lookups(caller, 1)?;
-        self.read(caller, Action::ReadTimeline, move |_, context| {
+        let workspace = self.workspace(caller.workspace)?;
+        self.check_lookup_quota(&workspace, 1)?;
+        let recorded = self.begin_read(caller, &workspace, Action::ReadTimeline)?;
+        let trail = recorded.as_ref().map(RecordedRead::trail);
+        let answer = self.read_page(caller, &workspace, key, options, trail).await;
+        self.end_read(recorded, answer).await
+    }
+
+    async fn read_page(
+        self: &Arc<Self>,
+        caller: &Caller,
+        workspace: &Workspace,
+        key: ProfileKey,
+        options: TimelineOptions,
+        trail: Option<Trail>,
+    ) -> Result<TimelinePage, Error> {
+        let is_short = options.limit <= INLINE_INTERACTIONS_MAX;
+        let read = move |_: &Node, context: &ReadContext<'_>| {
             context.count_json(timeline::body(context, &key, &options)?)
-        })
-        .await
+        };
+        if is_short {
+            let disclosure = Disclosure::to(caller, workspace)?;
+            if let Some(page) = self.read_inline(caller, workspace, disclosure, &trail, &read)? {
+                return Ok(page);
+            }
+        }
+        self.read_in_pool(caller, self.config().read.bytes_max, trail, read).await
     }
 
     /// All identifiers of a customer.
@@ -397,6 +415,27 @@ impl Node {
         let trail = recorded.as_ref().map(RecordedRead::trail);
         let answer = self.read_in_pool(caller, bytes_max, trail, read).await;
         self.end_read(recorded, answer).await
+    }
+
+    /// Runs a read on the thread of its request. `None` if it is too large, or needs the disk.
+    fn read_inline<T>(
+        &self,
+        caller: &Caller,
+        workspace: &Workspace,
+        disclosure: Disclosure,
+        trail: &Option<Trail>,
+        read: impl FnOnce(&Node, &ReadContext<'_>) -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only: true, cancelled: None };
+        let context = ReadContext::new(self, workspace, disclosure, Some(budget));
+        let answer = context.and_then(|context| {
+            let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
+            traced(&context, read(self, &context))
+        });
+        match answer {
+            Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => Ok(None),
+            answer => answer.map(Some),
+        }
     }
 
     async fn read_in_pool<T: Send + 'static>(

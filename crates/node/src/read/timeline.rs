@@ -36,8 +36,8 @@ const PAGE_ROWS_MAX: usize = 20_000;
 /// large profile, such as hundreds of browsers, contribute nothing to a page, so one key is enough.
 const CHUNK_KEYS_MAX: usize = 64;
 
-/// The interactions of a short history. Its keys are read whole and in ascending order: that uses
-/// the bloom filters, and a step back in a write buffer costs a whole search.
+/// The interactions of a short history. Its keys are read whole and in ascending order: a step
+/// back in a write buffer costs a whole search.
 const SHORT_ROWS_MAX: usize = 128;
 
 /// The position of an interaction in a timeline.

@@ -5,7 +5,9 @@ use std::time::{Duration, Instant};
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::LookupBody;
+use futures::FutureExt;
 use serde_json::{Value, json};
+use tokio::sync::RwLock;
 
 use super::support::{caller, config, ingest, key, lookup, lookup_with};
 use crate::read::ExportTimes;
@@ -77,6 +79,46 @@ async fn a_page_ends_when_its_bytes_are_spent_and_the_next_one_goes_on() {
     assert!(pages > 1);
     let distinct: std::collections::BTreeSet<_> = seen.iter().collect();
     assert_eq!((seen.len(), distinct.len()), (MESSAGES, MESSAGES));
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_small_page_in_memory_is_read_without_the_pool() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path()).await;
+    ingest(&node, &long_messages("u-1")).await;
+    let page = async |node: &Arc<Node>, limit| {
+        let options = TimelineOptions { limit, ..TimelineOptions::default() };
+        node.timeline(&caller(node), key("user_id:u-1"), options).await.unwrap()
+    };
+    // The rows are in the cache from now on.
+    let expected = [page(&node, 2).await, page(&node, 6).await];
+
+    let gate = Arc::new(RwLock::new(()));
+    let closed = gate.write().await;
+    let (pool, workspace) = (node.reads(), caller(&node).workspace);
+    let mut held = Vec::new();
+    for _ in 0..std::thread::available_parallelism().unwrap().get() {
+        let gate = Arc::clone(&gate);
+        let wait = move |_| {
+            drop(gate.blocking_read());
+            Ok(())
+        };
+        let mut read = Box::pin(pool.run(workspace, wait));
+        assert!(read.as_mut().now_or_never().is_none());
+        held.push(read);
+    }
+    assert_eq!(page(&node, 2).now_or_never().as_ref(), Some(&expected[0]));
+    let mut large = Box::pin(page(&node, 6));
+    assert!(large.as_mut().now_or_never().is_none());
+    drop(closed);
+    assert_eq!(large.await, expected[1]);
+    drop(held);
+    node.shutdown().await;
+    drop(node);
+
+    let node = open(dir.path()).await;
+    assert_eq!(page(&node, 2).await, expected[0]);
     node.shutdown().await;
 }
 

@@ -4,7 +4,7 @@ use acquaint_identity::RowPrefix;
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 
 use super::{
-    AuditClass, Key, MessageHash, identity_key,
+    AuditClass, InteractionId, Key, MessageHash, identity_key,
     key::{INPUTS, LOCAL, kind},
     key_bytes::KeyWriter,
 };
@@ -40,19 +40,9 @@ impl KeyRange {
         from: Option<Timestamp>,
         to: Option<Timestamp>,
     ) -> Self {
-        let mut range = Self::interactions(workspace, anchor);
-        let at = |time| {
-            KeyWriter::anchor(Slot::of(anchor), kind::INTERACTION, workspace, anchor)
-                .time(time)
-                .finish()
-        };
-        if let Some(from) = from {
-            range.from = at(from);
-        }
-        if let Some(to) = to {
-            range.to = at(to);
-        }
-        range
+        let of_anchor =
+            || KeyWriter::anchor(Slot::of(anchor), kind::INTERACTION, workspace, anchor);
+        Self::between(of_anchor, from, to)
     }
 
     /// The dedup marks of a message id in an anchor, one for each strand.
@@ -85,6 +75,11 @@ impl KeyRange {
         self.to <= successor(prefix.to_vec())
     }
 
+    /// Whether the upper bound shares them, too.
+    pub(crate) fn ends_within(&self, bytes: usize) -> bool {
+        self.from.get(..bytes).is_some_and(|prefix| self.to.starts_with(prefix))
+    }
+
     /// The strands of an anchor.
     pub fn strands(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
         Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::STRAND, workspace, anchor))
@@ -107,14 +102,7 @@ impl KeyRange {
             let slot = Slot::of(anchor);
             KeyWriter::anchor(slot, kind::STRAND_INTERACTION, workspace, anchor).bytes(&strand.0)
         };
-        let mut range = Self::prefix(of_strand());
-        if let Some(from) = from {
-            range.from = of_strand().time(from).finish();
-        }
-        if let Some(to) = to {
-            range.to = of_strand().time(to).finish();
-        }
-        range
+        Self::between(of_strand, from, to)
     }
 
     /// The retired change feed of an anchors group.
@@ -268,6 +256,20 @@ impl KeyRange {
     /// Whether the range is empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.from >= self.to
+    }
+
+    /// The keys that consist of a prefix, a time and an [`InteractionId`]. Both bounds have the
+    /// prefix, so that a read in either order can use the bloom filters.
+    fn between(
+        prefix: impl Fn() -> KeyWriter,
+        from: Option<Timestamp>,
+        to: Option<Timestamp>,
+    ) -> Self {
+        const AFTER_ALL: &[u8] = &[u8::MAX; size_of::<(Timestamp, InteractionId)>() + 1];
+        Self {
+            from: from.map_or_else(&prefix, |from| prefix().time(from)).finish(),
+            to: to.map_or_else(|| prefix().bytes(AFTER_ALL), |to| prefix().time(to)).finish(),
+        }
     }
 
     fn prefix(writer: KeyWriter) -> Self {

@@ -154,8 +154,12 @@ pub(crate) fn range_options(mut options: ReadOptions, range: &KeyRange) -> ReadO
 /// [`PREFIX_BYTES`] bytes, bloom filters skip files and write buffers without matching rows.
 pub(crate) fn row_range_options(range: &KeyRange, order: Order) -> ReadOptions {
     let mut options = range_options(ReadOptions::default(), range);
-    // A descending read starts at the upper bound, which has another prefix.
-    if order == Order::Ascending && range.is_within(PREFIX_BYTES) {
+    // The filters are queried with the prefix of the bound at which the read starts.
+    let has_one_prefix = match order {
+        Order::Ascending => range.is_within(PREFIX_BYTES),
+        Order::Descending => range.ends_within(PREFIX_BYTES),
+    };
+    if has_one_prefix {
         options.set_total_order_seek(false);
         options.set_prefix_same_as_start(true);
     }

@@ -1,5 +1,8 @@
-//! Footprints of reads of interactions, compared with the rows that a new view reads.
+//! Reads of interactions. Their rows are compared with a set, and their footprints with the rows
+//! that a new view reads.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use std::collections::BTreeSet;
 
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::row::StrandInteractionRow;
@@ -28,6 +31,58 @@ fn ranges(anchor: &IdentifierId) -> [KeyRange; 3] {
         KeyRange::interactions_between(WORKSPACE, anchor, Some(Timestamp(1)), Some(Timestamp(3))),
         KeyRange::strand_interactions_between(WORKSPACE, anchor, &STRAND, None, None),
     ]
+}
+
+/// A bloom filter that is queried with the wrong prefix hides rows, and reports no error. The
+/// anchors fill several files, and several partitions of the filter of each.
+#[test]
+fn bloom_filters_hide_no_interaction_in_either_order() {
+    const TIMES: [i64; 5] = [i64::MIN, 0, 1, 2, i64::MAX];
+    let directory = tempfile::tempdir().unwrap();
+    let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
+    let spread = |number: u128| IdentifierId(number.wrapping_mul(u128::MAX / 6_007).to_be_bytes());
+    let anchors: Vec<_> = (0..6_000).map(spread).chain(ANCHORS).collect();
+    let last = |anchor, time, is_of_strand| {
+        let mut key = key(anchor, time, is_of_strand);
+        if let Key::Interaction { row, .. } | Key::StrandInteraction { row, .. } = &mut key {
+            *row = InteractionId([u8::MAX; 16]);
+        }
+        key
+    };
+    let mut stored = BTreeSet::new();
+    // The bits of an anchor's number select the steps that write it. Later steps also delete.
+    for (step, time) in TIMES.into_iter().cycle().take(7).enumerate() {
+        let mut batch = store.batch(GroupId::Anchors(0));
+        let written = anchors.iter().enumerate().filter(|(number, _)| number >> step & 1 == 1);
+        for (_, anchor) in written {
+            for key in [false, true].map(|is_of_strand| last(*anchor, time, is_of_strand)) {
+                match stored.take(&key) {
+                    Some(_) => batch.delete(&key),
+                    None => {
+                        batch.put(&key, &StrandInteractionRow);
+                        stored.insert(key);
+                    }
+                }
+            }
+        }
+        batch.commit().unwrap();
+        // The last step stays in the write buffer.
+        if step < 6 {
+            store.flush().unwrap();
+        }
+    }
+    let view = store.view();
+    for anchor in anchors {
+        let contents = [(&TIMES[..], false), (&TIMES[2..4], false), (&TIMES[..], true)];
+        for (range, (times, is_of_strand)) in ranges(&anchor).iter().zip(contents) {
+            let keys = times.iter().map(|time| last(anchor, *time, is_of_strand));
+            let mut keys: Vec<_> =
+                keys.filter(|key| stored.contains(key)).map(|key| key.encode()).collect();
+            assert_eq!(view.scan_keys(range, Order::Ascending, 10).unwrap(), keys);
+            keys.reverse();
+            assert_eq!(view.scan_keys(range, Order::Descending, 10).unwrap(), keys);
+        }
+    }
 }
 
 proptest! {
