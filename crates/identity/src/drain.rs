@@ -6,8 +6,6 @@
 //! - The remaining tasks are stored as pending rows, and later steps run them. New evidence does
 //!   not wait for them.
 
-use std::collections::BTreeSet;
-
 use crate::intake::{evidence_counts, sources};
 use crate::model::{
     Effects, KeyId, LAYER_MAX, PendingRow, Reader, RowKey, RowPrefix, RowValue, SourceId, Stage,
@@ -32,35 +30,33 @@ pub(crate) fn resume<R: Reader>(graph: &Graph<'_, R>, work: &mut Worklist) -> Re
     Ok(())
 }
 
-/// Runs tasks until none is left or the budget is used up. Returns whether no task of
-/// the command is left.
+/// Runs tasks until none is left or the budget is used up, and stores the others as pending rows.
 pub(crate) fn drain<R: Reader>(
     graph: &mut Graph<'_, R>,
     work: &mut Worklist,
-) -> Result<bool, R::Error> {
+) -> Result<(), R::Error> {
     let was_pending = graph.pending_before()? > 0;
     let read_max = graph.read().saturating_add(graph.rules.work_max);
-    let mut postponed: BTreeSet<Task> = BTreeSet::new();
     while graph.read() < read_max {
         let Some((task, row)) = work.next() else {
             break;
         };
-        match run(graph, task, row, work)? {
+        let rest = run(graph, task, row, work)?;
+        // Otherwise each vertex of a repaired region would have the region repaired again.
+        for task in work.take_obsolete() {
+            graph.delete(pending_key(task));
+        }
+        match rest {
             None if was_pending => graph.delete(pending_key(task)),
             None => {}
-            Some(rest) if rest.attempts > row.attempts => {
-                graph.put(pending_key(task), rest);
-                postponed.insert(task);
-            }
+            Some(rest) if rest.attempts > row.attempts => graph.put(pending_key(task), rest),
             Some(rest) => work.resume(task, rest),
         }
     }
-    let mut is_done = postponed.is_empty();
     while let Some((task, row)) = work.next() {
         graph.put(pending_key(task), row);
-        is_done = false;
     }
-    Ok(is_done)
+    Ok(())
 }
 
 fn pending_key((stage, of): Task) -> RowKey {
@@ -119,9 +115,9 @@ pub(crate) fn finish<R: Reader>(
     mut graph: Graph<'_, R>,
     mut work: Worklist,
 ) -> Result<Effects, R::Error> {
-    let is_done = drain(&mut graph, &mut work)?;
+    drain(&mut graph, &mut work)?;
     let changes = profile_changes::changes(&mut graph, &mut work)?;
     let members = extent::refresh(&mut graph)?;
-    worklist::count_pending(&mut graph)?;
-    Ok(Effects { changes, members, pending: !is_done, ..graph.finish() })
+    let pending = worklist::count_pending(&mut graph)? > 0;
+    Ok(Effects { changes, members, pending, ..graph.finish() })
 }

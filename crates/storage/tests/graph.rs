@@ -182,6 +182,12 @@ fn check_pages(
     }
 }
 
+/// One repair finishes the tasks of all three vertices, which an earlier command has left.
+#[test]
+fn no_task_is_left_after_the_last_step() {
+    check(&[(BTreeSet::from([2, 5, 8]), 0)]);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 20, failure_persistence: None, ..ProptestConfig::default() })]
 

@@ -50,6 +50,6 @@ pub struct Effects {
     /// The ids of the profiles whose members changed: identifiers, assets, strands, or the days on
     /// which these are theirs.
     pub members: Vec<IdentifierId>,
-    /// Whether work is left for [`crate::Resolver::step`].
+    /// Whether work is left for [`crate::Resolver::step`], of this command or of earlier ones.
     pub pending: bool,
 }

@@ -29,7 +29,8 @@ use crate::worklist::Worklist;
 use crate::{
     Cause, Day, EXTENT_ROWS_MAX, Effects, Evidence, EvidenceIdentifier, Fact, FactId, IdentifierId,
     KeyId, Matching, MatchingFunction, MatchingKey, Memory, Placement, Rank, Reader, Resolver,
-    RowKey, RowValue, Rules, Source, SourceId, Stage, Statement, StrandId, Trust, Undo, ValueId,
+    RowKey, RowPrefix, RowValue, Rules, Source, SourceId, Stage, Statement, StrandId, Trust, Undo,
+    ValueId,
 };
 
 pub(crate) const NAMESPACES: [(&str, bool); 8] = [
@@ -200,7 +201,13 @@ impl World {
 
     fn apply(&mut self, effects: Effects) -> Effects {
         self.memory.apply(effects.clone());
+        assert_eq!(effects.pending, !self.resolver().pending(1).unwrap().is_empty());
         effects
+    }
+
+    pub(crate) fn step(&mut self) -> Effects {
+        let effects = self.resolver().step().unwrap();
+        self.apply(effects)
     }
 
     pub(crate) fn observe(&mut self, evidence: &[Evidence]) -> Effects {
@@ -272,7 +279,8 @@ pub(crate) fn from_scratch(rules: &Rules, evidence: &[Evidence], facts: &[Fact])
         let stored = (!union.is_empty()).then_some(&union);
         sources::store(&mut graph, old.as_ref(), stored, &mut work).unwrap();
     }
-    assert!(drain(&mut graph, &mut work).unwrap());
+    drain(&mut graph, &mut work).unwrap();
+    assert_eq!(graph.writes_of(&RowPrefix::Pending), []);
     crate::query::extent::refresh(&mut graph).unwrap();
     let effects = graph.finish();
     world.memory.apply(effects);
@@ -327,7 +335,8 @@ pub(crate) fn unsettled(world: &World) -> Option<String> {
             }
         }
     }
-    assert!(drain(&mut graph, &mut work).unwrap());
+    drain(&mut graph, &mut work).unwrap();
+    assert_eq!(graph.writes_of(&RowPrefix::Pending), []);
     let writes = graph.finish().writes.into_iter();
     writes
         .map(|(key, new)| (key, world.memory.get(&key).unwrap(), new))

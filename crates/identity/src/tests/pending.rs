@@ -7,8 +7,7 @@ use crate::{Evidence, Lookup, Rules};
 fn step_until_settled(world: &mut World) -> usize {
     let mut steps = 0;
     while !world.resolver().pending(1).unwrap().is_empty() {
-        let effects = world.resolver().step().unwrap();
-        world.memory.apply(effects);
+        world.step();
         steps += 1;
         assert!(steps < 10_000, "the steps do not end");
     }
@@ -47,7 +46,8 @@ fn a_large_region_ends_like_a_small_one() {
     let scratch = from_scratch(&rules, &chain, &[]);
     let mut world = World::new(Rules { region_vertices_max: 2, ..rules });
     world.observe(&chain);
-    assert!(step_until_settled(&mut world) > 0);
+    let steps = step_until_settled(&mut world);
+    assert!((1..20).contains(&steps), "{steps} steps: the region is repaired more than once");
     assert_eq!(difference(&world, &scratch), None);
     assert_eq!(world.resolver().profiles(None, usize::MAX).unwrap().len(), 1);
 }

@@ -22,6 +22,8 @@ pub(crate) type Task = (Stage, KeyId);
 pub(crate) struct Worklist {
     /// Tasks in order of stage. A task that an earlier command began has the row that it left.
     tasks: BTreeMap<Task, Option<Box<PendingRow>>>,
+    /// Resumed tasks that were removed. Their pending rows are still there.
+    obsolete: Vec<Task>,
     causes: Vec<Cause>,
     /// Vertices whose profile may have changed, each with the index of its first cause.
     touched: BTreeMap<KeyId, usize>,
@@ -29,7 +31,12 @@ pub(crate) struct Worklist {
 
 impl Worklist {
     pub(crate) fn new(cause: Cause) -> Self {
-        Self { tasks: BTreeMap::new(), causes: vec![cause], touched: BTreeMap::new() }
+        Self {
+            tasks: BTreeMap::new(),
+            obsolete: Vec::new(),
+            causes: vec![cause],
+            touched: BTreeMap::new(),
+        }
     }
 
     /// Sets the cause of everything that is touched from now on.
@@ -63,7 +70,14 @@ impl Worklist {
 
     /// Removes a task whose result another task has produced already.
     pub(crate) fn remove(&mut self, stage: Stage, vertex: KeyId) {
-        self.tasks.remove(&(stage, vertex));
+        if let Some(Some(_)) = self.tasks.remove(&(stage, vertex)) {
+            self.obsolete.push((stage, vertex));
+        }
+    }
+
+    /// Takes the resumed tasks that were removed, so that their pending rows can be deleted.
+    pub(crate) fn take_obsolete(&mut self) -> Vec<Task> {
+        std::mem::take(&mut self.obsolete)
     }
 
     /// Takes the next task, in order of stage.
@@ -89,15 +103,11 @@ impl Worklist {
 }
 
 /// Updates the stored number of pending tasks, which lookups read instead of a range. Zero has no
-/// row.
-pub(crate) fn count_pending<R: Reader>(graph: &mut Graph<'_, R>) -> Result<(), R::Error> {
-    let written = graph.writes_of(&RowPrefix::Pending);
-    if written.is_empty() {
-        return Ok(());
-    }
+/// row. Returns the number.
+pub(crate) fn count_pending<R: Reader>(graph: &mut Graph<'_, R>) -> Result<u64, R::Error> {
     let before = graph.pending_before()?;
     let mut rows = before;
-    for (key, is_there) in written {
+    for (key, is_there) in graph.writes_of(&RowPrefix::Pending) {
         match (graph.before(&key)?.is_some(), is_there) {
             (false, true) => rows += 1,
             (true, false) => rows = rows.saturating_sub(1),
@@ -109,5 +119,5 @@ pub(crate) fn count_pending<R: Reader>(graph: &mut Graph<'_, R>) -> Result<(), R
         0 => graph.delete(RowKey::PendingCount),
         rows => graph.put(RowKey::PendingCount, RowValue::PendingCount(rows)),
     }
-    Ok(())
+    Ok(rows)
 }

@@ -19,8 +19,7 @@ fn random_world(seed: u64) -> World {
         world.fact(&fact);
     }
     while !world.resolver().pending(1).unwrap().is_empty() {
-        let effects = world.resolver().step().unwrap();
-        world.memory.apply(effects);
+        world.step();
     }
     world
 }

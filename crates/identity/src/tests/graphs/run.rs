@@ -112,8 +112,7 @@ impl Told {
             if self.world.resolver().pending(1).unwrap().is_empty() {
                 return Ok(());
             }
-            let effects = self.world.resolver().step().unwrap();
-            self.world.memory.apply(effects);
+            self.world.step();
         }
         Err("the steps do not end".to_owned())
     }
