@@ -65,7 +65,10 @@ pub(super) fn replace_bonds<R: Reader>(
                 }
                 continue;
             }
-            // The relation changed.
+            // The relation changed. The class of a login depends on it, also if other evidence
+            // keeps the link.
+            count_kiosk(graph, *a, *b, 0, work)?;
+            count_kiosk(graph, *b, *a, 0, work)?;
             if let Some(bonds) = was {
                 let mut gone = BondChange::between(old.map(|(e, _)| e), None);
                 gone.vouched = -vouched(old);

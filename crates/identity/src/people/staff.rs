@@ -126,6 +126,7 @@ fn class<R: Reader>(
 
 /// Whether a strand was typed on a kiosk, and the vertices that describe other people in it. A
 /// kiosk on which a mail was opened, or that the evidence only claims, has no link to the login.
+/// Neither has any kiosk of evidence that only claims its anchor.
 fn customers<R: Reader>(
     graph: &mut Graph<'_, R>,
     login: KeyId,
@@ -137,6 +138,9 @@ fn customers<R: Reader>(
     for (vertex, _) in &vertices {
         let is_kiosk = |row: &VertexRow| evidence.trust >= row.trust() && rules.is_kiosk(row);
         on_kiosk |= !evidence.from_mail && graph.vertex(*vertex)?.is_some_and(is_kiosk);
+    }
+    if on_kiosk && let Some(anchor) = graph.anchor_of(evidence).filter(|anchor| *anchor != login) {
+        on_kiosk = !graph.is_claim(&evidence.index_key(anchor))?;
     }
     let others = vertices
         .into_iter()

@@ -103,3 +103,35 @@ fn a_blocked_number_is_found_when_its_owner_goes() {
         forget u3 s0 p1 l1",
     );
 }
+
+/// The second login of a message had no link to the kiosk, which then ceased to be one.
+#[test]
+fn a_login_beside_a_claimed_anchor_has_typed_nothing_on_a_kiosk() {
+    check_with_any_budget(
+        "cap g e 1
+        cap g p 1
+        see u1 @1 server
+        see p0 g0 @2
+        see u1 u3 u2 g0 @4
+        see e1 g1 @2
+        see p1 g0 @5
+        see u3 e2 g1 @3
+        see p1 @2 server",
+    );
+}
+
+/// Another message keeps the link between the login and the kiosk.
+#[test]
+fn a_login_is_no_staff_once_the_anchor_of_its_message_is_only_claimed() {
+    check_with_any_budget(
+        "cap g p 1
+        see p0 g0 @1
+        see p1 g0 @1
+        see u3 g0 @2
+        see u1 u3 e1 e2 g0 @3
+        check
+        see u1 @4 server
+        check
+        forget u1 server",
+    );
+}
