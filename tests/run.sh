@@ -18,6 +18,7 @@ trap 'rm -rf "$scratch"' EXIT
 export ACQUAINT_TEST_SKIPS_FILE="$scratch/skips"
 : >"$ACQUAINT_TEST_SKIPS_FILE"
 : >"$scratch/summary"
+: >"$scratch/failures"
 failed=0
 begun="$(date +%s)"
 
@@ -33,14 +34,19 @@ part() {
     [ "$word" = ok ]
 }
 
-# nextest does not run the examples in the documentation, so cargo does.
+# Also writes the list of failed tests for the summary.
 tests() {
-    if "$cargo" nextest --version >/dev/null 2>&1; then
-        "$cargo" nextest run --locked --workspace &&
-            "$cargo" test --locked --workspace --doc --quiet
-    else
-        "$cargo" test --locked --workspace --no-fail-fast
+    if ! "$cargo" nextest --version >/dev/null 2>&1; then
+        "$cargo" test --locked --workspace --no-fail-fast --tests
+        return
     fi
+    report=target/nextest/default/junit.xml
+    rm -f "$report"
+    "$cargo" nextest run --locked --workspace
+    code=$?
+    # There is no report if the tests do not compile.
+    [ ! -f "$report" ] || python3 tests/failures.py "$report" >"$scratch/failures"
+    return $code
 }
 
 # An SDK that cannot be installed is no failure here. Its tests skip themselves, and `skips` decides
@@ -97,6 +103,7 @@ skips() {
 finish() {
     echo
     awk '{ printf "  %-9s %-7s %5d s\n", $1, $2, $3 }' "$scratch/summary"
+    cat "$scratch/failures"
     skipped="$(sort -u "$ACQUAINT_TEST_SKIPS_FILE" | wc -l | tr -d ' ')"
     parts="$(wc -l <"$scratch/summary" | tr -d ' ')"
     seconds=$(($(date +%s) - begun))
@@ -135,6 +142,8 @@ if [ "$mode" = all ]; then
     part faults faults
     part peers peers
     part tests tests
+    # nextest does not run the examples in the documentation.
+    part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet
     part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part skips skips

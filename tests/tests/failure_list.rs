@@ -1,0 +1,40 @@
+//! The list at the end of `make test`: `tests/failures.py` writes it from the report of nextest.
+
+#![allow(clippy::unwrap_used)]
+
+use std::process::Command;
+
+use acquaint_testing::{repository, skip};
+
+const REPORT: &str = r#"<testsuites><testsuite name="store">
+<testcase name="passes" classname="store"/>
+<testcase name="panics" classname="store"><failure type="test failure">panicked at a.rs:2:
+1 &lt; 0
+stack backtrace:
+   0: main</failure></testcase>
+<testcase name="hangs" classname="store"><failure type="test timeout"/></testcase>
+<testcase name="recovers" classname="store"><flakyFailure type="test abort">SIGABRT
+    <system-out>running 1 test</system-out></flakyFailure></testcase>
+</testsuite></testsuites>"#;
+
+const LIST: &str = "\
+FLAKY store recovers
+    SIGABRT
+FAILED store panics
+    panicked at a.rs:2:
+    1 < 0
+FAILED store hangs
+    test timeout
+";
+
+#[test]
+fn each_failed_test_is_listed_with_its_cause() {
+    let report = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&report, REPORT).unwrap();
+    let script = repository().join("tests/failures.py");
+    let output = match Command::new("python3").arg(script).arg(report.path()).output() {
+        Ok(output) => output,
+        Err(error) => return skip("failure-list", &format!("cannot run python3: {error}")),
+    };
+    assert_eq!(String::from_utf8_lossy(&output.stdout), LIST, "{output:?}");
+}
