@@ -242,7 +242,7 @@ bench-conversation: build ## Measure contexts and preferences beside plain looku
 .PHONY: bench-programs
 bench-programs: tools
 	@sh deploy/install-tools.sh bench || echo "bench: some peers are not installed; their ratios will be missing" >&2
-	$(CARGO) build --release --locked --bin acquaint
+	$(if $(ACQUAINT_TEST_BIN),,$(CARGO) build --release --locked --bin acquaint)
 	$(CARGO) build --release --locked -p acquaint-benches --bins
 
 .PHONY: bench-transport

@@ -9,6 +9,9 @@ use acquaint_benches::peers::PeerError;
 use crate::results::{Other, Outcome, Part, Row, Series, Spread};
 use crate::steal::Ticks;
 
+/// The highest share of steal time in a turn of an undisturbed round.
+const STEAL_MAX: f64 = 0.05;
+
 /// One measurement of one contender.
 #[derive(Clone, Debug)]
 pub(crate) struct Sample {
@@ -74,6 +77,59 @@ impl Runs {
     }
 }
 
+/// One turn of each contender.
+struct Round {
+    /// `None` for a contender that is missing.
+    samples: Vec<Option<Sample>>,
+    /// The highest share of steal time in one turn.
+    steal: Option<f64>,
+}
+
+impl Round {
+    async fn measure(contenders: &mut [Contender<'_>], runs: &mut Runs) -> Self {
+        let mut round = Self { samples: Vec::new(), steal: None };
+        for contender in contenders {
+            let Kind::Ready(measure) = &mut contender.kind else {
+                round.samples.push(None);
+                continue;
+            };
+            let before = Ticks::now();
+            let sample = measure(runs.next()).await;
+            let steal = before.and_then(|before| Ticks::now()?.steal_since(before));
+            round.steal = round.steal.into_iter().chain(steal).reduce(f64::max);
+            if let Err(reason) = &sample {
+                contender.kind = Kind::Missing(reason.clone());
+            }
+            round.samples.push(sample.ok());
+        }
+        round
+    }
+
+    fn is_disturbed(&self) -> bool {
+        self.steal.is_some_and(|steal| steal > STEAL_MAX)
+    }
+}
+
+/// Measures rounds until `count` are undisturbed, or twice as many in all. Returns the `count` with
+/// the least steal time. Rates have no part in the choice, and no error is lost with a round.
+async fn least_disturbed(count: usize, mut measure: impl AsyncFnMut() -> Round) -> Vec<Round> {
+    let mut rounds: Vec<Round> = Vec::new();
+    while rounds.iter().filter(|round| !round.is_disturbed()).count() < count
+        && rounds.len() < 2 * count
+    {
+        rounds.push(measure().await);
+    }
+    rounds.sort_by(|a, b| a.steal.unwrap_or(0.0).total_cmp(&b.steal.unwrap_or(0.0)));
+    for dropped in rounds.split_off(count) {
+        for (kept, dropped) in rounds[0].samples.iter_mut().zip(dropped.samples) {
+            if let Some((kept, dropped)) = kept.as_mut().zip(dropped) {
+                kept.errors.extend(dropped.errors);
+            }
+        }
+    }
+    rounds
+}
+
 /// Measures the contenders in turn, round by round. The first one is the node.
 pub(crate) async fn measure(
     heading: Heading<'_>,
@@ -81,21 +137,12 @@ pub(crate) async fn measure(
     rounds: usize,
     runs: &mut Runs,
 ) -> Row {
-    let mut samples: Vec<Vec<Sample>> = contenders.iter().map(|_| Vec::new()).collect();
-    let mut steals = Vec::new();
-    for _ in 0..rounds {
-        for (contender, samples) in contenders.iter_mut().zip(&mut samples) {
-            let Kind::Ready(measure) = &mut contender.kind else {
-                continue;
-            };
-            let before = Ticks::now();
-            match measure(runs.next()).await {
-                Ok(sample) => samples.push(sample),
-                Err(reason) => contender.kind = Kind::Missing(reason),
-            }
-            steals.extend(before.and_then(|before| Ticks::now()?.steal_since(before)));
-        }
-    }
+    let rounds =
+        least_disturbed(rounds, async || Round::measure(&mut contenders, runs).await).await;
+    let samples_of = |place: usize| -> Vec<Sample> {
+        rounds.iter().filter_map(|round| round.samples[place].clone()).collect()
+    };
+    let samples: Vec<Vec<Sample>> = (0..contenders.len()).map(samples_of).collect();
     let rates = |samples: &[Sample]| samples.iter().map(|one| one.per_second).collect::<Vec<_>>();
     let node_rates = rates(&samples[0]);
     let mut all = contenders.into_iter().zip(samples).map(|(contender, samples)| {
@@ -117,7 +164,7 @@ pub(crate) async fn measure(
         connections: heading.connections,
         node: node.unwrap_or_else(|| outcome(&[])),
         others: all.collect(),
-        steal: steals.into_iter().reduce(f64::max),
+        steal: rounds.iter().filter_map(|round| round.steal).reduce(f64::max),
     };
     eprintln!("{}", line(&row));
     row
@@ -139,7 +186,7 @@ fn outcome(samples: &[Sample]) -> Outcome {
         p99_9_us: median(|one| one.p99_9_us),
         max_us: samples.iter().map(|one| one.latency.max_us).fold(0.0, f64::max),
         errors: samples.iter().flat_map(|one| one.errors.clone()).collect(),
-        points: samples.last().map(|one| one.latency.points.clone()).unwrap_or_default(),
+        points: samples.first().map(|one| one.latency.points.clone()).unwrap_or_default(),
         rounds,
     })
 }
@@ -209,4 +256,39 @@ pub(crate) fn reason(error: BenchError) -> String {
 
 pub(crate) fn peer_reason(error: PeerError) -> String {
     error.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Chooses two of the rounds with these shares of steal. The rate of a round is its number, and
+    /// the first has an error. Returns the chosen samples, and the number of measured rounds.
+    async fn choose(steals: &[Option<f64>]) -> (Vec<Sample>, usize) {
+        let mut measured = 0;
+        let rounds = least_disturbed(2, async || {
+            let errors = (measured == 0).then(|| "refused".to_owned()).into_iter().collect();
+            let latency = LatencySummary::default();
+            let sample = Sample { per_second: measured as f64, latency, errors };
+            measured += 1;
+            Round { samples: vec![Some(sample)], steal: steals[measured - 1] }
+        })
+        .await;
+        (rounds.into_iter().flat_map(|round| round.samples).flatten().collect(), measured)
+    }
+
+    #[tokio::test]
+    async fn disturbed_rounds_are_repeated_and_keep_their_errors() {
+        let cases = [
+            (vec![None; 2], [0.0, 1.0]),
+            (vec![Some(0.3), Some(0.0), Some(0.05)], [1.0, 2.0]),
+            (vec![Some(0.4), Some(0.1), Some(0.3), Some(0.2)], [1.0, 3.0]),
+        ];
+        for (steals, rates) in cases {
+            let (samples, measured) = choose(&steals).await;
+            assert_eq!(measured, steals.len());
+            assert_eq!(samples.iter().map(|one| one.per_second).collect::<Vec<_>>(), rates);
+            assert_eq!(samples.iter().flat_map(|one| &one.errors).collect::<Vec<_>>(), ["refused"]);
+        }
+    }
 }

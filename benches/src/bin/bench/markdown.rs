@@ -135,7 +135,7 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
         _ => "node",
     };
     let has_others = rows.iter().any(|row| !row.others.is_empty());
-    let mut heads = vec!["what", "clients", unit, "p50", "p99", "p99.9"];
+    let mut heads = vec!["what", "clients", unit, "p50", "p99", "p99.9", "steal"];
     if before.is_some() {
         heads.extend(["before", "factor"]);
     }
@@ -156,6 +156,7 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
                 cells.extend(times.map(duration));
             }
         }
+        cells.push(row.steal.map_or("–".to_owned(), |steal| format!("{:.0} %", steal * 100.0)));
         if let Some(before) = before {
             cells.extend(factor(row, before));
         }

@@ -39,7 +39,7 @@ pub(crate) struct Row {
     pub(crate) connections: usize,
     pub(crate) node: Outcome,
     pub(crate) others: Vec<Other>,
-    /// The highest share of [steal time](crate::steal) in one turn of a contender, from 0 to 1.
+    /// The highest share of [steal time](crate::steal) in a turn that counts, from 0 to 1.
     pub(crate) steal: Option<f64>,
 }
 
@@ -95,7 +95,7 @@ pub(crate) struct Series {
     pub(crate) max_us: f64,
     /// The number of failed operations by kind, over all rounds.
     pub(crate) errors: Vec<String>,
-    /// The quantiles of the last round, for the plot of tail latencies.
+    /// The quantiles of the least disturbed round, for the plot of tail latencies.
     pub(crate) points: Vec<(f64, f64)>,
     /// The rate of each round.
     pub(crate) rounds: Vec<f64>,
