@@ -54,7 +54,7 @@ enum Answer {
 #[derive(Debug, Serialize, Deserialize)]
 enum Refusal {
     NoGroup,
-    NotLeader,
+    NotLeader { leader: Option<NodeId> },
     QueueFull,
     CommandTooLarge,
     Unknown,

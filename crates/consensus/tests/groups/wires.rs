@@ -94,7 +94,9 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Forms a cluster with these nodes as voters.
+    /// Forms a cluster with these nodes as voters, and waits until all of them follow the leader of
+    /// each group. A node that starts late holds an election of its own, which can depose the first
+    /// leader.
     pub(crate) async fn form(members: &[NodeId], groups: u16) -> Self {
         let mut cluster = Cluster {
             wires: Wires::default(),
@@ -105,6 +107,15 @@ impl Cluster {
         };
         for &node in members {
             cluster.start(node, Some(members)).await;
+        }
+        for k in 0..groups {
+            let is_followed = |node: &&NodeId| {
+                let group = cluster.group(**node, k);
+                let followers = group.status().followers;
+                let matched = followers.iter().filter(|follower| follower.matched.is_some());
+                group.is_leader() && matched.count() == members.len() - 1
+            };
+            eventually("all nodes follow one leader", || members.iter().find(is_followed)).await;
         }
         cluster
     }
