@@ -105,6 +105,12 @@ impl Round {
         round
     }
 
+    /// The ratio of the node's rate to that of a contender.
+    fn ratio(&self, place: usize) -> Option<f64> {
+        let rate = |place: usize| Some(self.samples[place].as_ref()?.per_second);
+        Some(rate(0)? / rate(place).filter(|other| *other > 0.0)?)
+    }
+
     fn is_disturbed(&self) -> bool {
         self.steal.is_some_and(|steal| steal > STEAL_MAX)
     }
@@ -139,16 +145,11 @@ pub(crate) async fn measure(
 ) -> Row {
     let rounds =
         least_disturbed(rounds, async || Round::measure(&mut contenders, runs).await).await;
-    let samples_of = |place: usize| -> Vec<Sample> {
-        rounds.iter().filter_map(|round| round.samples[place].clone()).collect()
-    };
-    let samples: Vec<Vec<Sample>> = (0..contenders.len()).map(samples_of).collect();
-    let rates = |samples: &[Sample]| samples.iter().map(|one| one.per_second).collect::<Vec<_>>();
-    let node_rates = rates(&samples[0]);
-    let mut all = contenders.into_iter().zip(samples).map(|(contender, samples)| {
-        let ratios = node_rates.iter().zip(rates(&samples));
-        let ratios = ratios.filter(|(_, other)| *other > 0.0).map(|(node, other)| node / other);
-        let ratio = Spread::of(&ratios.collect::<Vec<f64>>());
+    let mut all = contenders.into_iter().enumerate().map(|(place, contender)| {
+        let samples: Vec<Sample> =
+            rounds.iter().filter_map(|round| round.samples[place].clone()).collect();
+        let ratios: Vec<f64> = rounds.iter().filter_map(|round| round.ratio(place)).collect();
+        let ratio = Spread::of(&ratios);
         let outcome = match contender.kind {
             Kind::Missing(missing) => Outcome::Missing { missing },
             Kind::Ready(_) => outcome(&samples),
