@@ -6,27 +6,27 @@ use std::collections::BTreeSet;
 
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::row::StrandInteractionRow;
-use acquaint_storage::{
-    GroupId, InteractionId, Key, KeyRange, MessageHash, Order, Slot, Store, StoreOptions,
-};
+use acquaint_storage::{GroupId, InteractionId, Key, KeyRange, Order, Slot, Store, StoreOptions};
 use proptest::prelude::*;
 
 const WORKSPACE: WorkspaceId = WorkspaceId(1);
 const STRAND: StrandId = StrandId([7; 16]);
-/// The range of the second ends at a prefix that is shorter than its own.
+/// The whole range of the second ends at a prefix that is shorter than its own.
 const ANCHORS: [IdentifierId; 2] = [IdentifierId([1; 16]), IdentifierId([0xFF; 16])];
 
 fn key(anchor: IdentifierId, time: i64, is_of_strand: bool) -> Key {
     let (slot, workspace, time) = (Slot::of(&anchor), WORKSPACE, Timestamp(time));
-    let row = InteractionId::of(MessageHash::of("m"), &STRAND);
+    // The last key of its time, next to the upper bound of a range.
+    let row = InteractionId([u8::MAX; 16]);
     match is_of_strand {
         true => Key::StrandInteraction { slot, workspace, anchor, strand: STRAND, time, row },
         false => Key::Interaction { slot, workspace, anchor, time, row },
     }
 }
 
-fn ranges(anchor: &IdentifierId) -> [KeyRange; 3] {
+fn ranges(anchor: &IdentifierId) -> [KeyRange; 4] {
     [
+        KeyRange::interactions(WORKSPACE, anchor),
         KeyRange::interactions_between(WORKSPACE, anchor, None, None),
         KeyRange::interactions_between(WORKSPACE, anchor, Some(Timestamp(1)), Some(Timestamp(3))),
         KeyRange::strand_interactions_between(WORKSPACE, anchor, &STRAND, None, None),
@@ -42,20 +42,13 @@ fn bloom_filters_hide_no_interaction_in_either_order() {
     let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
     let spread = |number: u128| IdentifierId(number.wrapping_mul(u128::MAX / 6_007).to_be_bytes());
     let anchors: Vec<_> = (0..6_000).map(spread).chain(ANCHORS).collect();
-    let last = |anchor, time, is_of_strand| {
-        let mut key = key(anchor, time, is_of_strand);
-        if let Key::Interaction { row, .. } | Key::StrandInteraction { row, .. } = &mut key {
-            *row = InteractionId([u8::MAX; 16]);
-        }
-        key
-    };
     let mut stored = BTreeSet::new();
     // The bits of an anchor's number select the steps that write it. Later steps also delete.
     for (step, time) in TIMES.into_iter().cycle().take(7).enumerate() {
         let mut batch = store.batch(GroupId::Anchors(0));
         let written = anchors.iter().enumerate().filter(|(number, _)| number >> step & 1 == 1);
         for (_, anchor) in written {
-            for key in [false, true].map(|is_of_strand| last(*anchor, time, is_of_strand)) {
+            for key in [false, true].map(|is_of_strand| key(*anchor, time, is_of_strand)) {
                 match stored.take(&key) {
                     Some(_) => batch.delete(&key),
                     None => {
@@ -73,9 +66,10 @@ fn bloom_filters_hide_no_interaction_in_either_order() {
     }
     let view = store.view();
     for anchor in anchors {
-        let contents = [(&TIMES[..], false), (&TIMES[2..4], false), (&TIMES[..], true)];
+        let contents =
+            [(&TIMES[..], false), (&TIMES[..], false), (&TIMES[2..4], false), (&TIMES[..], true)];
         for (range, (times, is_of_strand)) in ranges(&anchor).iter().zip(contents) {
-            let keys = times.iter().map(|time| last(anchor, *time, is_of_strand));
+            let keys = times.iter().map(|time| key(anchor, *time, is_of_strand));
             let mut keys: Vec<_> =
                 keys.filter(|key| stored.contains(key)).map(|key| key.encode()).collect();
             assert_eq!(view.scan_keys(range, Order::Ascending, 10).unwrap(), keys);
