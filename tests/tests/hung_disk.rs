@@ -2,6 +2,7 @@
 //!
 //! - The node gives up its leaderships within a bound, says so, and acknowledges nothing. The
 //!   others go on.
+//! - Every request gets a response meanwhile.
 //! - It continues when the disk responds, and stops if it does not for long.
 
 #![cfg(target_os = "linux")]
@@ -19,6 +20,10 @@ use serde_json::{Value, json};
 const GIVEN_UP_WITHIN: Duration = Duration::from_secs(20);
 /// The longest health check.
 const CHECKED_WITHIN: Duration = Duration::from_secs(2);
+/// The longest write: `ingest.wait_ms_max`, and a margin for a busy machine.
+const WRITTEN_WITHIN: Duration = Duration::from_secs(30);
+/// A pause after which a node would probe the free disk space again.
+const IDLE: Duration = Duration::from_millis(500);
 
 fn node(host: Host, exit_s: u64) -> PoweredServer {
     let mut host = host;
@@ -35,11 +40,15 @@ async fn get(node: &PoweredServer, path: &str) -> (u16, Value) {
     (response.status().as_u16(), response.json().await.unwrap())
 }
 
-async fn track(node: &PoweredServer, id: &str) -> u16 {
+/// Sends a message, and returns the status of the response.
+fn track(node: &PoweredServer, id: &str) -> impl Future<Output = u16> + use<> {
     let message = json!({"userId": format!("u-{id}"), "messageId": id, "event": "Seen"});
-    let client = reqwest::Client::new();
-    let sent = client.post(node.server.url("/v1/track")).bearer_auth(TOKEN).json(&message);
-    sent.send().await.unwrap().status().as_u16()
+    let client = reqwest::Client::builder().timeout(WRITTEN_WITHIN).build().unwrap();
+    let sent = client.post(node.server.url("/v1/track")).bearer_auth(TOKEN).json(&message).send();
+    async move {
+        let response = sent.await.unwrap_or_else(|error| panic!("{message}: {error:?}"));
+        response.status().as_u16()
+    }
 }
 
 /// The groups that a node leads, as another one sees it.
@@ -71,15 +80,9 @@ async fn others_take_over() {
     }
 
     hung.disk.hang();
+    tokio::time::sleep(IDLE).await;
     // The node has something to write.
-    let unwritten = tokio::spawn({
-        let url = hung.server.url("/v1/track");
-        async move {
-            let message = json!({"userId": "u", "messageId": "during", "event": "Seen"});
-            let sent = reqwest::Client::new().post(url).bearer_auth(TOKEN).json(&message);
-            sent.send().await.unwrap().status().as_u16()
-        }
-    });
+    let unwritten = tokio::spawn(track(hung, "during"));
     wait_until("the end of its leaderships", GIVEN_UP_WITHIN, async || {
         assert_eq!(get(hung, "/health/live").await.0, 200);
         led_by(number, other).await == 0

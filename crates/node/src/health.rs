@@ -21,16 +21,14 @@ const REMOVED: &str = "this node was removed from the cluster: stop it; it can j
 /// longer than an election and the failed attempt before it.
 const SEPARATED_AFTER: Duration = Duration::from_secs(15);
 
-/// The longest wait for the free disk space.
-const DISK_TIMEOUT: Duration = Duration::from_millis(500);
-
 impl Node {
-    /// The health of the node.
-    pub async fn health(&self) -> Result<HealthBody, Error> {
-        let space = self.disk_space().await?;
+    /// The health of the node. This does not wait for the disk or for other nodes.
+    pub fn health(&self) -> HealthBody {
+        // The store logs the cause of an error.
+        let space = self.store().disk_space().ok();
         let mut problems = Vec::new();
         let stalled = self.replica().consensus().disk_stalled();
-        if space.is_none() || stalled.is_some() {
+        if space.is_none_or(|space| space.is_stale) || stalled.is_some() {
             problems.push(stalled_disk(stalled));
         }
         let stopped = self.store().stopped().map(str::to_owned);
@@ -60,31 +58,18 @@ impl Node {
         if self.is_stopping() {
             problems.push(STOPPING.to_owned());
         }
-        let no_space = DiskSpace { free_bytes: 0, free_bytes_min: 0 };
+        let no_space = DiskSpace { free_bytes: 0, free_bytes_min: 0, is_stale: true };
         let space = space.unwrap_or(no_space);
         if !space.is_enough() {
             problems.push(low(space.free_bytes, space.free_bytes_min).to_string());
         }
-        Ok(HealthBody {
+        HealthBody {
             ready: serves && !self.is_stopping(),
             writable: serves && space.is_enough(),
             node_id: self.id().0,
             problems,
             groups,
             disk: DiskBody { free_bytes: space.free_bytes, free_bytes_min: space.free_bytes_min },
-        })
-    }
-
-    /// The free disk space. None if the file system does not respond.
-    async fn disk_space(&self) -> Result<Option<DiskSpace>, Error> {
-        let store = self.store().clone();
-        let asked = tokio::task::spawn_blocking(move || store.disk_space());
-        match tokio::time::timeout(DISK_TIMEOUT, asked).await {
-            Err(_) => Ok(None),
-            Ok(Ok(space)) => Ok(Some(space?)),
-            Ok(Err(error)) => {
-                Err(Error::Inconsistent(format!("cannot find the free disk space: {error}")))
-            }
         }
     }
 

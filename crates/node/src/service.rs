@@ -336,7 +336,7 @@ impl Service for NodeService {
     }
 
     async fn health(&self) -> Result<HealthBody, ServiceError> {
-        Ok(self.node.health().await?)
+        Ok(self.node.health())
     }
 
     async fn cluster(&self) -> Result<ClusterBody, ServiceError> {

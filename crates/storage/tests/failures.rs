@@ -7,7 +7,10 @@ use std::{
     sync::{
         Arc,
         atomic::{AtomicU64, Ordering},
+        mpsc,
     },
+    thread,
+    time::{Duration, Instant},
 };
 
 use acquaint_storage::{
@@ -210,6 +213,17 @@ fn another_database_is_not_touched() {
     assert_eq!(families, ["default", "theirs"]);
 }
 
+/// The longest wait for the thread that probes the disk.
+const PROBED_WITHIN: Duration = Duration::from_secs(20);
+
+fn wait_until(what: &str, is_so: impl Fn() -> bool) {
+    let begun = Instant::now();
+    while !is_so() {
+        assert!(begun.elapsed() < PROBED_WITHIN, "{what} takes longer than {PROBED_WITHIN:?}");
+        thread::sleep(Duration::from_millis(10));
+    }
+}
+
 #[test]
 fn work_is_refused_below_the_watermark_and_taken_again_above_it() {
     let dir = tempfile::tempdir().unwrap();
@@ -222,7 +236,7 @@ fn work_is_refused_below_the_watermark_and_taken_again_above_it() {
     store.check_disk_space().unwrap();
 
     free.store(499, Ordering::SeqCst);
-    std::thread::sleep(DiskSpaceProbe::INTERVAL);
+    wait_until("the refusal", || store.check_disk_space().is_err());
     let refused = store.check_disk_space();
     assert!(
         matches!(refused, Err(Error::DiskLow { free_bytes: 499, free_bytes_min: 500 })),
@@ -232,8 +246,33 @@ fn work_is_refused_below_the_watermark_and_taken_again_above_it() {
     put(&store, 1).unwrap();
 
     free.store(500, Ordering::SeqCst);
-    std::thread::sleep(DiskSpaceProbe::INTERVAL);
+    wait_until("the end of the refusal", || store.check_disk_space().is_ok());
+}
+
+#[test]
+fn no_caller_waits_for_a_probe_that_hangs() {
+    let dir = tempfile::tempdir().unwrap();
+    // A probe waits for its result.
+    let (results, next) = mpsc::channel();
+    let next = parking_lot::Mutex::new(next);
+    let mut options = StoreOptions::new(dir.path());
+    options.free_bytes_min = 500;
+    options.disk_space_probe = DiskSpaceProbe::new(move |_| {
+        Ok(next.lock().recv_timeout(PROBED_WITHIN).expect("a caller waits for the probe"))
+    });
+    results.send(1000).unwrap();
+    let store = Store::open(&options).unwrap();
+    drop(options);
+
+    wait_until("the stale result", || store.disk_space().unwrap().is_stale);
+    // The last result stays valid.
     store.check_disk_space().unwrap();
+    results.send(499).unwrap();
+    wait_until("the next result", || store.check_disk_space().is_err());
+    wait_until("the next stale result", || store.disk_space().unwrap().is_stale);
+
+    drop(store);
+    wait_until("the end of the thread", || results.send(1000).is_err());
 }
 
 #[test]

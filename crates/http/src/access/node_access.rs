@@ -40,8 +40,8 @@ impl NodeAccess {
     }
 
     /// The health of the node, which is public.
-    pub(crate) async fn health(&self) -> Result<HealthBody, Error> {
-        self.node.health().await
+    pub(crate) fn health(&self) -> HealthBody {
+        self.node.health()
     }
 
     /// The metrics of the node, which are public.

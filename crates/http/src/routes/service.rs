@@ -48,14 +48,14 @@ pub(crate) async fn startup() -> JsonText {
         (status = 503, description = "The node does not accept requests; `problems` has the reasons.", body = HealthBody),
     ),
 )]
-pub(crate) async fn ready(State(app): State<App>) -> Result<Response, Failure> {
-    let health = app.access.health().await?;
+pub(crate) async fn ready(State(app): State<App>) -> Response {
+    let health = app.access.health();
     if health.ready {
-        return Ok(Json(health).into_response());
+        return Json(health).into_response();
     }
     let retry_after = [(header::RETRY_AFTER, RETRY_AFTER_SECONDS_DEFAULT.to_string())];
     let status = StatusCode::SERVICE_UNAVAILABLE;
-    Ok((status, retry_after, Json(health)).into_response())
+    (status, retry_after, Json(health)).into_response()
 }
 
 /// Get the metrics in the Prometheus text format.

@@ -30,7 +30,7 @@ use crate::{Error, Node};
 impl Node {
     /// The status of the cluster, as this node sees it.
     pub async fn cluster(&self) -> Result<ClusterBody, Error> {
-        let health = self.health().await?;
+        let health = self.health();
         let statuses: Vec<Status> = self.groups().map(Group::status).collect();
         let members_of = |group: &Group<TokioRuntime>| (group.id(), group.members());
         let membership: BTreeMap<GroupId, Members> = self.groups().map(members_of).collect();

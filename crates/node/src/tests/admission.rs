@@ -3,7 +3,6 @@
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use acquaint_api::cluster::{AdmissionBody, AdmitBody};
 use acquaint_consensus::NodeId;
@@ -11,7 +10,7 @@ use acquaint_storage::row::PeerProofRow;
 use acquaint_testing::certificate;
 use tempfile::TempDir;
 
-use super::support::config;
+use super::support::{config, until};
 use crate::admin::admission::AdmittedNode;
 use crate::config::TlsConfig;
 use crate::machine::peer_proof::proof_of;
@@ -52,14 +51,6 @@ async fn admit(member: &Node, config: &Config) -> AdmissionBody {
         http_address: config.cluster.http_address.clone(),
     };
     member.admit_node(body).await.unwrap()
-}
-
-async fn until(what: &str, mut holds: impl FnMut() -> bool) {
-    let begun = Instant::now();
-    while !holds() {
-        assert!(begun.elapsed() < Duration::from_secs(30), "{what} did not happen in time");
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::tracking::{RejectReason, VerdictKind};
-use acquaint_storage::{DiskSpaceProbe, GroupId};
+use acquaint_storage::GroupId;
 use serde_json::{Value, json};
 
-use super::support::{config, ingest, lookup, open, state, track, try_ingest};
+use super::support::{config, ingest, lookup, open, state, track, try_ingest, until};
 use crate::{Error, IngestOptions, Node};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -61,7 +61,7 @@ async fn writes_are_refused_on_a_full_disk_and_reads_go_on() {
     let node = Node::open(full).await.unwrap();
     let refused = try_ingest(&node, &[track("m2", "u1", "A")], &IngestOptions::default()).await;
     assert_eq!(refused.unwrap_err().code(), ErrorCode::DiskLow);
-    assert!(!node.health().await.unwrap().writable);
+    assert!(!node.health().writable);
     lookup(&node, "user_id:u1").await.unwrap();
     node.shutdown().await;
 }
@@ -76,10 +76,12 @@ async fn a_write_can_be_repeated_after_an_error_of_the_disk() {
     let node = Node::open(config).await.unwrap();
     let messages = [track("one", "u1", "Seen")];
     std::fs::rename(&data, &away).unwrap();
-    tokio::time::sleep(DiskSpaceProbe::INTERVAL).await;
+    until("the failed probe", || !node.health().writable).await;
+    assert_eq!(node.health().problems, ["the disk of this node does not respond"]);
     let error = try_ingest(&node, &messages, &IngestOptions::default()).await.unwrap_err();
     assert_eq!(error.code(), ErrorCode::Unavailable, "{error}");
     std::fs::rename(&away, &data).unwrap();
+    until("the next probe", || node.health().writable).await;
     assert_eq!(ingest(&node, &messages).await.verdicts[0].verdict, VerdictKind::Accepted);
     node.shutdown().await;
 }
@@ -109,7 +111,7 @@ async fn a_command_that_is_not_known_stops_the_node() {
     assert!(group.propose(vec![99, 0, 1].into()).await.is_err());
     let reason = tokio::time::timeout(Duration::from_secs(10), node.failed()).await;
     assert!(reason.unwrap().contains("AnchorsCommand"));
-    let health = node.health().await.unwrap();
+    let health = node.health();
     let told = health.problems.iter().any(|problem| {
         problem.contains("cannot apply entry") && problem.contains("of anchors-0: cannot decode")
     });

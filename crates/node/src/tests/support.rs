@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use acquaint_api::tracking::{Message, Report};
 use acquaint_api::{ProfileKey, profiles::ProfileBody};
@@ -63,6 +64,14 @@ pub(super) async fn lookup_with(
     let body: ProfileBody = serde_json::from_str(text).unwrap();
     assert_eq!(serde_json::to_string(&body).unwrap(), text);
     Ok(body)
+}
+
+pub(super) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
+    let begun = Instant::now();
+    while !holds() {
+        assert!(begun.elapsed() < Duration::from_secs(30), "{what} did not happen in time");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
 }
 
 pub(super) fn key(text: &str) -> ProfileKey {

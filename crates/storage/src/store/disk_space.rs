@@ -2,18 +2,17 @@
 //!
 //! - The check belongs before a command is *proposed*. A proposed command is always written:
 //!   failing to write a log entry would stop the node, which the minimum is meant to prevent.
-//! - The file system is asked at most once per [`DiskSpaceProbe::INTERVAL`], so that the check
-//!   costs a write nothing.
-//! - Only one caller waits for the file system. The others get the last result meanwhile, so a disk
-//!   that does not respond blocks one thread.
+//! - A thread probes the file system every [`DiskSpaceProbe::INTERVAL`]. Callers read its last
+//!   result, so no request waits for a disk that does not respond.
 
 use std::{
     fmt, io,
     path::{Path, PathBuf},
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        mpsc::{self, RecvTimeoutError},
     },
+    thread,
     time::{Duration, Instant},
 };
 
@@ -29,8 +28,10 @@ pub struct DiskSpaceProbe(Arc<FreeBytes>);
 type FreeBytes = dyn Fn(&Path) -> io::Result<u64> + Send + Sync;
 
 impl DiskSpaceProbe {
-    /// The time for which a result is reused.
+    /// The pause between two probes.
     pub const INTERVAL: Duration = Duration::from_millis(200);
+    /// The duration of a probe after which the last result is stale.
+    pub const STALE_AFTER: Duration = Duration::from_millis(500);
 
     /// A probe that calls this function.
     pub fn new(free_bytes: impl Fn(&Path) -> io::Result<u64> + Send + Sync + 'static) -> Self {
@@ -61,6 +62,8 @@ pub struct DiskSpace {
     pub free_bytes: u64,
     /// The minimum for new work.
     pub free_bytes_min: u64,
+    /// Whether the file system does not respond to a later probe.
+    pub is_stale: bool,
 }
 
 impl DiskSpace {
@@ -74,50 +77,64 @@ impl DiskSpace {
 #[derive(Debug)]
 pub(crate) struct DiskSpaceGuard {
     path: PathBuf,
-    probe: DiskSpaceProbe,
     free_bytes_min: u64,
-    last: Mutex<Option<(Instant, u64)>>,
-    is_asking: AtomicBool,
-    /// Whether the last probe failed.
-    has_failed: AtomicBool,
+    probes: Arc<Mutex<Probes>>,
+    /// The thread ends when this is dropped. It is not joined, because a probe may never return.
+    _running: mpsc::Sender<()>,
+}
+
+/// The state of the thread that probes.
+#[derive(Debug)]
+struct Probes {
+    /// The free bytes that the last probe found.
+    last: Result<u64, Arc<io::Error>>,
+    /// The start of the probe in progress.
+    began: Option<Instant>,
+}
+
+impl Probes {
+    fn run(probes: &Mutex<Self>, probe: &DiskSpaceProbe, path: &Path) {
+        probes.lock().began = Some(Instant::now());
+        let last = (probe.0)(path).map_err(Arc::new);
+        let before =
+            std::mem::replace(&mut *probes.lock(), Self { last: last.clone(), began: None });
+        if let (Ok(_), Err(error)) = (before.last, last) {
+            let path = path.display();
+            tracing::warn!(%error, %path, "cannot find the free disk space: writes are refused");
+        }
+    }
 }
 
 impl DiskSpaceGuard {
-    pub(crate) fn new(path: PathBuf, probe: DiskSpaceProbe, free_bytes_min: u64) -> Self {
-        Self {
-            path,
-            probe,
-            free_bytes_min,
-            last: Mutex::new(None),
-            is_asking: AtomicBool::new(false),
-            has_failed: AtomicBool::new(false),
-        }
+    /// Probes once, and starts the thread for the later probes.
+    pub(crate) fn start(
+        path: PathBuf,
+        probe: DiskSpaceProbe,
+        free_bytes_min: u64,
+    ) -> Result<Self, Error> {
+        let probes = Arc::new(Mutex::new(Probes { last: Ok(0), began: None }));
+        Probes::run(&probes, &probe, &path);
+        let (running, stopped) = mpsc::channel();
+        let (shared, directory) = (Arc::clone(&probes), path.clone());
+        let repeat = move || {
+            while stopped.recv_timeout(DiskSpaceProbe::INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                Probes::run(&shared, &probe, &directory);
+            }
+        };
+        let thread = thread::Builder::new().name("disk space".to_owned()).spawn(repeat);
+        thread.map_err(Error::io("start the thread that finds the free space of", &path))?;
+        Ok(Self { path, free_bytes_min, probes, _running: running })
     }
 
-    /// The free space. It is older than [`DiskSpaceProbe::INTERVAL`] only while the file system
-    /// does not respond.
+    /// The result of the last probe.
     pub(crate) fn space(&self) -> Result<DiskSpace, Error> {
-        let free_bytes_min = self.free_bytes_min;
-        let last = *self.last.lock();
-        if let Some((asked, free_bytes)) = last
-            && (asked.elapsed() < DiskSpaceProbe::INTERVAL
-                || self.is_asking.swap(true, Ordering::AcqRel))
-        {
-            return Ok(DiskSpace { free_bytes, free_bytes_min });
-        }
-        let asked = (self.probe.0)(&self.path);
-        self.is_asking.store(false, Ordering::Release);
-        let asked = asked.map_err(Error::io("find the free space of", &self.path));
-        // Each refused write probes again, so only the first failure is logged.
-        let had_failed = self.has_failed.swap(asked.is_err(), Ordering::AcqRel);
-        if let Err(error) = &asked
-            && !had_failed
-        {
-            tracing::warn!(%error, "writes are refused");
-        }
-        let free_bytes = asked?;
-        *self.last.lock() = Some((Instant::now(), free_bytes));
-        Ok(DiskSpace { free_bytes, free_bytes_min })
+        let probes = self.probes.lock();
+        let free_bytes = probes.last.clone().map_err(|error| {
+            Error::io("find the free space of", &self.path)(io::Error::new(error.kind(), error))
+        })?;
+        let is_stale =
+            probes.began.is_some_and(|began| began.elapsed() > DiskSpaceProbe::STALE_AFTER);
+        Ok(DiskSpace { free_bytes, free_bytes_min: self.free_bytes_min, is_stale })
     }
 
     /// Returns an error if there is not enough space.

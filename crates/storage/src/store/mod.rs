@@ -124,11 +124,11 @@ impl Store {
         if let Some(marker) = &sync_marker {
             marker.check(path, db.latest_sequence_number())?;
         }
-        let disk_space = DiskSpaceGuard::new(
+        let disk_space = DiskSpaceGuard::start(
             path.clone(),
             options.disk_space_probe.clone(),
             options.free_bytes_min,
-        );
+        )?;
         let inner = Inner {
             db,
             database,
@@ -215,13 +215,13 @@ impl Store {
         self.write("write the node of the data directory", writes, true)
     }
 
-    /// The free disk space.
+    /// The free disk space, as the last probe found it. This never waits for the disk.
     pub fn disk_space(&self) -> Result<DiskSpace, Error> {
         self.inner.disk_space.space()
     }
 
     /// Returns an error while free disk space is below the minimum. Call this before proposing a
-    /// command.
+    /// command. It never waits for the disk.
     pub fn check_disk_space(&self) -> Result<(), Error> {
         self.inner.disk_space.check()
     }
