@@ -34,7 +34,7 @@ use buffer::AuditBuffer;
 
 pub use action::Action;
 pub use operation::Operation;
-pub(crate) use recording::{RecordedRead, Trail};
+pub(crate) use recording::Trail;
 
 const DAY: Duration = Duration::from_secs(86_400);
 

@@ -34,64 +34,40 @@ impl Trail {
     }
 }
 
-/// A read that is recorded.
-pub(crate) struct RecordedRead {
-    record: AuditRecord,
-    trail: Trail,
-    /// Whether the answer waits for the record.
-    is_required: bool,
-}
-
-impl RecordedRead {
-    /// The trail for the customers in the answer.
-    pub(crate) fn trail(&self) -> Trail {
-        self.trail.clone()
-    }
-}
-
 impl Node {
-    /// Begins a read. None if it is not recorded.
-    pub(crate) fn begin_read(
+    /// Runs a read, and records it if it is sampled. The read then gets a trail for the customers
+    /// in its answer. If the workspace fails closed, the answer waits until the record is durable.
+    pub(crate) async fn recorded_read<T, F: Future<Output = Result<T, Error>>>(
         &self,
         caller: &Caller,
         workspace: &Workspace,
         operation: impl Into<Operation>,
-    ) -> Result<Option<RecordedRead>, Error> {
+        read: impl FnOnce(Option<Trail>) -> F,
+    ) -> Result<T, Error> {
         let operation = operation.into();
         let Some(is_required) = self.audit().sample(&workspace.name, operation.action) else {
-            return Ok(None);
+            return read(None).await;
         };
         if is_required {
             self.audit().buffer.check().map_err(unavailable)?;
         }
-        let record = operation.into_record(caller);
-        Ok(Some(RecordedRead { record, trail: Trail::default(), is_required }))
-    }
-
-    /// Ends a read, and returns its answer. If the workspace fails closed, the answer waits until
-    /// the record is durable.
-    pub(crate) async fn end_read<T>(
-        &self,
-        read: Option<RecordedRead>,
-        answer: Result<T, Error>,
-    ) -> Result<T, Error> {
-        if let Some(RecordedRead { mut record, trail, is_required }) = read {
-            record.row.customers.extend(trail.0.lock().drain(..));
-            record.row.outcome = Some(outcome(&answer));
-            // A full disk would stop the node.
-            let has_space = self.store().check_disk_space().is_ok();
-            if is_required && !has_space {
-                return Err(unavailable("the disk is nearly full".into()));
-            } else if is_required {
-                self.write_required(record).await?;
-            } else if !has_space || !self.audit().buffer.add(record) {
-                self.counters().audit_dropped.inc();
-            }
+        let (mut record, trail) = (operation.into_record(caller), Trail::default());
+        let answer = read(Some(trail.clone())).await;
+        record.row.customers.extend(trail.0.lock().drain(..));
+        record.row.outcome = Some(outcome(&answer));
+        // A full disk would stop the node.
+        let has_space = self.store().check_disk_space().is_ok();
+        if is_required && !has_space {
+            return Err(unavailable("the disk is nearly full".into()));
+        } else if is_required {
+            self.write_required(record).await?;
+        } else if !has_space || !self.audit().buffer.add(record) {
+            self.counters().audit_dropped.inc();
         }
         answer
     }
 
-    /// Runs a read, and records it if it is sampled.
+    /// The same for a read that names no customer in its answer.
     pub async fn audited_read<T>(
         &self,
         caller: &Caller,
@@ -99,9 +75,7 @@ impl Node {
         read: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, Error> {
         let workspace = self.workspace(caller.workspace)?;
-        let recorded = self.begin_read(caller, &workspace, operation)?;
-        let answer = read.await;
-        self.end_read(recorded, answer).await
+        self.recorded_read(caller, &workspace, operation, |_| read).await
     }
 
     /// Makes a change. Its record is durable before it begins, and has the outcome at the end.

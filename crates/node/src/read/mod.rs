@@ -39,6 +39,7 @@ mod sources;
 pub(crate) mod timeline;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -59,7 +60,7 @@ pub(crate) use export::chunks::ExportTimes;
 pub use freshness::{Freshness, ReadGuarantee};
 pub use options::{AuditFilters, LookupOptions, TimelineOptions};
 
-use crate::audit::{RecordedRead, Trail};
+use crate::audit::Trail;
 use crate::clock::now;
 use crate::config::Scope;
 use crate::privacy::Disclosure;
@@ -99,10 +100,8 @@ impl Node {
         }
         let workspace = self.workspace(caller.workspace)?;
         self.check_lookup_quota(&workspace, 1)?;
-        let recorded = self.begin_read(caller, &workspace, Action::ReadProfile)?;
-        let trail = recorded.as_ref().map(RecordedRead::trail);
-        let answer = self.look_up(caller, &workspace, key, options, trail).await;
-        self.end_read(recorded, answer).await
+        let read = |trail| self.look_up(caller, &workspace, key, options, trail);
+        self.recorded_read(caller, &workspace, Action::ReadProfile, read).await
     }
 
     /// The same for the customer who asks, with the proof of the login: see `docs/preferences.md`.
@@ -197,10 +196,8 @@ impl Node {
         }
         let workspace = self.workspace(caller.workspace)?;
         self.check_lookup_quota(&workspace, 1)?;
-        let recorded = self.begin_read(caller, &workspace, Action::ReadTimeline)?;
-        let trail = recorded.as_ref().map(RecordedRead::trail);
-        let answer = self.read_page(caller, &workspace, key, options, trail).await;
-        self.end_read(recorded, answer).await
+        let read = |trail| self.read_page(caller, &workspace, key, options, trail);
+        self.recorded_read(caller, &workspace, Action::ReadTimeline, read).await
     }
 
     async fn read_page(
@@ -363,8 +360,7 @@ impl Node {
         let workspace = self.workspace(caller.workspace)?;
         let disclosure = Disclosure::to(caller, &workspace)?;
         // Its record is written before the first line.
-        let recorded = self.begin_read(caller, &workspace, operation)?;
-        self.end_read(recorded, Ok(())).await?;
+        self.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
         let (sender, receiver) = channel(EXPORT_CHUNKS_MAX);
         let last = sender.clone();
         let (begin, begun) = oneshot::channel();
@@ -411,10 +407,8 @@ impl Node {
         read: impl FnOnce(&Node, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let workspace = self.workspace(caller.workspace)?;
-        let recorded = self.begin_read(caller, &workspace, action)?;
-        let trail = recorded.as_ref().map(RecordedRead::trail);
-        let answer = self.read_in_pool(caller, bytes_max, trail, read).await;
-        self.end_read(recorded, answer).await
+        let read = |trail| self.read_in_pool(caller, bytes_max, trail, read);
+        self.recorded_read(caller, &workspace, action, read).await
     }
 
     /// Runs a read on the thread of its request. `None` if it is too large, or needs the disk.

@@ -24,7 +24,7 @@ use prometheus::IntGauge;
 
 pub(crate) use indexing::Indexing;
 
-use crate::audit::RecordedRead;
+use crate::audit::Trail;
 use crate::clock::now;
 use crate::privacy::Disclosure;
 use crate::{Action, Caller, Error, Node, ReadGuarantee};
@@ -43,25 +43,23 @@ impl Node {
         let workspace = self.workspace(caller.workspace)?;
         self.check_lookup_quota(&workspace, 1)?;
         let visibility = Disclosure::to(caller, &workspace)?.visibility()?;
-        let recorded = self.begin_read(caller, &workspace, Action::Search)?;
-        let trail = recorded.as_ref().map(RecordedRead::trail);
-        let node = Arc::clone(self);
+        let (node, searched) = (Arc::clone(self), Arc::clone(&workspace));
         // The read stays in its thread until it ends. It is short, and its memory is bounded.
-        let search = move |_| {
+        let search = move |trail: Option<Trail>| {
             // The position first: the search then includes at least that.
             let position = node.indexed_position();
-            let (_, serving) = node.serving(&workspace)?;
+            let (_, serving) = node.serving(&searched)?;
             let names = &serving.rules.rules.names;
-            let searcher = node.search_index().searcher(workspace.id, visibility, names)?;
+            let searcher = node.search_index().searcher(searched.id, visibility, names)?;
             let found = searcher.search(&request, now())?;
             if let Some(trail) = trail {
                 let ids = found.customers.iter().map(|customer| customer.id.clone());
-                ids.for_each(|id| trail.note_key(&workspace, &ProfileKey::Profile(id)));
+                ids.for_each(|id| trail.note_key(&searched, &ProfileKey::Profile(id)));
             }
             Ok(SearchBody { position, ..found })
         };
-        let answer = self.reads().run(caller.workspace, search).await;
-        self.end_read(recorded, answer).await
+        let read = |trail| self.reads().run(caller.workspace, move |_| search(trail));
+        self.recorded_read(caller, &workspace, Action::Search, read).await
     }
 
     /// Waits until searches on this node give the guarantee too. Call it after
