@@ -21,6 +21,7 @@
 //! A test that draws random numbers prints its seed first and reads it from the environment, so
 //! that a failure can be repeated.
 
+mod address;
 mod agent;
 mod certificates;
 mod clients;
@@ -36,6 +37,7 @@ mod skip;
 pub mod stream;
 mod table;
 
+pub use address::free_address;
 pub use agent::AgentClient;
 pub use certificates::{CLUSTER, certificate, client_builder, write_certificate};
 pub use clients::{

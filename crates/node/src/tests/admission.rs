@@ -1,13 +1,12 @@
 //! A node joins a cluster over TLS with its one-time token. Everyone else is refused.
 
-use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::sync::Arc;
 
 use acquaint_api::cluster::{AdmissionBody, AdmitBody};
 use acquaint_consensus::NodeId;
 use acquaint_storage::row::PeerProofRow;
-use acquaint_testing::certificate;
+use acquaint_testing::{certificate, free_address};
 use tempfile::TempDir;
 
 use super::support::{config, until};
@@ -15,10 +14,6 @@ use crate::admin::admission::AdmittedNode;
 use crate::config::TlsConfig;
 use crate::machine::peer_proof::proof_of;
 use crate::{Config, Node, UnjoinedNode};
-
-fn free_address() -> SocketAddr {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
-}
 
 /// The configuration of a node with a certificate of this name.
 fn with_certificate(directory: &Path, name: &str) -> Config {

@@ -1,6 +1,5 @@
 //! A cluster of three nodes in this process, for promises that hold on every node.
 
-use std::net::TcpListener;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -8,6 +7,7 @@ use std::time::{Duration, Instant};
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::AdmitBody;
 use acquaint_storage::command::COMMANDS;
+use acquaint_testing::free_address;
 use tempfile::TempDir;
 
 use super::support::config;
@@ -83,8 +83,7 @@ impl Cluster {
 
 /// The configuration of a node in a cluster, with an address of its own.
 pub(super) fn member_config(directory: &Path, anchors_groups: u16) -> Config {
-    let free = TcpListener::bind("127.0.0.1:0").unwrap();
-    let address = free.local_addr().unwrap().to_string();
+    let address = free_address().to_string();
     let mut config = config(directory, anchors_groups);
     config.cluster.http_address = format!("http://{address}");
     config.cluster.peer_address.clone_from(&address);

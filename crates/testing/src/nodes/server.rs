@@ -7,7 +7,7 @@
 //! - Only this process is signalled. Dropping the server kills it.
 
 use std::fs::{File, OpenOptions};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -16,6 +16,7 @@ use tempfile::TempDir;
 
 use super::configuration::{Files, ServerOptions, TOKEN, configuration};
 use crate::certificates::{certificate, client_builder};
+use crate::free_address;
 
 const READY_WITHIN: Duration = Duration::from_secs(60);
 const STOPPED_WITHIN: Duration = Duration::from_secs(30);
@@ -40,7 +41,7 @@ impl Host {
     /// that and the test fails.
     pub fn loopback() -> Self {
         Self {
-            address: SocketAddr::from(([127, 0, 0, 1], free_port())),
+            address: free_address(),
             peer_address: None,
             namespace: None,
             tls: false,
@@ -50,10 +51,7 @@ impl Host {
 
     /// The same, with a peer port for other nodes.
     pub fn loopback_with_peers() -> Self {
-        Self {
-            peer_address: Some(SocketAddr::from(([127, 0, 0, 1], free_port()))),
-            ..Self::loopback()
-        }
+        Self { peer_address: Some(free_address()), ..Self::loopback() }
     }
 }
 
@@ -155,7 +153,7 @@ impl Server {
             if begun.elapsed() > READY_WITHIN {
                 let log = self.log();
                 return Err(format!(
-                    "the server did not response at {path} within {READY_WITHIN:?}:\n{log}"
+                    "the server did not respond at {path} within {READY_WITHIN:?}:\n{log}"
                 ));
             }
             tokio::time::sleep(Duration::from_millis(10)).await;
@@ -402,11 +400,6 @@ impl Drop for Server {
     fn drop(&mut self) {
         self.kill_nine();
     }
-}
-
-fn free_port() -> u16 {
-    let listener = TcpListener::bind("127.0.0.1:0").expect("loopback has a free port");
-    listener.local_addr().expect("a bound socket has an address").port()
 }
 
 fn duplicate(file: &File) -> File {
