@@ -93,20 +93,29 @@ struct Waiting {
 
 /// The right to propose. When it ends, for whatever reason, a new task proposes the queued
 /// messages.
-struct Turn(Gather);
+struct Turn {
+    gather: Gather,
+    /// False until its task runs. A runtime that shuts down drops new tasks at once.
+    has_begun: bool,
+}
 
 impl Drop for Turn {
     fn drop(&mut self) {
-        if !self.0.shared.is_done() {
-            tokio::spawn(Self(self.0.clone()).drain());
+        let shared = &self.gather.shared;
+        if !self.has_begun {
+            // A further task would be dropped, too. The queued requests fail as unavailable.
+            *shared.queue.lock() = Queue::default();
+        } else if !shared.is_done() {
+            tokio::spawn(Self { gather: self.gather.clone(), has_begun: false }.drain());
         }
     }
 }
 
 impl Turn {
     /// Proposes queued messages until none are left.
-    async fn drain(self) {
-        let shared = &self.0.shared;
+    async fn drain(mut self) {
+        self.has_begun = true;
+        let shared = &self.gather.shared;
         loop {
             let next = shared.next();
             if next.is_empty() {
@@ -161,7 +170,7 @@ impl Gather {
         };
         match waiting {
             Err(batch) => {
-                let _turn = Turn(self.clone());
+                let _turn = Turn { gather: self.clone(), has_begun: true };
                 self.shared.propose(batch.messages).await
             }
             Ok(answered) => match answered.await {

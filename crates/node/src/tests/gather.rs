@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_api::tracking::VerdictKind;
+use futures::FutureExt;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
@@ -71,5 +72,27 @@ async fn a_request_that_gives_up_stops_nobody() {
         given_up.iter().for_each(tokio::task::JoinHandle::abort);
         ingest(&node, &[track(&format!("m-{round}"), "u", "Seen")]).await;
     }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_threads_for_requests_can_end_while_messages_are_queued() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    let requests = ["one", "two", "three"].map(|id| [track(id, "u", "Seen")]);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    {
+        let handle = runtime.handle().clone();
+        let _entered = handle.enter();
+        // The first request has the turn, and the others are queued.
+        let mut all = Box::pin(join_all(requests.iter().map(|request| ingest(&node, request))));
+        assert!(all.as_mut().now_or_never().is_none());
+        runtime.shutdown_background();
+    }
+
+    for request in &requests {
+        ingest(&node, request).await;
+    }
+    assert_eq!(lookup(&node, "user_id:u").await.unwrap().events.unwrap()["Seen"], 3);
     node.shutdown().await;
 }
