@@ -58,7 +58,9 @@ pub(crate) trait Worker: Send + 'static {
 
     /// Logs the first of several errors in a row.
     fn log(&self, error: &Error) {
-        tracing::warn!(worker = %self.name(), %error, "background work failed; trying again");
+        let cause = std::error::Error::source(error).map(tracing::field::display);
+        let worker = self.name();
+        tracing::warn!(%worker, %error, cause, "background work failed; trying again");
     }
 }
 
