@@ -1,9 +1,10 @@
-//! A disk that neither completes a write nor fails it.
+//! A disk that neither completes a write nor fails it, and the exit after a fatal error.
 //!
 //! - The node gives up its leaderships within a bound, says so, and acknowledges nothing. The
 //!   others go on.
 //! - Every request gets a response meanwhile.
 //! - It continues when the disk responds, and stops if it does not for long.
+//! - A node that stops has exit code 6, also with requests in progress.
 
 #![cfg(target_os = "linux")]
 #![allow(clippy::unwrap_used)]
@@ -24,6 +25,8 @@ const CHECKED_WITHIN: Duration = Duration::from_secs(2);
 const WRITTEN_WITHIN: Duration = Duration::from_secs(30);
 /// A pause after which a node would probe the free disk space again.
 const IDLE: Duration = Duration::from_millis(500);
+/// The fatal errors in the test of the exit code.
+const EXITS: usize = 20;
 
 fn node(host: Host, exit_s: u64) -> PoweredServer {
     let mut host = host;
@@ -132,18 +135,49 @@ async fn the_node_stops() {
     .await;
     // The kernel ends a process only when its disk responds.
     node.disk.resume();
-    let begun = Instant::now();
-    let status = loop {
-        if let Some(status) = node.server.exit_status() {
-            break status;
-        }
-        assert!(begun.elapsed() < GIVEN_UP_WITHIN);
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    };
-    assert_eq!(status.code(), Some(6));
+    assert_fatal_exit(&mut node).await;
+}
+
+async fn assert_fatal_exit(node: &mut PoweredServer) {
+    wait_until("the exit", GIVEN_UP_WITHIN, async || node.server.exit_status().is_some()).await;
+    let status = node.server.exit_status().unwrap();
+    assert_eq!(status.code(), Some(6), "{status}\n{}", node.server.log());
 }
 
 #[test]
 fn a_node_whose_disk_hangs_for_long_stops() {
     isolated("a_node_whose_disk_hangs_for_long_stops", Isolation::Mounts, the_node_stops());
+}
+
+/// Sends batches of new customers until one fails.
+async fn load(url: String, client: usize) {
+    let http = reqwest::Client::new();
+    for batch in 0.. {
+        let message = |at| json!({"type": "page", "userId": format!("u-{client}-{batch}-{at}")});
+        let body = json!({"batch": (0..20).map(message).collect::<Vec<_>>()});
+        let sent = http.post(&url).bearer_auth(TOKEN).json(&body).send().await;
+        if !sent.is_ok_and(|response| response.status().is_success()) {
+            return;
+        }
+    }
+}
+
+async fn writes_fail_under_load() {
+    // The exit races with the other threads, so one round proves little.
+    for _ in 0..EXITS {
+        let mut node = node(Host::loopback(), 600);
+        node.server.restart().await;
+        for client in 0..8 {
+            tokio::spawn(load(node.server.url("/v1/batch"), client));
+        }
+        assert_eq!(track(&node, "before").await, 200);
+        node.disk.set_capacity(0);
+        assert_fatal_exit(&mut node).await;
+    }
+}
+
+#[test]
+fn a_fatal_error_under_load_has_its_exit_code() {
+    let name = "a_fatal_error_under_load_has_its_exit_code";
+    isolated(name, Isolation::Mounts, writes_fail_under_load());
 }

@@ -1,12 +1,14 @@
-//! A node with a full disk, or with a damaged store.
+//! A node with a full disk, with a damaged store, or with a signal during its start.
 //!
 //! - Below the watermark of free space, writes are refused with `disk_low` and reads continue.
 //!   Writes continue once there is space again.
 //! - A node never serves a damaged store as if it were complete: it exits with an error that names
 //!   the store, or its responses are the same as before the damage.
+//! - SIGTERM ends a node with exit code 0 at any moment of its start.
 
 #![allow(clippy::unwrap_used)]
 
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -56,6 +58,34 @@ async fn a_full_disk_refuses_writes_and_serves_reads() {
     assert!(before == server.export().await, "nothing of the refused message is left");
     let one = [json!({"type": "track", "userId": "u-new", "event": "Taken"})];
     assert_eq!(import(&server, &one, BY_100).await, ["accepted"]);
+    server.assert_no_panic();
+}
+
+#[tokio::test]
+async fn a_node_can_be_stopped_while_it_starts() {
+    const ROUNDS: u32 = 60;
+    let mut server = Server::start(&ServerOptions::default()).await;
+    import(&server, &messages(), BY_100).await;
+    let before = server.export().await;
+    assert!(server.stop().await.success(), "{}", server.log());
+    let begun = Instant::now();
+    server.restart().await;
+    let start = begun.elapsed();
+    assert!(server.stop().await.success(), "{}", server.log());
+
+    for round in 0..ROUNDS {
+        server.spawn();
+        // The node binds its address before it opens the store.
+        while TcpStream::connect(server.address()).is_err() {
+            assert!(server.is_running(), "{}", server.log());
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+        tokio::time::sleep(start * round / ROUNDS).await;
+        let status = server.stop().await;
+        assert!(status.success(), "round {round}: {status}\n{}", server.log());
+    }
+    server.restart().await;
+    assert!(before == server.export().await, "the messages are unchanged");
     server.assert_no_panic();
 }
 

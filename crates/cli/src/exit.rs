@@ -53,6 +53,14 @@ impl Exit {
         }
     }
 
+    /// Ends the process with this code, while other threads may still use the store.
+    ///
+    /// An ordinary exit destroys the static objects of RocksDB. A thread that uses them afterwards
+    /// aborts the process.
+    pub fn now(self) -> ! {
+        signal_hook::low_level::exit(self.number().into())
+    }
+
     /// The exit code of an error, by its type.
     pub(crate) fn of(error: &anyhow::Error) -> Self {
         let broken_pipe = error

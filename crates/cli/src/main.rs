@@ -14,6 +14,10 @@ fn main() -> ExitCode {
     match runtime {
         Ok(runtime) => {
             let exit = runtime.block_on(acquaint_cli::run(arguments));
+            if exit == acquaint_cli::Exit::Node {
+                // The node was not shut down.
+                exit.now();
+            }
             // A thread that is blocked on standard input must not delay the exit.
             runtime.shutdown_background();
             exit.into()

@@ -57,8 +57,8 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         let key = key.to_owned();
         Some(Override { key, value })
     });
-    // The signal ends a process without a handler. One that arrives during the start waits.
-    let hangups = signal(SignalKind::hangup())?;
+    // A signal ends a process without a handler. One that arrives during the start waits.
+    let (hangups, stop) = (signal(SignalKind::hangup())?, stopped());
     let sources = arguments.source.layers(flags.collect());
     let (config, settings) = sources.load()?;
     log::start(&config.log.level, config.log.format == LogFormat::Json)?;
@@ -78,14 +78,14 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         None => None,
     };
     let _health = health.map(|listener| server.answer_health(listener)).transpose()?;
-    let running = server.run(listener, stopped());
+    let running = server.run(listener, stop);
     tokio::pin!(running);
     let node = tokio::select! {
         node = start(&config, &server, &url) => node?,
-        // Stopped before the node was ready.
+        // Stopped before the node was ready. Its store can be open, and recovers as after a crash.
         ended = &mut running => {
             ended?;
-            return Ok(Exit::Success);
+            Exit::Success.now()
         }
     };
     node.set_config_sources(sources, settings);
@@ -199,18 +199,19 @@ async fn until_it_ends(
     }
 }
 
-/// Completes at Ctrl-C or SIGTERM.
-pub(crate) async fn stopped() {
-    let (Ok(mut interrupted), Ok(mut terminated)) =
-        (signal(SignalKind::interrupt()), signal(SignalKind::terminate()))
-    else {
-        tracing::error!("cannot handle signals: end the process with kill");
-        return std::future::pending().await;
-    };
-    tokio::select! {
-        _ = interrupted.recv() => {}
-        _ = terminated.recv() => {}
+/// Completes at the first Ctrl-C or SIGTERM after this call.
+pub(crate) fn stopped() -> impl Future<Output = ()> {
+    let signals = (signal(SignalKind::interrupt()), signal(SignalKind::terminate()));
+    async move {
+        let (Ok(mut interrupted), Ok(mut terminated)) = signals else {
+            tracing::error!("cannot handle signals: end the process with kill");
+            return std::future::pending().await;
+        };
+        tokio::select! {
+            _ = interrupted.recv() => {}
+            _ = terminated.recv() => {}
+        }
+        supervisor::notify("STOPPING=1");
+        tracing::info!("stopping: finishing requests in flight");
     }
-    supervisor::notify("STOPPING=1");
-    tracing::info!("stopping: finishing requests in flight");
 }
