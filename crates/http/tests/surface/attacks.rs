@@ -134,7 +134,6 @@ async fn a_public_key_harms_no_customer() {
     let path = format!("/v1/explain?a=user_id:evil&b=email:{}", CUSTOMERS[0].1);
     let explained = surface.get(&path).await;
     assert!(explained.text.contains("public_source"), "{explained:?}");
-    surface.node.shutdown().await;
 }
 
 /// The attacker guesses the id of a backend's order, and sends it first.
@@ -152,5 +151,4 @@ async fn a_public_message_swallows_no_order() {
     let profile = surface.get("/v1/profiles/user_id:ada").await.json();
     assert_eq!(profile["orders"]["EUR"]["orders"], 1, "{profile}");
     assert_eq!(profile["orders"]["EUR"]["revenue"], "50.00", "{profile}");
-    surface.node.shutdown().await;
 }

@@ -22,22 +22,27 @@ mod profiles;
 mod purposes;
 mod reading;
 mod review;
+mod running_node;
 mod server;
 mod service;
 mod tls;
 mod tracking;
 
+use std::future::pending;
+use std::net::SocketAddr;
 use std::sync::Arc;
 
-use acquaint_http::{Options, router};
-use acquaint_node::{Config, Node};
+use acquaint_http::{Options, router, serve};
+use acquaint_node::Node;
 use axum::Router;
 use axum::body::Body;
 use axum::http::{HeaderMap, Request, StatusCode};
 use http_body_util::BodyExt;
 use serde_json::Value;
-use tempfile::TempDir;
+use tokio::net::TcpListener;
 use tower::ServiceExt;
+
+use running_node::RunningNode;
 
 const KEYS: &str = r#"
 [[workspace]]
@@ -68,7 +73,8 @@ const READER: &str = "Bearer token-that-reads";
 struct Surface {
     node: Arc<Node>,
     router: Router,
-    _dir: TempDir,
+    /// The last field, because its end waits for all other references to the node.
+    running: RunningNode,
 }
 
 /// A complete response.
@@ -85,15 +91,18 @@ impl Surface {
     }
 
     async fn with(keys: &str, options: Options) -> Self {
-        let dir = tempfile::tempdir().unwrap();
-        let mut config: Config = toml::from_str(keys).unwrap();
-        config.data_dir = dir.path().to_owned();
-        config.anchors_groups = 2;
-        config.disk_free_bytes_min = 64 << 20;
-        config.cache_bytes = 8 << 20;
-        let node = Node::open(config).await.unwrap();
+        let running = RunningNode::open(keys).await;
+        let node = Arc::clone(&running.node);
         let router = router(Arc::clone(&node), options).unwrap();
-        Self { node, router, _dir: dir }
+        Self { node, router, running }
+    }
+
+    /// Serves the node on a socket, until this value is dropped.
+    async fn listen(&self, options: Options) -> SocketAddr {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        self.running.spawn(serve(Arc::clone(&self.node), options, listener, pending::<()>()));
+        address
     }
 
     async fn send(&self, request: Request<Body>) -> Answer {

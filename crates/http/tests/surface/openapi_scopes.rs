@@ -4,13 +4,11 @@
 //! server error, and each has a status, a content type and a body that the document describes.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
-use acquaint_http::{Options, serve};
+use acquaint_http::Options;
 use acquaint_node::config::Scope;
 use acquaint_testing::repository;
 use serde_json::Value;
-use tokio::net::TcpListener;
 
 use crate::examples::load_demo_customer;
 use crate::openapi_tools::{tools, try_run};
@@ -74,10 +72,7 @@ async fn every_answer_is_documented() {
     let surface = Surface::with(&keys(), Options::default()).await;
     load_demo_customer(&surface, BASIC).await;
     let document = surface.get("/openapi.json").await.json();
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}/openapi.json", listener.local_addr().unwrap());
-    let node = Arc::clone(&surface.node);
-    tokio::spawn(serve(node, Options::default(), listener, std::future::pending::<()>()));
+    let url = format!("http://{}/openapi.json", surface.listen(Options::default()).await);
 
     let program = tools.join("schemathesis/bin/schemathesis");
     let config = repository().join("tests/openapi/schemathesis.toml");
@@ -89,7 +84,7 @@ async fn every_answer_is_documented() {
             arguments.extend(["--header", &header]);
         }
         arguments.extend(operations.iter().flat_map(|id| ["--include-operation-id", *id]));
-        let output = try_run(&program, surface._dir.path(), &arguments).await;
+        let output = try_run(&program, surface.running.directory.path(), &arguments).await;
         let output = output.unwrap_or_else(|output| panic!("{output}"));
         let cases = output.lines().find(|line| line.contains(" generated")).unwrap_or("none");
         println!("{caller}: {}", cases.trim());

@@ -4,12 +4,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::sync::Arc;
 
-use acquaint_http::{Options, serve};
+use acquaint_http::Options;
 use acquaint_testing::{repository, skip};
 use serde_json::Value;
-use tokio::net::TcpListener;
 use tokio::process::Command;
 
 use crate::Surface;
@@ -90,10 +88,7 @@ async fn every_operation_can_be_executed_on_the_page() {
     };
     let surface = Surface::with("", Options::default()).await;
     load_demo_customer(&surface, "").await;
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}/docs/", listener.local_addr().unwrap());
-    let node = Arc::clone(&surface.node);
-    tokio::spawn(serve(node, Options::default(), listener, std::future::pending::<()>()));
+    let url = format!("http://{}/docs/", surface.listen(Options::default()).await);
 
     let script = repository().join("tests/openapi/execute.cjs");
     let arguments = [script.to_str().unwrap(), tools.to_str().unwrap(), chromium, &url];

@@ -3,27 +3,17 @@
 use std::io::{Read, Write};
 use std::iter::zip;
 use std::net::{SocketAddr, TcpStream};
-use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use acquaint_http::{Options, serve};
+use acquaint_http::Options;
 use serde_json::json;
-use tokio::net::TcpListener;
 
 use crate::{KEYS, Surface, TOKEN};
 
 /// `browser-write-key:` in base64.
 const PUBLIC: &str = "Basic YnJvd3Nlci13cml0ZS1rZXk6";
 const PATIENCE: Duration = Duration::from_secs(10);
-
-/// A server on a socket. It ends with the test.
-async fn serving(surface: &Surface, options: Options) -> SocketAddr {
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap();
-    tokio::spawn(serve(Arc::clone(&surface.node), options, listener, std::future::pending::<()>()));
-    address
-}
 
 /// Sends bytes over a new connection.
 fn begin(address: SocketAddr, text: &str) -> TcpStream {
@@ -65,7 +55,7 @@ async fn slow_bodies_hold_no_permits() {
         body_bytes_in_flight_max: 600_000,
         ..Options::default()
     };
-    let address = serving(&surface, options).await;
+    let address = surface.listen(options).await;
     beside(move || {
         let mut slow = Vec::new();
         for authorization in ["none", PUBLIC, TOKEN] {
@@ -86,7 +76,7 @@ async fn slow_bodies_hold_no_permits() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_read_is_authenticated_before_its_body_arrives() {
     let surface = Surface::open().await;
-    let address = serving(&surface, Options::default()).await;
+    let address = surface.listen(Options::default()).await;
     beside(move || {
         let began = Instant::now();
         let answer = begin(address, &post("/v1/profiles/lookup", "Bearer wrong", 900_000, "{"));
@@ -100,7 +90,7 @@ async fn a_read_is_authenticated_before_its_body_arrives() {
 async fn idle_connections_make_room_and_those_of_callers_with_a_token_stay() {
     let surface = Surface::open().await;
     let options = Options { connections_max: 8, ..Options::default() };
-    let address = serving(&surface, options).await;
+    let address = surface.listen(options).await;
     beside(move || {
         let request = get("/v1/facts", TOKEN);
         let mut known = begin(address, &request);
@@ -125,7 +115,7 @@ async fn a_burst_within_the_limit_closes_no_connection_before_its_request() {
     const CONNECTIONS: usize = 32;
     let surface = Surface::open().await;
     let options = Options { connections_max: CONNECTIONS, ..Options::default() };
-    let address = serving(&surface, options).await;
+    let address = surface.listen(options).await;
     beside(move || {
         let burst: Vec<TcpStream> = (0..CONNECTIONS).map(|_| begin(address, "")).collect();
         // Connections are accepted in order, so this response follows the whole burst.
@@ -151,7 +141,7 @@ async fn health_checks_respond_at_once_while_large_reads_fill_the_node() {
         let batch: Vec<_> = (0..15).map(message).collect();
         assert_eq!(surface.track("/v1/batch", &json!({ "batch": batch })).await.status, 200);
     }
-    let address = serving(&surface, Options::default()).await;
+    let address = surface.listen(Options::default()).await;
     beside(move || {
         let body = json!({"keys": vec!["user_id:u"; 50], "interactions": 100}).to_string();
         let lookup = post("/v1/profiles/lookup", TOKEN, body.len(), &body);

@@ -19,7 +19,8 @@ async fn a_shutdown_has_a_time_limit() {
     let shutdown = async {
         let _ = stopped.await;
     };
-    let server = tokio::spawn(serve(Arc::clone(&surface.node), options, listener, shutdown));
+    let server =
+        surface.running.spawn(serve(Arc::clone(&surface.node), options, listener, shutdown));
     let mut connection = TcpStream::connect(address).await.unwrap();
     connection
         .write_all(b"GET /health/live HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n")
@@ -60,16 +61,13 @@ async fn ask(connection: &mut TcpStream) -> String {
 #[tokio::test]
 async fn connections_have_limits() {
     let surface = Surface::open().await;
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap();
     let options = Options {
         connections_max: 1,
         head_time_max: Duration::from_millis(300),
         idle_time_max: Duration::from_millis(600),
         ..Options::default()
     };
-    let node = Arc::clone(&surface.node);
-    let server = tokio::spawn(serve(node, options, listener, std::future::pending::<()>()));
+    let address = surface.listen(options).await;
     // No data, an incomplete request, and the start of an HTTP/2 preface.
     for beginning in ["", "POST /v1/batch HTTP/1.1\r\nhost:", "PRI * HTT"] {
         let mut connection = TcpStream::connect(address).await.unwrap();
@@ -80,5 +78,4 @@ async fn connections_have_limits() {
     let mut first = TcpStream::connect(address).await.unwrap();
     assert!(ask(&mut first).await.starts_with("HTTP/1.1 200"));
     assert!(is_closed(&mut first).await);
-    server.abort();
 }

@@ -11,11 +11,10 @@ use acquaint_api::profiles::{
 };
 use acquaint_api::{NdjsonStream, ReadOptions, Service, ServiceError};
 use acquaint_client::Client;
-use acquaint_http::{Options, serve};
+use acquaint_http::Options;
 use acquaint_node::NodeService;
 use futures::TryStreamExt;
 use serde::Serialize;
-use tokio::net::TcpListener;
 
 use crate::Surface;
 use crate::profiles::with_ada;
@@ -28,10 +27,7 @@ pub(crate) fn in_process(surface: &Surface, token: &str) -> NodeService {
 
 /// The same service over HTTP.
 pub(crate) async fn over_http(surface: &Surface, token: &str) -> Client {
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = format!("http://{}", listener.local_addr().unwrap());
-    let node = Arc::clone(&surface.node);
-    tokio::spawn(serve(node, Options::default(), listener, std::future::pending::<()>()));
+    let address = format!("http://{}", surface.listen(Options::default()).await);
     Client::new(&address).unwrap().with_token(Some(token.to_owned()))
 }
 

@@ -35,7 +35,7 @@ async fn serve(require_client: bool) -> Served {
     let api = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let health = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let addresses = (api.local_addr().unwrap(), health.local_addr().unwrap());
-    tokio::spawn(async move {
+    surface.running.spawn(async move {
         let _health = server.answer_health(health).unwrap();
         server.run(api, std::future::pending()).await
     });
