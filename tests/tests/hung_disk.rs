@@ -2,7 +2,7 @@
 //!
 //! - The node gives up its leaderships within a bound, says so, and acknowledges nothing. The
 //!   others go on.
-//! - Every request gets a response meanwhile.
+//! - Health checks and writes with a token get a response meanwhile.
 //! - It continues when the disk responds, and stops if it does not for long.
 //! - A node that stops has exit code 6, also with requests in progress.
 

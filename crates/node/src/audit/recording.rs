@@ -67,7 +67,7 @@ impl Node {
         answer
     }
 
-    /// The same for a read that names no customer in its answer.
+    /// Runs a read that needs no trail, and records it if it is sampled.
     pub async fn audited_read<T>(
         &self,
         caller: &Caller,

@@ -37,8 +37,7 @@ pub struct Host {
 }
 
 impl Host {
-    /// A free loopback port. If another process takes it before the server does, the server reports
-    /// that and the test fails.
+    /// A reserved port on loopback: see [`free_address`].
     pub fn loopback() -> Self {
         Self {
             address: free_address(),
