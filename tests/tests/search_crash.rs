@@ -1,6 +1,10 @@
-//! A node that is killed while it indexes has the same search index as one that builds it anew.
+//! A node that crashes while it indexes has the same search index as one that builds it anew.
 //!
-//! `ACQUAINT_TEST_KILLS` is the number of kills, `ACQUAINT_TEST_SEED` that of a run to repeat.
+//! - Kills come at random times under load.
+//! - Power cuts come after a random number of calls of an indexer that works alone, so they reach
+//!   every step of a commit.
+//!
+//! `ACQUAINT_TEST_KILLS` is the number of crashes, `ACQUAINT_TEST_SEED` that of a run to repeat.
 
 #![allow(clippy::unwrap_used)]
 
@@ -14,6 +18,7 @@ use serde_json::{Value, json};
 
 const KILLS: u64 = 8;
 const USERS: u32 = 60;
+const BATCH: u64 = 20;
 const WITHIN: Duration = Duration::from_secs(60);
 
 /// A message that changes a customer, or joins two.
@@ -25,6 +30,15 @@ fn message(number: u64, random: &mut ChaCha8Rng) -> Value {
         message["anonymousId"] = format!("browser-{}", random.random_range(0..USERS)).into();
     }
     message
+}
+
+/// Sends the messages after `number`, and advances it.
+async fn send_batch(server: &Server, number: &mut u64, random: &mut ChaCha8Rng) {
+    let batch: Vec<Value> = (1..=BATCH).map(|at| message(*number + at, random)).collect();
+    *number += BATCH;
+    let request = server.http().post(server.url("/v1/batch")).json(&json!({"batch": batch}));
+    let sent = request.basic_auth(WRITE_KEY_SERVER, Some("")).send().await.unwrap();
+    assert_eq!(sent.status(), 200);
 }
 
 /// Every customer as a search returns it, by id.
@@ -64,26 +78,61 @@ async fn an_index_survives_kills() {
     for _ in 0..number_from("ACQUAINT_TEST_KILLS").unwrap_or(KILLS) {
         let end = Instant::now() + Duration::from_millis(random.random_range(100..700));
         while Instant::now() < end {
-            let batch: Vec<Value> = (0..20)
-                .map(|_| {
-                    number += 1;
-                    message(number, &mut random)
-                })
-                .collect();
-            let request =
-                server.http().post(server.url("/v1/batch")).json(&json!({"batch": batch}));
-            let sent = request.basic_auth(WRITE_KEY_SERVER, Some("")).send().await.unwrap();
-            assert_eq!(sent.status(), 200);
+            send_batch(&server, &mut number, &mut random).await;
         }
         server.kill_nine();
         server.restart().await;
     }
-    let indexed = all(&server).await;
+    assert_equals_new_index(&mut server, seed).await;
+}
+
+#[cfg(target_os = "linux")]
+mod power_cuts {
+    use acquaint_power_loss::DiskOptions;
+    use acquaint_testing::{Host, Isolation, PoweredServer, isolated};
+
+    use super::*;
+
+    const CUTS: u64 = 20;
+    /// About the number of changing calls of a commit.
+    const CALLS_MAX: u64 = 150;
+    /// Longer than the pause of the indexer before a step.
+    const CUT_WITHIN: Duration = Duration::from_secs(1);
+
+    async fn survive(seed: u64) {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        let disk = DiskOptions { seed, ..DiskOptions::default() };
+        let mut node = PoweredServer::prepare(Host::loopback(), &ServerOptions::default(), &disk);
+        node.server.restart().await;
+        let mut number = 0;
+        for _ in 0..number_from("ACQUAINT_TEST_KILLS").unwrap_or(CUTS) {
+            // The update after a crash is the interrupted one, with no later message in it.
+            all(&node.server).await;
+            send_batch(&node.server, &mut number, &mut random).await;
+            node.disk.power_off_after(random.random_range(0..CALLS_MAX));
+            node.power_is_off_within(CUT_WITHIN).await;
+            node.power_off();
+            node.server.restart().await;
+        }
+        let log = node.server.log();
+        assert!(!log.contains("the search index is damaged"), "seed {seed}:\n{log}");
+        assert_equals_new_index(&mut node.server, seed).await;
+    }
+
+    #[test]
+    fn an_index_survives_them() {
+        let name = "power_cuts::an_index_survives_them";
+        isolated(name, Isolation::Mounts, survive(seed_from("ACQUAINT_TEST_SEED")));
+    }
+}
+
+async fn assert_equals_new_index(server: &mut Server, seed: u64) {
+    let indexed = all(server).await;
     assert!(indexed.len() >= 50, "{} customers", indexed.len());
     server.stop().await;
     std::fs::remove_dir_all(server.data_dir().join("search")).unwrap();
     server.restart().await;
-    let built = all(&server).await;
+    let built = all(server).await;
     for (id, customer) in &built {
         assert_eq!(indexed.get(id), Some(customer), "seed {seed}: {id}");
     }

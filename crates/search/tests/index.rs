@@ -118,6 +118,49 @@ fn a_restart_continues_at_the_cursor() {
     assert_eq!(std::fs::read_dir(directory.path()).unwrap().count(), 1, "old ones are deleted");
 }
 
+/// Leaves the files as a crash does that happens before the last step of a commit: all new files
+/// are written, and no old one is deleted or replaced.
+fn crash_during(directory: &Path, changes: Update) {
+    let files = std::fs::read_dir(directory.join("1")).unwrap().map(|file| file.unwrap().path());
+    let before: Vec<_> = files.map(|path| (std::fs::read(&path).unwrap(), path)).collect();
+    open(directory).update(changes).unwrap();
+    for (bytes, path) in before {
+        if path.ends_with("meta.json") || !path.exists() {
+            std::fs::write(path, bytes).unwrap();
+        }
+    }
+}
+
+#[test]
+fn an_update_can_be_repeated_after_a_crash_in_its_commit() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    index.begin_build().unwrap();
+    let first = vec![document(1, "Anna"), document(2, "Bruno"), document(3, "Carla")];
+    index.finish_build(update(first, b"")).unwrap();
+    drop(index);
+    let later =
+        ProfileDocument { last_seen: Some(Timestamp(86_400_000 * 9)), ..document(3, "Carla") };
+    let kinds: [(_, &[&str]); 4] = [
+        (update(vec![document(4, "Dora")], b"new"), &["Dora", "Carla", "Bruno", "Anna"]),
+        (update(vec![document(2, "Bert")], b"replaced"), &["Dora", "Carla", "Bert", "Anna"]),
+        (update(vec![later], b"amended"), &["Carla", "Dora", "Bert", "Anna"]),
+        (
+            Update { removed: vec![(WORKSPACE, id(1))], ..update(vec![], b"removed") },
+            &["Carla", "Dora", "Bert"],
+        ),
+    ];
+    for (changes, expected) in kinds {
+        let state = |index: &SearchIndex| (index.cursor().unwrap(), names(index, ""));
+        let before = state(&open(directory.path()));
+        crash_during(directory.path(), changes.clone());
+        let index = open(directory.path());
+        assert_eq!(state(&index), before);
+        index.update(changes).unwrap();
+        assert_eq!(names(&index, ""), expected);
+    }
+}
+
 #[test]
 fn a_damaged_index_is_built_again() {
     let directory = tempfile::tempdir().unwrap();

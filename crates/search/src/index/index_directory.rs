@@ -200,6 +200,9 @@ impl IndexDirectory {
 
     fn open_writer(&self) -> Result<Box<IndexWriter>, Error> {
         let writer: IndexWriter = self.index.writer_with_options(self.options.clone())?;
+        // A file of deletions is named after the number of its commit. An interrupted commit can
+        // leave one, and its repetition has the same number and cannot create the file again.
+        writer.garbage_collect_files().wait()?;
         // Tantivy 0.27 gives the first operation the number of the last commit. A merge takes a
         // deletion with that number for committed, and can lose it. This uses up the number.
         writer.run([])?;
