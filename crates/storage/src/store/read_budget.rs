@@ -60,9 +60,14 @@ impl Meter {
         }
     }
 
-    /// Applies the restriction to memory.
+    /// Whether reads are restricted to memory.
+    pub(crate) fn is_memory_only(&self) -> bool {
+        self.budget.as_ref().is_some_and(|budget| budget.memory_only)
+    }
+
+    /// Applies the restriction to memory. Batched reads ignore it.
     pub(crate) fn apply(&self, options: &mut ReadOptions) {
-        if self.budget.as_ref().is_some_and(|budget| budget.memory_only) {
+        if self.is_memory_only() {
             options.set_read_tier(ReadTier::BlockCache);
         }
     }

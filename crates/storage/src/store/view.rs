@@ -119,7 +119,8 @@ impl<'a> View<'a> {
         keys: &[Key],
         read: impl Fn(&[u8]) -> Result<T, Error>,
     ) -> Result<Vec<Option<T>>, Error> {
-        if keys.len() <= SINGLE_GETS_MAX {
+        // A batched read of RocksDB 11 fetches data blocks from the disk, whatever its read tier.
+        if keys.len() <= SINGLE_GETS_MAX || self.meter.is_memory_only() {
             return keys.iter().map(|key| self.get_bytes(key, &read)).collect();
         }
         let family = family(self.store.db(), DATA)?;
@@ -130,7 +131,6 @@ impl<'a> View<'a> {
         }
         let mut options = ReadOptions::default();
         options.set_snapshot(&self.snapshot);
-        self.meter.apply(&mut options);
         let mut rows = Vec::with_capacity(keys.len());
         let mut missing = Vec::new();
         for (place, key) in bytes.iter().enumerate() {
