@@ -273,7 +273,11 @@ impl Shared {
         }
         let bytes = batch.bytes() as u64;
         if let Err(error) = self.store.write_log(batch, sync) {
-            let reason = format!("cannot write the log: {error}");
+            let reason = match error {
+                // It names the operation itself.
+                acquaint_storage::Error::Engine { .. } => error.to_string(),
+                _ => format!("cannot write the log: {error}"),
+            };
             self.queue.lock().failed = Some(reason.clone());
             (self.report)(reason.clone());
             return Err(reason);

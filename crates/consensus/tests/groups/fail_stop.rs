@@ -26,7 +26,7 @@ async fn the_first_failed_write_stops_every_group() {
         store.fail_writes(true);
         fails(&node, 0).await;
         let reason = node.failed().await;
-        assert!(reason.contains("cannot write the log"), "{reason}");
+        assert_eq!(reason.matches("cannot write the log").count(), 1, "{reason}");
 
         store.fail_writes(false);
         for k in 0..3 {
