@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use acquaint_api::profiles::{DiskBody, GroupBody, HealthBody};
 use acquaint_consensus::runtime::Instant as _;
-use acquaint_storage::DiskSpace;
 use acquaint_transport::{PeerStatus, RefusalCode};
 
 use crate::{Error, Node};
@@ -58,18 +57,19 @@ impl Node {
         if self.is_stopping() {
             problems.push(STOPPING.to_owned());
         }
-        let no_space = DiskSpace { free_bytes: 0, free_bytes_min: 0, is_stale: true };
-        let space = space.unwrap_or(no_space);
-        if !space.is_enough() {
-            problems.push(low(space.free_bytes, space.free_bytes_min).to_string());
+        let (free_bytes, free_bytes_min) =
+            space.map_or((0, 0), |space| (space.free_bytes, space.free_bytes_min));
+        let is_low = space.is_some_and(|space| !space.is_enough());
+        if is_low {
+            problems.push(low(free_bytes, free_bytes_min).to_string());
         }
         HealthBody {
             ready: serves && !self.is_stopping(),
-            writable: serves && space.is_enough(),
+            writable: serves && !is_low,
             node_id: self.id().0,
             problems,
             groups,
-            disk: DiskBody { free_bytes: space.free_bytes, free_bytes_min: space.free_bytes_min },
+            disk: DiskBody { free_bytes, free_bytes_min },
         }
     }
 
