@@ -2,20 +2,24 @@
 //!
 //! - The node gives up its leaderships within a bound, says so, and acknowledges nothing. The
 //!   others go on.
-//! - Health checks and writes with a token get a response meanwhile.
+//! - Health checks and writes get a response meanwhile, also if they need rows from the disk.
 //! - It continues when the disk responds, and stops if it does not for long.
 //! - A node that stops has exit code 6, also with requests in progress.
 
 #![cfg(target_os = "linux")]
 #![allow(clippy::unwrap_used)]
 
+use std::ops::Range;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use acquaint_power_loss::DiskOptions;
 use acquaint_testing::{
-    Host, Isolation, PoweredServer, ServerOptions, TOKEN, assert_same_bytes, form_cluster, isolated,
+    Host, Isolation, PoweredServer, ServerOptions, TOKEN, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER,
+    assert_same_bytes, form_cluster, isolated,
 };
 use serde_json::{Value, json};
+use tokio::task::JoinHandle;
 
 /// The limit in the configuration, an election, and a margin for a busy machine.
 const GIVEN_UP_WITHIN: Duration = Duration::from_secs(20);
@@ -27,9 +31,10 @@ const WRITTEN_WITHIN: Duration = Duration::from_secs(30);
 const IDLE: Duration = Duration::from_millis(500);
 /// The fatal errors in the test of the exit code.
 const EXITS: usize = 20;
+/// The visitors in the store, whose rows fill many blocks.
+const VISITORS: usize = 2_000;
 
-fn node(host: Host, exit_s: u64) -> PoweredServer {
-    let mut host = host;
+fn node(mut host: Host, exit_s: u64) -> PoweredServer {
     for (key, value) in [("STALL_S_MAX", 1), ("STALL_EXIT_S", exit_s)] {
         host.environment.push((format!("ACQUAINT_DISK_{key}"), value.to_string()));
     }
@@ -119,6 +124,66 @@ fn a_node_whose_disk_hangs_gives_up_its_leaderships() {
     isolated(name, Isolation::Mounts, others_take_over());
 }
 
+/// Sends a page view of each visitor, and returns the status of the response.
+fn visit(node: &PoweredServer, key: &str, visitors: Range<usize>) -> JoinHandle<u16> {
+    let message = |visitor| json!({"type": "page", "anonymousId": format!("browser-{visitor}")});
+    let body = json!({"batch": visitors.map(message).collect::<Vec<_>>()});
+    let client = reqwest::Client::builder().timeout(WRITTEN_WITHIN).build().unwrap();
+    let sent =
+        client.post(node.server.url("/v1/batch")).basic_auth(key, Some("")).json(&body).send();
+    tokio::spawn(async move { sent.await.unwrap().status().as_u16() })
+}
+
+/// Opens all files, so that the kernel drops their cached pages.
+fn drop_cached_pages(path: &Path) {
+    // The node deletes files meanwhile.
+    for entry in std::fs::read_dir(path).into_iter().flatten().flatten() {
+        match entry.path().is_dir() {
+            true => drop_cached_pages(&entry.path()),
+            false => drop(std::fs::File::open(entry.path())),
+        }
+    }
+}
+
+async fn writes_need_the_disk() {
+    // The first rows that a write reads: those of its strands, of its backlog, of its quota.
+    for (key, workspace) in [
+        (WRITE_KEY_PUBLIC, ""),
+        (WRITE_KEY_SERVER, ""),
+        (WRITE_KEY_SERVER, "quotas.stored_bytes = 1_000_000_000"),
+    ] {
+        let mut node = node(Host::loopback(), 600);
+        node.server.restart().await;
+        for first in (0..VISITORS).step_by(100) {
+            assert_eq!(visit(&node, key, first..first + 100).await.unwrap(), 200);
+        }
+        node.server.stop().await;
+        let sections = "[ingest]\nwait_ms_max = 1000";
+        node.server.configure(&ServerOptions { sections, workspace, ..ServerOptions::default() });
+        node.server.restart().await;
+        drop_cached_pages(&node.server.data_dir());
+
+        node.disk.hang();
+        let firsts = (0..VISITORS).step_by(100);
+        let writes: Vec<_> = firsts.map(|first| visit(&node, key, first..first + 100)).collect();
+        let mut statuses = Vec::new();
+        for write in writes {
+            statuses.push(write.await);
+        }
+        // Before any panic: a process that waits for the disk cannot be killed.
+        node.disk.resume();
+        for status in statuses {
+            assert_eq!(status.unwrap(), 503, "{key} {workspace}");
+        }
+    }
+}
+
+#[test]
+fn a_write_that_needs_rows_from_a_hung_disk_gets_a_response() {
+    let name = "a_write_that_needs_rows_from_a_hung_disk_gets_a_response";
+    isolated(name, Isolation::Mounts, writes_need_the_disk());
+}
+
 async fn the_node_stops() {
     let mut node = node(Host::loopback(), 3);
     node.server.restart().await;
@@ -139,8 +204,7 @@ async fn the_node_stops() {
 }
 
 async fn assert_fatal_exit(node: &mut PoweredServer) {
-    wait_until("the exit", GIVEN_UP_WITHIN, async || node.server.exit_status().is_some()).await;
-    let status = node.server.exit_status().unwrap();
+    let status = node.server.wait_for_exit().await;
     assert_eq!(status.code(), Some(6), "{status}\n{}", node.server.log());
 }
 

@@ -48,24 +48,41 @@ impl Backlog {
         &self.outbox
     }
 
-    /// The number of rows after `delivered`, as far as they are counted.
+    /// The number of rows after `delivered`, as far as they are counted. It can read the disk.
     pub fn rows(&self, delivered: FeedPosition) -> Result<u64, Error> {
+        let after = self.counted.lock().subtract(delivered);
+        // Without the lock, so that other calls do not wait for the disk.
+        let positions = self.outbox.positions_after(after, SCAN_ROWS_MAX)?;
+        Ok(self.counted.lock().add_all(positions))
+    }
+
+    /// The same number. `None` if the rows to count are not in memory.
+    pub fn rows_in_memory(&self, delivered: FeedPosition) -> Option<u64> {
         let mut counted = self.counted.lock();
-        counted.subtract(delivered);
-        for position in self.outbox.positions_after(counted.last, SCAN_ROWS_MAX)? {
-            counted.add(position);
-        }
-        Ok(counted.rows)
+        let after = counted.subtract(delivered);
+        Some(counted.add_all(self.outbox.recent_positions_after(after, SCAN_ROWS_MAX)?))
     }
 }
 
 impl Counted {
-    fn subtract(&mut self, delivered: FeedPosition) {
+    /// Returns the position after which rows are not counted yet.
+    fn subtract(&mut self, delivered: FeedPosition) -> FeedPosition {
         while let Some(run) = self.runs.front().filter(|run| run.last <= delivered) {
             self.rows -= run.rows;
             self.runs.pop_front();
         }
         self.last = self.last.max(delivered);
+        self.last
+    }
+
+    /// Adds the rows that no other call has counted, and returns the number of all.
+    fn add_all(&mut self, positions: Vec<FeedPosition>) -> u64 {
+        for position in positions {
+            if position > self.last {
+                self.add(position);
+            }
+        }
+        self.rows
     }
 
     fn add(&mut self, position: FeedPosition) {
@@ -122,6 +139,22 @@ mod tests {
         assert_eq!(one.rows(position(1_100)).unwrap(), 0);
         // A new counter leaves out the rows that were delivered before.
         assert_eq!(backlog().rows(position(600)).unwrap(), 500);
+    }
+
+    #[test]
+    fn concurrent_calls_count_each_row_once() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
+        put(&store, 1..4_001);
+        for _ in 0..20 {
+            let backlog = Backlog::new(Outbox::new(store.clone(), GROUP));
+            assert_eq!(backlog.rows_in_memory(position(0)), None);
+            std::thread::scope(|threads| {
+                for _ in 0..4 {
+                    threads.spawn(|| assert_eq!(backlog.rows(position(0)).unwrap(), 4_000));
+                }
+            });
+        }
     }
 
     #[test]

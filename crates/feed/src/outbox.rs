@@ -78,6 +78,15 @@ impl Outbox {
         Ok(page)
     }
 
+    /// The positions of the next rows after `after`, if all of them are in memory.
+    pub(crate) fn recent_positions_after(
+        &self,
+        after: FeedPosition,
+        rows_max: usize,
+    ) -> Option<Vec<FeedPosition>> {
+        self.recent.positions(after, rows_max)
+    }
+
     /// The positions of the next rows after `after`.
     pub(crate) fn positions_after(
         &self,

@@ -109,7 +109,7 @@ impl Node {
             rates: ArcSwap::from_pointee(Rates::new(&config.ingest)),
             quota_rates: QuotaRates::new(),
             shares: Shares::default(),
-            source_counts: SourceCounts::new(replica.store.clone(), row.node),
+            source_counts: SourceCounts::default(),
             answers: AnswerCache::new(config.answers_bytes_max),
             reads: ReadPool::start(config.read.waiting_max).map_err(Error::Thread)?,
             search_index: directory::open(&config)?,

@@ -18,7 +18,7 @@ impl Node {
                 workspace.quotas;
             Ok::<_, Error>(WorkspaceBody {
                 name: workspace.name.clone(),
-                stored_bytes: stored_bytes(self.store(), self.slot_map(), workspace.id)?,
+                stored_bytes: stored_bytes(&self.store().view(), self.slot_map(), workspace.id)?,
                 quotas: QuotasBody { messages_per_second, lookups_per_second, stored_bytes: quota },
             })
         };

@@ -28,11 +28,13 @@ mod order_sources;
 pub(crate) mod quotas;
 mod rates;
 mod receipt;
+mod rows;
 mod server_orders;
 mod shares;
 mod source_counts;
 mod time;
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use acquaint_api::Position;
@@ -115,7 +117,7 @@ impl Node {
     ) -> Result<Report, Error> {
         self.check_space()?;
         let workspace = self.workspace(caller.workspace)?;
-        self.check_message_quotas(&workspace, messages.len())?;
+        self.check_message_quotas(&workspace, messages.len()).await?;
         self.check_messages(&workspace, caller, messages.len())?;
         if options.ack == Ack::Durable {
             self.check_evidence_age(&workspace)?;
@@ -139,8 +141,8 @@ impl Node {
         }
         let entries = entries.finish();
         let _in_progress = self.take_share(&workspace, &entries)?;
-        self.check_new_strands(&workspace, caller, &entries)?;
-        self.check_backlogs(&entries)?;
+        self.check_new_strands(&workspace, caller, &entries).await?;
+        self.check_backlogs(&entries).await?;
         let taken = async {
             self.see_server_order(&workspace, &entries).await?;
             self.take(workspace.id, entries, options).await
@@ -162,7 +164,7 @@ impl Node {
         }
         self.count(&verdicts, caller.label());
         let counts = source_counts::of_request(&verdicts, normalizer.received, caller.trust);
-        if let Err(error) = self.source_counts.add(workspace.id, normalizer.source, &counts) {
+        if let Err(error) = self.count_source(workspace.id, normalizer.source, &counts).await {
             // The messages are stored. Only their counts are lost.
             tracing::error!(%error, "cannot count the messages of a source");
         }
@@ -170,10 +172,17 @@ impl Node {
     }
 
     /// Rejects messages of a group whose outbox is full, because the identity group cannot keep up.
-    fn check_backlogs(&self, entries: &[Entry]) -> Result<(), Error> {
+    async fn check_backlogs(&self, entries: &[Entry]) -> Result<(), Error> {
         let rows_max = self.config().ingest.outbox_rows_max;
         for entry in entries {
-            let rows = self.replica().waiting_rows(entry.number)?;
+            let (backlog, delivered) = self.replica().backlog(entry.number)?;
+            let rows = match backlog.rows_in_memory(delivered) {
+                Some(rows) => rows,
+                None => {
+                    let backlog = Arc::clone(backlog);
+                    self.read_disk(move || Ok(backlog.rows(delivered)?)).await?
+                }
+            };
             if rows >= rows_max {
                 return Err(Error::Overloaded {
                     message: format!(

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::StoredBytesRow;
-use acquaint_storage::{GroupId, Key, Read, SlotMap, Store};
+use acquaint_storage::{Error as StorageError, GroupId, Key, Read, SlotMap};
 
 use super::limiter::Limiter;
 use crate::replica::workspaces::Workspace;
@@ -41,11 +41,10 @@ impl QuotaRates {
 
 /// The size of all interactions of a workspace.
 pub(crate) fn stored_bytes(
-    store: &Store,
+    view: &impl Read,
     slot_map: &SlotMap,
     workspace: WorkspaceId,
-) -> Result<u64, Error> {
-    let view = store.view();
+) -> Result<u64, StorageError> {
     let mut sum = 0_u64;
     for number in 0..slot_map.anchors_groups {
         let key = Key::StoredBytes { group: GroupId::Anchors(number), workspace };
@@ -57,14 +56,15 @@ pub(crate) fn stored_bytes(
 
 impl Node {
     /// Rejects messages of a workspace that has exceeded its rate or its size.
-    pub(super) fn check_message_quotas(
+    pub(super) async fn check_message_quotas(
         &self,
         workspace: &Workspace,
         messages: usize,
     ) -> Result<(), Error> {
         let quotas = &workspace.quotas;
         if quotas.stored_bytes > 0 {
-            let stored = stored_bytes(self.store(), self.slot_map(), workspace.id)?;
+            let (slot_map, id) = (*self.slot_map(), workspace.id);
+            let stored = self.read_rows(move |view| stored_bytes(view, &slot_map, id)).await?;
             if stored >= quotas.stored_bytes {
                 self.counters().count_quota_refusal(&workspace.name, STORED);
                 return Err(Error::StorageQuota {

@@ -47,6 +47,10 @@ impl Rates {
             strands_of_anchor: Limiter::new(config.anchor_new_strands_per_minute_max, MINUTE),
         }
     }
+
+    fn limit_strands(&self) -> bool {
+        self.strands_of_key.is_enabled() || self.strands_of_anchor.is_enabled()
+    }
 }
 
 impl Node {
@@ -74,21 +78,20 @@ impl Node {
 
     /// Rejects a request with a public key if the key, or one of the anchors, has exceeded its rate
     /// of new strands.
-    pub(super) fn check_new_strands(
+    pub(super) async fn check_new_strands(
         &self,
         workspace: &Workspace,
         caller: &Caller,
         entries: &[Entry],
     ) -> Result<(), Error> {
-        let Rates { strands_of_key, strands_of_anchor, .. } = &**self.rates.load();
-        let is_limited = strands_of_key.is_enabled() || strands_of_anchor.is_enabled();
-        if caller.trust != Trust::Public || !is_limited {
+        if caller.trust != Trust::Public || !self.rates.load().limit_strands() {
             return Ok(());
         }
-        let new = self.new_strands(workspace.id, entries)?;
+        let new = self.new_strands(workspace.id, entries).await?;
         if new.is_empty() {
             return Ok(());
         }
+        let Rates { strands_of_key, strands_of_anchor, .. } = &**self.rates.load();
         let now = Instant::now();
         let key = (caller.workspace, caller.source.clone());
         if let Some(seconds) = strands_of_key.wait(&key, now) {
@@ -107,7 +110,7 @@ impl Node {
     }
 
     /// The number of strands without a row on this node, by anchor.
-    fn new_strands(
+    async fn new_strands(
         &self,
         workspace: WorkspaceId,
         entries: &[Entry],
@@ -120,7 +123,7 @@ impl Node {
             Key::Strand { slot, workspace, anchor, strand }
         };
         let keys: Vec<Key> = strands.iter().map(key).collect();
-        let known = self.store().view().multi_contains(&keys)?;
+        let known = self.read_rows(move |view| view.multi_contains(&keys)).await?;
         let mut new = BTreeMap::new();
         for ((anchor, _), is_known) in strands.into_iter().zip(known) {
             if !is_known {

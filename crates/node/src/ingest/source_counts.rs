@@ -18,9 +18,11 @@ use std::sync::Arc;
 use acquaint_api::tracking::{Note, Verdict, VerdictKind};
 use acquaint_identity::{Source, Trust};
 use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_storage::Key;
 use acquaint_storage::row::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
-use acquaint_storage::{Error, Key, Read, Store};
 use parking_lot::{Mutex, RwLock};
+
+use crate::{Error, Node};
 
 /// Sources of a workspace that a node counts apart, at most. The messages of further ones count
 /// for [`OTHERS`].
@@ -33,9 +35,8 @@ const DETAIL_BYTES_MAX: usize = 200;
 type BySource<T> = BTreeMap<WorkspaceId, BTreeMap<String, T>>;
 
 /// The counts of this node.
+#[derive(Default)]
 pub(crate) struct SourceCounts {
-    store: Store,
-    node: u64,
     sources: RwLock<BySource<Arc<Mutex<Counted>>>>,
 }
 
@@ -46,57 +47,58 @@ struct Counted {
     written: u64,
 }
 
-impl SourceCounts {
-    /// No counts yet. Those of earlier runs are read with the first message of each source.
-    pub(crate) fn new(store: Store, node: u64) -> Self {
-        Self { store, node, sources: RwLock::default() }
-    }
-
-    /// Adds the messages of a request.
-    pub(crate) fn add(
+impl Node {
+    /// Adds the messages of a request to the counts of their source.
+    pub(super) async fn count_source(
         &self,
         workspace: WorkspaceId,
         source: &str,
         request: &SourceTotals,
     ) -> Result<(), Error> {
-        let known = {
-            let sources = self.sources.read();
-            sources.get(&workspace).and_then(|sources| sources.get(source)).cloned()
+        let counted = match self.source_counts.find(workspace, source) {
+            Some(counted) => counted,
+            None => {
+                // Which row applies is decided under the lock, and no row is read under it.
+                let keys = [source, OTHERS].map(|name| {
+                    let source = Source(name.to_owned()).id();
+                    Key::Source { workspace, source, node: self.id().0 }
+                });
+                let rows = self.read_rows(move |view| view.multi_get::<SourceRow>(&keys)).await?;
+                self.source_counts.begin(workspace, source, request, rows.into_iter().flatten())
+            }
         };
-        match known {
-            Some(counted) => counted.lock().totals.add(request),
-            None => self.begin(workspace, source, request)?,
-        }
+        counted.lock().totals.add(request);
         Ok(())
     }
+}
 
-    /// Adds the first messages of a source since the start of the node.
+impl SourceCounts {
+    /// The counts of a source. None before its first messages since the start of the node.
+    fn find(&self, workspace: WorkspaceId, source: &str) -> Option<Arc<Mutex<Counted>>> {
+        let sources = self.sources.read();
+        let sources = sources.get(&workspace)?;
+        sources.get(counted_as(sources, source)).cloned()
+    }
+
+    /// Begins the counts of a source with its row among `stored`, unless another request has.
     fn begin(
         &self,
         workspace: WorkspaceId,
         source: &str,
         request: &SourceTotals,
-    ) -> Result<(), Error> {
+        mut stored: impl Iterator<Item = SourceRow>,
+    ) -> Arc<Mutex<Counted>> {
         let mut sources = self.sources.write();
         let sources = sources.entry(workspace).or_default();
-        let is_apart = sources.contains_key(source) || sources.len() < SOURCES_MAX;
-        let name = if is_apart { source } else { OTHERS };
-        if let Some(counted) = sources.get(name) {
-            counted.lock().totals.add(request);
-            return Ok(());
-        }
-        let mut counted = Counted { totals: request.clone(), written: 0 };
-        if let Some(row) = self.store.view().get::<SourceRow>(&self.key(workspace, name))? {
-            counted.written = row.totals.messages();
-            counted.totals.add(&row.totals);
-        }
-        sources.insert(name.to_owned(), Arc::new(Mutex::new(counted)));
-        Ok(())
-    }
-
-    fn key(&self, workspace: WorkspaceId, name: &str) -> Key {
-        let source = Source(name.to_owned()).id();
-        Key::Source { workspace, source, node: self.node }
+        let name = counted_as(sources, source);
+        let counted = sources.entry(name.to_owned()).or_insert_with(|| {
+            let totals = match stored.find(|row| row.name == name) {
+                Some(row) => row.totals,
+                None => SourceTotals::new(request.first_seen, request.trust),
+            };
+            Arc::new(Mutex::new(Counted { written: totals.messages(), totals }))
+        });
+        Arc::clone(counted)
     }
 
     /// The totals of this node in a workspace, of the sources with messages since its start.
@@ -135,6 +137,11 @@ impl SourceCounts {
             }
         }
     }
+}
+
+/// The name under which the messages of a source are counted.
+fn counted_as<'a, T>(sources: &BTreeMap<String, T>, source: &'a str) -> &'a str {
+    if sources.len() < SOURCES_MAX || sources.contains_key(source) { source } else { OTHERS }
 }
 
 /// The totals of one request.

@@ -75,7 +75,7 @@ impl Node {
         }
         let mut workspaces = Vec::new();
         for workspace in self.workspaces().all() {
-            let bytes = stored_bytes(store, self.slot_map(), workspace.id)?;
+            let bytes = stored_bytes(&store.view(), self.slot_map(), workspace.id)?;
             workspaces.push((workspace.name.clone(), bytes, workspace.quotas));
         }
         metrics.set_workspaces(workspaces);

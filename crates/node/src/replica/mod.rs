@@ -25,6 +25,7 @@ use std::sync::Arc;
 
 use acquaint_consensus::{Consensus, Group, Machine, NodeId, Options, Runtime};
 use acquaint_feed::{Backlog, Feed, FeedHolds, FeedNews, FeedWriter, Outbox, Watermarks};
+use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
 use tokio::sync::{Notify, watch};
 
@@ -49,7 +50,7 @@ pub struct Replica<R: Runtime> {
     pub(crate) epochs: Arc<Epochs>,
     pub(crate) watermarks: Arc<Watermarks>,
     /// The outbox backlog of each anchors group.
-    backlogs: Vec<Backlog>,
+    backlogs: Vec<Arc<Backlog>>,
     /// What each log entry changed, on this node.
     pub(crate) feed: Feed,
     pub(crate) feed_news: Arc<FeedNews>,
@@ -124,7 +125,7 @@ impl<R: Runtime> Replica<R> {
         let outboxes = (0..).zip(&machines.anchors);
         let outboxes = outboxes.map(|(number, machine)| outbox(&store, number, machine));
         let mut replica = Self {
-            backlogs: outboxes.map(Backlog::new).collect(),
+            backlogs: outboxes.map(Backlog::new).map(Arc::new).collect(),
             store,
             slot_map,
             consensus: Consensus::start(options).await?,
@@ -205,14 +206,20 @@ impl<R: Runtime> Replica<R> {
 
     /// The outbox of each anchors group.
     pub(crate) fn outboxes(&self) -> impl Iterator<Item = &Outbox> {
-        self.backlogs.iter().map(Backlog::outbox)
+        self.backlogs.iter().map(|backlog| backlog.outbox())
     }
 
     /// Undelivered rows in the outbox of anchors group `number`, as this node has applied them.
     pub(crate) fn waiting_rows(&self, number: u16) -> Result<u64, Error> {
-        let taken = self.watermarks.at(number);
-        let backlog = self.backlogs.get(usize::from(number));
-        Ok(backlog.map_or(Ok(0), |backlog| backlog.rows(taken))?)
+        let (backlog, delivered) = self.backlog(number)?;
+        Ok(backlog.rows(delivered)?)
+    }
+
+    /// The backlog of anchors group `number`, with the position of the last delivered row.
+    pub(crate) fn backlog(&self, number: u16) -> Result<(&Arc<Backlog>, FeedPosition), Error> {
+        let missing = || Error::Inconsistent(format!("anchors group {number} is not on this node"));
+        let backlog = self.backlogs.get(usize::from(number)).ok_or_else(missing)?;
+        Ok((backlog, self.watermarks.at(number)))
     }
 
     /// Changes after each write of the registry that changes workspaces, access keys or nodes.

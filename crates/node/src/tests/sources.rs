@@ -5,10 +5,12 @@ use acquaint_identity::Trust;
 use acquaint_profile::Timestamp;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{SourceRow, SourceTotals};
+use futures::future::join_all;
 use serde_json::{Value, json};
 
-use super::support::{caller, ingest, open, track};
-use crate::Node;
+use super::support::{caller, ingest, open, track, try_ingest};
+use crate::ingest::SOURCES_MAX;
+use crate::{IngestOptions, Node};
 
 async fn only_source(node: &std::sync::Arc<Node>) -> SourceBody {
     let body = node.list_sources(&caller(node)).await.unwrap();
@@ -88,4 +90,27 @@ async fn the_counts_of_other_nodes_are_added_once() {
     assert_eq!(source.trust, "server", "the trust class of the last message");
     assert_eq!(source.first_seen.as_deref(), Some("1970-01-01T00:00:00.000Z"));
     node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sources_beyond_the_limit_are_counted_together_across_restarts() {
+    let directory = tempfile::tempdir().unwrap();
+    for run in 1..=2 {
+        let node = open(directory.path(), 1).await;
+        let send = async |source: usize| {
+            let options = IngestOptions { source: Some(source.to_string()), ..Default::default() };
+            let message = track(&format!("{run}-{source}"), &format!("u-{source}"), "Seen");
+            try_ingest(&node, &[message], &options).await.unwrap();
+        };
+        join_all((0..SOURCES_MAX).map(send)).await;
+        join_all((SOURCES_MAX..SOURCES_MAX + 5).map(send)).await;
+        let rows = node.source_counts.of_workspace(caller(&node).workspace);
+        assert_eq!(rows.len(), SOURCES_MAX + 1);
+        for row in rows {
+            let each = if row.name == "(others)" { 5 } else { 1 };
+            assert_eq!(row.totals.accepted, run * each, "{}", row.name);
+        }
+        node.write_source_counts().await.unwrap();
+        node.shutdown().await;
+    }
 }
