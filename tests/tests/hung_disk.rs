@@ -204,7 +204,8 @@ async fn the_node_stops() {
 }
 
 async fn assert_fatal_exit(node: &mut PoweredServer) {
-    let status = node.server.wait_for_exit().await;
+    wait_until("the exit", GIVEN_UP_WITHIN, async || node.server.exit_status().is_some()).await;
+    let status = node.server.exit_status().unwrap();
     assert_eq!(status.code(), Some(6), "{status}\n{}", node.server.log());
 }
 
