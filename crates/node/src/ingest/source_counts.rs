@@ -58,7 +58,7 @@ impl Node {
         let counted = match self.source_counts.find(workspace, source) {
             Some(counted) => counted,
             None => {
-                // Which row applies is decided under the lock, and no row is read under it.
+                // Both rows are read first: `begin` chooses one under a lock, and reads no disk.
                 let keys = [source, OTHERS].map(|name| {
                     let source = Source(name.to_owned()).id();
                     Key::Source { workspace, source, node: self.id().0 }
