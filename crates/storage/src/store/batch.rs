@@ -154,7 +154,7 @@ impl<'a> Batch<'a> {
         // Only this batch writes to the group, so these are its rows at the end of the write.
         let at = changing.end();
         for (key, row) in &self.rows {
-            self.store.row_cache().add(key, row.as_deref(), at);
+            self.store.row_cache().add(self.store.changes(), key, row.as_deref(), at);
         }
         Ok(())
     }
@@ -193,7 +193,7 @@ impl Read for Batch<'_> {
         }
         let found = store.db().get_pinned_cf(family(store.db(), DATA)?, &key);
         let row = found.map_err(Error::engine("read a row"))?;
-        store.row_cache().add(&key, row.as_deref(), at);
+        store.row_cache().add(store.changes(), &key, row.as_deref(), at);
         row.as_deref().map(read).transpose()
     }
 

@@ -5,7 +5,8 @@
 //!
 //! - An entry is a row, or its absence, at a time on the clock of the footprints. A reader uses it
 //!   only if the row has not changed since that time, nor since its own view was taken.
-//! - Entries are therefore never invalidated, and their order of insertion does not matter.
+//! - Entries are therefore never invalidated, and no order of insertion gives a wrong row.
+//! - A row that has changed since its read is not added. It would replace the entry of the write.
 
 use std::sync::Arc;
 
@@ -94,9 +95,11 @@ impl RowCache {
         (is_same && changes.is_row_unchanged(cell, row.at.min(at))).then_some(row)
     }
 
-    /// Adds a row of a cached kind. `at` is the start of its read, or the end of its write.
-    pub(crate) fn add(&self, key: &[u8], value: Option<&[u8]>, at: u64) {
+    /// Adds a row of a cached kind, unless it has changed since `at`: the start of its read, or the
+    /// end of its write.
+    pub(crate) fn add(&self, changes: &Changes, key: &[u8], value: Option<&[u8]>, at: u64) {
         if let Some(cell) = cached_cell(key)
+            && changes.is_row_unchanged(cell, at)
             && let Some(row) = CachedRow::new(key, value, at)
         {
             self.0.insert(cell, row);
@@ -120,7 +123,7 @@ mod tests {
         let mut keys = std::collections::BTreeMap::new();
         let pair = |number| Some((keys.insert(cached_cell(&key(number)), number)?, number));
         let (one, other) = (0..100_000).find_map(pair).unwrap();
-        cache.add(&key(one), Some(b"one"), 0);
+        cache.add(&changes, &key(one), Some(b"one"), 0);
         assert_eq!(cache.get(&changes, &key(one), 0).unwrap().value(), Some(&b"one"[..]));
         assert!(cache.get(&changes, &key(other), 0).is_none());
     }
@@ -130,25 +133,36 @@ mod tests {
         let (cache, changes, key) = (RowCache::new(1 << 20).unwrap(), Changes::new(), key(1));
         let is_usable = || cache.get(&changes, &key, changes.now()).is_some();
         for is_install in [false, true] {
-            cache.add(&key, None, changes.now());
+            cache.add(&changes, &key, None, changes.now());
             assert!(is_usable());
             let changing = match is_install {
                 true => changes.begin_all(),
                 false => changes.begin([&key[..]].into_iter()),
             };
             assert!(!is_usable());
-            cache.add(&key, None, changes.now());
+            cache.add(&changes, &key, None, changes.now());
             drop(changing);
             assert!(!is_usable(), "it may have been read before the write");
         }
     }
 
     #[test]
+    fn a_reader_of_an_earlier_view_does_not_replace_a_written_row() {
+        let (cache, changes, key) = (RowCache::new(1 << 20).unwrap(), Changes::new(), key(1));
+        let view = changes.now();
+        let written = changes.begin([&key[..]].into_iter()).end();
+        cache.add(&changes, &key, Some(b"new"), written);
+        assert!(cache.get(&changes, &key, view).is_none());
+        cache.add(&changes, &key, Some(b"old"), view);
+        assert_eq!(cache.get(&changes, &key, written).unwrap().value(), Some(&b"new"[..]));
+    }
+
+    #[test]
     fn the_size_is_bounded() {
-        let cache = RowCache::new(1 << 20).unwrap();
-        cache.add(&key(0), Some(&[0; ROW_BYTES_MAX + 1]), 0);
+        let (cache, changes) = (RowCache::new(1 << 20).unwrap(), Changes::new());
+        cache.add(&changes, &key(0), Some(&[0; ROW_BYTES_MAX + 1]), 0);
         assert_eq!(cache.bytes(), 0);
-        (0..10_000).for_each(|number| cache.add(&key(number), Some(&[0; 1_000]), 0));
+        (0..10_000).for_each(|number| cache.add(&changes, &key(number), Some(&[0; 1_000]), 0));
         assert!((1 << 19..=1 << 20).contains(&cache.bytes()));
     }
 }

@@ -145,7 +145,7 @@ impl<'a> View<'a> {
         let found = self.store.db().batched_multi_get_cf_opt(family, keys, false, &options);
         for (place, row) in missing.into_iter().zip(found) {
             let row = row.map_err(read_error("read rows"))?;
-            self.store.row_cache().add(&bytes[place], row.as_deref(), self.at);
+            self.cache(&bytes[place], row.as_deref());
             rows[place] = self.counted(row.as_deref(), &read)?;
         }
         Ok(rows)
@@ -153,6 +153,10 @@ impl<'a> View<'a> {
 
     fn cached(&self, key: &[u8]) -> Option<CachedRow> {
         self.store.row_cache().get(self.store.changes(), key, self.at)
+    }
+
+    fn cache(&self, key: &[u8], row: Option<&[u8]>) {
+        self.store.row_cache().add(self.store.changes(), key, row, self.at);
     }
 
     /// Counts a row against the budget, and calls `read` with it.
@@ -265,7 +269,7 @@ impl Read for View<'_> {
         self.meter.apply(&mut options);
         let found = self.snapshot.get_pinned_cf_opt(family(self.store.db(), DATA)?, &key, options);
         let row = found.map_err(read_error("read a row"))?;
-        self.store.row_cache().add(&key, row.as_deref(), self.at);
+        self.cache(&key, row.as_deref());
         self.counted(row.as_deref(), read)
     }
 
