@@ -53,6 +53,11 @@ impl<'a> Disclosed<'a> {
         new
     }
 
+    /// Whether the customer has granted the consent that the purpose needs.
+    pub(crate) fn has_consent(&self) -> bool {
+        self.has_consent
+    }
+
     /// Whether identifiers are masked.
     pub(crate) fn is_masked(&self) -> bool {
         self.is_masked

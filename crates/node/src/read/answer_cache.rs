@@ -25,9 +25,9 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use quick_cache::sync::Cache;
 use quick_cache::{Equivalent, Weighter};
-use serde_json::value::RawValue;
 
 use super::fold::running_sum::RunningSum;
+use super::head::Head;
 use super::options::LookupOptions;
 use crate::clock::now;
 use crate::privacy::Disclosure;
@@ -83,8 +83,10 @@ pub(super) struct Answer {
     pub(super) view: Arc<ProfileView>,
     /// The rows that the profile view depends on.
     pub(super) identity: Footprint,
-    /// The JSON of the visible identifiers in the profile view.
-    pub(super) identifiers: Option<Arc<RawValue>>,
+    /// The parts of the JSON that the next response can copy.
+    pub(super) head: Head,
+    /// Whether the customer had granted the consent that the purpose needs.
+    pub(super) has_consent: bool,
     /// Its fold. The first lookup after a change takes it, and concurrent ones fold again.
     pub(super) sum: Mutex<Option<Box<RunningSum>>>,
     /// The size of the fold. The weight of an entry must not change when the fold is taken.
@@ -199,10 +201,7 @@ impl Equivalent<Question> for Asked<'_> {
 impl Weighter<Question, Arc<Answer>> for Bytewise {
     fn weight(&self, _question: &Question, answer: &Arc<Answer>) -> u64 {
         let members = answer.view.members.len() as u64;
-        let identifiers = answer.identifiers.as_ref().map_or(0, |json| json.get().len());
-        ENTRY_BYTES
-            + members * MEMBER_BYTES
-            + (answer.json.len() + answer.sum_bytes + identifiers) as u64
+        ENTRY_BYTES + members * MEMBER_BYTES + (answer.json.len() + answer.sum_bytes) as u64
     }
 }
 

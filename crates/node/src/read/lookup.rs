@@ -13,6 +13,7 @@ use super::context::ReadContext;
 use super::fold::Folded;
 use super::fold::extent::extent;
 use super::fold::running_sum::RunningSum;
+use super::head::{Head, Unchanged};
 use super::render::{self, ProfileJson};
 use super::{LookupOptions, timeline};
 use crate::Error;
@@ -59,18 +60,18 @@ pub(super) fn one(
     let at = now();
     let disclosed = context.disclosed_of(&view, folded);
     let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
-    let identifiers = match last.as_ref().map(|last| &last.identifiers) {
-        Some(None) => {
-            render::identifiers_json(context, &disclosed, &view, options).map_err(unwritten)?
+    let has_consent = disclosed.has_consent();
+    let unchanged = match &last {
+        Some(last) if last.has_consent == has_consent => {
+            last.head.unchanged(&last.json, sum.has_same_facts && last.is_valid())
         }
-        known => known.cloned().flatten(),
+        _ => Unchanged::default(),
     };
     let mut json = Vec::with_capacity(JSON_BYTES);
     let profile = ProfileJson {
         context,
         disclosed: &disclosed,
         view: &view,
-        identifiers: identifiers.as_deref(),
         folded,
         options,
         at,
@@ -78,7 +79,7 @@ pub(super) fn one(
         interactions_truncated: !is_complete,
         withheld: disclosed.withheld(|section| options.has(section), options.interactions > 0),
     };
-    write(&mut json, &profile)?;
+    let head = Head::write(&mut json, &profile.parts(), &unchanged).map_err(unwritten)?;
     context.view.spend(json.len())?;
     // A copy has no spare capacity, which the cache would not count.
     let json = Bytes::copy_from_slice(&json);
@@ -92,7 +93,8 @@ pub(super) fn one(
             valid_until,
             view,
             identity,
-            identifiers,
+            head,
+            has_consent,
             sum_bytes: sum.as_deref().map_or(0, RunningSum::bytes),
             sum: sum.into(),
         };

@@ -27,6 +27,7 @@ mod facts;
 pub(crate) mod fold;
 mod freshness;
 mod graph;
+mod head;
 mod identity_rows;
 mod link_body;
 mod lookup;

@@ -1,8 +1,10 @@
 //! Lookups after each message reuse parts of the response before, and equal those of a new fold.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use acquaint_api::profiles::{ProfileBody, Section};
+use acquaint_profile::Timestamp;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_telemetry::{RequestId, Trace};
 use rand::rngs::StdRng;
@@ -10,7 +12,8 @@ use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::support::{caller, config, ingest, key};
+use super::support::{caller, config, ingest, key, lookup};
+use crate::clock::now;
 use crate::{LookupOptions, Node};
 
 const BROWSERS: usize = 8;
@@ -59,6 +62,13 @@ impl Pair {
         self.send(json!({"type": "identify", "anonymousId": browser, "traits": traits}), 1).await;
     }
 
+    async fn track(&mut self, browser: usize, event: &str, properties: Value) {
+        let browser = format!("browser-{browser}");
+        let message = json!({"type": "track", "anonymousId": browser, "event": event,
+            "properties": properties});
+        self.send(message, 1).await;
+    }
+
     /// Compares the responses of the nodes. Returns it, and the bytes that each node has read.
     async fn compare(
         &self,
@@ -100,12 +110,41 @@ async fn any_anchor_can_change_between_lookups() {
             if random.random_bool(0.4) {
                 browser = random.random_range(0..BROWSERS);
             }
-            pair.identify(browser, json!({format!("t{}", step % 7): step})).await;
+            let name = format!("t{}", step % 7);
+            let preference = json!({"topic": name, "value": step});
+            let consent = json!({"purpose": name, "granted": step % 2 == 0});
+            match random.random_range(0..6) {
+                0 => pair.identify(browser, json!({name: step})).await,
+                1 => pair.track(browser, "Preference Stated", preference).await,
+                2 => pair.track(browser, "Consent Updated", consent).await,
+                _ => pair.track(browser, "Message Sent", json!({})).await,
+            }
         }
-        for verbose in [false, true] {
-            pair.compare(None, &LookupOptions { verbose, ..LookupOptions::default() }).await;
+        let only = |section| Some([section].into());
+        for (verbose, sections) in [(false, None), (true, None), (false, only(Section::Seen))] {
+            pair.compare(None, &LookupOptions { verbose, sections, interactions: 0 }).await;
         }
     }
+    pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_preference_expires_between_messages_that_change_only_counts() {
+    let (mut pair, options) = (Pair::open().await, LookupOptions::default());
+    let expires = Timestamp(now().0 + 2_000);
+    let preference = json!({"topic": "size", "value": "M", "expires_at": expires.to_string()});
+    pair.track(0, "Preference Stated", preference).await;
+    for browser in 0..3 {
+        // No comparison, because the preference could expire between the two lookups.
+        let node = Arc::clone(&pair.nodes[0]);
+        let preferences = lookup(&node, "user_id:u-1").await.unwrap().preferences.unwrap();
+        assert!(preferences.len() == 1 || now() >= expires);
+        pair.track(browser, "Message Sent", json!({})).await;
+    }
+    while now() < expires {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    assert_eq!(pair.compare(None, &options).await.0.preferences, Some(Vec::new()));
     pair.shutdown().await;
 }
 

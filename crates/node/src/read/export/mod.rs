@@ -82,7 +82,6 @@ impl<'a> Export<'a> {
                     folded: &folded,
                     options: &options,
                     at: ALWAYS,
-                    identifiers: None,
                     interactions: None,
                     interactions_truncated: false,
                     withheld,

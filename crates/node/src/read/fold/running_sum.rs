@@ -30,6 +30,8 @@ const MEMORY_FACTOR: usize = 6;
 /// A fold, with the rollups that it is the sum of.
 pub(crate) struct RunningSum {
     pub(crate) folded: Folded,
+    /// Whether its traits, preferences and consents are known to be those of the last lookup.
+    pub(crate) has_same_facts: bool,
     /// Empty if the fold cannot be continued.
     anchors: Vec<AddedAnchor>,
 }
@@ -44,7 +46,7 @@ struct AddedAnchor {
 impl RunningSum {
     /// A fold that cannot be continued.
     pub(crate) fn once(folded: Folded) -> Self {
-        Self { folded, anchors: Vec::new() }
+        Self { folded, has_same_facts: false, anchors: Vec::new() }
     }
 
     /// Adds the parts of a profile to an empty fold, and keeps their rollups. `None`, without any
@@ -66,7 +68,7 @@ impl RunningSum {
         if anchors.len() < ids.len() {
             anchors.clear();
         }
-        Ok(Some(Self { folded: sum.into(), anchors }))
+        Ok(Some(Self { folded: sum.into(), has_same_facts: false, anchors }))
     }
 
     /// Adds the changes after `since`, the footprint of the lookup that left this sum. `fold`
@@ -77,6 +79,7 @@ impl RunningSum {
         since: &Footprint,
     ) -> Result<Option<Self>, Error> {
         let mut rows_bytes = 0;
+        self.has_same_facts = true;
         for anchor in &mut self.anchors {
             let key = rollup_key(fold.workspace, anchor.id);
             if !fold.view.reuse_row(&key, since) {
@@ -85,6 +88,9 @@ impl RunningSum {
                 let Some(increment) = anchor.rollup.advance(row.rollup) else {
                     return Ok(None);
                 };
+                self.has_same_facts &= increment.traits.entries.is_empty()
+                    && increment.preferences.entries.is_empty()
+                    && increment.consents.entries.is_empty();
                 self.folded.profile.rollup.absorb(increment);
                 self.folded.has_texts |= row.has_texts;
                 anchor.row_bytes = row_bytes;

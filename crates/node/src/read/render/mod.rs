@@ -18,7 +18,7 @@ use crate::ingest::notes;
 use crate::privacy::Disclosed;
 
 pub(crate) use identifiers::identifiers;
-pub(crate) use profile::{ProfileJson, ProfileLine, identifiers_json};
+pub(crate) use profile::{ProfileJson, ProfileLine};
 
 /// The text of a profile id.
 pub(crate) fn profile_id(id: acquaint_identity::IdentifierId) -> String {

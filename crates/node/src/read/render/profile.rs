@@ -6,14 +6,11 @@
 //! - No text is copied: strings are borrowed from the fold and the view, and times and ids are
 //!   formatted into the output.
 
-use std::sync::Arc;
-
 use acquaint_api::profiles::{InteractionBody, Section, Thousandths as Shown, WithheldBody};
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
 use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
-use serde_json::value::{RawValue, to_raw_value};
 
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
@@ -27,8 +24,6 @@ pub(crate) struct ProfileJson<'a> {
     pub(crate) context: &'a ReadContext<'a>,
     pub(crate) disclosed: &'a Disclosed<'a>,
     pub(crate) view: &'a ProfileView,
-    /// The result of [`identifiers_json`] for the same view, disclosure and options, if known.
-    pub(crate) identifiers: Option<&'a RawValue>,
     pub(crate) folded: &'a Folded,
     pub(crate) options: &'a LookupOptions,
     /// The time at which preferences are evaluated.
@@ -42,6 +37,12 @@ pub(crate) struct ProfileJson<'a> {
 }
 
 impl ProfileJson<'_> {
+    /// The parts of the JSON, each as an object: identity, facts and the rest.
+    pub(crate) fn parts(&self) -> [impl Serialize; 3] {
+        let parts: [&[Part]; 3] = [&[Part::Identity], &[Part::Facts], &[Part::Rest]];
+        parts.map(|part| Members(self, part))
+    }
+
     /// The visible entries of a section. None if it is not visible, or not requested.
     fn names(&self, section: Section) -> Option<&Names> {
         self.disclosed.names(section).filter(|_| self.options.has(section))
@@ -88,11 +89,9 @@ impl ProfileJson<'_> {
             }
         }
         if let Some(names) = self.names(Section::Identifiers) {
-            if let Some(json) = self.identifiers {
-                return map.serialize_entry("identifiers", json);
-            }
             let listed = Listed::of(self.context, self.disclosed, names, self.view);
-            map.serialize_entry("identifiers", &list(&listed, self.disclosed, verbose))?;
+            let listed = || listed.iter().map(|one| one.json(self.disclosed, verbose));
+            map.serialize_entry("identifiers", &Seq(listed))?;
         }
         Ok(())
     }
@@ -198,15 +197,10 @@ impl ProfileJson<'_> {
         }
         Ok(())
     }
-}
 
-impl Serialize for ProfileJson<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut map = serializer.serialize_map(None)?;
-        self.identity(&mut map)?;
-        self.facts(&mut map)?;
-        self.counts(&mut map)?;
-        self.measures(&mut map)?;
+    fn rest<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
+        self.counts(map)?;
+        self.measures(map)?;
         if let Some(interactions) = &self.interactions {
             map.serialize_entry("interactions", interactions)?;
         }
@@ -217,33 +211,38 @@ impl Serialize for ProfileJson<'_> {
         if !self.withheld.is_empty() {
             map.serialize_entry("withheld", &self.withheld)?;
         }
-        map.serialize_entry("pending", &self.view.pending)?;
-        map.end()
+        map.serialize_entry("pending", &self.view.pending)
     }
 }
 
-/// The section of the identifiers. None if it is not visible, or not requested.
-pub(crate) fn identifiers_json(
-    context: &ReadContext<'_>,
-    disclosed: &Disclosed<'_>,
-    view: &ProfileView,
-    options: &LookupOptions,
-) -> serde_json::Result<Option<Arc<RawValue>>> {
-    let names = disclosed.names(Section::Identifiers);
-    let Some(names) = names.filter(|_| options.has(Section::Identifiers)) else {
-        return Ok(None);
-    };
-    let listed = Listed::of(context, disclosed, names, view);
-    Ok(Some(to_raw_value(&list(&listed, disclosed, options.verbose))?.into()))
+impl Serialize for ProfileJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Members(self, &[Part::Identity, Part::Facts, Part::Rest]).serialize(serializer)
+    }
 }
 
-/// The serialized form of a list of identifiers.
-fn list<'a>(
-    listed: &'a [Listed<'a>],
-    disclosed: &'a Disclosed<'a>,
-    verbose: bool,
-) -> impl Serialize {
-    Seq(move || listed.iter().map(move |one| one.json(disclosed, verbose)))
+/// Consecutive members of a profile.
+enum Part {
+    Identity,
+    Facts,
+    Rest,
+}
+
+/// An object with the members of these parts.
+struct Members<'a>(&'a ProfileJson<'a>, &'a [Part]);
+
+impl Serialize for Members<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        for part in self.1 {
+            match part {
+                Part::Identity => self.0.identity(&mut map)?,
+                Part::Facts => self.0.facts(&mut map)?,
+                Part::Rest => self.0.rest(&mut map)?,
+            }
+        }
+        map.end()
+    }
 }
 
 /// A line of an export.
