@@ -84,7 +84,7 @@ impl<'a> Batch<'a> {
             if self.rows.contains_key(&key) || self.fetched.contains_key(&key) {
                 continue;
             }
-            match store.row_cache().get(store.changes(), &key, at) {
+            match store.cached_row(&key, at) {
                 Some(row) => drop(self.fetched.insert(key, Fetched::Cached(row))),
                 None => missing.push(key),
             }
@@ -154,7 +154,7 @@ impl<'a> Batch<'a> {
         // Only this batch writes to the group, so these are its rows at the end of the write.
         let at = changing.end();
         for (key, row) in &self.rows {
-            self.store.row_cache().add(self.store.changes(), key, row.as_deref(), at);
+            self.store.cache_row(key, row.as_deref(), at);
         }
         Ok(())
     }
@@ -188,12 +188,12 @@ impl Read for Batch<'_> {
             return fetched.value().map(read).transpose();
         }
         let (store, at) = (self.store, self.store.changes().now());
-        if let Some(cached) = store.row_cache().get(store.changes(), &key, at) {
+        if let Some(cached) = store.cached_row(&key, at) {
             return cached.value().map(read).transpose();
         }
         let found = store.db().get_pinned_cf(family(store.db(), DATA)?, &key);
         let row = found.map_err(Error::engine("read a row"))?;
-        store.row_cache().add(store.changes(), &key, row.as_deref(), at);
+        store.cache_row(&key, row.as_deref(), at);
         row.as_deref().map(read).transpose()
     }
 

@@ -60,7 +60,7 @@ use self::{
     engine::{DATA, LOG, META, family},
     footprint::Changes,
     replacement::Replacements,
-    row_cache::RowCache,
+    row_cache::{CachedRow, RowCache},
     wal_sync_marker::WalSyncMarker,
     writes::Writes,
 };
@@ -295,6 +295,16 @@ impl Store {
 
     pub(crate) fn row_cache(&self) -> &RowCache {
         &self.inner.row_cache
+    }
+
+    /// The cached row for a reader that began at the time `at`.
+    fn cached_row(&self, key: &[u8], at: u64) -> Option<CachedRow> {
+        self.row_cache().get(self.changes(), key, at)
+    }
+
+    /// Caches a row as it was at the time `at`: see [`RowCache::add`].
+    fn cache_row(&self, key: &[u8], value: Option<&[u8]>, at: u64) {
+        self.row_cache().add(self.changes(), key, value, at);
     }
 
     pub(crate) fn cache(&self) -> &Cache {

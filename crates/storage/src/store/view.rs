@@ -134,7 +134,7 @@ impl<'a> View<'a> {
         let mut rows = Vec::with_capacity(keys.len());
         let mut missing = Vec::new();
         for (place, key) in bytes.iter().enumerate() {
-            let cached = self.cached(key);
+            let cached = self.store.cached_row(key, self.at);
             missing.extend(cached.is_none().then_some(place));
             rows.push(self.counted(cached.as_ref().and_then(CachedRow::value), &read)?);
         }
@@ -145,18 +145,10 @@ impl<'a> View<'a> {
         let found = self.store.db().batched_multi_get_cf_opt(family, keys, false, &options);
         for (place, row) in missing.into_iter().zip(found) {
             let row = row.map_err(read_error("read rows"))?;
-            self.cache(&bytes[place], row.as_deref());
+            self.store.cache_row(&bytes[place], row.as_deref(), self.at);
             rows[place] = self.counted(row.as_deref(), &read)?;
         }
         Ok(rows)
-    }
-
-    fn cached(&self, key: &[u8]) -> Option<CachedRow> {
-        self.store.row_cache().get(self.store.changes(), key, self.at)
-    }
-
-    fn cache(&self, key: &[u8], row: Option<&[u8]>) {
-        self.store.row_cache().add(self.store.changes(), key, row, self.at);
     }
 
     /// Counts a row against the budget, and calls `read` with it.
@@ -262,14 +254,14 @@ impl Read for View<'_> {
         if let Some(reads) = &self.reads {
             reads.row(&key);
         }
-        if let Some(cached) = self.cached(&key) {
+        if let Some(cached) = self.store.cached_row(&key, self.at) {
             return self.counted(cached.value(), read);
         }
         let mut options = ReadOptions::default();
         self.meter.apply(&mut options);
         let found = self.snapshot.get_pinned_cf_opt(family(self.store.db(), DATA)?, &key, options);
         let row = found.map_err(read_error("read a row"))?;
-        self.cache(&key, row.as_deref());
+        self.store.cache_row(&key, row.as_deref(), self.at);
         self.counted(row.as_deref(), read)
     }
 
