@@ -25,8 +25,9 @@ fn fold(text: &str) -> String {
             folded.push(' ');
             continue;
         }
-        // Upper case first: ß, ς and ı have the same upper case as ss, σ and i.
-        for lower in letter.to_uppercase().flat_map(char::to_lowercase) {
+        // ß, ς and ı have the same upper case as ss, σ and i. The capital ẞ must become ß first.
+        let upper = letter.to_lowercase().flat_map(char::to_uppercase);
+        for lower in upper.flat_map(char::to_lowercase) {
             match plain(lower) {
                 Some(plain) => folded.push_str(plain),
                 None => folded.push(hiragana(lower)),

@@ -22,6 +22,7 @@ fn the_texts_of_names_are_frozen() {
         ("Anna-Maria", "Kowalska", "anna maria|kowalska"),
         ("Dr. Omar", "O’Neil", "omar|oneil"),
         ("JÜRGEN", "Groß", "jurgen|gross"),
+        ("JÜRGEN", "GROẞ", "jurgen|gross"),
         ("Пётр", "", "петр"),
         ("Андрей", "", "андрей"),
         ("İBRAHİM", "Yıldız", "ibrahim|yildiz"),
@@ -326,6 +327,17 @@ proptest! {
             prop_assert_eq!(NameRules::standard().compare(&a, &b), NameRules::standard().compare(&b, &a));
             prop_assert_ne!(NameRules::standard().compare(&a, &a), Agreement::Different);
         }
+    }
+}
+
+/// Random texts rarely contain the few characters with irregular cases.
+#[test]
+fn every_character_is_spelled_like_its_lower_case_and_its_own_spelling() {
+    for letter in '\0'..=char::MAX {
+        let text = format!("a{letter}b");
+        let words = spelling::words(&text);
+        assert_eq!(spelling::words(&text.to_lowercase()), words, "{letter:?}");
+        assert_eq!(spelling::words(&words.join(" ")), words, "{letter:?}");
     }
 }
 
