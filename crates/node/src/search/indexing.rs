@@ -10,6 +10,7 @@
 //! - During a build, both indexes receive the changes. The old one serves, although changes from
 //!   before the build can be missing in it.
 //! - A step can be repeated. After a crash it begins with the progress of the last commit.
+//! - An index whose updates keep failing is built again, if the disk accepts a new one.
 //! - A profile is read from a view that is newer than its change, so the index never goes back.
 
 use std::sync::Arc;
@@ -36,12 +37,18 @@ const SCAN_PROFILES: usize = 1_000;
 /// The longest time without a commit. Until then, progress without documents is only in memory.
 const COMMIT_INTERVAL: Duration = Duration::from_secs(60);
 
+/// The failed updates in a row after which an index counts as damaged. With the pauses of the
+/// worker, they take about five seconds.
+const FAILURES_MAX: u32 = 12;
+
 /// The state of the indexer.
 pub(crate) struct Indexing {
     follower: Follower,
     /// None until the feed has given a cursor to begin with.
     progress: Option<IndexProgress>,
     committed: Instant,
+    /// The steps that the index has failed since the last successful one.
+    failures: u32,
 }
 
 /// The result of a step.
@@ -61,7 +68,7 @@ impl Indexing {
     pub(crate) fn new(node: &Node) -> Self {
         let index = node.search_index();
         // During a build, the index that serves can be one step ahead. That step is repeated.
-        let cursor = index.build_cursor().or_else(|| index.cursor());
+        let cursor = build_cursor(index).or_else(|| index.cursor());
         let progress = cursor.and_then(|cursor| match IndexProgress::read(&cursor) {
             Ok(progress) => Some(progress),
             Err(error) => {
@@ -71,7 +78,7 @@ impl Indexing {
         });
         let stored = progress.as_ref().map(|progress| progress.feed.clone());
         let follower = Follower::new(node, READER, stored);
-        Self { follower, progress, committed: Instant::now() }
+        Self { follower, progress, committed: Instant::now(), failures: 0 }
     }
 
     /// Waits until there may be changes.
@@ -88,12 +95,31 @@ impl Indexing {
                 .rewind(before.as_ref().map(|before| before.feed.clone()).unwrap_or_default());
             self.progress = before;
         }
+        match &done {
+            Ok(_) => self.failures = 0,
+            Err(Error::Search(_)) => self.replace_if_damaged(node)?,
+            Err(_) => {}
+        }
         done
+    }
+
+    /// Counts a failure of the index, and begins a new one after many. A build is not begun again,
+    /// and none begins on a full disk: both would only repeat the failure.
+    fn replace_if_damaged(&mut self, node: &Node) -> Result<(), Error> {
+        self.failures = self.failures.saturating_add(1);
+        if let Some(progress) = &self.progress
+            && self.failures >= FAILURES_MAX
+            && build_cursor(node.search_index()).is_none()
+            && node.store().check_disk_space().is_ok()
+        {
+            self.begin_build(node, progress.feed.clone(), progress.has_gap)?;
+        }
+        Ok(())
     }
 
     fn try_step(&mut self, node: &Node) -> Result<Step, Error> {
         let index = node.search_index();
-        let is_building = index.build_cursor().is_some();
+        let is_building = build_cursor(index).is_some();
         if let Some(progress) = &self.progress
             && !is_building
             && (progress.has_gap || index.is_outdated())
@@ -144,6 +170,12 @@ impl Indexing {
     }
 }
 
+/// The cursor of an unfinished build. A build whose first commit has failed has none, and does not
+/// count: its scans are not stored, so the next commit would take the empty index for complete.
+fn build_cursor(index: &SearchIndex) -> Option<Vec<u8>> {
+    index.build_cursor().filter(|cursor| !cursor.is_empty())
+}
+
 /// Commits an update together with the progress.
 fn commit(
     index: &SearchIndex,
@@ -162,8 +194,15 @@ fn commit(
     if !is_building {
         return Ok(index.update(update)?);
     }
-    if index.cursor().is_some() {
-        index.update(update.clone())?;
+    // A failure of the old index must not stop the build that replaces it.
+    if index.cursor().is_some()
+        && let Err(error) = index.update(update.clone())
+        && !progress.has_gap
+    {
+        let cause = std::error::Error::source(&error).map(tracing::field::display);
+        tracing::warn!(%error, cause, "searches miss changes until the new index is complete");
+        progress.has_gap = true;
+        update.cursor = progress.write()?;
     }
     Ok(index.update_build(update)?)
 }

@@ -8,7 +8,7 @@ use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use serde_json::{Value, json};
 
-use super::support::{caller, ingest, open};
+use super::support::{caller, ingest, open, until};
 use crate::privacy::Disclosure;
 use crate::read::ReadContext;
 use crate::{Error, Node, ReadGuarantee};
@@ -194,5 +194,38 @@ async fn texts_are_found_under_every_anchor_and_after_other_messages() {
         ingest(&node, &[track("4", "anonymousId", browser, json!({})), login.clone()]).await;
         assert_eq!(names(&node, word).await, ["Mira Vale"], "{word}");
     }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_index_that_fails_every_update_is_built_again() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 2).await;
+    ingest(&node, &[identify("1", "u-1", &json!({"name": "Mira Vale"}))]).await;
+    assert_eq!(names(&node, "vale").await, ["Mira Vale"]);
+    node.shutdown().await;
+    drop(node);
+    // The index can be read, but no writer can open it.
+    let old = dir.path().join("search/1");
+    std::fs::remove_file(old.join(".tantivy-writer.lock")).unwrap();
+    std::fs::create_dir(old.join(".tantivy-writer.lock")).unwrap();
+
+    let node = open(dir.path(), 2).await;
+    ingest(&node, &[identify("2", "u-2", &json!({"name": "Robert Vale"}))]).await;
+    until("the replacement of the index", || !old.exists()).await;
+    assert_eq!(names(&node, "vale").await, ["Mira Vale", "Robert Vale"]);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_build_without_its_first_commit_does_not_replace_the_index() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 2).await;
+    ingest(&node, &[identify("1", "u-1", &json!({"name": "Mira Vale"}))]).await;
+    assert_eq!(names(&node, "vale").await, ["Mira Vale"]);
+    node.search_index().begin_build().unwrap();
+
+    ingest(&node, &[identify("2", "u-2", &json!({"name": "Robert Vale"}))]).await;
+    assert_eq!(names(&node, "vale").await, ["Mira Vale", "Robert Vale"]);
     node.shutdown().await;
 }
