@@ -110,7 +110,8 @@ impl Generator {
             | Workload::IngestMerge => self.ingest(self.batch, Expect::Accepted),
             Workload::Mixed95 => self.mixed(5),
             Workload::Mixed50 => self.mixed(50),
-            Workload::MidConversation => self.mid_conversation(),
+            Workload::MidConversation => self.mid_conversation(""),
+            Workload::ContextChanged => self.mid_conversation("/context"),
         }
     }
 
@@ -160,13 +161,13 @@ impl Generator {
     }
 
     /// A message of a customer, then the lookup. Each connection has customers of its own.
-    fn mid_conversation(&mut self) -> Work<HttpOperation> {
+    fn mid_conversation(&mut self, rest: &str) -> Work<HttpOperation> {
         let own = talkers_of(self.keys.talkers, self.connections, self.connection).max(1) as u64;
         let (turn, index) = (self.count / own, self.count % own);
         self.count += 1;
         let number = index as usize * self.connections + self.connection;
         let talker = Talker { number };
-        let mut work = self.lookup(&talker.key(), "");
+        let mut work = self.lookup(&talker.key(), rest);
         work.operation.before = Some(self.target.ingest(&[talker.says(self.run, turn)]));
         work
     }
@@ -213,7 +214,7 @@ mod tests {
         for workload in Workload::ALL {
             assert_eq!(requests(workload, 1, 0), requests(workload, 1, 0), "{workload}");
             assert_ne!(requests(workload, 1, 0), requests(workload, 1, 1), "{workload}");
-            if workload != Workload::MidConversation {
+            if !workload.needs_talkers() {
                 assert_ne!(requests(workload, 1, 0), requests(workload, 2, 0), "{workload}");
             }
         }
@@ -230,6 +231,7 @@ mod tests {
         starts(Workload::LookupBatch, "POST /v1/profiles/lookup HTTP");
         starts(Workload::IngestMerge, "POST /v1/batch HTTP");
         starts(Workload::MidConversation, "GET /v1/profiles/user_id:talker-");
+        assert!(requests(Workload::ContextChanged, 1, 0)[0].contains("talker-0/context HTTP"));
         let strong = requests(Workload::LookupStrong, 1, 0);
         assert!(strong[0].contains("?consistency=strong HTTP"));
         let writes = requests(Workload::Mixed50, 1, 0);

@@ -42,11 +42,13 @@ pub enum Workload {
     Preferences,
     /// The contexts of a thousand customers.
     Context,
+    /// The contexts of customers that changed since their last context.
+    ContextChanged,
 }
 
 impl Workload {
     /// All workloads.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 18] = [
         Self::LookupHot,
         Self::LookupZipf,
         Self::LookupUniform,
@@ -64,6 +66,7 @@ impl Workload {
         Self::Timeline,
         Self::Preferences,
         Self::Context,
+        Self::ContextChanged,
     ];
 
     /// The name.
@@ -86,6 +89,7 @@ impl Workload {
             Self::Timeline => "timeline",
             Self::Preferences => "preferences",
             Self::Context => "context",
+            Self::ContextChanged => "context-changed",
         }
     }
 
@@ -119,6 +123,9 @@ impl Workload {
             Self::Timeline => "the 20 latest interactions of a customer, Zipf distribution",
             Self::Preferences => "the preferences of 1,000 customers by login",
             Self::Context => "the contexts of 1,000 customers by login, within 600 tokens",
+            Self::ContextChanged => {
+                "the contexts of customers with nine anchors, each after an untimed message"
+            }
         }
     }
 
@@ -145,15 +152,13 @@ impl Workload {
 
     /// Whether it refers to customers of the population.
     pub fn needs_customers(self) -> bool {
-        !matches!(
-            self,
-            Self::IngestNew | Self::IngestMerge | Self::IngestOmnichannel | Self::MidConversation
-        )
+        !matches!(self, Self::IngestNew | Self::IngestMerge | Self::IngestOmnichannel)
+            && !self.needs_talkers()
     }
 
     /// Whether it refers to customers with nine anchors.
     pub fn needs_talkers(self) -> bool {
-        self == Self::MidConversation
+        matches!(self, Self::MidConversation | Self::ContextChanged)
     }
 }
 

@@ -90,7 +90,7 @@ struct Load {
     /// Number of customers with three identifiers and four interactions
     #[arg(long, default_value_t = 100_000, value_name = "NUMBER")]
     profiles: usize,
-    /// Number of customers with nine anchors, for the workload mid-conversation
+    /// Number of customers with nine anchors, for mid-conversation and context-changed
     #[arg(long, default_value_t = 512, value_name = "NUMBER")]
     talkers: usize,
     /// Seed of the customers' traits
