@@ -14,6 +14,7 @@
 //! | `worker` | background work: delivery of evidence, identity steps, the local feed, membership, … |
 //! | `search` | the search for customers, and its index |
 //! | `ingest`, `read`, `admin` | the use cases |
+//! | `conversations` | the customers whose cached responses are refreshed after a message |
 //! | `audit` | who used them, and why |
 //! | `privacy` | what a caller may see: purposes, consents and masks |
 //!
@@ -31,6 +32,7 @@ mod authentication;
 mod caller;
 mod clock;
 pub mod config;
+mod conversations;
 mod error;
 mod fair_queue;
 mod health;

@@ -29,7 +29,7 @@ pub(crate) const READING: &str = "
 | lookup / constant bytes | share of the speed of an HTTP server that computes nothing (axum, the same answer length); 1 is the limit of HTTP on this machine with this client | other load on the cores: the floor needs fewer of them, so a busy machine moves the ratio towards 1 |
 | lookup / Redis GET | a cache that someone else keeps up to date; another protocol, no HTTP | as above |
 | lookup / PostgreSQL join | one prepared statement: identifier, profile as JSONB, all identifiers | PostgreSQL has a process for each connection; more connections cost it more |
-| mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, all connections at the same time | background work after the writes: these messages have no texts, which would cost the search index more |
+| mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, all connections at the same time; the node refreshes most responses during the writes, outside the timing (decision 0050) | background work after the writes: these messages have no texts, which would cost the search index more |
 | ingest / PostgreSQL resolve-and-merge | durable ingest with identity, one prepared statement for each batch; PostgreSQL does less: no rules, no way back, no sources of traits | the latency of fdatasync, which both wait for; checkpoints and compactions |
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |

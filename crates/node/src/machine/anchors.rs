@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::{FeedWriter, Recent};
+use acquaint_profile::{IdentifierId, WorkspaceId};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome};
 use acquaint_storage::row::{FeedPosition, OutboxRow};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, codec};
@@ -15,6 +16,7 @@ use super::ingest::{Ingest, Ingested};
 use super::reemit::reemit;
 use super::revoke::revoke;
 use super::slots::Slots;
+use crate::conversations::Conversations;
 
 /// Rows that one trim deletes. A longer command would delay the group; the next trim continues.
 const TRIM_ROWS_MAX: usize = 10_000;
@@ -30,25 +32,29 @@ pub(crate) struct AnchorsMachine {
     feed: FeedWriter,
     /// The latest outbox rows, for the delivery.
     recent: Arc<Recent>,
+    conversations: Arc<Conversations>,
     written: Mutex<Written>,
 }
 
-/// Outbox rows that are applied but not readable yet.
+/// Changes that are applied but not readable yet.
 #[derive(Default)]
 struct Written {
-    /// The index of the first command with such rows.
+    /// The index of the first command with such changes.
     first: Option<u64>,
     rows: Vec<(FeedPosition, OutboxRow)>,
+    /// The anchors with new interactions and no new evidence.
+    settled: Vec<(WorkspaceId, IdentifierId)>,
 }
 
 impl AnchorsMachine {
-    pub(crate) fn new(feed: FeedWriter) -> Self {
+    pub(crate) fn new(feed: FeedWriter, conversations: Arc<Conversations>) -> Self {
         Self {
             applied: watch::Sender::new(0),
             trimmed: Mutex::default(),
             slots: Slots::default(),
             feed,
             recent: Arc::default(),
+            conversations,
             written: Mutex::default(),
         }
     }
@@ -71,9 +77,12 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::Ingest(messages) => match self.slots.not_owned(at, &messages, batch)? {
                 Some(version) => AnchorsOutcome::NotOwner { version },
                 None => {
-                    let ingest = Ingest::new(at, messages.workspace);
-                    let Ingested { outcomes, outbox, added } = ingest.run(messages, batch)?;
+                    let workspace = messages.workspace;
+                    let Ingested { outcomes, outbox, added, settled } =
+                        Ingest::new(at, workspace).run(messages, batch)?;
                     rows = outbox;
+                    let settled = settled.into_iter().map(|anchor| (workspace, anchor));
+                    self.written.lock().settled.extend(settled);
                     self.feed.put(at.index, added, batch)?;
                     AnchorsOutcome::Ingested(outcomes)
                 }
@@ -103,13 +112,16 @@ impl Machine for AnchorsMachine {
     }
 
     fn published(&self, index: u64) {
-        let Written { first, rows } = std::mem::take(&mut *self.written.lock());
+        let Written { first, rows, settled } = std::mem::take(&mut *self.written.lock());
         let has_evidence = !rows.is_empty();
         if let Some(first) = first {
             self.recent.publish(first, rows);
         }
         if has_evidence {
             self.applied.send_replace(index);
+        }
+        for (workspace, anchor) in settled {
+            self.conversations.changed(workspace, anchor);
         }
     }
 

@@ -46,6 +46,9 @@ pub(super) struct Ingested {
     pub(super) outbox: Vec<(FeedPosition, OutboxRow)>,
     /// The interactions that it added, for the local feed.
     pub(super) added: Option<(WorkspaceId, FeedChange)>,
+    /// The anchors with new interactions and no new evidence, so that the command has no later
+    /// effect on their customers.
+    pub(super) settled: BTreeSet<IdentifierId>,
 }
 
 /// A command that is being applied.
@@ -106,8 +109,13 @@ impl Ingest {
             outcome.outbox = strand.and_then(|row| row.last_outbox);
         }
         self.count_bytes(batch)?;
+        let mut settled: BTreeSet<_> = self.added.keys().map(|(anchor, ..)| *anchor).collect();
         let added = self.added();
-        Ok(Ingested { outcomes, outbox: self.write(batch), added })
+        let outbox = self.write(batch);
+        for (_, row) in &outbox {
+            settled.remove(&IdentifierId(row.evidence.anchor.0));
+        }
+        Ok(Ingested { outcomes, outbox, added, settled })
     }
 
     /// The added interactions, for the local feed.

@@ -100,6 +100,8 @@ pub struct Metrics {
     pub answer_cache_hits: IntCounter,
     /// Single lookups that needed a fold.
     pub answer_cache_misses: IntCounter,
+    /// Responses that were computed again after a message, before their next lookup.
+    pub answer_cache_refreshes: IntCounter,
     /// Size of the cache of lookup responses.
     pub answer_cache_bytes: IntGauge,
     /// Log entries after the position that a reader of the local feed has stored.
@@ -276,6 +278,10 @@ impl Metrics {
                 "acquaint_answer_cache_misses_total",
                 "Single lookups that needed a fold.",
             )?,
+            answer_cache_refreshes: IntCounter::new(
+                "acquaint_answer_cache_refreshes_total",
+                "Responses that were computed again after a message, before their next lookup.",
+            )?,
             answer_cache_bytes: IntGauge::new(
                 "acquaint_answer_cache_bytes",
                 "Size of the cache of lookup responses.",
@@ -359,6 +365,7 @@ impl Metrics {
         self.webhook_messages.with_label_values(&["given_up"]);
         registry.register(Box::new(self.answer_cache_hits.clone()))?;
         registry.register(Box::new(self.answer_cache_misses.clone()))?;
+        registry.register(Box::new(self.answer_cache_refreshes.clone()))?;
         registry.register(Box::new(self.answer_cache_bytes.clone()))?;
         registry.register(Box::new(self.feed_lag_entries.clone()))?;
         registry.register(Box::new(self.worker_retrying.clone()))?;

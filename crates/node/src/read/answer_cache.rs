@@ -9,12 +9,15 @@
 //!
 //! - A cached response is never stale. It is used only if a new view would read the same rows, and
 //!   until the next preference or consent expires ([`acquaint_storage::Footprint`]).
+//! - A worker computes the response of a customer in a conversation again after each message
+//!   ([`crate::conversations`]).
 //! - Only responses with a footprint are cached. Of ranges, only interactions have one.
 //! - A response depends on the workspace, its choice of orders, the disclosure to the caller, and
 //!   the options alone. Any other input must become a part of [`Question`].
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU8, Ordering};
 
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::Section;
@@ -41,6 +44,9 @@ const MEMBER_BYTES: u64 = 256;
 const WITH_INTERACTIONS_BYTES_MAX: usize = 128 << 10;
 /// The typical size of an entry, for the number of entries.
 const ENTRY_BYTES_USUAL: u64 = 2_048;
+/// The refreshes of a response that can follow its last lookup. Several messages can precede the
+/// next lookup, and a conversation that has ended must not cost more.
+pub(crate) const REFRESHES_MAX: u8 = 4;
 
 /// The cache of lookup responses.
 pub(crate) struct AnswerCache(Cache<Question, Arc<Answer>, Bytewise>);
@@ -73,7 +79,7 @@ struct Asked<'a> {
 }
 
 /// A response, with the rows that it depends on.
-pub(super) struct Answer {
+pub(crate) struct Answer {
     pub(super) json: Bytes,
     /// The rows that it depends on.
     pub(super) footprint: Footprint,
@@ -91,12 +97,34 @@ pub(super) struct Answer {
     pub(super) sum: Mutex<Option<Box<RunningSum>>>,
     /// The size of the fold. The weight of an entry must not change when the fold is taken.
     pub(super) sum_bytes: usize,
+    /// The refreshes since the last lookup, including the failed ones.
+    pub(super) refreshes: AtomicU8,
 }
 
 impl Answer {
     /// Whether no preference or consent has expired since.
     pub(super) fn is_valid(&self) -> bool {
         self.valid_until.is_none_or(|until| now() < until)
+    }
+
+    /// Whether a new lookup would give the same response.
+    pub(crate) fn is_current(&self, store: &Store) -> bool {
+        store.holds(&self.footprint) && self.is_valid()
+    }
+
+    /// The response for a lookup, which allows further refreshes.
+    pub(super) fn serve(&self) -> Bytes {
+        // Without a write, the cores that serve a hot customer can share this memory.
+        if self.refreshes.load(Ordering::Relaxed) > 0 {
+            self.refreshes.store(0, Ordering::Relaxed);
+        }
+        self.json.clone()
+    }
+
+    /// Counts a refresh, and returns the new count. `None` after [`REFRESHES_MAX`].
+    pub(super) fn begin_refresh(&self) -> Option<u8> {
+        let next = |count| (count < REFRESHES_MAX).then(|| count + 1);
+        next(self.refreshes.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).ok()?)
     }
 }
 
@@ -116,21 +144,8 @@ impl AnswerCache {
         self.0.weight()
     }
 
-    /// The response to a lookup, if it is cached and nothing has changed since.
-    pub(super) fn get(
-        &self,
-        store: &Store,
-        workspace: &Workspace,
-        disclosure: &Disclosure,
-        key: &ProfileKey,
-        options: &LookupOptions,
-    ) -> Option<Arc<Answer>> {
-        let kept = self.last(workspace, disclosure, key, options)?;
-        (store.holds(&kept.footprint) && kept.is_valid()).then_some(kept)
-    }
-
     /// The last response to a lookup, whether or not it is still valid.
-    pub(super) fn last(
+    pub(crate) fn last(
         &self,
         workspace: &Workspace,
         disclosure: &Disclosure,

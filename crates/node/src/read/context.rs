@@ -43,6 +43,9 @@ pub(crate) const FOLD_ROWS_MAX: usize = 20_000;
 /// rest is for identity and the response.
 const PART_OF_BUDGET: u64 = 4;
 
+/// The budget of a read on a thread of a runtime. Such a read takes less than a millisecond.
+const INLINE_BYTES_MAX: u64 = 128 << 10;
+
 /// A writer that only counts.
 struct ByteCount(usize);
 
@@ -89,6 +92,16 @@ impl<'a> ReadContext<'a> {
         let part_bytes_max = node.config().read.bytes_max / PART_OF_BUDGET;
         let part_bytes_max = usize::try_from(part_bytes_max).unwrap_or(usize::MAX);
         Self::of_replica(node.replica(), workspace, disclosure, budget, part_bytes_max)
+    }
+
+    /// A context for a thread of a runtime. Its reads fail if they are large, or need the disk.
+    pub(super) fn inline(
+        node: &'a Node,
+        workspace: &'a Workspace,
+        disclosure: Disclosure,
+    ) -> Result<Self, Error> {
+        let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only: true, cancelled: None };
+        Self::new(node, workspace, disclosure, Some(budget))
     }
 
     /// A context for the derived data of many profiles: it shows everything, and has no budget.

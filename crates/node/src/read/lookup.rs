@@ -12,7 +12,7 @@ use super::answer_cache::{Answer, AnswerCache};
 use super::context::ReadContext;
 use super::fold::Folded;
 use super::fold::extent::extent;
-use super::fold::running_sum::RunningSum;
+use super::fold::running_sum::{Facts, RunningSum};
 use super::head::{Head, Unchanged};
 use super::render::{self, ProfileJson};
 use super::{LookupOptions, timeline};
@@ -39,8 +39,22 @@ pub(super) fn one(
     key: &ProfileKey,
     options: &LookupOptions,
 ) -> Result<Bytes, Error> {
-    context.begin_footprint();
     let last = kept.last(context.workspace, &context.disclosure, key, options);
+    let (json, answer) = compute(context, last, key, options)?;
+    if let Some(answer) = answer {
+        kept.keep(context.workspace, &context.disclosure, key, options, answer);
+    }
+    Ok(json)
+}
+
+/// The JSON of a key's profile, with its entry for the cache if it can have one.
+pub(super) fn compute(
+    context: &ReadContext<'_>,
+    last: Option<Arc<Answer>>,
+    key: &ProfileKey,
+    options: &LookupOptions,
+) -> Result<(Bytes, Option<Answer>), Error> {
+    context.begin_footprint();
     let last = last.filter(|last| context.view.reuse(&last.identity));
     let view = match &last {
         Some(last) => {
@@ -51,9 +65,9 @@ pub(super) fn one(
     };
     let identity = context.view.footprint();
     // Most customers are looked up once, so parts are kept from the second response on.
-    let sum = match &last {
+    let (sum, facts) = match &last {
         Some(last) => fold_again(context, last)?,
-        None => RunningSum::once(context.fold(&view)?),
+        None => (RunningSum::once(context.fold(&view)?), Facts::Changed),
     };
     let folded = &sum.folded;
 
@@ -63,7 +77,7 @@ pub(super) fn one(
     let has_consent = disclosed.has_consent();
     let unchanged = match &last {
         Some(last) if last.has_consent == has_consent => {
-            last.head.unchanged(&last.json, sum.has_same_facts && last.is_valid())
+            last.head.unchanged(&last.json, facts == Facts::Same && last.is_valid())
         }
         _ => Unchanged::default(),
     };
@@ -84,10 +98,11 @@ pub(super) fn one(
     // A copy has no spare capacity, which the cache would not count.
     let json = Bytes::copy_from_slice(&json);
     // A page that ended early depends on the limits in the configuration.
-    if is_complete && let Some((footprint, identity)) = context.view.footprint().zip(identity) {
-        let valid_until = folded.profile.valid_until(at);
+    let footprints = context.view.footprint().zip(identity).filter(|_| is_complete);
+    let answer = footprints.map(|(footprint, identity)| {
+        let valid_until = sum.folded.profile.valid_until(at);
         let sum = sum.for_next();
-        let answer = Answer {
+        Answer {
             json: json.clone(),
             footprint,
             valid_until,
@@ -97,24 +112,25 @@ pub(super) fn one(
             has_consent,
             sum_bytes: sum.as_deref().map_or(0, RunningSum::bytes),
             sum: sum.into(),
-        };
-        kept.keep(context.workspace, &context.disclosure, key, options, answer);
-    }
-    Ok(json)
+            refreshes: 0.into(),
+        }
+    });
+    Ok((json, answer))
 }
 
 /// Folds the profile view of an earlier response.
-fn fold_again(context: &ReadContext<'_>, last: &Answer) -> Result<RunningSum, Error> {
+fn fold_again(context: &ReadContext<'_>, last: &Answer) -> Result<(RunningSum, Facts), Error> {
     let (sum, fold) = (last.sum.lock().take(), context.empty_fold());
     if let Some(sum) = sum
         && let Some(advanced) = sum.advance(&fold, &last.footprint)?
     {
         return Ok(advanced);
     }
-    match RunningSum::begin(fold, &extent(&context.workspace.namespaces, &last.view))? {
-        Some(sum) => Ok(sum),
-        None => context.fold(&last.view).map(RunningSum::once),
-    }
+    let sum = match RunningSum::begin(fold, &extent(&context.workspace.namespaces, &last.view))? {
+        Some(sum) => sum,
+        None => RunningSum::once(context.fold(&last.view)?),
+    };
+    Ok((sum, Facts::Changed))
 }
 
 /// The latest interactions, if they were requested and are visible, and whether these are all of
@@ -160,7 +176,7 @@ pub(super) fn many(
                 |known| {
                     context.note(&parsed, &known.view);
                     context.view.spend(known.json.len())?;
-                    Ok(known.json.clone())
+                    Ok(known.serve())
                 },
             )
         });

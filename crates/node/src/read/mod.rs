@@ -33,6 +33,7 @@ mod link_body;
 mod lookup;
 pub(crate) mod options;
 pub(crate) mod pool;
+mod refresh;
 mod render;
 mod review;
 mod samples;
@@ -71,11 +72,8 @@ pub(crate) use context::ReadContext;
 use export::chunks::Chunks;
 use export::evidence;
 
-/// The budget of a read on the thread of its request. Such a read takes less than a millisecond.
-const INLINE_BYTES_MAX: u64 = 128 << 10;
-
-/// The longest page of a timeline that is tried within this budget. A longer one would mostly be
-/// read twice.
+/// The longest page of a timeline that is tried on the thread of its request. A longer one would
+/// mostly be read twice.
 const INLINE_INTERACTIONS_MAX: usize = 100;
 
 /// Chunks of an export that are buffered for a slow receiver.
@@ -149,16 +147,20 @@ impl Node {
     ) -> Result<Bytes, Error> {
         let disclosure = Disclosure::to(caller, workspace)?;
         let kept = self.answers();
-        if let Some(answer) = kept.get(self.store(), workspace, &disclosure, key, options) {
+        let last = kept.last(workspace, &disclosure, key, options);
+        if let Some(answer) = last.as_ref().filter(|last| last.is_current(self.store())) {
             if let Some(trail) = trail {
                 trail.note(workspace, key, &answer.view);
             }
             self.counters().answer_cache_hits.inc();
-            return Ok(answer.json.clone());
+            return Ok(answer.serve());
         }
         self.counters().answer_cache_misses.inc();
         let read = |_: &Node, context: &ReadContext<'_>| lookup::one(context, kept, key, options);
-        if let Some(json) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
+        if let Some(json) = self.read_inline(caller, workspace, disclosure.clone(), &trail, read)? {
+            if let Some(stale) = last {
+                self.watch_conversation(workspace, disclosure, key, options, &stale);
+            }
             return Ok(json);
         }
         let (key, options) = (key.clone(), options.clone());
@@ -421,9 +423,7 @@ impl Node {
         trail: &Option<Trail>,
         read: impl FnOnce(&Node, &ReadContext<'_>) -> Result<T, Error>,
     ) -> Result<Option<T>, Error> {
-        let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only: true, cancelled: None };
-        let context = ReadContext::new(self, workspace, disclosure, Some(budget));
-        let answer = context.and_then(|context| {
+        let answer = ReadContext::inline(self, workspace, disclosure).and_then(|context| {
             let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
             traced(&context, read(self, &context))
         });

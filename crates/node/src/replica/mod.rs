@@ -30,6 +30,7 @@ use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
 use tokio::sync::{Notify, watch};
 
 use crate::Error;
+use crate::conversations::Conversations;
 use crate::machine::{AnchorsMachine, IdentityMachine, RegistryMachine};
 use crate::metrics::Metrics;
 use crate::replica::serving_rules::{Epochs, ServingState};
@@ -55,6 +56,8 @@ pub struct Replica<R: Runtime> {
     pub(crate) feed: Feed,
     pub(crate) feed_news: Arc<FeedNews>,
     pub(crate) feed_holds: Arc<FeedHolds>,
+    /// The customers whose cached responses are refreshed after a message.
+    pub(crate) conversations: Arc<Conversations>,
     pub(crate) metrics: Arc<Metrics>,
     /// Notified when the identity group has deferred work.
     pub(crate) steps: Arc<Notify>,
@@ -102,6 +105,8 @@ impl<R: Runtime> Replica<R> {
         let epochs = Arc::new(Epochs::default());
         let feed_news = Arc::new(FeedNews::default());
         let feed = |group| FeedWriter::new(group, Arc::clone(&feed_news));
+        let conversations = Arc::new(Conversations::new());
+        let anchors = |group| AnchorsMachine::new(feed(group), Arc::clone(&conversations));
         let machines = Machines {
             registry: Arc::new(RegistryMachine::new(
                 Arc::clone(&workspaces),
@@ -115,7 +120,7 @@ impl<R: Runtime> Replica<R> {
                 feed(IDENTITY),
             )),
             anchors: (0..slot_map.anchors_groups)
-                .map(|number| Arc::new(AnchorsMachine::new(feed(GroupId::Anchors(number)))))
+                .map(|number| Arc::new(anchors(GroupId::Anchors(number))))
                 .collect(),
         };
         let groups = machines.groups();
@@ -135,6 +140,7 @@ impl<R: Runtime> Replica<R> {
             feed,
             feed_news,
             feed_holds: Arc::default(),
+            conversations,
             metrics: Arc::new(Metrics::new()?),
             steps: Arc::new(Notify::new()),
             registered: machines.registry.hints(),

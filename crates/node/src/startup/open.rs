@@ -17,8 +17,8 @@ use crate::version::PROGRAM;
 use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::announce;
 use crate::worker::{
-    AuditPruner, AuditWriter, Comparison, FeedTrimmer, MembershipReconciler, SearchIndexer,
-    SourceWriter, Startup, WebhookSender,
+    AnswerRefresher, AuditPruner, AuditWriter, Comparison, FeedTrimmer, MembershipReconciler,
+    SearchIndexer, SourceWriter, Startup, WebhookSender,
 };
 use crate::{Config, Error, Node};
 
@@ -71,6 +71,7 @@ impl Node {
             node.start_worker(Startup::new(node));
         }
         node.start_worker(SourceWriter::new(node));
+        node.start_worker(AnswerRefresher::new(node));
         node.start_worker(AuditWriter::new(node));
         node.start_worker(AuditPruner::new(node)?);
         if node.transport().is_some() {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{ProfileBody, Section};
 use acquaint_profile::Timestamp;
 use acquaint_storage::command::RegistryCommand;
@@ -12,11 +13,16 @@ use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::support::{caller, config, ingest, key, lookup};
+use super::cluster::Cluster;
+use super::support::{caller, config, ingest, key, lookup, track, until};
 use crate::clock::now;
-use crate::{LookupOptions, Node};
+use crate::conversations::Conversation;
+use crate::privacy::Disclosure;
+use crate::read::answer_cache::REFRESHES_MAX;
+use crate::{LookupOptions, Node, ReadGuarantee};
 
 const BROWSERS: usize = 8;
+const KEY: &str = "user_id:u-1";
 
 /// A node with a cache of responses and one without, which receive the same messages.
 struct Pair {
@@ -69,22 +75,36 @@ impl Pair {
         self.send(message, 1).await;
     }
 
-    /// Compares the responses of the nodes. Returns it, and the bytes that each node has read.
-    async fn compare(
-        &self,
-        purpose: Option<&str>,
-        options: &LookupOptions,
-    ) -> (ProfileBody, Vec<u64>) {
-        let (mut bodies, mut bytes) = (Vec::new(), Vec::new());
+    /// Compares the responses of the nodes, and returns one of them.
+    async fn compare(&self, purpose: Option<&str>, options: &LookupOptions) -> ProfileBody {
+        let mut bodies = Vec::new();
         for node in &self.nodes {
-            let (caller, key) = (caller(node).for_purpose(purpose).unwrap(), key("user_id:u-1"));
-            let trace = Trace::of([RequestId::random()]);
-            let json = trace.clone().scope(node.lookup(&caller, &key, options)).await.unwrap();
-            bytes.push(trace.read_bytes().saturating_sub(json.len() as u64));
-            bodies.push(json);
+            let caller = caller(node).for_purpose(purpose).unwrap();
+            let json = node.lookup(&caller, &key(KEY), options).await.unwrap();
+            let mut text = String::from_utf8(json.into()).unwrap();
+            // The nodes receive a message at different times.
+            let body: ProfileBody = serde_json::from_str(&text).unwrap();
+            for interaction in body.interactions.iter().flatten() {
+                text = text.replace(interaction.received.as_deref().unwrap(), "");
+            }
+            bodies.push((text, body));
         }
-        assert_eq!(bodies[0], bodies[1], "after {} messages", self.messages);
-        (serde_json::from_slice(&bodies[0]).unwrap(), bytes)
+        assert_eq!(bodies[0].0, bodies[1].0, "after {} messages", self.messages);
+        bodies.swap_remove(0).1
+    }
+
+    /// Defines the purpose `desk`, which shows identifiers with the consent `support`.
+    async fn define_purpose(&self) {
+        for node in &self.nodes {
+            let text = "[purpose.desk]\nfields = [\"identifiers\"]\nconsent = \"support\"\n".into();
+            let workspace = caller(node).workspace;
+            node.register(RegistryCommand::SetPrivacyPolicy { workspace, text }).await.unwrap();
+        }
+    }
+
+    async fn consent(&mut self, granted: bool) {
+        let consent = json!({"purpose": "support", "granted": granted});
+        self.track(0, "Consent Updated", consent).await;
     }
 
     async fn shutdown(self) {
@@ -92,6 +112,13 @@ impl Pair {
             node.shutdown().await;
         }
     }
+}
+
+/// Whether the next lookup of the customer would find its response in the cache.
+fn is_cached(node: &Node, disclosure: &Disclosure, options: &LookupOptions) -> bool {
+    let workspace = node.workspace(caller(node).workspace).unwrap();
+    let last = node.answers().last(&workspace, disclosure, &key(KEY), options);
+    last.is_some_and(|last| last.is_current(node.store()))
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -131,20 +158,30 @@ async fn any_anchor_can_change_between_lookups() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_preference_expires_between_messages_that_change_only_counts() {
     let (mut pair, options) = (Pair::open().await, LookupOptions::default());
-    let expires = Timestamp(now().0 + 2_000);
-    let preference = json!({"topic": "size", "value": "M", "expires_at": expires.to_string()});
-    pair.track(0, "Preference Stated", preference).await;
-    for browser in 0..3 {
-        // No comparison, because the preference could expire between the two lookups.
-        let node = Arc::clone(&pair.nodes[0]);
-        let preferences = lookup(&node, "user_id:u-1").await.unwrap().preferences.unwrap();
-        assert!(preferences.len() == 1 || now() >= expires);
-        pair.track(browser, "Message Sent", json!({})).await;
-    }
+    let node = Arc::clone(&pair.nodes[0]);
+    let mut lifetime_ms = 1_000;
+    // On a slow machine, the preference can expire before it is in a cached response.
+    let expires = loop {
+        let expires = Timestamp(now().0 + lifetime_ms);
+        let preference = json!({"topic": "size", "value": "M", "expires_at": expires.to_string()});
+        pair.track(0, "Preference Stated", preference).await;
+        let mut shown = 0;
+        for browser in 0..3 {
+            // No comparison, because the preference could expire between the two lookups.
+            shown += lookup(&node, KEY).await.unwrap().preferences.unwrap().len();
+            pair.track(browser, "Message Sent", json!({})).await;
+        }
+        if now() < expires {
+            assert_eq!(shown, 3);
+            break expires;
+        }
+        lifetime_ms *= 2;
+    };
     while now() < expires {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert_eq!(pair.compare(None, &options).await.0.preferences, Some(Vec::new()));
+    pair.track(0, "Message Sent", json!({})).await;
+    assert_eq!(pair.compare(None, &options).await.preferences, Some(Vec::new()));
     pair.shutdown().await;
 }
 
@@ -154,8 +191,15 @@ async fn only_the_changed_anchor_is_read_again() {
     let mut saving = 0;
     for step in 0..20 {
         pair.identify(step % BROWSERS, json!({"step": step})).await;
-        let (_, bytes) = pair.compare(None, &LookupOptions::default()).await;
-        saving += usize::from(bytes[0] * 4 < bytes[1]);
+        let mut bytes = Vec::new();
+        for node in &pair.nodes {
+            // No worker refreshes the responses of batches, so the lookup reads the change itself.
+            let (caller, trace) = (caller(node), Trace::of([RequestId::random()]));
+            let lookup = node.lookup_many(&caller, vec![KEY.into()], LookupOptions::default());
+            let json = trace.clone().scope(lookup).await.unwrap();
+            bytes.push(trace.read_bytes().saturating_sub(json.len() as u64));
+        }
+        saving += usize::from(bytes[0] > 0 && bytes[0] * 4 < bytes[1]);
     }
     // The first two lookups read everything. Rarely, another row has the same cell.
     assert!(saving >= 14, "{saving}");
@@ -176,7 +220,7 @@ async fn a_fold_that_outgrows_its_limit_leaves_out_the_same_anchors() {
             let traits = (0..14).map(|number| (format!("t{part}-{number}"), "v".repeat(2_000)));
             pair.identify(browser, traits.collect()).await;
         }
-        assert_eq!(pair.compare(None, &options).await.0.truncated, ["fold"]);
+        assert_eq!(pair.compare(None, &options).await.truncated, ["fold"]);
         pair.shutdown().await;
     }
 }
@@ -184,17 +228,77 @@ async fn a_fold_that_outgrows_its_limit_leaves_out_the_same_anchors() {
 #[tokio::test(flavor = "multi_thread")]
 async fn cached_identifiers_are_hidden_when_the_consent_ends() {
     let mut pair = Pair::open().await;
-    for node in &pair.nodes {
-        let text = "[purpose.desk]\nfields = [\"identifiers\"]\nconsent = \"support\"\n".to_owned();
-        let workspace = caller(node).workspace;
-        node.register(RegistryCommand::SetPrivacyPolicy { workspace, text }).await.unwrap();
-    }
+    pair.define_purpose().await;
     for granted in [false, false, true, true, true, false, true] {
-        let message = json!({"type": "track", "userId": "u-1", "event": "Consent Updated",
-            "properties": {"purpose": "support", "granted": granted}});
-        pair.send(message, 1).await;
-        let (body, _) = pair.compare(Some("desk"), &LookupOptions::default()).await;
+        pair.consent(granted).await;
+        let body = pair.compare(Some("desk"), &LookupOptions::default()).await;
         assert_eq!(body.identifiers.is_some(), granted);
     }
     pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refreshed_response_is_that_of_its_purpose_and_options() {
+    let mut pair = Pair::open().await;
+    pair.define_purpose().await;
+    let node = Arc::clone(&pair.nodes[0]);
+    let counters = node.counters();
+    for (purpose, interactions) in [(None, 0), (Some("desk"), 0), (None, 3)] {
+        let options = LookupOptions { interactions, ..LookupOptions::default() };
+        // The second lookup finds a stale response, and begins the conversation.
+        for _ in 0..2 {
+            pair.consent(true).await;
+            pair.compare(purpose, &options).await;
+        }
+        let caller = caller(&node).for_purpose(purpose).unwrap();
+        let disclosure = Disclosure::to(&caller, &node.workspace(caller.workspace).unwrap());
+        let disclosure = disclosure.unwrap();
+        let hits = counters.answer_cache_hits.get();
+        for step in 0..3 * REFRESHES_MAX {
+            pair.consent(step % 3 > 0).await;
+            until("the refresh", || is_cached(&node, &disclosure, &options)).await;
+            pair.compare(purpose, &options).await;
+        }
+        // Rarely, another row has the same cell.
+        assert!(counters.answer_cache_hits.get() - hits >= u64::from(2 * REFRESHES_MAX));
+    }
+    pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn refreshes_end_without_a_lookup_and_continue_after_one() {
+    let mut pair = Pair::open().await;
+    let (node, options) = (Arc::clone(&pair.nodes[0]), LookupOptions::default());
+    let workspace = caller(&node).workspace;
+    let conversation =
+        Conversation::new(workspace, Disclosure::everything(), key(KEY), options.clone());
+    for round in 1..=2 {
+        // A batch begins no conversation, so only this test refreshes.
+        node.lookup_many(&caller(&node), vec![KEY.into()], options.clone()).await.unwrap();
+        for _ in 0..REFRESHES_MAX + 3 {
+            pair.track(0, "Message Sent", json!({})).await;
+            node.refresh_answer(&conversation).unwrap();
+        }
+        assert_eq!(node.counters().answer_cache_refreshes.get(), round * u64::from(REFRESHES_MAX));
+    }
+    pair.compare(None, &options).await;
+    pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_node_refreshes_after_the_messages_of_another_one() {
+    let cluster = Cluster::start(2).await;
+    let (disclosure, options) = (Disclosure::everything(), LookupOptions::default());
+    let strong = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
+    for step in 1..=4 {
+        ingest(&cluster.nodes[0], &[track(&format!("m{step}"), "u-1", "Seen")]).await;
+        for node in &cluster.nodes {
+            node.ensure_fresh(&strong).await.unwrap();
+            if step > 2 {
+                until("the refresh", || is_cached(node, &disclosure, &options)).await;
+            }
+            assert_eq!(lookup(node, KEY).await.unwrap().seen.unwrap().interactions, step);
+        }
+    }
+    cluster.shutdown().await;
 }

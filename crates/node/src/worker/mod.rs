@@ -13,6 +13,7 @@
 //! - A stop drops the work in progress at its next await, so every piece of work can be repeated.
 //! - Workers wait on the timers of their runtime only, so that a simulation can drive them.
 
+mod answer_refresher;
 mod audit_writer;
 mod comparison;
 pub(crate) mod evidence_delivery;
@@ -30,6 +31,7 @@ mod webhook_sender;
 
 use std::time::Duration;
 
+pub(crate) use answer_refresher::AnswerRefresher;
 pub(crate) use audit_writer::{AuditPruner, AuditWriter};
 pub(crate) use comparison::Comparison;
 pub(crate) use feed_trimmer::FeedTrimmer;

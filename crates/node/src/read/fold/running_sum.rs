@@ -30,10 +30,16 @@ const MEMORY_FACTOR: usize = 6;
 /// A fold, with the rollups that it is the sum of.
 pub(crate) struct RunningSum {
     pub(crate) folded: Folded,
-    /// Whether its traits, preferences and consents are known to be those of the last lookup.
-    pub(crate) has_same_facts: bool,
     /// Empty if the fold cannot be continued.
     anchors: Vec<AddedAnchor>,
+}
+
+/// The traits, preferences and consents of a fold, compared with those of the last lookup.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Facts {
+    Same,
+    /// They have changed, or were not compared.
+    Changed,
 }
 
 /// An anchor, with the state of its rollup that the sum includes.
@@ -46,7 +52,7 @@ struct AddedAnchor {
 impl RunningSum {
     /// A fold that cannot be continued.
     pub(crate) fn once(folded: Folded) -> Self {
-        Self { folded, has_same_facts: false, anchors: Vec::new() }
+        Self { folded, anchors: Vec::new() }
     }
 
     /// Adds the parts of a profile to an empty fold, and keeps their rollups. `None`, without any
@@ -68,7 +74,7 @@ impl RunningSum {
         if anchors.len() < ids.len() {
             anchors.clear();
         }
-        Ok(Some(Self { folded: sum.into(), has_same_facts: false, anchors }))
+        Ok(Some(Self { folded: sum.into(), anchors }))
     }
 
     /// Adds the changes after `since`, the footprint of the lookup that left this sum. `fold`
@@ -77,9 +83,8 @@ impl RunningSum {
         mut self,
         fold: &Fold<'_>,
         since: &Footprint,
-    ) -> Result<Option<Self>, Error> {
-        let mut rows_bytes = 0;
-        self.has_same_facts = true;
+    ) -> Result<Option<(Self, Facts)>, Error> {
+        let (mut rows_bytes, mut facts) = (0, Facts::Same);
         for anchor in &mut self.anchors {
             let key = rollup_key(fold.workspace, anchor.id);
             if !fold.view.reuse_row(&key, since) {
@@ -88,9 +93,12 @@ impl RunningSum {
                 let Some(increment) = anchor.rollup.advance(row.rollup) else {
                     return Ok(None);
                 };
-                self.has_same_facts &= increment.traits.entries.is_empty()
+                if !(increment.traits.entries.is_empty()
                     && increment.preferences.entries.is_empty()
-                    && increment.consents.entries.is_empty();
+                    && increment.consents.entries.is_empty())
+                {
+                    facts = Facts::Changed;
+                }
                 self.folded.profile.rollup.absorb(increment);
                 self.folded.has_texts |= row.has_texts;
                 anchor.row_bytes = row_bytes;
@@ -100,7 +108,7 @@ impl RunningSum {
                 return Ok(None);
             }
         }
-        Ok(Some(self))
+        Ok(Some((self, facts)))
     }
 
     /// The sum for the next lookup. `None` if it cannot be continued.
