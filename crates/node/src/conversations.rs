@@ -57,7 +57,7 @@ impl Conversation {
         self.has_ended.store(true, Ordering::Relaxed);
     }
 
-    fn has_ended(&self) -> bool {
+    pub(crate) fn has_ended(&self) -> bool {
         self.has_ended.load(Ordering::Relaxed)
     }
 }

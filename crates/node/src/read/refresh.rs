@@ -52,8 +52,10 @@ impl Node {
                 self.counters().answer_cache_refreshes.inc();
             }
             Ok((_, None)) | Err(Error::Storage(StorageError::NotInMemory)) => {}
+            // Lookups in the pool would allow further refreshes, which would all fail.
+            Err(Error::ReadTooLarge { .. }) => conversation.end(),
             Err(error) if error.code() == ErrorCode::Internal => return Err(error),
-            // The customer is too large, is gone or is not applied yet. The next lookup handles it.
+            // The customer is gone or is not applied yet. The next lookup reports this.
             Err(_) => {}
         }
         Ok(())

@@ -121,6 +121,13 @@ fn is_cached(node: &Node, disclosure: &Disclosure, options: &LookupOptions) -> b
     last.is_some_and(|last| last.is_current(node.store()))
 }
 
+/// A conversation with a cached response, which only the test refreshes: a batch begins none.
+async fn unwatched_conversation(node: &Arc<Node>, options: &LookupOptions) -> Conversation {
+    let caller = caller(node);
+    node.lookup_many(&caller, vec![KEY.into()], options.clone()).await.unwrap();
+    Conversation::new(caller.workspace, Disclosure::everything(), key(KEY), options.clone())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn any_anchor_can_change_between_lookups() {
     let mut pair = Pair::open().await;
@@ -269,19 +276,29 @@ async fn a_refreshed_response_is_that_of_its_purpose_and_options() {
 async fn refreshes_end_without_a_lookup_and_continue_after_one() {
     let mut pair = Pair::open().await;
     let (node, options) = (Arc::clone(&pair.nodes[0]), LookupOptions::default());
-    let workspace = caller(&node).workspace;
-    let conversation =
-        Conversation::new(workspace, Disclosure::everything(), key(KEY), options.clone());
     for round in 1..=2 {
-        // A batch begins no conversation, so only this test refreshes.
-        node.lookup_many(&caller(&node), vec![KEY.into()], options.clone()).await.unwrap();
-        for _ in 0..REFRESHES_MAX + 3 {
+        let conversation = unwatched_conversation(&node, &options).await;
+        for step in 0..REFRESHES_MAX + 3 {
             pair.track(0, "Message Sent", json!({})).await;
             node.refresh_answer(&conversation).unwrap();
+            assert_eq!(conversation.has_ended(), step >= REFRESHES_MAX);
         }
         assert_eq!(node.counters().answer_cache_refreshes.get(), round * u64::from(REFRESHES_MAX));
     }
     pair.compare(None, &options).await;
+    pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_conversation_ends_when_its_customer_outgrows_a_refresh() {
+    let mut pair = Pair::open().await;
+    let conversation = unwatched_conversation(&pair.nodes[0], &LookupOptions::default()).await;
+    for part in 0..5 {
+        let traits = (0..14).map(|number| (format!("t{part}-{number}"), "v".repeat(2_000)));
+        pair.identify(0, traits.collect()).await;
+    }
+    pair.nodes[0].refresh_answer(&conversation).unwrap();
+    assert!(conversation.has_ended());
     pair.shutdown().await;
 }
 

@@ -118,7 +118,9 @@ impl SearchIndex {
         }
         let number = numbers(&self.options)?.last().map_or(1, |last| last + 1);
         let path = self.options.directory.join(number.to_string());
-        let index = IndexDirectory::create(&path, &self.schema, &self.options, &self.searching)?;
+        let index = IndexDirectory::create(&path, &self.schema, &self.options, &self.searching)
+            // Each further attempt has a new number, and would leave another directory.
+            .inspect_err(|_| index_directory::delete(&path))?;
         *building = Some(Arc::new(index));
         Ok(())
     }
