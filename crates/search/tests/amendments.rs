@@ -25,7 +25,7 @@ fn open(directory: &Path, amendments_max: usize) -> SearchIndex {
 
 fn build(directory: &Path, amendments_max: usize, documents: Vec<ProfileDocument>) -> SearchIndex {
     let index = open(directory, amendments_max);
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(documents)).unwrap();
     index
 }

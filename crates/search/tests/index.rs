@@ -59,7 +59,7 @@ fn an_index_serves_when_it_is_complete() {
     assert!(index.is_outdated() && index.cursor().is_none() && index.build_cursor().is_none());
     assert!(matches!(searcher(), Err(Error::Building)));
 
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.update_build(update(vec![document(1, "Anna")], b"half")).unwrap();
     assert!(matches!(searcher(), Err(Error::Building)));
     index.finish_build(update(vec![document(2, "Bruno")], b"whole")).unwrap();
@@ -73,7 +73,7 @@ fn an_index_serves_when_it_is_complete() {
 fn an_update_replaces_and_removes() {
     let directory = tempfile::tempdir().unwrap();
     let index = open(directory.path());
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![document(1, "Anna"), document(2, "Bruno")], b"1")).unwrap();
     let changes = Update {
         removed: vec![(WORKSPACE, id(1))],
@@ -97,9 +97,9 @@ fn an_update_replaces_and_removes() {
 fn a_restart_continues_at_the_cursor() {
     let directory = tempfile::tempdir().unwrap();
     let index = open(directory.path());
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![document(1, "Anna")], b"1")).unwrap();
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.update_build(update(vec![document(1, "Berta")], b"2")).unwrap();
     drop(index);
 
@@ -135,7 +135,7 @@ fn crash_during(directory: &Path, changes: Update) {
 fn an_update_can_be_repeated_after_a_crash_in_its_commit() {
     let directory = tempfile::tempdir().unwrap();
     let index = open(directory.path());
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     let first = vec![document(1, "Anna"), document(2, "Bruno"), document(3, "Carla")];
     index.finish_build(update(first, b"")).unwrap();
     drop(index);
@@ -165,15 +165,31 @@ fn an_update_can_be_repeated_after_a_crash_in_its_commit() {
 fn a_damaged_index_is_built_again() {
     let directory = tempfile::tempdir().unwrap();
     let index = open(directory.path());
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![document(1, "Anna")], b"1")).unwrap();
     drop(index);
     std::fs::write(directory.path().join("1/meta.json"), "{").unwrap();
     let index = open(directory.path());
     assert!(index.is_outdated() && index.cursor().is_none());
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![document(1, "Anna")], b"1")).unwrap();
     assert_eq!(names(&index, "anna"), ["Anna"]);
+}
+
+#[test]
+fn a_build_exists_only_with_its_first_cursor() {
+    let directory = tempfile::tempdir().unwrap();
+    // No writer accepts so much memory, so the first commit fails.
+    let (path, memory_bytes_max) = (directory.path().to_owned(), usize::MAX);
+    let options = Options { directory: path, memory_bytes_max, threads: 1, search_threads: 1 };
+    let index = SearchIndex::open(options).unwrap();
+    assert!(index.begin_build(b"first".to_vec()).is_err());
+    assert_eq!(index.build_cursor(), None);
+    assert!(matches!(index.finish_build(Update::default()), Err(Error::Building)));
+    assert_eq!(std::fs::read_dir(directory.path()).unwrap().count(), 0);
+
+    open(directory.path()).begin_build(b"first".to_vec()).unwrap();
+    assert_eq!(open(directory.path()).build_cursor().unwrap(), b"first");
 }
 
 #[test]
@@ -181,7 +197,7 @@ fn no_workspace_sees_another() {
     let directory = tempfile::tempdir().unwrap();
     let index = open(directory.path());
     let other = ProfileDocument { workspace: WorkspaceId(2), ..document(1, "Annabel") };
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![document(1, "Anna"), other], b"1")).unwrap();
     for query in ["", "anna", "ann", "annabel", "-bruno", "city:rome", "a"] {
         let found = search_in(&index, WORKSPACE, query);
@@ -205,7 +221,7 @@ fn updates_and_restarts_equal_a_new_index() {
     };
     let directory = tempfile::tempdir().unwrap();
     let mut index = open(directory.path());
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(Update::default()).unwrap();
     let mut profiles: BTreeMap<u8, ProfileDocument> = BTreeMap::new();
     for round in 0_u8..40 {
@@ -233,7 +249,7 @@ fn updates_and_restarts_equal_a_new_index() {
     }
     let directory = tempfile::tempdir().unwrap();
     let new = open(directory.path());
-    new.begin_build().unwrap();
+    new.begin_build(Vec::new()).unwrap();
     new.finish_build(update(profiles.into_values().collect(), b"")).unwrap();
     for query in ["", "anna", "vogt ", "hana vogt", "ivan", "ann", "city:rome", "berg OR lee"] {
         let [left, right] = [&index, &new].map(|index| search_in(index, WORKSPACE, query));
@@ -251,7 +267,7 @@ fn a_uuid_is_found_as_a_whole_and_by_its_ends() {
     bruno.traits.push(Named::new("zip", "8001"));
     // It has the lengths of a UUID, in bytes.
     bruno.identifiers.push(Named::new("user_id", "müllers-shop-nord-west-kundennummer"));
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.finish_build(update(vec![anna, bruno], b"")).unwrap();
     let starts = (4..=UUID.len()).map(|end| UUID[..end].to_lowercase());
     let others = [
@@ -275,7 +291,7 @@ fn a_replaced_document_stays_deleted_after_restarts_and_merges() {
     let directory = tempfile::tempdir().unwrap();
     let index = open(directory.path());
     let annas = |numbers: std::ops::Range<u8>| numbers.map(|one| document(one, "Anna")).collect();
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     index.update_build(update(annas(100..200), b"")).unwrap();
     index.finish_build(update(annas(0..50), b"")).unwrap();
     drop(index);

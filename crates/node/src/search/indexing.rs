@@ -68,7 +68,7 @@ impl Indexing {
     pub(crate) fn new(node: &Node) -> Self {
         let index = node.search_index();
         // During a build, the index that serves can be one step ahead. That step is repeated.
-        let cursor = build_cursor(index).or_else(|| index.cursor());
+        let cursor = index.build_cursor().or_else(|| index.cursor());
         let progress = cursor.and_then(|cursor| match IndexProgress::read(&cursor) {
             Ok(progress) => Some(progress),
             Err(error) => {
@@ -109,7 +109,7 @@ impl Indexing {
         self.failures = self.failures.saturating_add(1);
         if let Some(progress) = &self.progress
             && self.failures >= FAILURES_MAX
-            && build_cursor(node.search_index()).is_none()
+            && node.search_index().build_cursor().is_none()
             && node.store().check_disk_space().is_ok()
         {
             self.begin_build(node, progress.feed.clone(), progress.has_gap)?;
@@ -119,7 +119,7 @@ impl Indexing {
 
     fn try_step(&mut self, node: &Node) -> Result<Step, Error> {
         let index = node.search_index();
-        let is_building = build_cursor(index).is_some();
+        let is_building = index.build_cursor().is_some();
         if let Some(progress) = &self.progress
             && !is_building
             && (progress.has_gap || index.is_outdated())
@@ -160,20 +160,12 @@ impl Indexing {
         let workspaces = node.workspaces().all();
         let workspaces = workspaces.iter().map(|workspace| workspace.id);
         let progress = IndexProgress { has_gap, ..IndexProgress::of_build(feed, workspaces) };
-        let index = node.search_index();
-        index.begin_build()?;
-        index.update_build(Update { cursor: progress.write()?, ..Update::default() })?;
+        node.search_index().begin_build(progress.write()?)?;
         self.follower.stored(&progress.feed);
         self.progress = Some(progress);
         tracing::info!("a new search index is being built");
         Ok(())
     }
-}
-
-/// The cursor of an unfinished build. A build whose first commit has failed has none, and does not
-/// count: its scans are not stored, so the next commit would take the empty index for complete.
-fn build_cursor(index: &SearchIndex) -> Option<Vec<u8>> {
-    index.build_cursor().filter(|cursor| !cursor.is_empty())
 }
 
 /// Commits an update together with the progress.

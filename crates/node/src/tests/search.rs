@@ -216,16 +216,3 @@ async fn an_index_that_fails_every_update_is_built_again() {
     assert_eq!(names(&node, "vale").await, ["Mira Vale", "Robert Vale"]);
     node.shutdown().await;
 }
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_build_without_its_first_commit_does_not_replace_the_index() {
-    let dir = tempfile::tempdir().unwrap();
-    let node = open(dir.path(), 2).await;
-    ingest(&node, &[identify("1", "u-1", &json!({"name": "Mira Vale"}))]).await;
-    assert_eq!(names(&node, "vale").await, ["Mira Vale"]);
-    node.search_index().begin_build().unwrap();
-
-    ingest(&node, &[identify("2", "u-2", &json!({"name": "Robert Vale"}))]).await;
-    assert_eq!(names(&node, "vale").await, ["Mira Vale", "Robert Vale"]);
-    node.shutdown().await;
-}

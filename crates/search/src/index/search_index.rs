@@ -110,18 +110,20 @@ impl SearchIndex {
         serving.update(update, true)
     }
 
-    /// Begins to build a new index beside the one that serves.
-    pub fn begin_build(&self) -> Result<(), Error> {
+    /// Begins to build a new index beside the one that serves, and commits its first cursor. After
+    /// an error there is no build.
+    pub fn begin_build(&self, cursor: Vec<u8>) -> Result<(), Error> {
         let mut building = self.building.lock();
         if let Some(unfinished) = building.take() {
             unfinished.delete();
         }
         let number = numbers(&self.options)?.last().map_or(1, |last| last + 1);
         let path = self.options.directory.join(number.to_string());
-        let index = IndexDirectory::create(&path, &self.schema, &self.options, &self.searching)
-            // Each further attempt has a new number, and would leave another directory.
-            .inspect_err(|_| index_directory::delete(&path))?;
-        *building = Some(Arc::new(index));
+        let index = IndexDirectory::create(&path, &self.schema, &self.options, &self.searching);
+        let first = Update { cursor, ..Update::default() };
+        let index = index.and_then(|index| index.update(first, false).map(|()| index));
+        // Each further attempt has a new number, and would leave another directory.
+        *building = Some(Arc::new(index.inspect_err(|_| index_directory::delete(&path))?));
         Ok(())
     }
 

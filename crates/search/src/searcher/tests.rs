@@ -121,7 +121,7 @@ fn the_index_agrees_with_every_single_profile() {
         search_threads: 1,
     });
     let index = index.unwrap();
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     let documents: Vec<ProfileDocument> = (0..120).map(document).collect();
     // Several segments.
     for documents in documents.chunks(50) {

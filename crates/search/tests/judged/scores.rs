@@ -45,7 +45,7 @@ impl Scores {
 /// Builds an index of the customers.
 pub(crate) fn build(customers: &[Customer], options: Options) -> SearchIndex {
     let index = SearchIndex::open(options).unwrap();
-    index.begin_build().unwrap();
+    index.begin_build(Vec::new()).unwrap();
     for customers in customers.chunks(BATCH) {
         let documents = customers.iter().map(Customer::document).collect();
         index.update_build(Update { documents, ..Update::default() }).unwrap();
