@@ -156,7 +156,8 @@ impl AnswerCache {
         self.0.get(&asked)
     }
 
-    /// Adds a response, unless its interactions would displace many others.
+    /// Adds a response, unless its interactions would displace many others, or the cache has the
+    /// response of a later view.
     pub(super) fn keep(
         &self,
         workspace: &Workspace,
@@ -178,7 +179,11 @@ impl AnswerCache {
             verbose: options.verbose,
             interactions: options.interactions,
         };
-        self.0.insert(question, Arc::new(answer));
+        // A response that arrives between the two calls is replaced, which only costs a miss.
+        let kept = self.0.peek(&question);
+        if !kept.is_some_and(|kept| kept.footprint.is_later_than(&answer.footprint)) {
+            self.0.insert(question, Arc::new(answer));
+        }
     }
 }
 

@@ -33,7 +33,7 @@ struct Refused<'a> {
 
 /// The profile of a key as JSON. It reuses the parts of the last response that are still valid, and
 /// caches the new one.
-pub(super) fn one(
+pub(crate) fn one(
     context: &ReadContext<'_>,
     kept: &AnswerCache,
     key: &ProfileKey,

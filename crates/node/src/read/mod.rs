@@ -30,7 +30,7 @@ mod graph;
 mod head;
 mod identity_rows;
 mod link_body;
-mod lookup;
+pub(crate) mod lookup;
 pub(crate) mod options;
 pub(crate) mod pool;
 mod refresh;

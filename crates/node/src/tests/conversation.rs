@@ -18,6 +18,7 @@ use super::support::{caller, config, ingest, key, lookup, track, until};
 use crate::clock::now;
 use crate::conversations::Conversation;
 use crate::privacy::Disclosure;
+use crate::read::ReadContext;
 use crate::read::answer_cache::REFRESHES_MAX;
 use crate::{LookupOptions, Node, ReadGuarantee};
 
@@ -287,6 +288,21 @@ async fn refreshes_end_without_a_lookup_and_continue_after_one() {
         assert_eq!(node.counters().answer_cache_refreshes.get(), round * u64::from(REFRESHES_MAX));
     }
     pair.compare(None, &options).await;
+    pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_slow_read_does_not_replace_the_response_of_a_later_one() {
+    let mut pair = Pair::open().await;
+    let (node, options) = (Arc::clone(&pair.nodes[0]), LookupOptions::default());
+    let (workspace, all) =
+        (node.workspace(caller(&node).workspace).unwrap(), Disclosure::everything());
+    let slow = ReadContext::new(&node, &workspace, all.clone(), None).unwrap();
+    pair.track(0, "Message Sent", json!({})).await;
+    pair.compare(None, &options).await;
+    crate::read::lookup::one(&slow, node.answers(), &key(KEY), &options).unwrap();
+    assert!(is_cached(&node, &all, &options));
+    drop(slow);
     pair.shutdown().await;
 }
 

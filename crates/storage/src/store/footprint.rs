@@ -71,6 +71,13 @@ pub(crate) struct Reads {
     cells: RefCell<Option<Vec<u32>>>,
 }
 
+impl Footprint {
+    /// Whether a write ended between the start of the other read and the start of this one.
+    pub fn is_later_than(&self, other: &Self) -> bool {
+        self.at > other.at
+    }
+}
+
 impl Changes {
     pub(crate) fn new() -> Self {
         Self {
