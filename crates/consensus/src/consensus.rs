@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use acquaint_storage::GroupId;
@@ -16,7 +17,7 @@ use crate::error::Error;
 use crate::failure::{Failure, Report};
 use crate::group::read_barrier::{Barriers, ReadPoint};
 use crate::group::{Group, Limits, Shared};
-use crate::log::store::LogStore;
+use crate::log::store::{LogStore, Replication};
 use crate::log::watchdog::{DiskState, StallLimits, Watchdog};
 use crate::log::writer::{LogWriter, LogWriterStats};
 use crate::machine::Machine;
@@ -27,6 +28,7 @@ use crate::rpc::server::Server;
 use crate::runtime::{
     Runtime, Select2, Watch, WatchReceiver, WatchReceiverOf, WatchSender, WatchSenderOf,
 };
+use crate::state::prepared::Preparer;
 use crate::state::snapshot::{Receiver, Sender};
 use crate::state::worker::Worker;
 use crate::state::{State, StateMachine};
@@ -45,6 +47,8 @@ pub struct Consensus<R: Runtime> {
     failure: Failure<R>,
     /// The reason why this node must not become a leader, if any.
     leadership_refusal: Arc<Mutex<Option<String>>>,
+    /// Whether entries may be prepared.
+    may_prepare: Arc<AtomicBool>,
     stop: Mutex<WatchSenderOf<R, bool>>,
     tasks: Mutex<Vec<R::JoinHandle<()>>>,
 }
@@ -87,6 +91,7 @@ impl<R: Runtime> Consensus<R> {
             watchdog,
             failure,
             leadership_refusal: Arc::default(),
+            may_prepare: Arc::new(true.into()),
             stop: Mutex::new(stop),
             tasks: Mutex::default(),
         };
@@ -133,6 +138,12 @@ impl<R: Runtime> Consensus<R> {
     /// Sets the reason why this node refuses to become a leader. `None` allows it again.
     pub fn set_leadership_refusal(&self, reason: Option<&str>) {
         *self.leadership_refusal.lock() = reason.map(str::to_owned);
+    }
+
+    /// Sets whether a node without peers may run the [`Machine`] for an entry while the log is
+    /// synced. This shortens a proposal and takes a second thread. It is permitted at the start.
+    pub fn permit_preparation(&self, is_permitted: bool) {
+        self.may_prepare.store(is_permitted, Ordering::Relaxed);
     }
 
     /// The result of the last successful read barrier or beacon.
@@ -227,6 +238,14 @@ impl<R: Runtime> Consensus<R> {
         state.counters = self.counters.clone();
         let state = Arc::new(state);
         let applied = state.applied().map_err(|error| damaged(error.to_string()))?;
+        let worker = Worker::start(options.threading, format!("apply {id}"));
+        let worker = worker.map_err(Error::Thread)?;
+        let replication = match options.transport.is_alone() {
+            true => {
+                Replication::Alone(Preparer::new(&state, worker.clone(), self.may_prepare.clone()))
+            }
+            false => Replication::Cluster(options.node_id),
+        };
         let log = LogStore::open(
             id,
             store,
@@ -234,14 +253,13 @@ impl<R: Runtime> Consensus<R> {
             applied,
             options.tail_bytes_max,
             options.log_keep_bytes_max,
-            (!options.transport.is_alone()).then_some(options.node_id),
+            replication,
         )
         .map_err(|error| damaged(error.to_string()))?;
-        let worker = Worker::start(options.threading, format!("apply {id}"));
         let (state_machine, applied) = StateMachine::new(
             state.clone(),
             applied,
-            worker.map_err(Error::Thread)?,
+            worker,
             options.apply_batch_bytes_max,
             self.failure.report(),
         );

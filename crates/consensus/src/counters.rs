@@ -43,7 +43,9 @@ pub struct Counters {
     pub proposals_micros: Count,
     /// Log entries applied.
     pub applied_entries: Count,
-    /// The total time spent applying, in microseconds.
+    /// Log entries whose machine ran before their commit, on a node without peers.
+    pub prepared_entries: Count,
+    /// The total time spent applying after the commit, in microseconds.
     pub apply_micros: Count,
     /// Successful rounds of read barriers with at least one reader.
     pub barrier_rounds: Count,

@@ -19,6 +19,8 @@ pub struct At {
 /// - A refusal is an outcome, equal on every replica. An error stops the node: an entry that cannot
 ///   be applied is never skipped.
 /// - `apply` is called in log order, and never twice for one index on the same state.
+/// - On a node without peers, `apply` can precede the sync of its entry. It must not wake readers
+///   or show them anything: `refresh` and `published` do that.
 pub trait Machine: Send + Sync + 'static {
     /// Applies one command to the batch, and returns the outcome for the proposer.
     fn apply(
@@ -29,7 +31,7 @@ pub trait Machine: Send + Sync + 'static {
     ) -> Result<Bytes, acquaint_storage::Error>;
 
     /// Whether a small command is fast enough to be applied on the task of the group. Slower ones
-    /// are applied on the group's own thread.
+    /// are applied on the group's own thread, and never before their entry is committed.
     fn is_brief(&self, _command: &[u8]) -> bool {
         true
     }

@@ -35,7 +35,7 @@ struct Held {
     bytes: usize,
     /// All rows after this position are present. `None` before the first rows are published.
     after: Option<FeedPosition>,
-    /// The last row, even if it was dropped since, or can be read only soon.
+    /// The last row, even if it was dropped since, or is not published yet.
     last: Option<FeedPosition>,
 }
 

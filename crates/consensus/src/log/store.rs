@@ -22,6 +22,7 @@ use crate::log::sizes::LogSizes;
 use crate::log::tail::{Located, LogTail};
 use crate::log::writer::{LogWriter, Urgency};
 use crate::runtime::{Oneshot, OneshotSender, Runtime};
+use crate::state::prepared::Preparer;
 use crate::type_config::{LogEntry, LogId, Types, Vote};
 
 /// Entries per batch of a stream, at most.
@@ -37,9 +38,17 @@ pub(crate) struct LogStore {
     group: GroupId,
     store: Store,
     writer: Arc<LogWriter>,
-    /// The id of this node, if the group can have followers.
-    followed: Option<NodeId>,
+    replication: Replication,
     tail: Arc<Mutex<LogTail>>,
+}
+
+/// Whether a log can have copies on other nodes.
+#[derive(Clone)]
+pub(crate) enum Replication {
+    /// The node has no peers, so its entries are final and can be prepared.
+    Alone(Preparer),
+    /// The node with this id is part of a cluster.
+    Cluster(NodeId),
 }
 
 impl LogStore {
@@ -51,7 +60,7 @@ impl LogStore {
         applied: Option<LogId>,
         tail_bytes_max: u64,
         keep_bytes_max: u64,
-        followed: Option<NodeId>,
+        replication: Replication,
     ) -> io::Result<Self> {
         let read = |fact| store.log_meta(group, fact).map_err(encoding::damaged);
         let decode = |bytes: Vec<u8>| encoding::decode_log_id(&bytes);
@@ -71,7 +80,7 @@ impl LogStore {
         let vote = vote.transpose()?;
         tail.vote = led.filter(|led| vote.is_none_or(|vote| vote < *led)).or(vote);
         tail.committed = committed;
-        Ok(LogStore { group, store, writer, followed, tail: Arc::new(Mutex::new(tail)) })
+        Ok(LogStore { group, store, writer, replication, tail: Arc::new(Mutex::new(tail)) })
     }
 
     /// Whether this is the only clone.
@@ -126,8 +135,8 @@ impl LogStore {
     /// followers meanwhile.
     fn urgency(&self, tail: &LogTail) -> Urgency {
         let leader = tail.vote.map(|vote| vote.leader_id.node_id);
-        match self.followed {
-            Some(node) if leader == Some(node) => Urgency::Beside,
+        match self.replication {
+            Replication::Cluster(node) if leader == Some(node) => Urgency::Beside,
             _ => Urgency::Waiting,
         }
     }
@@ -244,6 +253,9 @@ impl<R: Runtime> RaftLogStorage<Types<R>> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<LogEntry> = entries.into_iter().collect();
+        if let (Replication::Alone(preparer), Some(first)) = (&self.replication, entries.first()) {
+            preparer.begin(first);
+        }
         let mut batch = LogBatch::new();
         for entry in &entries {
             batch.append(self.group, entry.log_id.index, encoding::encode_entry(entry));
@@ -313,10 +325,11 @@ mod tests {
             let store = Store::open(&options).unwrap();
             let report = Arc::new(|reason| panic!("{reason}"));
             let writer = LogWriter::start(store.clone(), self.0, report.clone()).unwrap();
+            let state =
+                State::new(GROUP, store.clone(), SlotMap::new(1), Arc::new(Nothing), self.0);
             // Without a tail, so that every entry is read back from the store.
-            let writer = Arc::new(writer);
-            let log = LogStore::open(GROUP, store.clone(), writer, None, 0, 1 << 20, None).unwrap();
-            let state = State::new(GROUP, store, SlotMap::new(1), Arc::new(Nothing), self.0);
+            let (writer, cluster) = (Arc::new(writer), Replication::Cluster(NodeId(u64::MAX)));
+            let log = LogStore::open(GROUP, store, writer, None, 0, 1 << 20, cluster).unwrap();
             let worker = Worker::start(self.0, "apply".to_string()).unwrap();
             let (state_machine, _) =
                 StateMachine::new(Arc::new(state), None, worker, 1 << 20, report);

@@ -5,11 +5,13 @@
 //!   of it.
 //! - After the write, the machine renews its copies in memory. Then the applied index is published,
 //!   then the proposers get their outcomes, then the machine is notified.
+//! - On a node without peers, the machine can run while the log is synced: see `prepared`.
 //! - An empty command is a mark for a digest of the state: see `digest`.
 //! - An entry that cannot be applied stops the node, as does one that causes a panic. None is ever
 //!   skipped.
 
 mod digest;
+pub(crate) mod prepared;
 pub(crate) mod snapshot;
 pub(crate) mod worker;
 
@@ -30,6 +32,7 @@ use crate::machine::{At, Machine};
 use crate::options::Threading;
 use crate::runtime::{Instant, Runtime, Watch, WatchReceiverOf, WatchSender, WatchSenderOf};
 use crate::state::digest::Digests;
+use crate::state::prepared::{Preparation, Prepared};
 use crate::state::snapshot::{Exports, Marker, Snapshot, SnapshotData};
 use crate::state::worker::Worker;
 use crate::type_config::{
@@ -51,6 +54,7 @@ pub(crate) struct State {
     /// The last entry whose rows reads may show. It is raised before they are written, and so
     /// before the applied index.
     shown: AtomicU64,
+    preparation: Preparation,
 }
 
 /// openraft's interface to the state.
@@ -98,6 +102,7 @@ impl State {
             counters: Arc::default(),
             machine,
             shown: AtomicU64::new(0),
+            preparation: Preparation::default(),
         }
     }
 
@@ -146,26 +151,36 @@ impl State {
         entries: &[LogEntry],
         outcomes: &mut Vec<Outcome>,
     ) -> Result<(), NotApplied> {
-        let Some(last) = entries.last() else {
+        let (Some((first, rest)), Some(last)) = (entries.split_first(), entries.last()) else {
             return Ok(());
         };
-        let mut batch = self.store.batch(self.group);
-        for entry in entries {
-            outcomes.push(match &entry.payload {
-                Payload::Normal(command) if !digest::is_mark(entry) => {
-                    self.apply_command(entry.log_id.index, &command.0, &mut batch)?
-                }
-                Payload::Blank | Payload::Normal(_) => Outcome::default(),
-                Payload::Membership(new) => {
-                    let stored = StoredMembership::new(Some(entry.log_id), new.clone());
-                    batch.put_meta(StateMeta::Membership, encoding::encode_membership(&stored));
-                    Outcome::default()
-                }
-            });
+        let (mut batch, left) = match self.take_prepared(first.log_id)? {
+            Some(Prepared { batch, outcome }) => {
+                outcomes.push(outcome);
+                (self.store.resume(batch), rest)
+            }
+            None => (self.store.batch(self.group), entries),
+        };
+        for entry in left {
+            outcomes.push(self.apply_entry(entry, &mut batch)?);
         }
         batch.put_meta(StateMeta::Applied, encoding::encode_log_id(last.log_id));
         self.show(last.log_id.index);
         batch.commit().map_err(|error| self.not_applied(last.log_id.index, error.to_string()))
+    }
+
+    fn apply_entry(&self, entry: &LogEntry, batch: &mut Batch<'_>) -> Result<Outcome, NotApplied> {
+        match &entry.payload {
+            Payload::Normal(command) if !digest::is_mark(entry) => {
+                self.apply_command(entry.log_id.index, &command.0, batch)
+            }
+            Payload::Blank | Payload::Normal(_) => Ok(Outcome::default()),
+            Payload::Membership(new) => {
+                let stored = StoredMembership::new(Some(entry.log_id), new.clone());
+                batch.put_meta(StateMeta::Membership, encoding::encode_membership(&stored));
+                Ok(Outcome::default())
+            }
+        }
     }
 
     fn apply_command(
@@ -179,6 +194,15 @@ impl State {
             Ok(Ok(outcome)) => Ok(Outcome(outcome)),
             Ok(Err(error)) => Err(self.not_applied(index, error.to_string())),
             Err(panic) => Err(self.not_applied(index, panic)),
+        }
+    }
+
+    /// Whether a small entry of this kind is fast enough for the task of the group.
+    fn is_brief(&self, entry: &LogEntry) -> bool {
+        match &entry.payload {
+            Payload::Normal(_) if digest::is_mark(entry) => false,
+            Payload::Normal(command) => self.machine.is_brief(&command.0),
+            Payload::Blank | Payload::Membership(_) => true,
         }
     }
 
@@ -234,18 +258,15 @@ impl<R: Runtime> StateMachine<R> {
             }
         }
         or_panic(|| self.state.machine.published(last))
-            .map_err(|panic| self.fatal(self.state.not_applied(last, panic)))
+            .map_err(|panic| self.fatal(self.state.not_applied(last, panic)))?;
+        self.state.preparation.open_after(last);
+        Ok(())
     }
 
     /// Whether to apply the batch on this task. For small batches, waking the thread of the group
     /// would cost more.
     fn is_brief(&self, run: &Run<R>) -> bool {
-        run.bytes <= BRIEF_BYTES_MAX
-            && run.entries.iter().all(|entry| match &entry.payload {
-                Payload::Normal(_) if digest::is_mark(entry) => false,
-                Payload::Normal(command) => self.state.machine.is_brief(&command.0),
-                Payload::Blank | Payload::Membership(_) => true,
-            })
+        run.bytes <= BRIEF_BYTES_MAX && run.entries.iter().all(|entry| self.state.is_brief(entry))
     }
 
     fn publish(&self, index: u64) {

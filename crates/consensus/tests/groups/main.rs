@@ -10,6 +10,7 @@ mod forged;
 mod ledger;
 mod limits;
 mod over_tcp;
+mod prepared;
 mod purge;
 mod restart;
 mod shared_fsync;

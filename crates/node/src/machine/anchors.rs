@@ -107,6 +107,10 @@ impl Machine for AnchorsMachine {
     }
 
     fn refresh(&self) -> Result<(), Error> {
+        // Not in `apply`, which can precede the sync of the log: strong reads would wait for it.
+        if let Some((last, _)) = self.written.lock().rows.last() {
+            self.recent.announce(*last);
+        }
         self.feed.publish();
         Ok(())
     }
@@ -140,9 +144,6 @@ impl AnchorsMachine {
     /// Keeps the outbox rows of a command until they are readable.
     fn written(&self, at: At, mut rows: Vec<(FeedPosition, OutboxRow)>) {
         rows.sort_unstable_by_key(|(position, _)| *position);
-        if let Some((last, _)) = rows.last() {
-            self.recent.announce(*last);
-        }
         let mut written = self.written.lock();
         written.first.get_or_insert(at.index);
         written.rows.append(&mut rows);

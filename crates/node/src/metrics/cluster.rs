@@ -174,7 +174,7 @@ impl ClusterMetrics {
 }
 
 fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheus::Error> {
-    let counters: [(&str, &str, Counted); 14] = [
+    let counters: [(&str, &str, Counted); 15] = [
         (
             "acquaint_peer_requests_refused_total",
             "Requests of other nodes that came from the wrong node, such as a removed one.",
@@ -208,6 +208,11 @@ fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheu
         ("acquaint_applied_entries_total", "Applied log entries.", |counters| {
             &counters.applied_entries
         }),
+        (
+            "acquaint_prepared_entries_total",
+            "Log entries that a node without peers prepared while it synced the log.",
+            |counters| &counters.prepared_entries,
+        ),
         ("acquaint_barrier_readers_total", "Reads that waited for a read barrier.", |counters| {
             &counters.barrier_readers
         }),

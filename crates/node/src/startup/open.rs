@@ -17,8 +17,8 @@ use crate::version::PROGRAM;
 use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::announce;
 use crate::worker::{
-    AnswerRefresher, AuditPruner, AuditWriter, Comparison, FeedTrimmer, MembershipReconciler,
-    SearchIndexer, SourceWriter, Startup, WebhookSender,
+    AnswerRefresher, AuditPruner, AuditWriter, Comparison, FeedTrimmer, LoadMonitor,
+    MembershipReconciler, SearchIndexer, SourceWriter, Startup, WebhookSender,
 };
 use crate::{Config, Error, Node};
 
@@ -79,6 +79,8 @@ impl Node {
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
             }
+        } else {
+            node.start_worker(LoadMonitor::new(node));
         }
         if let Some(issuer) = &node.issuer {
             node.start_worker(IssuerKeys(Arc::clone(issuer)));

@@ -24,6 +24,7 @@ mod keys;
 pub(crate) mod matching;
 mod members;
 mod positions;
+mod prepared;
 mod purposes;
 mod quotas;
 mod reads;

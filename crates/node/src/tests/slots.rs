@@ -9,7 +9,7 @@ use super::support::{export, ingest, open, track};
 use crate::Node;
 
 /// The last command with interactions in the log of a group.
-fn last_ingest(node: &Node, group: GroupId) -> Option<Bytes> {
+pub(super) fn last_ingest(node: &Node, group: GroupId) -> Option<Bytes> {
     let (last, _) = node.store().last_log(group).unwrap()?;
     let log = node.store().read_log(group, 0..last + 1, usize::MAX).unwrap();
     let mut commands = log.into_iter().rev().filter_map(|(_, bytes)| {

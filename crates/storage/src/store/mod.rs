@@ -42,7 +42,7 @@ use std::{
 
 use rocksdb::{Cache, DB, Options, WriteBatch, WriteOptions, statistics::StatsLevel};
 
-pub use batch::Batch;
+pub use batch::{Batch, SuspendedBatch};
 pub use disk_space::{DiskSpace, DiskSpaceProbe};
 pub use engine::Order;
 pub use footprint::Footprint;
@@ -180,6 +180,11 @@ impl Store {
     /// A new batch of changes to the state of a group.
     pub fn batch(&self, group: GroupId) -> Batch<'_> {
         Batch::new(self, group)
+    }
+
+    /// A batch with the changes of a suspended one.
+    pub fn resume(&self, suspended: SuspendedBatch) -> Batch<'_> {
+        Batch::resumed(self, suspended)
     }
 
     /// Writes to the logs. With `sync`, the data is on disk when this returns.
