@@ -112,7 +112,16 @@ pub(crate) fn few() -> impl Strategy<Value = Draws> {
 
 /// Enough interactions to exceed every bound.
 pub(crate) fn many() -> impl Strategy<Value = Draws> {
-    vec(draw(), PAST_BOUNDS..PAST_BOUNDS + 64).prop_map(Draws)
+    vec(draw(), PAST_BOUNDS..PAST_BOUNDS + 64).prop_map(|mut draws| {
+        // Orders are rare, and by chance alone they can have too few currencies.
+        let currencies = u16::try_from(2 * CURRENCIES_MAX).unwrap();
+        let orders = draws.iter_mut().step_by(PAST_BOUNDS / (CURRENCIES_MAX + 1));
+        for (currency, draw) in (0..currencies).zip(orders) {
+            let pick = draw.pick - draw.pick % currencies + currency;
+            *draw = Draw { event: 0, number: 8, pick, ..*draw };
+        }
+        Draws(draws)
+    })
 }
 
 /// Few or many interactions.
