@@ -260,9 +260,11 @@ fn durations(registry: &Registry) -> Result<Vec<(Counter, Counted)>, prometheus:
             "Total commit latency of the proposed commands; divide by their number for the mean.",
             |counters| &counters.proposals_micros,
         ),
-        ("acquaint_apply_seconds_total", "Total time of applying log entries.", |counters| {
-            &counters.apply_micros
-        }),
+        (
+            "acquaint_apply_seconds_total",
+            "Total time of applying log entries after their commit.",
+            |counters| &counters.apply_micros,
+        ),
     ];
     let declared = durations
         .into_iter()
