@@ -19,7 +19,7 @@ use crate::group::read_barrier::{Barriers, ReadPoint};
 use crate::group::{Group, Limits, Shared};
 use crate::log::store::{LogStore, Replication};
 use crate::log::watchdog::{DiskState, StallLimits, Watchdog};
-use crate::log::writer::{LogWriter, LogWriterStats};
+use crate::log::writer::LogWriter;
 use crate::machine::Machine;
 use crate::options::{Options, Threading};
 use crate::rpc::gate::Gate;
@@ -95,6 +95,9 @@ impl<R: Runtime> Consensus<R> {
             stop: Mutex::new(stop),
             tasks: Mutex::default(),
         };
+        if options.threading == Threading::Threads {
+            consensus.tasks.lock().push(R::spawn(consensus.writer.task()));
+        }
         if let Err(error) = consensus.start_groups(&options, &stopped).await {
             consensus.shutdown().await;
             return Err(error);
@@ -164,12 +167,6 @@ impl<R: Runtime> Consensus<R> {
         self.disk.stalled()
     }
 
-    /// The counters of the log writer.
-    #[must_use]
-    pub fn log_writer(&self) -> &LogWriterStats {
-        self.writer.stats()
-    }
-
     /// Waits for the first fatal error. The node must stop then, because its answers are no longer
     /// reliable.
     pub async fn failed(&self) -> String {
@@ -188,13 +185,14 @@ impl<R: Runtime> Consensus<R> {
         let _ = self.stop.lock().send(true);
         self.server.clear();
         join_all(self.groups.values().map(Group::shutdown)).await;
+        // This ends the task of the writer, which the groups need until now.
+        self.writer.close();
         let tasks = std::mem::take(&mut *self.tasks.lock());
         for task in join_all(tasks).await {
             if let Err(error) = task {
                 tracing::warn!(%error, "consensus task did not stop cleanly");
             }
         }
-        self.writer.close();
         if let Some(watchdog) = &self.watchdog {
             watchdog.stop();
         }
@@ -236,6 +234,7 @@ impl<R: Runtime> Consensus<R> {
         let mut state =
             State::new(id, store.clone(), options.slot_map, machine.clone(), options.threading);
         state.counters = self.counters.clone();
+        state.log_writer = (!options.transport.is_alone()).then(|| self.writer.clone());
         let state = Arc::new(state);
         let applied = state.applied().map_err(|error| damaged(error.to_string()))?;
         let worker = Worker::start(options.threading, format!("apply {id}"));

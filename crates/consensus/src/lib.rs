@@ -13,13 +13,13 @@
 //! Guarantees:
 //!
 //! - One writer writes the votes, appends, truncations and purges of all groups, in call order.
-//!   Many of them share one fsync ([`LogWriterStats`]).
+//!   Many of them share one fsync. An entry is written before its effects.
 //! - The effects of a command, the applied position and the membership are one write. It shares the
 //!   write-ahead log with the Raft logs, so a purged entry is at least as durable in the state.
 //! - The first storage error stops the node ([`Consensus::failed`]). Nothing is retried.
 //! - A single node has applied every committed entry when it has started. In a larger cluster,
 //!   [`Group::recovered`] waits for that.
-//! - All waiting goes through the given [`Runtime`], and with [`Threading::Inline`] no other thread
+//! - With [`Threading::Inline`], all waiting goes through the given [`Runtime`], and no other thread
 //!   is used. So a node can run in openraft's deterministic simulation.
 //! - Any node accepts proposals and forwards them to the leader in one hop. A read barrier on any
 //!   node covers everything acknowledged before it ([`Group::propose`], [`Consensus::barrier`]).
@@ -53,7 +53,6 @@ pub use crate::group::read_barrier::ReadPoint;
 pub use crate::group::reconfigure::transfer_target;
 pub use crate::group::status::{Follower, Role, Status};
 pub use crate::group::{Applied, Group};
-pub use crate::log::writer::LogWriterStats;
 pub use crate::machine::{At, Machine};
 pub use crate::options::{Options, Threading};
 pub use crate::runtime::{Runtime, TokioRuntime};

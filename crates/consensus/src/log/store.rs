@@ -148,7 +148,7 @@ impl LogStore {
             // The caller may be gone after a shutdown.
             let _ = sender.send(result);
         });
-        self.writer.write(batch, Urgency::Waiting, done);
+        self.writer.write(batch, done);
         receiver.await.unwrap_or_else(|_| Err(io::Error::other("the log writer has ended")))
     }
 }
@@ -271,7 +271,10 @@ impl<R: Runtime> RaftLogStorage<Types<R>> for LogStore {
             }
             callback.io_completed(result);
         });
-        self.writer.write(batch, urgency, done);
+        match self.replication {
+            Replication::Alone(_) => self.writer.write(batch, done),
+            Replication::Cluster(_) => self.writer.defer(batch, urgency, done),
+        }
         Ok(())
     }
 
@@ -325,6 +328,7 @@ mod tests {
             let store = Store::open(&options).unwrap();
             let report = Arc::new(|reason| panic!("{reason}"));
             let writer = LogWriter::start(store.clone(), self.0, report.clone()).unwrap();
+            tokio::spawn(writer.task());
             let state =
                 State::new(GROUP, store.clone(), SlotMap::new(1), Arc::new(Nothing), self.0);
             // Without a tail, so that every entry is read back from the store.

@@ -2,7 +2,8 @@
 //!
 //! - The effects of several entries, the applied position and the membership are one write. It
 //!   needs no fsync: it shares the write-ahead log with the Raft log, and recovery keeps a prefix
-//!   of it.
+//!   of it. openraft can apply entries that the log writer has only queued, so they are stored
+//!   first.
 //! - After the write, the machine renews its copies in memory. Then the applied index is published,
 //!   then the proposers get their outcomes, then the machine is notified.
 //! - On a node without peers, the machine can run while the log is synced: see `prepared`.
@@ -28,6 +29,7 @@ use parking_lot::Mutex;
 use crate::counters::Counters;
 use crate::failure::{Report, or_panic};
 use crate::log::encoding;
+use crate::log::writer::LogWriter;
 use crate::machine::{At, Machine};
 use crate::options::Threading;
 use crate::runtime::{Instant, Runtime, Watch, WatchReceiverOf, WatchSender, WatchSenderOf};
@@ -50,6 +52,8 @@ pub(crate) struct State {
     pub(crate) exports: Arc<Exports>,
     pub(crate) digests: Digests,
     pub(crate) counters: Arc<Counters>,
+    /// `None` on a node without peers, which commits an entry only after its own fsync.
+    pub(crate) log_writer: Option<Arc<LogWriter>>,
     machine: Arc<dyn Machine>,
     /// The last entry whose rows reads may show. It is raised before they are written, and so
     /// before the applied index.
@@ -100,6 +104,7 @@ impl State {
             exports: Arc::default(),
             digests: Digests::new(threading),
             counters: Arc::default(),
+            log_writer: None,
             machine,
             shown: AtomicU64::new(0),
             preparation: Preparation::default(),
@@ -165,8 +170,13 @@ impl State {
             outcomes.push(self.apply_entry(entry, &mut batch)?);
         }
         batch.put_meta(StateMeta::Applied, encoding::encode_log_id(last.log_id));
-        self.show(last.log_id.index);
-        batch.commit().map_err(|error| self.not_applied(last.log_id.index, error.to_string()))
+        let index = last.log_id.index;
+        if let Some(writer) = &self.log_writer {
+            let stored = writer.store_through(self.group, index);
+            stored.map_err(|reason| self.not_applied(index, reason))?;
+        }
+        self.show(index);
+        batch.commit().map_err(|error| self.not_applied(index, error.to_string()))
     }
 
     fn apply_entry(&self, entry: &LogEntry, batch: &mut Batch<'_>) -> Result<Outcome, NotApplied> {

@@ -4,7 +4,7 @@
 //! applied the same commands in the same order. It fails on an entry that is applied twice.
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use acquaint_consensus::{At, Consensus, Group, Machine, NodeId, Options, Runtime, TokioRuntime};
@@ -61,6 +61,34 @@ impl Machine for Ledger {
         entries.digest = chain(entries.digest, index, command);
         batch.put(&key, &entries);
         Ok(Bytes::copy_from_slice(&entries.count.to_be_bytes()))
+    }
+}
+
+/// A ledger that stops its node if the store has the state of an entry, but not the entry.
+pub(crate) struct AfterLog {
+    store: Store,
+    last: Mutex<Option<At>>,
+}
+
+impl AfterLog {
+    pub(crate) fn new(store: Store) -> Self {
+        Self { store, last: Mutex::default() }
+    }
+}
+
+impl Machine for AfterLog {
+    fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
+        *self.last.lock().unwrap() = Some(at);
+        Ledger::default().apply(at, command, batch)
+    }
+
+    fn refresh(&self) -> Result<(), Error> {
+        if let Some(At { group, index }) = self.last.lock().unwrap().take()
+            && self.store.last_log(group)?.is_none_or(|(last, _)| last < index)
+        {
+            return Err(Error::LogHole { group, index });
+        }
+        Ok(())
     }
 }
 

@@ -9,6 +9,7 @@ mod fail_stop;
 mod forged;
 mod ledger;
 mod limits;
+mod log_first;
 mod over_tcp;
 mod prepared;
 mod purge;

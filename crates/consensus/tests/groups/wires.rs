@@ -11,7 +11,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use tempfile::TempDir;
 
-use crate::ledger::{open, options};
+use crate::ledger::{AfterLog, open, options};
 
 /// The handlers of the nodes, and the nodes that are cut off.
 #[derive(Default)]
@@ -126,6 +126,9 @@ impl Cluster {
         let directory = self.directories.entry(node).or_insert_with(new);
         let store = open(directory.path());
         let mut options = options(&store, self.groups);
+        for (_, machine) in &mut options.groups {
+            *machine = Arc::new(AfterLog::new(store.clone()));
+        }
         options.node_id = node;
         options.transport = Arc::new(Plug { wires: self.wires.clone(), node });
         options.form = form.map(|members| {

@@ -61,6 +61,13 @@ impl LogBatch {
         self.writes.is_empty()
     }
 
+    /// Whether the batch appends an entry of this group at or before this index.
+    pub fn appends_through(&self, group: GroupId, index: u64) -> bool {
+        let keys = log_key(group, 0)..=log_key(group, index);
+        let mut writes = self.writes.iter();
+        writes.any(|write| matches!(write, LogWrite::PutLog { key, .. } if keys.contains(key)))
+    }
+
     /// The approximate number of bytes to write.
     pub fn bytes(&self) -> usize {
         self.bytes

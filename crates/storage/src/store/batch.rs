@@ -2,8 +2,7 @@
 //!
 //! - It reads its own writes, so that a command sees the changes of earlier commands in the batch.
 //! - It is written atomically, together with the applied position and the membership of the group.
-//! - It is not synced. The log entries that caused it were synced and come earlier in the same
-//!   write-ahead log.
+//! - It is not synced. The log entries that caused it come earlier in the same write-ahead log.
 
 use std::{
     collections::BTreeMap,

@@ -1,8 +1,8 @@
 //! The store of a node: one RocksDB with the logs and the state of all groups.
 //!
 //! - A change of state is one unsynced write of rows, applied position and membership ([`Batch`]).
-//! - A change of the logs is one synced write ([`crate::LogBatch`]). Both kinds share one
-//!   write-ahead log.
+//! - A change of the logs is one write ([`crate::LogBatch`]), which counts after a sync. Both kinds
+//!   share one write-ahead log.
 //! - The first failed write stops the store: later writes return [`Error::Stopped`]. After a failed
 //!   fsync it is unknown what is on disk, and a successful retry proves nothing. Reads still work.
 //!
@@ -73,6 +73,9 @@ use crate::{
 
 /// The error message of writes that [`Store::fail_writes`] makes fail.
 const INJECTED_FAILURE: &str = "failure injected by a test";
+
+/// The action in the errors of a write or a sync of the logs.
+const WRITE_LOG: &str = "write the log";
 
 /// Rows have one of so many parts of the cache. The others are for blocks.
 const ROW_CACHE_PART: usize = 8;
@@ -198,7 +201,17 @@ impl Store {
                 LogWrite::PutMeta { key, value } => writes.put_cf(meta, key, value),
             }
         }
-        self.write("write the log", writes, sync)
+        let began = Instant::now();
+        self.write(WRITE_LOG, writes, false)?;
+        self.count_sync_time(began);
+        if sync { self.sync_log() } else { Ok(()) }
+    }
+
+    /// Syncs the logs. All earlier writes are on disk when this returns.
+    pub fn sync_log(&self) -> Result<(), Error> {
+        self.writable()?;
+        let _writing = self.inner.writes.begin();
+        self.sync(WRITE_LOG)
     }
 
     /// Metadata of a group's state.
@@ -252,7 +265,7 @@ impl Store {
         self.inner.replacements.on_step(call);
     }
 
-    /// The number of synced writes.
+    /// The number of syncs of the write-ahead log.
     pub fn syncs(&self) -> u64 {
         self.inner.syncs.load(Ordering::Relaxed)
     }
@@ -343,34 +356,33 @@ impl Store {
     ) -> Result<(), Error> {
         self.writable()?;
         let _writing = self.inner.writes.begin();
-        let sync = sync && self.inner.sync;
-        let began = Instant::now();
-        // Other threads may write concurrently, so the sequence number after this write is at least
-        // this.
-        let reached = self.db().latest_sequence_number() + batch.len() as u64;
-        let written = if self.inner.fail_writes.load(Ordering::SeqCst) {
-            Err(INJECTED_FAILURE.to_owned())
-        } else {
-            self.write_and_sync(batch, sync).map_err(rocksdb::Error::into_string)
-        };
-        written.map_err(|message| self.stop(action, message))?;
-        if sync {
-            self.inner.syncs.fetch_add(1, Ordering::Relaxed);
-            self.raise_sync_marker(reached)?;
-            self.inner.sync_micros.fetch_add(began.elapsed().as_micros() as u64, Ordering::Relaxed);
+        if self.inner.fail_writes.load(Ordering::SeqCst) {
+            return Err(self.stop(action, INJECTED_FAILURE.to_owned()));
         }
+        // The sync is separate: during a write with sync, RocksDB blocks all other writers.
+        let written = self.db().write_opt(batch, &WriteOptions::default());
+        written.map_err(|error| self.stop(action, error.into_string()))?;
+        if sync { self.sync(action) } else { Ok(()) }
+    }
+
+    /// Syncs the write-ahead log up to the last complete write.
+    fn sync(&self, action: &'static str) -> Result<(), Error> {
+        if !self.inner.sync {
+            return Ok(());
+        }
+        let began = Instant::now();
+        // Before the sync, which need not cover concurrent writes.
+        let reached = self.db().latest_sequence_number();
+        self.db().flush_wal(true).map_err(|error| self.stop(action, error.into_string()))?;
+        self.inner.syncs.fetch_add(1, Ordering::Relaxed);
+        self.raise_sync_marker(reached)?;
+        self.count_sync_time(began);
         Ok(())
     }
 
-    /// Writes first and syncs separately: during a write with sync, RocksDB blocks all other
-    /// writers, and state does not need a sync. The sync covers the write-ahead log up to this
-    /// write either way.
-    fn write_and_sync(&self, batch: WriteBatch, sync: bool) -> Result<(), rocksdb::Error> {
-        self.db().write_opt(batch, &WriteOptions::default())?;
-        if sync {
-            self.db().flush_wal(true)?;
-        }
-        Ok(())
+    /// Adds to [`StoreStatistics::syncing`].
+    fn count_sync_time(&self, began: Instant) {
+        self.inner.sync_micros.fetch_add(began.elapsed().as_micros() as u64, Ordering::Relaxed);
     }
 
     fn raise_sync_marker(&self, sequence: u64) -> Result<(), Error> {
