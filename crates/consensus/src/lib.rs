@@ -19,8 +19,8 @@
 //! - The first storage error stops the node ([`Consensus::failed`]). Nothing is retried.
 //! - A single node has applied every committed entry when it has started. In a larger cluster,
 //!   [`Group::recovered`] waits for that.
-//! - With [`Threading::Inline`], all waiting goes through the given [`Runtime`], and no other thread
-//!   is used. So a node can run in openraft's deterministic simulation.
+//! - With [`Threading::Inline`], all waiting goes through the given [`Runtime`], and no other
+//!   thread is used. So a node can run in openraft's deterministic simulation.
 //! - Any node accepts proposals and forwards them to the leader in one hop. A read barrier on any
 //!   node covers everything acknowledged before it ([`Group::propose`], [`Consensus::barrier`]).
 //! - Nodes communicate over the given [`Transport`](acquaint_transport::Transport). A node without
