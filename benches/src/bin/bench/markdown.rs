@@ -137,7 +137,7 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
     let has_others = rows.iter().any(|row| !row.others.is_empty());
     let mut heads = vec!["what", "clients", unit, "p50", "p99", "p99.9", "steal"];
     if before.is_some() {
-        heads.extend(["before", "factor"]);
+        heads.extend(["rate before", "factor of ratio"]);
     }
     if has_others {
         heads.push("node / other (rate of the other)");
@@ -171,15 +171,9 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
 /// The rate of an earlier run, and the factor since then.
 fn factor(row: &Row, before: &Results) -> [String; 2] {
     let earlier = before.rows.iter().find(|one| one.id == row.id);
-    let earlier = earlier.and_then(|one| one.node.series());
-    let nothing = || "–".to_owned();
-    match (row.node.series(), earlier) {
-        (Some(now), Some(then)) if then.rate.median > 0.0 => {
-            [grouped(then.rate.median), format!("{:.2}", now.rate.median / then.rate.median)]
-        }
-        (_, Some(then)) => [grouped(then.rate.median), nothing()],
-        _ => [nothing(), nothing()],
-    }
+    let rate = earlier.and_then(|one| one.node.series()).map(|then| grouped(then.rate.median));
+    let factor = earlier.and_then(|one| row.factor_since(one)).map(|factor| format!("{factor:.2}"));
+    [rate, factor].map(|cell| cell.unwrap_or_else(|| "–".to_owned()))
 }
 
 fn other(other: &crate::results::Other) -> String {

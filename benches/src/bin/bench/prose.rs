@@ -12,6 +12,8 @@ and appends them to `benches/history.ndjson`. [operations.md](operations.md#meas
 - **A ratio compares two contenders in the same round**: they take turns, round by round, so that a drift of the machine meets both. A
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
 - **Rates** are medians of the rounds, with the lowest and the highest. Latencies are medians of each round's quantile.
+- **A factor compares the ratios of two runs** (`make bench BEFORE=benches/results/25b63bb.json`), in a row with several ratios the first.
+  The rates of two runs are not comparable: the floors show how much the machine has changed.
 - **Steal** is the highest share of a turn in which the host of a virtual machine ran other guests. A round with more than 5 % is
   repeated, up to twice the number of rounds in all. The rounds with the least steal count, whatever their rates.
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.

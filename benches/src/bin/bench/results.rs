@@ -129,11 +129,62 @@ impl Row {
     pub(crate) fn ratio(&self, other: &str) -> Option<Spread> {
         self.others.iter().find(|one| one.name == other)?.ratio
     }
+
+    /// The change of the ratio to the first other contender since an earlier run. The rates of two
+    /// runs are not comparable, because the speed of a machine changes. `None` without this ratio
+    /// in both runs, and at a fixed rate, which all contenders share.
+    pub(crate) fn factor_since(&self, earlier: &Self) -> Option<f64> {
+        let other = self.others.first().filter(|_| self.part != Part::Rates)?;
+        let then = earlier.ratio(&other.name).filter(|then| then.median > 0.0)?;
+        Some(other.ratio?.median / then.median)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// A row with the rate of the node, and the names and rates of other contenders.
+    fn row(node: f64, others: &[(&str, f64)]) -> Row {
+        let outcome = |rate| {
+            Outcome::Measured(Series {
+                rate: Spread { median: rate, min: rate, max: rate },
+                p50_us: 0.0,
+                p99_us: 0.0,
+                p99_9_us: 0.0,
+                max_us: 0.0,
+                errors: Vec::new(),
+                points: Vec::new(),
+                rounds: vec![rate],
+            })
+        };
+        let other = |&(name, rate): &(&str, f64)| Other {
+            name: name.to_owned(),
+            outcome: outcome(rate),
+            ratio: Spread::of(&[node / rate]),
+        };
+        Row {
+            id: String::new(),
+            part: Part::Ingest,
+            title: String::new(),
+            unit: String::new(),
+            connections: 1,
+            node: outcome(node),
+            others: others.iter().map(other).collect(),
+            steal: None,
+        }
+    }
+
+    #[test]
+    fn a_slower_machine_does_not_change_a_factor() {
+        let earlier = row(100.0, &[("floor", 800.0), ("peer", 200.0)]);
+        let factor = |row: Row| row.factor_since(&earlier);
+        assert_eq!(factor(row(50.0, &[("peer", 100.0)])), Some(1.0));
+        assert_eq!(factor(row(150.0, &[("peer", 100.0)])), Some(3.0));
+        assert_eq!(factor(row(50.0, &[("new peer", 100.0)])), None);
+        assert_eq!(factor(row(50.0, &[])), None);
+        assert_eq!(factor(Row { part: Part::Rates, ..earlier.clone() }), None);
+    }
 
     #[test]
     fn a_spread_has_the_median_between_lowest_and_highest() {
