@@ -121,7 +121,7 @@ fn ratios(text: &mut String, results: &Results, before: Option<&Results>) {
         if let Some(before) = before {
             let earlier = of(before, id, other);
             let cell = earlier.map_or("–".to_owned(), |ratio| digits(ratio.median));
-            let factor = found.zip(earlier).map(|(now, then)| now.median / then.median);
+            let factor = found.zip(earlier).and_then(|(now, then)| now.factor_since(then));
             let factor = factor.map_or("–".to_owned(), |factor| format!("{factor:.2}"));
             let _ = write!(text, " {cell} | {factor} |");
         }

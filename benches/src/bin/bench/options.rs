@@ -92,7 +92,10 @@ impl Options {
         while let Some(word) = words.next() {
             let value = words.next().ok_or(USAGE)?;
             match word.as_str() {
-                "--before" => options.before = Some(PathBuf::from(value)),
+                "--before" => {
+                    options.before = Some(PathBuf::from(value));
+                    options.command = format!("{} BEFORE={value}", options.command);
+                }
                 "--json" => options.json = PathBuf::from(value),
                 "--out" => {
                     let folder = PathBuf::from(value);

@@ -122,6 +122,11 @@ impl Spread {
         };
         Some(Self { median, min, max })
     }
+
+    /// The change of the median. `None` if the earlier one is zero.
+    pub(crate) fn factor_since(self, earlier: Self) -> Option<f64> {
+        (earlier.median > 0.0).then(|| self.median / earlier.median)
+    }
 }
 
 impl Row {
@@ -135,8 +140,7 @@ impl Row {
     /// in both runs, and at a fixed rate, which all contenders share.
     pub(crate) fn factor_since(&self, earlier: &Self) -> Option<f64> {
         let other = self.others.first().filter(|_| self.part != Part::Rates)?;
-        let then = earlier.ratio(&other.name).filter(|then| then.median > 0.0)?;
-        Some(other.ratio?.median / then.median)
+        other.ratio?.factor_since(earlier.ratio(&other.name)?)
     }
 }
 
