@@ -66,7 +66,8 @@ fn after_a_failed_write_there_are_no_more() {
     assert!(matches!(put(&store, 3), Err(Error::Stopped { .. })));
     let mut batch = LogBatch::new();
     batch.put(GROUP, LogMeta::Vote, *b"vote");
-    assert!(matches!(store.write_log(batch, true), Err(Error::Stopped { .. })));
+    assert!(matches!(store.write_log(batch), Err(Error::Stopped { .. })));
+    assert!(matches!(store.sync_log(), Err(Error::Stopped { .. })));
     assert!(store.stopped().unwrap().contains("write the state of a group"));
     // Reads still work, and the clone shares the same store.
     assert_eq!(store.view().get(&key()).unwrap(), Some(watermark(1)));
@@ -158,7 +159,8 @@ fn store_with_log(synced: u64) -> (tempfile::TempDir, PathBuf) {
         if index == synced {
             let mut log = LogBatch::new();
             log.append(GroupId::Registry, index, b"an entry".to_vec());
-            store.write_log(log, true).unwrap();
+            store.write_log(log).unwrap();
+            store.sync_log().unwrap();
         }
     }
     drop(store);

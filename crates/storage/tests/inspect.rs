@@ -58,7 +58,7 @@ fn fill(store: &Store) {
     );
     log.append(group, 5, codec::encode(&EntryRow { position: PLACE, payload: PayloadRow::Blank }));
     log.put(group, LogMeta::Vote, vec![0xEE; 100]);
-    store.write_log(log, true).unwrap();
+    store.write_log(log).unwrap();
 }
 
 fn lines(store: &Store, family: Family) -> Vec<String> {

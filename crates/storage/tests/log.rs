@@ -34,7 +34,7 @@ fn entries_of_a_group_are_read_back_in_order_after_a_restart() {
     let mut batch = LogBatch::new();
     append(&mut batch, GROUP, 1..=300);
     NEIGHBOURS.iter().for_each(|group| append(&mut batch, *group, 1..=3));
-    store.write_log(batch, true).unwrap();
+    store.write_log(batch).unwrap();
     assert_eq!(indexes(&store, 1..301), (1..=300).collect::<Vec<_>>());
 
     drop(store);
@@ -51,7 +51,7 @@ fn a_missing_entry_is_an_error_and_an_empty_range_is_not() {
     let mut batch = LogBatch::new();
     append(&mut batch, GROUP, 5..=9);
     append(&mut batch, GROUP, 11..=12);
-    store.write_log(batch, true).unwrap();
+    store.write_log(batch).unwrap();
     for (range, missing) in [(4..7, 4), (8..12, 10), (11..14, 13), (20..21, 20)] {
         let found = store.read_log(GROUP, range.clone(), ALL);
         assert!(
@@ -68,7 +68,7 @@ fn a_read_is_bounded_in_bytes_and_gives_at_least_one_entry() {
     let store = Store::open(&options(&dir)).unwrap();
     let mut batch = LogBatch::new();
     (1..=9).for_each(|index| batch.append(GROUP, index, vec![7; 100]));
-    store.write_log(batch, true).unwrap();
+    store.write_log(batch).unwrap();
     for (bytes_max, count) in [(0, 1), (100, 1), (299, 2), (300, 3), (10_000, 9)] {
         assert_eq!(
             store.read_log(GROUP, 1..10, bytes_max).unwrap().len(),
@@ -91,7 +91,7 @@ fn writes_of_one_batch_take_effect_in_order() {
     more.purge_to(GROUP, 2);
     more.put(GROUP, LogMeta::Purged, *b"two");
     batch.extend(more);
-    store.write_log(batch, true).unwrap();
+    store.write_log(batch).unwrap();
 
     assert_eq!(indexes(&store, 3..7), [3, 4, 5, 6]);
     assert_eq!(store.last_log(GROUP).unwrap().unwrap().0, 6);
@@ -103,7 +103,7 @@ fn writes_of_one_batch_take_effect_in_order() {
 }
 
 #[test]
-fn only_writes_that_ask_for_it_are_synced() {
+fn writes_share_the_sync_that_follows_them() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(&options(&dir)).unwrap();
     let before = store.syncs();
@@ -112,9 +112,10 @@ fn only_writes_that_ask_for_it_are_synced() {
         batch.put(GROUP, LogMeta::Vote, vote);
         batch
     };
-    store.write_log(vote(b"one"), false).unwrap();
+    store.write_log(vote(b"one")).unwrap();
+    store.write_log(vote(b"two")).unwrap();
     assert_eq!(store.syncs(), before);
-    store.write_log(vote(b"two"), true).unwrap();
+    store.sync_log().unwrap();
     assert_eq!(store.syncs(), before + 1);
     assert_eq!(store.log_meta(GROUP, LogMeta::Vote).unwrap().unwrap(), b"two");
 }

@@ -131,16 +131,6 @@ impl LogStore {
         }
     }
 
-    /// The urgency of an append. A leader does not wait for it, but sends the entries to its
-    /// followers meanwhile.
-    fn urgency(&self, tail: &LogTail) -> Urgency {
-        let leader = tail.vote.map(|vote| vote.leader_id.node_id);
-        match self.replication {
-            Replication::Cluster(node) if leader == Some(node) => Urgency::Beside,
-            _ => Urgency::Waiting,
-        }
-    }
-
     /// Writes a batch, and waits until it is on disk.
     async fn write<R: Runtime>(&self, batch: LogBatch) -> io::Result<()> {
         let (sender, receiver) = <R::Oneshot as Oneshot>::channel();
@@ -260,9 +250,9 @@ impl<R: Runtime> RaftLogStorage<Types<R>> for LogStore {
         for entry in &entries {
             batch.append(self.group, entry.log_id.index, encoding::encode_entry(entry));
         }
-        let (appended, urgency) = {
+        let (appended, leader) = {
             let mut tail = self.tail.lock();
-            (tail.append(entries), self.urgency(&tail))
+            (tail.append(entries), tail.vote.map(|vote| vote.leader_id.node_id))
         };
         let tail = self.tail.clone();
         let done = Box::new(move |result: io::Result<()>| {
@@ -273,7 +263,11 @@ impl<R: Runtime> RaftLogStorage<Types<R>> for LogStore {
         });
         match self.replication {
             Replication::Alone(_) => self.writer.write(batch, done),
-            Replication::Cluster(_) => self.writer.defer(batch, urgency, done),
+            // A leader does not wait, but sends the entries to its followers meanwhile.
+            Replication::Cluster(node) if leader == Some(node) => {
+                self.writer.defer(batch, Urgency::Beside, done);
+            }
+            Replication::Cluster(_) => self.writer.defer(batch, Urgency::Waiting, done),
         }
         Ok(())
     }
@@ -309,6 +303,7 @@ mod tests {
     use tempfile::TempDir;
 
     use super::*;
+    use crate::log::writer::tests::writer;
     use crate::machine::Nothing;
     use crate::options::Threading;
     use crate::state::worker::Worker;
@@ -362,6 +357,22 @@ mod tests {
             let indexes: Vec<u64> = read.map(|entry| entry.unwrap().log_id.index).collect().await;
             assert_eq!(indexes, (3..COUNT).collect::<Vec<_>>());
         });
+    }
+
+    #[tokio::test]
+    async fn a_follower_leaves_its_append_to_the_task() {
+        let ((_directory, store, writer), group) = (writer(), GroupId::Anchors(0));
+        let (shared, follower) = (writer.clone(), Replication::Cluster(NodeId(2)));
+        let mut log = LogStore::open(group, store.clone(), shared, None, 0, 0, follower).unwrap();
+        let log_id = LogId::new(LeaderId::new(1, NodeId(1)), 0);
+        let callback = IOFlushed::<Types<TokioRuntime>>::noop();
+        log.append([LogEntry { log_id, payload: Payload::Blank }], callback).await.unwrap();
+        assert_eq!(store.last_log(group).unwrap(), None);
+        tokio::spawn(writer.task());
+        for _ in 0..4 {
+            tokio::task::yield_now().await;
+        }
+        assert!(store.last_log(group).unwrap().is_some());
     }
 
     #[test]

@@ -322,7 +322,7 @@ impl Shared {
         if batch.is_empty() {
             return Ok(());
         }
-        self.store.write_log(batch, false).map_err(|error| self.fail(reason(&error)))
+        self.store.write_log(batch).map_err(|error| self.fail(reason(&error)))
     }
 
     /// Refuses all later writes and stops the node. Returns the reason.
@@ -351,7 +351,7 @@ fn reason(error: &Error) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     #![allow(clippy::unwrap_used)]
 
     use acquaint_storage::StoreOptions;
@@ -363,7 +363,7 @@ mod tests {
     const GROUPS: [GroupId; 2] = [GroupId::Anchors(0), GroupId::Anchors(1)];
 
     /// A writer whose thread has not started, so that only the test and the task write.
-    fn writer() -> (TempDir, Store, Arc<LogWriter>) {
+    pub(crate) fn writer() -> (TempDir, Store, Arc<LogWriter>) {
         let directory = tempfile::tempdir().unwrap();
         let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
         let mut writer =

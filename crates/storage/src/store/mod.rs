@@ -190,8 +190,8 @@ impl Store {
         Batch::resumed(self, suspended)
     }
 
-    /// Writes to the logs. With `sync`, the data is on disk when this returns.
-    pub fn write_log(&self, batch: LogBatch, sync: bool) -> Result<(), Error> {
+    /// Writes to the logs. The data is on disk after the next [`Store::sync_log`].
+    pub fn write_log(&self, batch: LogBatch) -> Result<(), Error> {
         let (log, meta) = (family(self.db(), LOG)?, family(self.db(), META)?);
         let mut writes = WriteBatch::default();
         for write in batch.writes {
@@ -204,7 +204,7 @@ impl Store {
         let began = Instant::now();
         self.write(WRITE_LOG, writes, false)?;
         self.count_sync_time(began);
-        if sync { self.sync_log() } else { Ok(()) }
+        Ok(())
     }
 
     /// Syncs the logs. All earlier writes are on disk when this returns.
