@@ -2,7 +2,7 @@
 //! group.
 //!
 //! - Batches are not committed, so that every call sees the same state. `commit` measures the
-//!   commit alone, without a sync.
+//!   commit alone, and `large_rollup` includes it, both without a sync.
 //! - Customers have 20 interactions each. The store is flushed, so rows come from its block cache.
 
 use std::cell::Cell;
@@ -79,23 +79,42 @@ fn duplicates(bencher: Bencher, messages: u32) {
     bench_ingest(bencher, &loaded(&workspace), command);
 }
 
-/// One message for a customer with a rollup of about 500 KB.
-#[divan::bench]
-fn large_rollup(bencher: Bencher) {
+/// The traits in consecutive messages of a customer.
+#[derive(Clone, Copy, Debug)]
+enum Traits {
+    None,
+    /// The same six in each message.
+    Repeated,
+    /// One of the large ones in turn, so that the whole rollup is written.
+    Different,
+}
+
+/// Applies and commits one message for a customer with a rollup of about 500 KB.
+#[divan::bench(args = [Traits::None, Traits::Repeated, Traits::Different], sample_size = 1)]
+fn large_rollup(bencher: Bencher, traits: Traits) {
     let workspace = Workspace::new();
     let mut machines = Machines::new(&workspace);
     let customer = customer(&workspace, 0);
     let text = "x".repeat(LARGE_TRAIT_BYTES);
-    for number in 0..LARGE_TRAITS {
+    let command = |number, traits| {
         let mut interaction = workspace.interaction(&customer, number);
-        interaction.traits = values([(format!("trait-{number}").as_str(), text.as_str())]);
-        let command =
-            IngestBatch { workspace: WORKSPACE, messages: vec![workspace.message(interaction)] };
-        machines.apply_and_commit(ANCHORS, &AnchorsCommand::Ingest(command));
+        let name = format!("trait-{}", number % LARGE_TRAITS);
+        match traits {
+            Traits::None => interaction.traits.clear(),
+            Traits::Repeated => {}
+            Traits::Different => interaction.traits = values([(name.as_str(), text.as_str())]),
+        }
+        let messages = vec![workspace.message(interaction)];
+        AnchorsCommand::Ingest(IngestBatch { workspace: WORKSPACE, messages })
+    };
+    for number in 0..LARGE_TRAITS {
+        machines.apply_and_commit(ANCHORS, &command(number, Traits::Different));
     }
     machines.store.flush().expect("the store can be flushed");
-    let command = workspace.command(&[customer], LARGE_TRAITS);
-    bench_ingest(bencher, &machines, command);
+    let next = Cell::new(LARGE_TRAITS);
+    bencher
+        .with_inputs(|| command(next.replace(next.get() + 1), traits))
+        .bench_local_refs(|command| machines.apply_and_commit(ANCHORS, command));
 }
 
 /// Commits the rows of one command for known customers. Each call has a different command, because

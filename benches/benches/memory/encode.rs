@@ -23,7 +23,7 @@ impl Row for RollupRow {
     fn sample() -> Self {
         let workspace = Workspace::new();
         let rollup = workspace.rollup(&customer(&workspace, 0), 0..INTERACTIONS);
-        RollupRow { rollup, has_texts: false }
+        RollupRow::new(rollup, false)
     }
 }
 

@@ -49,6 +49,14 @@ pub fn encode<T: Stored>(value: &T) -> Vec<u8> {
     bytes
 }
 
+/// The size that a part of a stored value has in its body.
+pub(crate) fn body_bytes(part: &impl Serialize) -> usize {
+    let mut size = bincode::enc::write::SizeWriter::default();
+    bincode::serde::encode_into_writer(part, &mut size, bincode::config::standard())
+        .expect("a stored type has only sequences of known length");
+    size.bytes_written
+}
+
 /// Decodes a value from the output of [`encode`].
 pub fn decode<T: Stored>(bytes: &[u8]) -> Result<T, Error> {
     let [version, key_id, body @ ..] = bytes else {
@@ -101,7 +109,7 @@ pub(crate) fn decode_first<T: Stored, First: DeserializeOwned>(
     }
 }
 
-fn broken<T: Stored>(version: u8, message: String) -> Error {
+pub(crate) fn broken<T: Stored>(version: u8, message: String) -> Error {
     Error::Decode { name: T::NAME, version, message }
 }
 

@@ -130,7 +130,7 @@ fn describe_row(key: &Key, value: &[u8]) -> String {
     match key {
         Key::Interaction { .. } => show::<InteractionRow>(value),
         Key::Seen { .. } => show::<SeenRow>(value),
-        Key::Rollup { .. } => show::<RollupRow>(value),
+        Key::Rollup { .. } | Key::RollupOverflow { .. } => show::<RollupRow>(value),
         Key::Strand { .. } => show::<StrandRow>(value),
         Key::StrandInteraction { .. } => show::<StrandInteractionRow>(value),
         Key::Change { .. } => show::<ChangeRow>(value),

@@ -35,6 +35,7 @@ mod group;
 mod inspect;
 mod keys;
 mod log;
+mod rollup;
 mod slot;
 mod slot_map;
 mod snapshot;
@@ -50,6 +51,7 @@ pub use keys::{
     RETIRED_KINDS, StateMeta,
 };
 pub use log::LogBatch;
+pub use rollup::{RollupId, RollupUpdate};
 pub use slot::Slot;
 pub use slot_map::SlotMap;
 pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};

@@ -118,8 +118,10 @@ fn rows_of_anchors_are_frozen() {
         ),
     ]);
     check(&[("seen", SeenRow { strand: STRAND, reused: true, time: TIME, row: ROW })]);
-    let rollup = |has_texts| RollupRow { rollup: samples::rollup(), has_texts };
-    check(&[("rollup", rollup(false))]);
+    let rollup = |has_texts| RollupRow::new(samples::rollup(), has_texts);
+    check(&[("main", RollupRow { has_overflow: true, ..rollup(false) })]);
+    let second = &frozen("RollupRow.v2.txt", &[])["rollup"];
+    assert_eq!(codec::decode::<RollupRow>(second).unwrap(), rollup(false));
     let first = &frozen("RollupRow.v1.txt", &[])["rollup"];
     assert_eq!(codec::decode::<RollupRow>(first).unwrap(), rollup(true));
     check(&[

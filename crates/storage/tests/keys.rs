@@ -35,7 +35,7 @@ fn graph_row(table: u64, part: u8, a: [u8; 16], b: [u8; 16]) -> RowKey {
 fn key() -> impl Strategy<Value = Key> {
     let place = (prop_oneof![0..2u16, Just(4095u16)], 0..3u32, id());
     let time = prop_oneof![any::<i64>(), -2..2i64];
-    let anchored = (0..5u8, place, id(), id(), time).prop_map(
+    let anchored = (0..6u8, place, id(), id(), time).prop_map(
         |(kind, (slot, workspace, anchor), a, b, time)| {
             let (slot, workspace, anchor) =
                 (Slot::new(slot).unwrap(), WorkspaceId(workspace), IdentifierId(anchor));
@@ -61,6 +61,7 @@ fn key() -> impl Strategy<Value = Key> {
                     day: (time > 0).then_some(Day(time as u32 >> 1)),
                 },
                 3 => Key::Strand { slot, workspace, anchor, strand: StrandId(a) },
+                4 => Key::RollupOverflow { slot, workspace, anchor, day: None },
                 _ => Key::StrandInteraction {
                     slot,
                     workspace,

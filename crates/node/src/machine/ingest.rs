@@ -22,14 +22,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
 use acquaint_profile::{
-    Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
+    Day, Flags, IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId,
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
 use acquaint_storage::row::{
     AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, OutboxRow,
     RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
 };
-use acquaint_storage::{Batch, Error, InteractionId, Key, MessageHash, Read, Slot};
+use acquaint_storage::{
+    Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
+};
 
 use super::outbox;
 use super::seen::{MessageAt, Seen};
@@ -57,7 +59,7 @@ pub(super) struct Ingest {
     workspace: WorkspaceId,
     /// The added interactions by anchor, strand and day, with the sections that they change.
     added: BTreeMap<(IdentifierId, StrandId, Day), FactSections>,
-    rollups: BTreeMap<Key, RollupRow>,
+    rollups: BTreeMap<RollupId, RollupUpdate>,
     strands: BTreeMap<Key, StrandRow>,
     /// The (strand, source) pairs with changed evidence, and the sequence numbers of their outbox
     /// rows.
@@ -149,7 +151,8 @@ impl Ingest {
         for (location, message) in locations.iter().zip(messages) {
             keys.insert(self.strand_key(location));
             keys.insert(self.message_at(location).key(None));
-            keys.extend(self.rollup_keys(location, &message.interaction, message.by_day));
+            let rollups = self.rollup_ids(location, &message.interaction, message.by_day);
+            keys.extend(rollups.map(RollupId::key));
         }
         batch.fetch(keys.iter())
     }
@@ -230,37 +233,29 @@ impl Ingest {
         let place = (location.anchor, location.strand, interaction.time.day());
         let facts = self.added.entry(place).or_default();
         *facts = facts.with(sections(&own));
-        let has_texts = interaction.has_texts();
+        let own = RollupRow::new(own, interaction.has_texts());
         let mut kept_apart = false;
-        for key in self.rollup_keys(location, interaction, by_day) {
-            let row = match self.rollups.entry(key) {
-                Entry::Occupied(row) => row.into_mut(),
-                Entry::Vacant(empty) => {
-                    let row = batch.get::<RollupRow>(empty.key())?;
-                    empty.insert(
-                        row.unwrap_or(RollupRow { rollup: Rollup::empty(), has_texts: false }),
-                    )
-                }
+        for id in self.rollup_ids(location, interaction, by_day) {
+            let rollup = match self.rollups.entry(id) {
+                Entry::Occupied(rollup) => rollup.into_mut(),
+                Entry::Vacant(empty) => empty.insert(RollupUpdate::begin(id, batch)?),
             };
             // The rollup of a day is a part of that of the anchor.
-            kept_apart = kept_apart || row.rollup.overrules(&own);
-            row.rollup.merge(&own);
-            row.has_texts |= has_texts;
+            kept_apart |= rollup.add(&own, batch)?;
         }
         Ok(kept_apart)
     }
 
     /// The rollups of an interaction: that of its anchor, and for a weak anchor that of its day.
-    fn rollup_keys(
+    fn rollup_ids(
         &self,
         location: &InteractionLocation,
         interaction: &Interaction,
         by_day: bool,
-    ) -> impl Iterator<Item = Key> + use<> {
+    ) -> impl Iterator<Item = RollupId> + use<> {
         let of_day = by_day.then(|| Some(interaction.time.day()));
-        let (slot, workspace, anchor) = (location.slot, self.workspace, location.anchor);
-        let key = move |day| Key::Rollup { slot, workspace, anchor, day };
-        [None].into_iter().chain(of_day).map(key)
+        let (workspace, anchor) = (self.workspace, location.anchor);
+        [None].into_iter().chain(of_day).map(move |day| RollupId { workspace, anchor, day })
     }
 
     fn load_strand(
@@ -308,8 +303,8 @@ impl Ingest {
 
     /// Writes rollups, changed strands and the outbox. Returns the outbox rows.
     fn write(self, batch: &mut Batch<'_>) -> Vec<(FeedPosition, OutboxRow)> {
-        for (key, row) in self.rollups {
-            batch.put(&key, &row);
+        for rollup in self.rollups.into_values() {
+            rollup.write(batch);
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;

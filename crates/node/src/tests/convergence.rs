@@ -9,7 +9,7 @@ use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 
-use super::support::{assert_same, ingest, open, state};
+use super::support::{assert_same, ingest, open, overflow_rows, state};
 use crate::replica::IDENTITY;
 
 /// People with emails and shared browsers, and message ids that occur again under other
@@ -26,6 +26,10 @@ fn messages() -> Vec<Value> {
             message["type"] = json!("identify");
             message["userId"] = json!(format!("u{person}"));
             message["traits"] = json!({"email": format!("p{person}@example.com"), "firstName": format!("Name {}", person % 4)});
+        }
+        // These rollups have an overflow row.
+        if person < 3 {
+            message["context"] = json!({"traits": {format!("t{}", number % 7): "x".repeat(1_500)}});
         }
         messages.push(message);
     }
@@ -53,6 +57,7 @@ async fn orders_batches_groups_and_duplicates_do_not_show() {
         for chunk in all.chunks(batch) {
             ingest(&node, chunk).await;
         }
+        assert!(overflow_rows(&node) > 0);
         let state = state(&node);
         node.shutdown().await;
         match &expected {

@@ -8,7 +8,7 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 
-use super::support::{caller, config, ingest, key, lookup, open, track};
+use super::support::{caller, config, ingest, key, lookup, open, overflow_rows, track};
 use crate::{LookupOptions, Node, TimelineOptions};
 
 const PEOPLE: usize = 6;
@@ -107,6 +107,34 @@ async fn a_node_that_keeps_answers_gives_those_of_one_that_does_not() {
     for node in [keeping, folding] {
         node.shutdown().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_sum_follows_an_overflow_row() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 2).await;
+    for browser in ["browser-1", "browser-2"] {
+        let visit =
+            |user: Option<&str>| json!({"type": "page", "anonymousId": browser, "userId": user});
+        ingest(&node, &[visit(None), visit(Some("u1"))]).await;
+    }
+    let mut expected = json!({});
+    for number in 0..20 {
+        // The traits grow beyond one row, and become small again.
+        let value = number.to_string().repeat(if number < 14 { 900 } else { 1 });
+        let names = (number..number + 4).map(|name| format!("t{}", name % 7));
+        let traits: Value = names.clone().map(|name| (name, value.clone())).collect();
+        names.for_each(|name| expected[name] = json!(value));
+        let identify = json!({"type": "identify", "userId": "u1", "traits": traits,
+            "timestamp": format!("2026-01-01T10:00:{number:02}Z")});
+        for message in [identify, track(&format!("m{number}"), "u1", "Seen")] {
+            ingest(&node, &[message]).await;
+            let found = lookup(&node, "user_id:u1").await.unwrap().traits.unwrap();
+            assert!(json!(found) == expected, "after message {number}");
+        }
+        assert_eq!(overflow_rows(&node), usize::from((1..15).contains(&number)), "{number}");
+    }
+    node.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]

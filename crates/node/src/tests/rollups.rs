@@ -34,7 +34,7 @@ fn sum_of_interactions(node: &Node) -> Rollup {
                 let row: InteractionRow = codec::decode(value).unwrap();
                 single.borrow_mut().merge(&rollup_of(&row.interaction).unwrap());
             }
-            Key::Rollup { day: None, .. } => {
+            Key::Rollup { day: None, .. } | Key::RollupOverflow { day: None, .. } => {
                 let row: RollupRow = codec::decode(value).unwrap();
                 stored.borrow_mut().merge(&row.rollup);
             }

@@ -8,13 +8,13 @@ use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Order, codec};
 use serde_json::{Value, json};
 
-use super::support::{caller, ingest, open};
+use super::support::{caller, ingest, open, overflow_rows};
 use crate::Node;
 use crate::read::fold::Fold;
 
 const ROWS_MAX: usize = 10_000;
 
-/// Customers with accounts and shared kiosks, on five days.
+/// Customers with accounts and shared kiosks, on five days. Some rollups have an overflow row.
 fn messages() -> Vec<Value> {
     (0..300_u32)
         .map(|number| {
@@ -27,6 +27,9 @@ fn messages() -> Vec<Value> {
                 _ => ("anonymousId", format!("browser-{}", number % 11)),
             };
             message[person] = json!(id);
+            if number % 3 == 0 {
+                message["context"]["traits"] = json!({format!("t{}", number % 7): "x".repeat(1_500)});
+            }
             message
         })
         .collect()
@@ -60,6 +63,7 @@ async fn the_strands_of_an_anchor_add_up_to_it_day_by_day() {
     for chunk in messages.chunks(37) {
         ingest(&node, chunk).await;
     }
+    assert!(overflow_rows(&node) > 6, "six totals, and days");
     let workspace = caller(&node).workspace;
     let view = node.store().view();
     let sum = |add: &dyn Fn(&mut Fold<'_>)| {

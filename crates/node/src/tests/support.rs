@@ -120,6 +120,11 @@ pub(super) fn state_as(
     rows
 }
 
+/// The number of rollups with an overflow row.
+pub(super) fn overflow_rows(node: &Node) -> usize {
+    state_as(node, |key, _| matches!(key, Key::RollupOverflow { .. }).then(String::new)).len()
+}
+
 /// A row as text, without values that depend on time and order.
 pub(super) fn comparable(key: &Key, value: &[u8]) -> Option<String> {
     match key {

@@ -7,6 +7,7 @@
 //!                                     r rollup            workspace anchor day
 //!                                     s strand            workspace anchor strand
 //!                                     x of a strand       workspace anchor strand time row
+//!                                     z rollup overflow   workspace anchor day
 //! 0x1000 | k       identity-k         f profile feed
 //!                                     g identity graph    workspace epoch row
 //!                                     p profile change    index seq
@@ -84,6 +85,8 @@ pub enum Key {
         time: Timestamp,
         row: InteractionId,
     },
+    /// The second row of a large rollup.
+    RollupOverflow { slot: Slot, workspace: WorkspaceId, anchor: IdentifierId, day: Option<Day> },
     /// Retired: the replicated change feed of an anchors group. The feed is local to a node now:
     /// see [`Key::FeedEntry`].
     Change { group: GroupId, index: u64, seq: u32 },
@@ -149,6 +152,7 @@ pub(crate) mod kind {
     pub(crate) const ROLLUP: u8 = b'r';
     pub(crate) const STRAND: u8 = b's';
     pub(crate) const STRAND_INTERACTION: u8 = b'x';
+    pub(crate) const ROLLUP_OVERFLOW: u8 = b'z';
     pub(crate) const IDENTITY: u8 = b'g';
     pub(crate) const PROFILE_CHANGE: u8 = b'p';
     pub(crate) const PROFILE_FEED: u8 = b'f';
@@ -205,6 +209,9 @@ impl Key {
             }
             Self::Rollup { slot, workspace, anchor, day } => {
                 KeyWriter::anchor(*slot, kind::ROLLUP, *workspace, anchor).day(*day)
+            }
+            Self::RollupOverflow { slot, workspace, anchor, day } => {
+                KeyWriter::anchor(*slot, kind::ROLLUP_OVERFLOW, *workspace, anchor).day(*day)
             }
             Self::Strand { slot, workspace, anchor, strand } => {
                 KeyWriter::anchor(*slot, kind::STRAND, *workspace, anchor).bytes(&strand.0)
@@ -336,6 +343,9 @@ impl Key {
                 Ok(Self::Seen { slot, workspace, anchor, message, strand })
             }
             kind::ROLLUP => Ok(Self::Rollup { slot, workspace, anchor, day: reader.day()? }),
+            kind::ROLLUP_OVERFLOW => {
+                Ok(Self::RollupOverflow { slot, workspace, anchor, day: reader.day()? })
+            }
             kind::STRAND => {
                 Ok(Self::Strand { slot, workspace, anchor, strand: StrandId(reader.array()?) })
             }

@@ -26,6 +26,9 @@ impl fmt::Display for Key {
                     None => f.write_str("whole"),
                 }
             }
+            &Self::RollupOverflow { slot, workspace, anchor, day } => {
+                write!(f, "{} overflow", Self::Rollup { slot, workspace, anchor, day })
+            }
             Self::Strand { slot, workspace, anchor, strand } => {
                 write!(f, "{slot} strand workspace={workspace} anchor={anchor} strand={strand}")
             }

@@ -10,7 +10,7 @@ use acquaint_profile::{IdentifierId, Interaction, Rollup, StrandId, Timestamp, W
 use serde::{Deserialize, Serialize};
 
 use super::stored;
-use crate::codec::{Stored, decode_first};
+use crate::codec::{Stored, broken, decode_body};
 use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
@@ -59,22 +59,36 @@ pub struct SeenRow {
     pub row: InteractionId,
 }
 
-/// The rollup of an anchor: the total, or one UTC day.
+/// The rollup of an anchor, or one of the two parts of a large one ([`crate::RollupId`]).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RollupRow {
     /// The sum of the interactions.
     pub rollup: Rollup,
     /// Whether an interaction may have a note or a text. If not, the search index reads none.
     pub has_texts: bool,
+    /// Whether the rest of the sum is in an overflow row.
+    pub has_overflow: bool,
 }
 
-/// Version 1 was the rollup alone.
+impl RollupRow {
+    /// A row without an overflow row.
+    pub fn new(rollup: Rollup, has_texts: bool) -> Self {
+        Self { rollup, has_texts, has_overflow: false }
+    }
+}
+
+/// Version 1 was the rollup alone. Version 2 had no overflow row.
 impl Stored for RollupRow {
     const NAME: &'static str = "RollupRow";
-    const VERSION: u8 = 2;
+    const VERSION: u8 = 3;
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        Ok(Self { rollup: decode_first::<Self, _>(version, body)?, has_texts: true })
+        let (rollup, has_texts) = match version {
+            1 => (decode_body(Self::NAME, version, body)?, true),
+            2 => decode_body(Self::NAME, version, body)?,
+            _ => return Err(broken::<Self>(version, "expected version 1, 2 or 3".to_owned())),
+        };
+        Ok(Self::new(rollup, has_texts))
     }
 }
 

@@ -130,6 +130,11 @@ impl<'a> Batch<'a> {
         bytes
     }
 
+    /// Writes an encoded row. `None` deletes it.
+    pub(crate) fn set_bytes(&mut self, key: &Key, row: Option<Vec<u8>>) {
+        self.rows.insert(key.encode(), row);
+    }
+
     /// Deletes a row, if it exists.
     pub fn delete(&mut self, key: &Key) {
         self.rows.insert(key.encode(), None);

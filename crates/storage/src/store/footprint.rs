@@ -233,7 +233,8 @@ fn cell(key: &[u8]) -> Option<u32> {
 pub(super) fn cached_cell(key: &[u8]) -> Option<u32> {
     let is_cached = match key.get(KIND_AT..)? {
         // The length tells a watermark from a webhook, which has the same letter.
-        [kind::ROLLUP | kind::STORED_BYTES, ..] | [kind::WATERMARK, _, _] => true,
+        [kind::ROLLUP | kind::ROLLUP_OVERFLOW | kind::STORED_BYTES, ..]
+        | [kind::WATERMARK, _, _] => true,
         [kind::IDENTITY, ..] => key.get(TABLE_AT).is_some_and(is_table_of_every_command),
         _ => false,
     };

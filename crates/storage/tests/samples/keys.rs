@@ -70,6 +70,7 @@ pub(crate) fn all() -> Vec<(&'static str, Key)> {
         ),
         ("rollup.whole", Key::Rollup { slot, workspace, anchor, day: None }),
         ("rollup.day", Key::Rollup { slot, workspace, anchor, day: Some(Day(20_119)) }),
+        ("rollup.overflow", Key::RollupOverflow { slot, workspace, anchor, day: None }),
         ("strand", Key::Strand { slot, workspace, anchor, strand: STRAND }),
         (
             "strand-interaction",

@@ -15,7 +15,7 @@ use std::ops::RangeInclusive;
 
 use acquaint_identity::{ProfileView, Rank, Scope};
 use acquaint_profile::{Day, IdentifierId, Namespaces, StrandId, Strength, WorkspaceId};
-use acquaint_storage::{Key, Slot};
+use acquaint_storage::{Key, RollupId, Slot};
 
 /// Some of the interactions under an anchor.
 pub(crate) struct Part {
@@ -39,7 +39,7 @@ impl Part {
         let (slot, anchor) = (Slot::of(&self.anchor), self.anchor);
         match self.strand {
             Some(strand) => Key::Strand { slot, workspace, anchor, strand },
-            None => Key::Rollup { slot, workspace, anchor, day: None },
+            None => RollupId { workspace, anchor, day: None }.key(),
         }
     }
 

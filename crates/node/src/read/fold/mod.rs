@@ -9,6 +9,7 @@
 //!
 //! - All ways give the same sum for the same interactions, because a rollup is such a sum, and each
 //!   interaction names the version of the function that gives its own.
+//! - A large rollup has an overflow row, which takes one more get. The two count as one row.
 //! - All rows count against one limit on their number, and one on their size.
 
 pub(crate) mod attribution;
@@ -20,9 +21,9 @@ use std::ops::{ControlFlow, RangeInclusive};
 use acquaint_profile::{
     Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
 };
-use acquaint_storage::codec::{self, Stored};
+use acquaint_storage::codec;
 use acquaint_storage::row::{InteractionRow, RollupRow};
-use acquaint_storage::{Key, KeyRange, Order, Slot, View};
+use acquaint_storage::{Key, KeyRange, Order, RollupId, View};
 
 use self::extent::Part;
 use crate::Error;
@@ -128,7 +129,7 @@ impl<'a> Fold<'a> {
         self.read_whole(anchors, |sum, _, rollup, row_bytes| sum.add(rollup, row_bytes))
     }
 
-    /// Calls `add` with the rollup of each anchor that has one, and the size of its row, until a
+    /// Calls `add` with the rollup of each anchor that has one, and the size of its rows, until a
     /// limit is reached. Returns their number.
     pub(crate) fn read_whole(
         &mut self,
@@ -141,12 +142,13 @@ impl<'a> Fold<'a> {
                 break;
             }
             let keys: Vec<Key> =
-                anchors.iter().map(|anchor| rollup_key(self.workspace, *anchor)).collect();
+                anchors.iter().map(|anchor| self.total_of(*anchor).key()).collect();
             let rows = self.view.multi_get_sized::<RollupRow>(&keys)?;
             for (anchor, row) in anchors.iter().zip(rows) {
-                if let Some((row, row_bytes)) = row
+                if let Some(main) = row
                     && !self.is_full()
                 {
+                    let (row, row_bytes) = self.total_of(*anchor).complete(self.view, main)?;
                     add(self, *anchor, row, row_bytes);
                     found += 1;
                 }
@@ -162,7 +164,14 @@ impl<'a> Fold<'a> {
         days: RangeInclusive<Day>,
     ) -> Result<(), Error> {
         let range = KeyRange::rollups_of_days(self.workspace, &anchor, *days.start(), *days.end());
-        self.add_range(range, Ok)
+        let view = self.view;
+        self.add_range(range, |key, row| {
+            let Key::Rollup { workspace, anchor, day, .. } = Key::decode(key)? else {
+                return Err(Error::Inconsistent("a range of rollups has another row".into()));
+            };
+            let id = RollupId { workspace, anchor, day };
+            Ok(id.complete(view, (codec::decode(row)?, row.len()))?)
+        })
     }
 
     /// Adds the interactions under a strong anchor on these days, which has no rollups by day.
@@ -173,24 +182,25 @@ impl<'a> Fold<'a> {
     ) -> Result<(), Error> {
         let (from, to) = (days.start().start(), after(*days.end()));
         let range = KeyRange::interactions_between(self.workspace, &anchor, Some(from), Some(to));
-        self.add_range(range, sum_of_one)
+        self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?)?, row.len())))
     }
 
-    /// Adds the rows of a range, one after the other, until a limit is reached.
-    fn add_range<T: Stored>(
+    /// Adds the rows of a range, one after the other, until a limit is reached. `rollup` turns a
+    /// key and its row into a rollup with its stored size.
+    fn add_range(
         &mut self,
         range: KeyRange,
-        rollup: impl Fn(T) -> Result<RollupRow, acquaint_storage::Error>,
+        rollup: impl Fn(&[u8], &[u8]) -> Result<(RollupRow, usize), Error>,
     ) -> Result<(), Error> {
         let view = self.view;
         let mut decoded = Ok(());
-        view.for_each(&range, Order::Ascending, |_, bytes| {
+        view.for_each(&range, Order::Ascending, |key, row| {
             if self.is_full() {
                 return ControlFlow::Break(());
             }
-            match codec::decode(bytes).and_then(&rollup) {
-                Ok(rollup) => {
-                    self.add(rollup, bytes.len());
+            match rollup(key, row) {
+                Ok((rollup, bytes)) => {
+                    self.add(rollup, bytes);
                     ControlFlow::Continue(())
                 }
                 Err(error) => {
@@ -199,7 +209,7 @@ impl<'a> Fold<'a> {
                 }
             }
         })?;
-        Ok(decoded?)
+        decoded
     }
 
     /// Adds the interactions of a strand, on these days or on all.
@@ -233,23 +243,23 @@ impl<'a> Fold<'a> {
         Ok(())
     }
 
-    /// Adds a rollup, with the size of the row that it comes from.
+    /// Adds a rollup, with the size of the rows that it comes from.
     pub(crate) fn add(&mut self, row: RollupRow, row_bytes: usize) {
         self.rollup.absorb(row.rollup);
         self.has_texts |= row.has_texts;
         self.rows_left = self.rows_left.saturating_sub(1);
         self.bytes_left = self.bytes_left.saturating_sub(row_bytes);
     }
-}
 
-/// The key of the rollup of everything under an anchor.
-fn rollup_key(workspace: WorkspaceId, anchor: IdentifierId) -> Key {
-    Key::Rollup { slot: Slot::of(&anchor), workspace, anchor, day: None }
+    /// The rollup of everything under an anchor.
+    fn total_of(&self, anchor: IdentifierId) -> RollupId {
+        RollupId { workspace: self.workspace, anchor, day: None }
+    }
 }
 
 /// The rollup of a single interaction.
 fn sum_of_one(row: InteractionRow) -> Result<RollupRow, acquaint_storage::Error> {
-    Ok(RollupRow { rollup: rollup_of(&row.interaction)?, has_texts: row.interaction.has_texts() })
+    Ok(RollupRow::new(rollup_of(&row.interaction)?, row.interaction.has_texts()))
 }
 
 /// The number of rows in one read, so that large ones exceed `bytes_max` at most twice.

@@ -15,7 +15,7 @@ use acquaint_storage::Footprint;
 use acquaint_storage::row::RollupRow;
 
 use super::extent::Part;
-use super::{Fold, Folded, lags, rollup_key};
+use super::{Fold, Folded, lags};
 use crate::Error;
 
 /// The number of anchors from which on a running sum is cheaper than a fold.
@@ -86,10 +86,11 @@ impl RunningSum {
     ) -> Result<Option<(Self, Facts)>, Error> {
         let (mut rows_bytes, mut facts) = (0, Facts::Same);
         for anchor in &mut self.anchors {
-            let key = rollup_key(fold.workspace, anchor.id);
+            let total = fold.total_of(anchor.id);
+            let key = total.key();
             if !fold.view.reuse_row(&key, since) {
                 let row = fold.view.multi_get_sized::<RollupRow>(&[key])?.pop().flatten();
-                let (row, row_bytes) = row.ok_or_else(lags)?;
+                let (row, row_bytes) = total.complete(fold.view, row.ok_or_else(lags)?)?;
                 let Some(increment) = anchor.rollup.advance(row.rollup) else {
                     return Ok(None);
                 };

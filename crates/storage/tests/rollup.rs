@@ -1,0 +1,173 @@
+//! Stored rollups, compared with a sum in memory while they grow beyond one row and shrink again.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+#[allow(dead_code, reason = "the other samples are those of the frozen formats")]
+mod samples;
+
+use acquaint_profile::{Day, IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
+use acquaint_storage::{
+    Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
+    StoreOptions, row::RollupRow,
+};
+use proptest::prelude::*;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+const GROUP: GroupId = GroupId::Anchors(0);
+const DAY: Day = Day(20_119);
+const ID: RollupId =
+    RollupId { workspace: samples::WORKSPACE, anchor: IdentifierId([0xA1; 16]), day: Some(DAY) };
+
+struct Stored {
+    store: Store,
+    sum: Rollup,
+    _directory: TempDir,
+}
+
+impl Stored {
+    fn new() -> Self {
+        let directory = tempfile::tempdir().unwrap();
+        let options = StoreOptions { sync: false, ..StoreOptions::new(directory.path()) };
+        Self { store: Store::open(&options).unwrap(), sum: Rollup::empty(), _directory: directory }
+    }
+
+    /// Applies one command, and compares the result with the sum. Returns the changed rows.
+    fn apply(&mut self, interactions: &[Interaction]) -> usize {
+        let mut batch = self.store.batch(GROUP);
+        let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+        for interaction in interactions {
+            let added = RollupRow::new(Rollup::of(interaction), true);
+            assert_eq!(update.add(&added, &batch).unwrap(), self.sum.overrules(&added.rollup));
+            self.sum.merge(&added.rollup);
+        }
+        update.write(&mut batch);
+        let changed = batch.len();
+        batch.commit().unwrap();
+        let bytes = self.rows().iter().map(|(_, value)| value.len()).sum();
+        let expected = (RollupRow::new(self.sum.clone(), true), bytes);
+        assert!(self.read().unwrap() == expected);
+        changed
+    }
+
+    fn read(&self) -> Result<(RollupRow, usize), Error> {
+        let view = self.store.view();
+        ID.complete(&view, view.multi_get_sized(&[ID.key()])?.remove(0).unwrap())
+    }
+
+    /// All rows of the store.
+    fn rows(&self) -> Vec<RowBytes> {
+        let scan = |range| self.store.view().scan_bytes(&range, Order::Ascending, 9).unwrap();
+        SlotMap::new(1).ranges(GROUP).into_iter().flat_map(scan).collect()
+    }
+}
+
+fn message(kind: Kind, time: i64, traits: &Value) -> Interaction {
+    Interaction {
+        time: Timestamp(samples::TIME.0 + time),
+        ..samples::interaction(kind, "name", &traits.to_string(), "{}")
+    }
+}
+
+/// Traits with these numbers in their names, and texts of one size.
+fn traits(numbers: std::ops::Range<usize>, bytes: usize) -> Value {
+    numbers.map(|number| (format!("t{number}"), "x".repeat(bytes))).collect()
+}
+
+/// Few names, so that small values replace large ones. Rarely, values or names exceed a limit.
+fn interaction() -> impl Strategy<Value = Interaction> {
+    let bytes = prop_oneof![5 => 0..20usize, 4 => 900..2_000usize, 1 => Just(3_000usize)];
+    let is_public = prop::bool::weighted(0.2);
+    (0..30u8, 0..3usize, bytes, 0..20i64, is_public).prop_map(
+        |(part, name, bytes, time, is_public)| {
+            let one = traits(name..name + 1, bytes);
+            let message = match part {
+                0 => message(Kind::Identify, time, &traits(name * 100..name * 100 + 200, 1)),
+                1..4 => message(Kind::Group, time, &one),
+                4..9 => message(Kind::Identify, time, &json!({"preferences": one})),
+                9..14 => samples::tracked(),
+                _ => message(Kind::Identify, time, &one),
+            };
+            Interaction { trust: if is_public { Trust::Public } else { Trust::Server }, ..message }
+        },
+    )
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: 64, max_shrink_iters: 200, failure_persistence: None, ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn the_rows_depend_on_the_sum_alone(
+        commands in prop::collection::vec(prop::collection::vec(interaction(), 1..3), 1..30),
+    ) {
+        let (mut in_turn, mut at_once) = (Stored::new(), Stored::new());
+        for command in &commands {
+            in_turn.apply(command);
+        }
+        at_once.apply(&commands.into_iter().flatten().rev().collect::<Vec<_>>());
+        prop_assert!(in_turn.rows() == at_once.rows());
+    }
+}
+
+#[test]
+fn only_a_change_of_the_overflow_row_writes_it() {
+    let mut stored = Stored::new();
+    let email = json!({"email": "ada@example.com"});
+    assert_eq!(stored.apply(&[message(Kind::Identify, 1, &traits(0..15, 1_900))]), 2);
+    assert_eq!(stored.apply(&[samples::tracked()]), 1);
+    stored.apply(&[message(Kind::Track, 2, &email)]);
+    assert_eq!(stored.apply(&[message(Kind::Track, 3, &email)]), 1, "a repeated trait");
+    assert_eq!(stored.apply(&[message(Kind::Identify, 0, &traits(5..6, 1))]), 1, "an older value");
+    assert_eq!(stored.apply(&[message(Kind::Identify, 4, &traits(5..6, 1))]), 2);
+    assert!(stored.rows()[0].1.len() < 3 << 10);
+}
+
+#[test]
+fn a_rollup_that_shrinks_loses_its_overflow_row() {
+    let mut stored = Stored::new();
+    for (time, bytes, rows) in [(0, 10, 1), (1, 2_000, 2), (2, 10, 1)] {
+        stored.apply(&[message(Kind::Identify, time, &traits(0..4, bytes))]);
+        assert_eq!(stored.rows().len(), rows);
+    }
+}
+
+/// Earlier versions stored every rollup in one row.
+#[test]
+fn the_next_message_divides_a_large_row() {
+    let mut stored = Stored::new();
+    stored.sum = Rollup::of(&message(Kind::Identify, 0, &traits(0..4, 2_000)));
+    let mut batch = stored.store.batch(GROUP);
+    batch.put(&ID.key(), &RollupRow::new(stored.sum.clone(), false));
+    batch.commit().unwrap();
+    assert_eq!(stored.apply(&[samples::tracked()]), 2);
+}
+
+/// Replicas that divide differently have different states.
+#[test]
+fn the_division_is_frozen() {
+    let in_main_row = |count: usize| {
+        let mut stored = Stored::new();
+        stored.apply(&[message(Kind::Identify, 0, &traits(10..10 + count, 36))]);
+        let main: RollupRow = stored.store.view().get(&ID.key()).unwrap().unwrap();
+        main.rollup.traits.entries.into_keys().next_back().unwrap().subject
+    };
+    // Each of these traits has 64 bytes.
+    assert_eq!([63, 64].map(in_main_row), ["t72", "t41"]);
+}
+
+#[test]
+fn a_lost_overflow_row_is_an_error_where_it_is_needed() {
+    let mut stored = Stored::new();
+    stored.apply(&[message(Kind::Identify, 0, &traits(0..4, 2_000))]);
+    let mut batch = stored.store.batch(GROUP);
+    batch.delete(&Key::decode(&stored.rows()[1].0).unwrap());
+    batch.commit().unwrap();
+    assert!(stored.read().unwrap_err().to_string().ends_with("day=20119 overflow"));
+
+    let batch = stored.store.batch(GROUP);
+    let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+    let mut add = |one| update.add(&RollupRow::new(Rollup::of(&one), false), &batch);
+    assert!(add(samples::tracked()).is_ok());
+    assert!(matches!(add(samples::identified()), Err(Error::MissingRow { .. })));
+}
