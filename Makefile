@@ -227,42 +227,44 @@ deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit
 
 ##@ Benches
 
+# A program is selected by `--bin` alone. With its package, Cargo would compile the libraries again,
+# with other features than those of `acquaint`.
+
 .PHONY: bench
 bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/benchmarks.md (30 minutes; BEFORE=FILE, BENCH_PROFILES=n, BENCH_ROUNDS=n)
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
+	$(CARGO) run --release --locked --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
 
 .PHONY: bench-quick
 bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench -- quick
+	$(CARGO) run --release --locked --bin bench -- quick
 
 .PHONY: bench-conversation
 bench-conversation: build ## Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench -- conversation
+	$(CARGO) run --release --locked --bin bench -- conversation
 
 .PHONY: bench-programs
 bench-programs: tools
 	@sh deploy/install-tools.sh bench || echo "bench: some peers are not installed; their ratios will be missing" >&2
-	$(if $(ACQUAINT_TEST_BIN),,$(CARGO) build --release --locked --bin acquaint)
-	$(CARGO) build --release --locked -p acquaint-benches --bins
+	$(CARGO) build --release --locked --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
 
 .PHONY: bench-transport
 bench-transport: tools ## Measure the transport between two nodes in one process (BENCH_SECONDS=n)
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench-transport
+	$(CARGO) run --release --locked --bin bench-transport
 
 .PHONY: bench-cluster
 bench-cluster: tools ## Measure three nodes: throughput, idle load, fail-over, planned work, catch-up (BENCH_ONLY=one of them)
 	$(CARGO) build --release --locked --bin acquaint
-	$(CARGO) build --release --locked -p acquaint-benches --bin bench-cluster
+	$(CARGO) build --release --locked --bin bench-cluster
 	"$(CARGO_TARGET_DIR)/release/bench-cluster"
 
 .PHONY: bench-fairness
 bench-fairness: build ## Measure a workspace while another one floods the node (BENCH_SECONDS=n, BENCH_QUOTAS=0)
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench-fairness
+	$(CARGO) run --release --locked --bin bench-fairness
 
 .PHONY: bench-search
 bench-search: build ## Judge the search beside PostgreSQL, measure its lag and cost (BENCH_PROFILES=n, BENCH_ONLY=judged|node)
 	@sh deploy/install-tools.sh bench || echo "bench: PostgreSQL is not installed; it will be missing" >&2
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench-search
+	$(CARGO) run --release --locked --bin bench-search
 
 .PHONY: bench-console
 bench-console: console-tools program ## Measure each page of the console on the data of the demo
@@ -275,4 +277,4 @@ bench-memory: tools ## Measure computations in memory with their allocations (ON
 .PHONY: bench-identity
 bench-identity: tools ## Measure identity resolution (BENCH_IDENTIFIERS=1000000, BENCH_STORED=n)
 	$(CARGO) build --release --locked --bin acquaint
-	$(CARGO) run --release --locked -p acquaint-benches --bin bench-identity
+	$(CARGO) run --release --locked --bin bench-identity
