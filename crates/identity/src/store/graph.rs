@@ -147,6 +147,7 @@ impl<'a, R: Reader> Graph<'a, R> {
             RowKey::Trait { vertex, .. }
             | RowKey::Profile { root: vertex }
             | RowKey::Extent { root: vertex } => self.is_new(vertex),
+            RowKey::Member { holder, .. } => self.had_no_tasks() && self.is_new(holder),
             RowKey::CoOccurrence { vertex, other } => {
                 self.had_no_tasks() && (self.is_new(vertex) || self.is_new(other))
             }

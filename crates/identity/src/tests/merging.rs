@@ -168,3 +168,14 @@ fn pages_describe_a_customer_whom_servers_only_mention() {
         "u1 | u2 e1",
     );
 }
+
+/// Each deletion is a tombstone in the store, which later reads of its range have to skip.
+#[test]
+fn a_new_customer_deletes_no_row() {
+    for strands in [&["u1 a1"][..], &["u1 e1 p1 d1 a1"], &["a1", "u1 a1", "u1 e1", "e1 p1"]] {
+        let evidence: Vec<_> = strands.iter().map(|strand| seen(strand, &[1])).collect();
+        let writes = World::new(rules()).observe(&evidence).writes;
+        let deleted: Vec<_> = writes.iter().filter(|(_, value)| value.is_none()).collect();
+        assert!(deleted.is_empty(), "{strands:?}: {deleted:?}");
+    }
+}
