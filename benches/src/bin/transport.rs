@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_bench::Latencies;
-use acquaint_benches::setting;
+use acquaint_benches::{processor_time, setting};
 use acquaint_testing::certificate;
 use acquaint_tls::PeerTls;
 use acquaint_transport::{ClusterId, Handler, Lane, NodeId, TcpOptions, TcpTransport, Transport};
@@ -167,14 +167,6 @@ async fn floor_large(time: Duration) -> f64 {
     written as f64 / begun.elapsed().as_secs_f64() / 1e6
 }
 
-/// The processor time of this process, in hundredths of a second.
-fn computed() -> Option<Duration> {
-    let stat = std::fs::read_to_string("/proc/self/stat").ok()?;
-    let fields: Vec<&str> = stat.rsplit(')').next()?.split_whitespace().collect();
-    let ticks = fields.get(11)?.parse::<u64>().ok()? + fields.get(12)?.parse::<u64>().ok()?;
-    Some(Duration::from_millis(ticks * 10))
-}
-
 async fn small(time: Duration) {
     let floor = floor_small(time).await;
     println!("small   floor       one at a time        {floor}");
@@ -215,10 +207,10 @@ async fn idle(time: Duration) {
             }
         }
     }
-    let before = computed();
+    let before = processor_time(std::process::id());
     tokio::time::sleep(time).await;
     let connections = IDLE_NODES * (IDLE_NODES - 1) * Lane::ALL.len() as u64;
-    match (before, computed()) {
+    match (before, processor_time(std::process::id())) {
         (Some(before), Some(after)) => println!(
             "idle    {:?} computed in {time:?} with {connections} connections, both ends here",
             after - before

@@ -2,14 +2,13 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_benches::nodes;
+use acquaint_benches::{nodes, processor_time};
 use acquaint_testing::Server;
 
 /// The time for all work that follows a start.
 const QUIET_AFTER: Duration = Duration::from_secs(10);
 /// The kernel counts processor time in hundredths of a second.
 const TIME_MIN: Duration = Duration::from_secs(30);
-const TICKS_PER_SECOND: f64 = 100.0;
 
 pub(crate) async fn measure(time: Duration) {
     let alone = nodes::alone().await;
@@ -17,7 +16,8 @@ pub(crate) async fn measure(time: Duration) {
     let time = time.max(TIME_MIN);
     tokio::time::sleep(QUIET_AFTER).await;
     let servers: Vec<&Server> = std::iter::once(&alone).chain(&three).collect();
-    let taken = || servers.iter().map(|server| seconds_of(server.pid()));
+    let time_of = |server: &Server| processor_time(server.pid()).expect("the node runs on Linux");
+    let taken = || servers.iter().map(|server| time_of(server).as_secs_f64());
     let (begun, before): (_, Vec<f64>) = (Instant::now(), taken().collect());
     tokio::time::sleep(time).await;
     let passed = begun.elapsed().as_secs_f64();
@@ -28,13 +28,4 @@ pub(crate) async fn measure(time: Duration) {
     println!("  one node alone: {alone:.2}");
     let sum: f64 = three.iter().sum();
     println!("  three nodes: {three:.2?}, together {sum:.2}");
-}
-
-/// The processor time of a process: see `proc_pid_stat(5)`. The name in front may contain spaces.
-fn seconds_of(pid: u32) -> f64 {
-    let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).expect("the process lives");
-    let (_, fields) = stat.rsplit_once(") ").expect("a name in parentheses");
-    let fields = fields.split(' ').skip(11).take(2);
-    let ticks: f64 = fields.map(|field| field.parse::<f64>().expect("a number of ticks")).sum();
-    ticks / TICKS_PER_SECOND
 }
