@@ -238,6 +238,10 @@ bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/
 bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
 	$(CARGO) run --release --locked --bin bench -- quick
 
+.PHONY: bench-compare
+bench-compare: bench-programs ## Compare rates, latencies and processor time with an earlier program (BEFORE=its path, BENCH_ONLY=part_of_a_name)
+	$(CARGO) run --release --locked --bin bench -- compare $(if $(BEFORE),--before "$(BEFORE)")
+
 .PHONY: bench-conversation
 bench-conversation: build ## Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
 	$(CARGO) run --release --locked --bin bench -- conversation

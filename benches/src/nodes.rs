@@ -32,14 +32,14 @@ pub fn another() -> Server {
 
 /// A cluster of three nodes, each of which leads its share of the groups.
 pub async fn three() -> [Server; 3] {
-    three_with(Vec::new()).await
+    three_with(|_| {}).await
 }
 
-/// The same with environment variables for each node.
-pub async fn three_with(environment: Vec<(String, String)>) -> [Server; 3] {
+/// The same, with a call of `adjust` before the start of each node.
+pub async fn three_with(adjust: impl Fn(&mut Server)) -> [Server; 3] {
     let [mut first, mut second, mut third] = [another(), another(), another()];
     for server in [&mut first, &mut second, &mut third] {
-        server.set_environment(environment.clone());
+        adjust(server);
     }
     let formed = form_cluster(&mut [&mut first, &mut second, &mut third]).await;
     formed.unwrap_or_else(|reason| panic!("no cluster could be formed: {reason}"));

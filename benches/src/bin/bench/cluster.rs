@@ -5,17 +5,17 @@ use std::path::Path;
 use acquaint_bench::{Population, Settings, Target, Workload, load};
 use acquaint_benches::nodes;
 use acquaint_benches::peers::Etcd;
-use acquaint_testing::Server;
+use acquaint_testing::{Server, binary};
 
 use crate::contender::{Heading, Runs, measure, peer_reason, reason};
 use crate::lookups::{CONNECTIONS, settings};
-use crate::node::{indexed, runs as contender, target_of, test_environment};
+use crate::node::{indexed, runs as contender, target_of, use_program};
 use crate::options::Options;
 use crate::peers::{Peer, etcd_puts};
 use crate::results::{Part, Row};
 
 /// Divisible by three, so that every node has the same number.
-const SINGLES_CONNECTIONS: usize = 63;
+pub(crate) const SINGLES_CONNECTIONS: usize = 63;
 /// The number of customers: enough for hot lookups.
 const PROFILES_MAX: usize = 10_000;
 
@@ -27,16 +27,29 @@ pub(crate) struct Cluster {
     etcd: Peer<Etcd>,
 }
 
+/// The number of customers of a cluster.
+fn profiles(options: &Options) -> usize {
+    options.profiles.min(PROFILES_MAX)
+}
+
+/// Starts a cluster of a program, and loads its population.
+pub(crate) async fn loaded_nodes(
+    program: &Path,
+    options: &Options,
+) -> Result<([Server; 3], Target), String> {
+    let servers = nodes::three_with(|server| use_program(server, program)).await;
+    let target = target_of(&servers.each_ref());
+    let population = Population { profiles: profiles(options), talkers: 0, seed: 1 };
+    load(&target, population).await.map_err(reason)?;
+    indexed(&target).await?;
+    Ok((servers, target))
+}
+
 impl Cluster {
     pub(crate) async fn start(dir: &Path, options: &Options) -> Result<Self, String> {
-        let servers = nodes::three_with(test_environment()).await;
-        let target = target_of(&[&servers[0], &servers[1], &servers[2]]);
-        let profiles = options.profiles.min(PROFILES_MAX);
-        let population = Population { profiles, talkers: 0, seed: 1 };
-        load(&target, population).await.map_err(reason)?;
-        indexed(&target).await?;
+        let (servers, target) = loaded_nodes(&binary(), options).await?;
         Ok(Self {
-            options: Options { profiles, ..options.clone() },
+            options: Options { profiles: profiles(options), ..options.clone() },
             _servers: servers,
             target,
             etcd: Etcd::start(dir).await.map_err(peer_reason),

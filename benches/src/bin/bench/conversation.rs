@@ -2,6 +2,7 @@
 //! and constant bytes at the same rate.
 
 use acquaint_bench::{Pace, Settings, Workload};
+use acquaint_testing::binary;
 
 use crate::contender::{Heading, Runs, measure};
 use crate::lookups::{CONNECTIONS, STEADY_SHARE, settings};
@@ -10,7 +11,7 @@ use crate::options::{CACHE_BYTES, Options};
 use crate::results::Part;
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
-    let node = Node::start(CACHE_BYTES).await?;
+    let node = Node::start(&binary(), CACHE_BYTES).await?;
     node.load(options).await?;
     let mut runs = Runs::new();
     for (id, workload) in [("context", Workload::Context), ("preferences", Workload::Preferences)] {

@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use acquaint_bench::{Machine, Workload};
 use acquaint_benches::peers::{Etcd, Postgres, Redis};
+use acquaint_testing::binary;
 
 use crate::cluster::Cluster;
 use crate::contender::Runs;
@@ -76,7 +77,7 @@ async fn one_node(
     known: &mut Known,
     runs: &mut Runs,
 ) -> Result<Vec<Row>, String> {
-    let mut node = Node::start(CACHE_BYTES).await?;
+    let mut node = Node::start(&binary(), CACHE_BYTES).await?;
     let loaded = node.load(options).await?;
     let answer_bytes = node.answer_bytes(&node.customer_lookups("")).await?;
     let talker_bytes = node.answer_bytes(&node.talker_lookups()).await?;

@@ -3,6 +3,7 @@
 //! ```text
 //! bench full  [--before FILE]   all results ─► docs/benchmarks.md, docs/pictures/, JSON
 //! bench quick                   six ratios ─► standard output, benches/history.ndjson
+//! bench compare --before FILE   this program beside an earlier one ─► standard output
 //! bench conversation            latencies of contexts and preferences ─► standard output
 //! bench report [--before FILE]  the JSON of an earlier `full` ─► docs/benchmarks.md again
 //! ```
@@ -15,7 +16,9 @@
 //!   that begin with `ACQUAINT_TEST_` are passed on to it. `BENCH_PROFILES`, `BENCH_SECONDS` (may
 //!   be a fraction) and `BENCH_ROUNDS` set the size.
 
+mod change;
 mod cluster;
+mod compare;
 mod contender;
 mod conversation;
 mod full;
@@ -49,6 +52,7 @@ async fn main() -> ExitCode {
         Ok(options) => match options.mode {
             Mode::Full => full::run(&options).await,
             Mode::Quick => quick::run(&options).await,
+            Mode::Compare => compare::run(&options).await,
             Mode::Conversation => conversation::run(&options).await,
             Mode::Report => full::render_again(&options),
         },

@@ -1,5 +1,6 @@
 //! The measured node and its HTTP floor.
 
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use acquaint_bench::{
@@ -27,9 +28,9 @@ pub(crate) struct Node {
 }
 
 impl Node {
-    pub(crate) async fn start(cache_bytes: u64) -> Result<Self, String> {
+    pub(crate) async fn start(program: &Path, cache_bytes: u64) -> Result<Self, String> {
         let mut server = Server::prepare(&options(cache_bytes));
-        server.set_environment(test_environment());
+        use_program(&mut server, program);
         server.try_restart().await?;
         let target = target_of(&[&server]);
         Ok(Self { server, target })
@@ -93,6 +94,12 @@ fn options(cache_bytes: u64) -> ServerOptions {
 /// The test switches of this process, for the node.
 pub(crate) fn test_environment() -> Vec<(String, String)> {
     std::env::vars().filter(|(name, _)| name.starts_with(TEST_VARIABLES)).collect()
+}
+
+/// Makes a server run this program, with the test switches of this process.
+pub(crate) fn use_program(server: &mut Server, program: &Path) {
+    server.set_program(program.to_owned());
+    server.set_environment(test_environment());
 }
 
 pub(crate) fn target_of(servers: &[&Server]) -> Target {

@@ -10,6 +10,7 @@ use acquaint_testing::repository;
 pub(crate) enum Mode {
     Full,
     Quick,
+    Compare,
     Conversation,
     Report,
 }
@@ -28,7 +29,7 @@ pub(crate) struct Options {
     pub(crate) rounds: usize,
     /// The number of identifiers in the identity benchmark.
     pub(crate) identifiers: usize,
-    /// The results of an earlier run for comparison.
+    /// The results of an earlier run for comparison. For `compare`, the earlier program.
     pub(crate) before: Option<PathBuf>,
     /// The path of the results as JSON.
     pub(crate) json: PathBuf,
@@ -47,8 +48,8 @@ pub(crate) const CACHE_BYTES: u64 = 256 << 20;
 /// The cache size for reads of a store that does not fit.
 pub(crate) const CACHE_BYTES_COLD: u64 = 8 << 20;
 
-const USAGE: &str =
-    "expected full, quick, conversation or report, and --before FILE, --json FILE, --out FOLDER";
+const USAGE: &str = "expected full, quick, compare, conversation or report, \
+     and --before FILE, --json FILE, --out FOLDER";
 
 impl Options {
     pub(crate) fn parse(arguments: &[String]) -> Result<Self, String> {
@@ -56,23 +57,26 @@ impl Options {
         let mode = match words.next().map(String::as_str) {
             Some("full") => Mode::Full,
             Some("quick") => Mode::Quick,
+            Some("compare") => Mode::Compare,
             Some("conversation") => Mode::Conversation,
             Some("report") => Mode::Report,
             _ => return Err(USAGE.to_owned()),
         };
         let is_quick = mode == Mode::Quick;
+        let (profiles, seconds, rounds) = match mode {
+            Mode::Full => (100_000.0, 1.0, 5.0),
+            Mode::Quick => (20_000.0, 2.0, 3.0),
+            Mode::Compare => (20_000.0, 0.5, 20.0),
+            Mode::Conversation | Mode::Report => (100_000.0, 2.0, 5.0),
+        };
         let base = repository();
         let mut options = Self {
             mode,
-            profiles: number("BENCH_PROFILES", if is_quick { 20_000.0 } else { 100_000.0 })?
-                as usize,
+            profiles: number("BENCH_PROFILES", profiles)? as usize,
             talkers: 512,
-            time: Duration::from_secs_f64(number(
-                "BENCH_SECONDS",
-                if mode == Mode::Full { 1.0 } else { 2.0 },
-            )?),
+            time: Duration::from_secs_f64(number("BENCH_SECONDS", seconds)?),
             warm_up: Duration::ZERO,
-            rounds: number("BENCH_ROUNDS", if is_quick { 3.0 } else { 5.0 })? as usize,
+            rounds: number("BENCH_ROUNDS", rounds)? as usize,
             identifiers: if is_quick { 30_000 } else { 100_000 },
             before: None,
             json: base.join("benches/results/full.json"),

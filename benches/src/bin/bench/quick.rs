@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use acquaint_bench::Workload;
 use acquaint_benches::peers::Postgres;
+use acquaint_testing::binary;
 
 use crate::cluster::Cluster;
 use crate::contender::Runs;
@@ -29,7 +30,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let mut runs = Runs::new();
     let mut ratios = Vec::new();
     {
-        let node = Node::start(CACHE_BYTES).await?;
+        let node = Node::start(&binary(), CACHE_BYTES).await?;
         node.load(options).await?;
         let postgres = peers::postgres(dir.path(), options).await;
         let redis = Err("not part of the quick run".to_owned());

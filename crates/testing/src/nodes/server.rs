@@ -61,6 +61,8 @@ pub struct Server {
     dir: TempDir,
     host: Host,
     http: reqwest::Client,
+    /// The program, if it is not [`binary`].
+    program: Option<PathBuf>,
 }
 
 /// The built `acquaint` binary: `ACQUAINT_TEST_BIN`, or the one beside the test programs.
@@ -100,7 +102,7 @@ impl Server {
             .tempdir()
             .expect("a directory for the server can be made");
         let http = client_builder().build().expect("an HTTP client can be made");
-        let server = Self { child: None, dir, host, http };
+        let server = Self { child: None, dir, host, http, program: None };
         if server.host.tls {
             server.renew_certificate();
         }
@@ -181,7 +183,7 @@ impl Server {
 
     /// A command of the binary against this server, without `ACQUAINT_*` variables of the test run.
     pub fn command(&self) -> Command {
-        let mut command = self.clean(Command::new(binary()));
+        let mut command = self.clean(Command::new(self.program()));
         command.env("ACQUAINT_URL", self.url(""));
         command.env("ACQUAINT_TOKEN", TOKEN);
         if self.host.tls {
@@ -193,14 +195,18 @@ impl Server {
     /// A command of the binary in the network namespace of the server.
     fn command_in_namespace(&self) -> Command {
         match &self.host.namespace {
-            None => self.clean(Command::new(binary())),
+            None => self.clean(Command::new(self.program())),
             // `ip` replaces itself with the program, so the process id is that of the server.
             Some(namespace) => {
                 let mut command = Command::new("ip");
-                command.args(["netns", "exec", namespace]).arg(binary());
+                command.args(["netns", "exec", namespace]).arg(self.program());
                 self.clean(command)
             }
         }
+    }
+
+    fn program(&self) -> PathBuf {
+        self.program.clone().unwrap_or_else(binary)
     }
 
     fn clean(&self, mut command: Command) -> Command {
@@ -216,6 +222,11 @@ impl Server {
     /// Replaces the environment variables of the server. The next start uses them.
     pub fn set_environment(&mut self, environment: Vec<(String, String)>) {
         self.host.environment = environment;
+    }
+
+    /// Replaces the program by the one at this absolute path. The next start uses it.
+    pub fn set_program(&mut self, program: PathBuf) {
+        self.program = Some(program);
     }
 
     /// Kills the process with SIGKILL and waits for its end.

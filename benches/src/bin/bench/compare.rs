@@ -1,0 +1,190 @@
+//! Two programs under the same loads, in turn: for changes that are smaller than the differences
+//! between two runs.
+//!
+//! ```text
+//! round 1   before ─► after        turn   load ─► index complete ─► nodes idle
+//! round 2   after ─► before               └─────── processor time ───────────┘
+//! ```
+//!
+//! - A turn ends when its nodes are idle. Their indexing and compactions therefore count as their
+//!   own processor time, and do not slow the other program.
+//! - A turn has no warm-up, whose work would have no operations. The first round is left out.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use acquaint_bench::{Report, Settings, Target, Workload};
+use acquaint_benches::processor_time;
+use acquaint_testing::{Server, binary};
+
+use crate::change::{Change, Quotient};
+use crate::contender::{Runs, Sample, reason};
+use crate::node::{Node, indexed};
+use crate::options::{CACHE_BYTES, Options};
+use crate::{cluster, ingests, lookups};
+
+/// Nodes are idle if they take at most this processor time in this interval.
+const IDLE_TIME_MAX: Duration = Duration::from_millis(10);
+const IDLE_INTERVAL: Duration = Duration::from_millis(100);
+/// The longest wait for idle nodes.
+const IDLE_WITHIN: Duration = Duration::from_secs(600);
+
+/// A workload with its name in the table, its connections and its batch size.
+type Load = (&'static str, Workload, usize, usize);
+
+const ONE_NODE: [Load; 6] = [
+    ("hot-lookup", Workload::LookupHot, lookups::CONNECTIONS, 1),
+    ("mid-conversation", Workload::MidConversation, lookups::CONNECTIONS, 1),
+    ("one-client", Workload::IngestKnown, 1, 1),
+    ("singles", Workload::IngestKnown, ingests::SINGLES_CONNECTIONS, 1),
+    ("batches-known", Workload::IngestKnown, ingests::BATCHES_CONNECTIONS, 100),
+    ("batches-new", Workload::IngestNew, ingests::BATCHES_CONNECTIONS, 100),
+];
+const THREE_NODES: Load = ("three-nodes", Workload::IngestKnown, cluster::SINGLES_CONNECTIONS, 1);
+
+/// The loaded nodes of one program.
+struct Nodes {
+    servers: Vec<Server>,
+    target: Target,
+}
+
+/// The measurements of one program in one round.
+struct Turn {
+    report: Report,
+    processor_time: Duration,
+}
+
+pub(crate) async fn run(options: &Options) -> Result<(), String> {
+    let [before, after] = &programs(options)?;
+    if options.rounds < 2 {
+        return Err("cannot estimate a margin: BENCH_ROUNDS must be at least 2".to_owned());
+    }
+    let only = std::env::var("BENCH_ONLY").unwrap_or_default();
+    let is_selected = |(name, ..): &Load| name.contains(&only);
+    let alone: Vec<Load> = ONE_NODE.into_iter().filter(is_selected).collect();
+    if alone.is_empty() && !is_selected(&THREE_NODES) {
+        let names = ONE_NODE.map(|(name, ..)| name).join(", ");
+        return Err(format!("unknown load `{only}`: expected {names} or {}", THREE_NODES.0));
+    }
+    println!("before: {}\nafter:  {}", before.display(), after.display());
+    println!("{} rounds of {:?}; a margin is two standard errors\n", options.rounds, options.time);
+    println!("{:<18}{:<16}{:>9}{:>9}{:>9}{:>9}", "load", "", "before", "after", "change", "margin");
+    let mut runs = Runs::new();
+    if !alone.is_empty() {
+        let both = [Nodes::one(before, options).await?, Nodes::one(after, options).await?];
+        for load in alone {
+            compare(&both, load, options, &mut runs).await?;
+        }
+    }
+    if is_selected(&THREE_NODES) {
+        let both = [Nodes::three(before, options).await?, Nodes::three(after, options).await?];
+        compare(&both, THREE_NODES, options, &mut runs).await?;
+    }
+    Ok(())
+}
+
+/// The absolute paths of the earlier program and of this one.
+fn programs(options: &Options) -> Result<[PathBuf; 2], String> {
+    let before = options.before.as_ref();
+    let before = before.ok_or("cannot compare: name the earlier program with BEFORE=FILE")?;
+    let absolute = |path: &Path| {
+        path.canonicalize().map_err(|error| format!("cannot find {}: {error}", path.display()))
+    };
+    Ok([absolute(before)?, absolute(&binary())?])
+}
+
+/// Measures one load, and prints its lines.
+async fn compare(
+    [before, after]: &[Nodes; 2],
+    (name, workload, connections, batch): Load,
+    options: &Options,
+    runs: &mut Runs,
+) -> Result<(), String> {
+    let usual = lookups::settings(options, workload, connections);
+    let mut rounds = Vec::new();
+    for round in 0..=options.rounds {
+        // The stores are separate, so both can receive the same messages.
+        let (run, warm_up) = (runs.next(), Duration::ZERO);
+        let settings = Settings { run, batch, warm_up, profiles: None, ..usual.clone() };
+        rounds.push(if round % 2 == 0 {
+            [before.turn(&settings).await?, after.turn(&settings).await?]
+        } else {
+            let first = after.turn(&settings).await?;
+            [before.turn(&settings).await?, first]
+        });
+    }
+    let line = |figure: &str, of: fn(&Turn) -> Quotient| {
+        let turns: Vec<_> = rounds[1..].iter().map(|turns| turns.each_ref().map(of)).collect();
+        let Some(change) = Change::of(&turns) else {
+            return println!("{name:<18}{figure:<16}too few operations: raise BENCH_SECONDS");
+        };
+        let (Change { before, after, margin_percent }, percent) = (change, change.percent());
+        println!(
+            "{name:<18}{figure:<16}{before:>9.0}{after:>9.0}{percent:>+7.1} %{margin_percent:>7.1} %"
+        );
+    };
+    line("per second", Turn::rate);
+    line("p50, µs", Turn::latency);
+    line("processor, µs", Turn::cost);
+    Ok(())
+}
+
+impl Nodes {
+    async fn one(program: &Path, options: &Options) -> Result<Self, String> {
+        let node = Node::start(program, CACHE_BYTES).await?;
+        node.load(options).await?;
+        Ok(Self { servers: vec![node.server], target: node.target })
+    }
+
+    async fn three(program: &Path, options: &Options) -> Result<Self, String> {
+        let (servers, target) = cluster::loaded_nodes(program, options).await?;
+        Ok(Self { servers: servers.into(), target })
+    }
+
+    /// Runs a workload. A failed operation is an error, because it would make a program look fast.
+    async fn turn(&self, settings: &Settings) -> Result<Turn, String> {
+        let begun = self.processor_time()?;
+        let report = acquaint_bench::run(&self.target, settings).await.map_err(reason)?;
+        if report.failed() > 0 {
+            return Err(format!("operations failed: {}", Sample::from(report).errors.join(", ")));
+        }
+        indexed(&self.target).await?;
+        Ok(Turn { report, processor_time: self.idle().await?.saturating_sub(begun) })
+    }
+
+    /// Waits until the nodes are idle, and returns their processor time.
+    async fn idle(&self) -> Result<Duration, String> {
+        let (begun, mut last) = (Instant::now(), self.processor_time()?);
+        while begun.elapsed() < IDLE_WITHIN {
+            tokio::time::sleep(IDLE_INTERVAL).await;
+            let earlier = std::mem::replace(&mut last, self.processor_time()?);
+            if last.saturating_sub(earlier) <= IDLE_TIME_MAX {
+                return Ok(last);
+            }
+        }
+        Err(format!("work of the nodes after a load exceeds limit {IDLE_WITHIN:?}"))
+    }
+
+    fn processor_time(&self) -> Result<Duration, String> {
+        let times = self.servers.iter().map(|server| processor_time(server.pid()));
+        let sum: Option<Duration> = times.sum();
+        sum.ok_or_else(|| "cannot read the processor time of a node from /proc".to_owned())
+    }
+}
+
+impl Turn {
+    /// Messages or lookups per second.
+    fn rate(&self) -> Quotient {
+        Quotient { amount: self.report.items as f64, per: self.report.seconds }
+    }
+
+    /// The median latency of a request, in microseconds.
+    fn latency(&self) -> Quotient {
+        Quotient { amount: self.report.latency.p50_us, per: 1.0 }
+    }
+
+    /// The processor time of all nodes for a message or lookup, in microseconds.
+    fn cost(&self) -> Quotient {
+        Quotient { amount: self.processor_time.as_micros() as f64, per: self.report.items as f64 }
+    }
+}
