@@ -10,10 +10,8 @@ mod floor;
 pub mod identity;
 pub mod nodes;
 pub mod peers;
-mod processor_time;
 
 pub use floor::{FloorServer, floor_server_if_asked, sync_rate};
-pub use processor_time::processor_time;
 
 /// A number from an environment variable, or the default.
 pub fn setting(name: &str, default: usize) -> usize {

@@ -16,8 +16,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_bench::Latencies;
-use acquaint_benches::{processor_time, setting};
-use acquaint_testing::certificate;
+use acquaint_benches::setting;
+use acquaint_testing::{certificate, processor_time};
 use acquaint_tls::PeerTls;
 use acquaint_transport::{ClusterId, Handler, Lane, NodeId, TcpOptions, TcpTransport, Transport};
 use axum::body::Bytes;

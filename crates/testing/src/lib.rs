@@ -29,6 +29,7 @@ mod environment;
 #[cfg(target_os = "linux")]
 pub mod faults;
 mod nodes;
+mod processor_time;
 mod recording_proxy;
 mod repository;
 mod same_bytes;
@@ -53,6 +54,7 @@ pub use nodes::{
     Host, Server, ServerOptions, TOKEN, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER, binary, form_cluster,
     run_command,
 };
+pub use processor_time::processor_time;
 pub use recording_proxy::{ProxyFault, RecordedRequest, RecordingProxy};
 pub use repository::repository;
 pub use same_bytes::assert_same_bytes;

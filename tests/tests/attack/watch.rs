@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
+use acquaint_testing::processor_time;
 use reqwest::RequestBuilder;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
@@ -219,23 +220,14 @@ fn peak_memory_mib(pid: u32) -> u64 {
 async fn until_idle(pid: u32) -> Duration {
     const INTERVAL: Duration = Duration::from_millis(100);
     let begun = Instant::now();
-    let mut before = processor_time(pid);
+    let mut before = processor_time(pid).unwrap();
     while begun.elapsed() < Duration::from_secs(30) {
         tokio::time::sleep(INTERVAL).await;
-        let now = processor_time(pid);
+        let now = processor_time(pid).unwrap();
         if now - before <= IDLE {
             break;
         }
         before = now;
     }
     begun.elapsed()
-}
-
-/// The processor time of a process so far. The kernel counts it in hundredths of a second.
-fn processor_time(pid: u32) -> Duration {
-    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap();
-    // The name of the program is in parentheses and may contain spaces.
-    let fields: Vec<&str> = stat.rsplit(')').next().unwrap().split_whitespace().collect();
-    let ticks: u64 = [11, 12].map(|field| fields[field].parse::<u64>().unwrap()).iter().sum();
-    Duration::from_millis(ticks * 10)
 }

@@ -14,8 +14,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use acquaint_bench::{Report, Settings, Target, Workload};
-use acquaint_benches::processor_time;
-use acquaint_testing::{Server, binary};
+use acquaint_testing::{Server, binary, processor_time};
 
 use crate::change::{Change, Quotient};
 use crate::contender::{Runs, Sample, reason};

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_benches::{nodes, processor_time};
-use acquaint_testing::Server;
+use acquaint_benches::nodes;
+use acquaint_testing::{Server, processor_time};
 
 /// The time for all work that follows a start.
 const QUIET_AFTER: Duration = Duration::from_secs(10);
