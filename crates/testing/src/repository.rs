@@ -1,16 +1,15 @@
 //! The location of the repository: tests read its documents and run its scripts.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The root of the work tree. It is read from the variable that Cargo sets at run time, not at
 /// build time: work trees may share a target directory, and then the build of one serves the
-/// others.
+/// others. A program that Cargo did not start, as under a profiler, uses its working directory.
 pub fn repository() -> PathBuf {
-    let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR")
-        .expect("run these tests with cargo, which sets CARGO_MANIFEST_DIR");
-    Path::new(&crate_dir)
-        .ancestors()
-        .find(|dir| dir.join("Cargo.lock").is_file())
-        .expect("the crate is in a workspace")
-        .to_path_buf()
+    let inside = match std::env::var_os("CARGO_MANIFEST_DIR") {
+        Some(crate_dir) => PathBuf::from(crate_dir),
+        None => std::env::current_dir().expect("the working directory exists"),
+    };
+    let root = inside.ancestors().find(|dir| dir.join("Cargo.lock").is_file());
+    root.expect("cannot find the repository: start this program inside it").to_path_buf()
 }
