@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
-use acquaint_testing::processor_time;
+use acquaint_testing::until_idle;
 use reqwest::RequestBuilder;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
@@ -31,6 +31,8 @@ const MEMORY_MIB_MAX: u64 = 512;
 const BUSY_MAX: Duration = Duration::from_secs(3);
 /// The processor time of a node that counts as idle, in a tenth of a second.
 const IDLE: Duration = Duration::from_millis(30);
+/// The longest wait for an idle node: [`BUSY_MAX`] with the greatest patience.
+const IDLE_WITHIN: Duration = Duration::from_secs(60);
 /// The share of a quiet p99 that an attack may take, and the latency that always passes: below it
 /// the figures are those of the machine.
 const LOOKUP: (u32, Duration) = (2, Duration::from_millis(50));
@@ -97,7 +99,7 @@ impl<'a> Watch<'a> {
         let (health, lookups) = (self.health.await.unwrap(), self.lookups.await.unwrap());
         let ingests = self.ingests.await.unwrap();
         let pid = self.target.server.pid();
-        let busy = until_idle(pid).await;
+        let busy = time_until_idle(pid).await;
         Observed { health, lookups, ingests, export, memory_mib: peak_memory_mib(pid), busy }
     }
 }
@@ -216,18 +218,9 @@ fn peak_memory_mib(pid: u32) -> u64 {
     peak.trim().trim_end_matches(" kB").parse::<u64>().unwrap() / 1_024
 }
 
-/// The time until the process uses almost no processor time, at most half a minute.
-async fn until_idle(pid: u32) -> Duration {
-    const INTERVAL: Duration = Duration::from_millis(100);
+/// The time until the process uses almost no processor time. It is never idle if that takes longer
+/// than [`IDLE_WITHIN`].
+async fn time_until_idle(pid: u32) -> Duration {
     let begun = Instant::now();
-    let mut before = processor_time(pid).unwrap();
-    while begun.elapsed() < Duration::from_secs(30) {
-        tokio::time::sleep(INTERVAL).await;
-        let now = processor_time(pid).unwrap();
-        if now - before <= IDLE {
-            break;
-        }
-        before = now;
-    }
-    begun.elapsed()
+    until_idle(&[pid], IDLE, IDLE_WITHIN).await.map_or(Duration::MAX, |()| begun.elapsed())
 }

@@ -11,10 +11,10 @@
 //! - A turn has no warm-up, whose work would have no operations. The first round is left out.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use acquaint_bench::{Report, Settings, Target, Workload};
-use acquaint_testing::{Server, binary, processor_time};
+use acquaint_testing::{Server, binary, total_processor_time, until_idle};
 
 use crate::change::{Change, Quotient};
 use crate::contender::{Runs, Sample, reason};
@@ -22,9 +22,8 @@ use crate::node::{Node, indexed};
 use crate::options::{CACHE_BYTES, Options};
 use crate::{cluster, ingests, lookups};
 
-/// Nodes are idle if they take at most this processor time in this interval.
+/// Nodes are idle if they take at most this processor time in a tenth of a second.
 const IDLE_TIME_MAX: Duration = Duration::from_millis(10);
-const IDLE_INTERVAL: Duration = Duration::from_millis(100);
 /// The longest wait for idle nodes.
 const IDLE_WITHIN: Duration = Duration::from_secs(600);
 
@@ -104,6 +103,7 @@ async fn compare(
     for round in 0..=options.rounds {
         // The stores are separate, so both can receive the same messages.
         let (run, warm_up) = (runs.next(), Duration::ZERO);
+        // Three nodes have a smaller population, so a turn uses the one that it finds.
         let settings = Settings { run, batch, warm_up, profiles: None, ..usual.clone() };
         rounds.push(if round % 2 == 0 {
             [before.turn(&settings).await?, after.turn(&settings).await?]
@@ -142,32 +142,15 @@ impl Nodes {
 
     /// Runs a workload. A failed operation is an error, because it would make a program look fast.
     async fn turn(&self, settings: &Settings) -> Result<Turn, String> {
-        let begun = self.processor_time()?;
+        let pids: Vec<u32> = self.servers.iter().map(Server::pid).collect();
+        let begun = total_processor_time(&pids)?;
         let report = acquaint_bench::run(&self.target, settings).await.map_err(reason)?;
         if report.failed() > 0 {
             return Err(format!("operations failed: {}", Sample::from(report).errors.join(", ")));
         }
         indexed(&self.target).await?;
-        Ok(Turn { report, processor_time: self.idle().await?.saturating_sub(begun) })
-    }
-
-    /// Waits until the nodes are idle, and returns their processor time.
-    async fn idle(&self) -> Result<Duration, String> {
-        let (begun, mut last) = (Instant::now(), self.processor_time()?);
-        while begun.elapsed() < IDLE_WITHIN {
-            tokio::time::sleep(IDLE_INTERVAL).await;
-            let earlier = std::mem::replace(&mut last, self.processor_time()?);
-            if last.saturating_sub(earlier) <= IDLE_TIME_MAX {
-                return Ok(last);
-            }
-        }
-        Err(format!("work of the nodes after a load exceeds limit {IDLE_WITHIN:?}"))
-    }
-
-    fn processor_time(&self) -> Result<Duration, String> {
-        let times = self.servers.iter().map(|server| processor_time(server.pid()));
-        let sum: Option<Duration> = times.sum();
-        sum.ok_or_else(|| "cannot read the processor time of a node from /proc".to_owned())
+        until_idle(&pids, IDLE_TIME_MAX, IDLE_WITHIN).await?;
+        Ok(Turn { report, processor_time: total_processor_time(&pids)?.saturating_sub(begun) })
     }
 }
 
