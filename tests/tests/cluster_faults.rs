@@ -12,6 +12,7 @@
 #![cfg(target_os = "linux")]
 #![allow(clippy::unwrap_used)]
 
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -123,4 +124,28 @@ fn local_reads_in_place_of_strong_ones_are_detected() {
         Some(Err(reason)) => assert!(reason.contains("Interactions"), "{reason}"),
         None => {}
     }
+}
+
+/// Ends a fault of a single node, whose process ends during the recovery.
+async fn recover_from_late_stop(cluster: &mut FaultyCluster, fault: Fault) -> Result<(), String> {
+    // The paused process counts as running, and is not ready.
+    cluster.inject(Fault::Pause(0));
+    let pid = cluster.nodes[0].server.pid().to_string();
+    let stop = async {
+        tokio::time::sleep(PEACE).await;
+        assert!(Command::new("kill").args(["-KILL", &pid]).status().unwrap().success());
+    };
+    let (faults, mut dice) = ([fault], ChaCha8Rng::seed_from_u64(1));
+    tokio::join!(cluster.recover(&faults, &mut dice), stop).0
+}
+
+#[test]
+fn only_a_full_disk_excuses_a_late_stop() {
+    let both = async {
+        let mut cluster = start(1, 1).await.unwrap();
+        recover_from_late_stop(&mut cluster, Fault::FullDisk(0)).await.unwrap();
+        let reason = recover_from_late_stop(&mut cluster, Fault::Isolation(0)).await.unwrap_err();
+        assert!(reason.contains("the server exited"), "{reason}");
+    };
+    isolated("only_a_full_disk_excuses_a_late_stop", Isolation::Network, both);
 }

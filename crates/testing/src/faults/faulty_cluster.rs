@@ -64,25 +64,38 @@ impl FaultyCluster {
                 _ => {}
             }
         }
-        self.start_stopped_nodes(rng).await
-    }
-
-    /// Starts stopped nodes. A node may also have stopped by itself, as with a full disk.
-    async fn start_stopped_nodes(&mut self, rng: &mut ChaCha8Rng) -> Result<(), String> {
-        for index in 0..self.nodes.len() {
-            if !self.nodes[index].server.is_running() {
-                let clock = self.draw_clock(rng);
-                let server = &mut self.nodes[index].server;
-                server.kill_nine();
-                server.set_environment(clock);
-                server.spawn();
+        // A node may also have stopped by itself, as with a full disk.
+        let nodes = 0..u8::try_from(self.nodes.len()).expect("a test has few nodes");
+        let started: Vec<bool> = nodes.map(|node| self.start_if_stopped(node, rng)).collect();
+        // Wait only now: a node may need the others to become ready.
+        for (node, is_started) in (0..).zip(started) {
+            // A node whose write failed at the end of the fault was still running above.
+            let may_stop = !is_started && faults.contains(&Fault::FullDisk(node));
+            match self.wait_until_ready(node).await {
+                Err(_) if may_stop && self.start_if_stopped(node, rng) => {
+                    self.wait_until_ready(node).await?;
+                }
+                ready => ready?,
             }
         }
-        // Wait only now: a node may need the others to become ready.
-        for node in &mut self.nodes {
-            node.server.wait_until_ok("/health/ready").await?;
-        }
         Ok(())
+    }
+
+    /// Starts a node unless it is running. Returns whether it was started.
+    fn start_if_stopped(&mut self, node: u8, rng: &mut ChaCha8Rng) -> bool {
+        if self.node(node).server.is_running() {
+            return false;
+        }
+        let clock = self.draw_clock(rng);
+        let server = &mut self.node(node).server;
+        server.kill_nine();
+        server.set_environment(clock);
+        server.spawn();
+        true
+    }
+
+    async fn wait_until_ready(&mut self, node: u8) -> Result<(), String> {
+        self.node(node).server.wait_until_ok("/health/ready").await
     }
 
     /// Environment variables that set a wrong clock, or none.
