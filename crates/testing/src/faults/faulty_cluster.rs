@@ -1,5 +1,7 @@
 //! A cluster into which a test injects faults.
 
+use std::ops::Range;
+
 use acquaint_power_loss::DiskOptions;
 use rand::Rng;
 use rand_chacha::ChaCha8Rng;
@@ -65,8 +67,8 @@ impl FaultyCluster {
             }
         }
         // A node may also have stopped by itself, as with a full disk.
-        let nodes = 0..u8::try_from(self.nodes.len()).expect("a test has few nodes");
-        let started: Vec<bool> = nodes.map(|node| self.start_if_stopped(node, rng)).collect();
+        let started: Vec<bool> =
+            self.numbers().map(|node| self.start_if_stopped(node, rng)).collect();
         // Wait only now: a node may need the others to become ready.
         for (node, is_started) in (0..).zip(started) {
             // A node whose write failed at the end of the fault was still running above.
@@ -108,14 +110,17 @@ impl FaultyCluster {
         self.wrong_clock.environment(offset)
     }
 
+    fn numbers(&self) -> Range<u8> {
+        0..u8::try_from(self.nodes.len()).expect("a test has few nodes")
+    }
+
     fn node(&mut self, node: u8) -> &mut PoweredServer {
         &mut self.nodes[usize::from(node)]
     }
 
     fn cut(&self, is_cut: impl Fn(u8, u8) -> bool) {
-        let nodes = u8::try_from(self.nodes.len()).expect("a test has few nodes");
-        for from in 0..nodes {
-            for to in (0..nodes).filter(|to| *to != from) {
+        for from in self.numbers() {
+            for to in self.numbers().filter(|to| *to != from) {
                 if is_cut(from, to) {
                     self.network.cut(from, to);
                 }
