@@ -3,10 +3,13 @@
 //! - The same identifiers in two workspaces are two customers with different profile ids.
 //! - Write keys and tokens work only in their own workspace.
 //! - An export contains no data of another workspace.
+//! - A workspace that runs ahead of identity is slowed down.
 
 #![allow(clippy::unwrap_used)]
 
-use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, import};
+use std::time::{Duration, Instant};
+
+use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, import};
 use serde_json::{Value, json};
 
 const OTHER_TOKEN: &str = "token-of-the-other-workspace";
@@ -73,4 +76,26 @@ async fn workspaces_share_neither_data_nor_keys() {
     let (_, export) = get(&server, "/v1/export", OTHER_TOKEN).await;
     assert!(export.contains("silver") && !export.contains("gold"), "{export}");
     assert_eq!(export.lines().count(), 2, "{export}");
+}
+
+#[tokio::test]
+async fn a_durable_response_is_delayed_and_succeeds_while_identity_stands_still() {
+    const WAIT: Duration = Duration::from_secs(3);
+    let sections = "[ingest]\nevidence_rows_max = 1\n\
+        evidence_age_ms_max = 600000\nwait_ms_max = 3000";
+    let mut server = Server::prepare(&ServerOptions { sections, ..ServerOptions::default() });
+    server.set_environment(vec![("ACQUAINT_TEST_EVIDENCE_DELAY_MS".into(), "600000".into())]);
+    server.restart().await;
+    let mut last = Duration::ZERO;
+    for round in 0..2 {
+        let message = |number| json!({"type": "identify", "userId": format!("u{round}-{number}")});
+        let batch: Vec<Value> = (0..50).map(message).collect();
+        let request = server.http().post(server.url("/v1/batch?ack=durable"));
+        let request = request.basic_auth(WRITE_KEY_SERVER, Some(""));
+        let begun = Instant::now();
+        let response = request.json(&json!({ "batch": batch })).send().await.unwrap();
+        last = begun.elapsed();
+        assert_eq!(response.status().as_u16(), 200, "{:?}", response.text().await);
+    }
+    assert!(last >= WAIT, "the second response did not wait for the first batch: {last:?}");
 }

@@ -31,12 +31,14 @@ const MEMORY_MIB_MAX: u64 = 512;
 const BUSY_MAX: Duration = Duration::from_secs(3);
 /// The processor time of a node that counts as idle, in a tenth of a second.
 const IDLE: Duration = Duration::from_millis(30);
-/// The longest wait for an idle node: [`BUSY_MAX`] with the greatest patience.
-const IDLE_WITHIN: Duration = Duration::from_secs(60);
+/// The longest wait for an idle node. It exceeds the bound of every run.
+const IDLE_WITHIN: Duration = BUSY_MAX.saturating_mul(2 * crate::SHORT.patience);
 /// The share of a quiet p99 that an attack may take, and the latency that always passes: below it
 /// the figures are those of the machine.
 const LOOKUP: (u32, Duration) = (2, Duration::from_millis(50));
 const INGEST: (u32, Duration) = (3, Duration::from_millis(150));
+/// A message about a new customer also waits for identity.
+const NEWCOMER: (u32, Duration) = (3, Duration::from_millis(400));
 
 /// The latencies of one client, and its failed requests.
 #[derive(Debug, Default)]
@@ -51,6 +53,7 @@ pub(crate) struct Observed {
     health: Latencies,
     lookups: Latencies,
     ingests: Latencies,
+    newcomers: Latencies,
     export: Result<(), String>,
     memory_mib: u64,
     busy: Duration,
@@ -69,6 +72,7 @@ pub(crate) struct Watch<'a> {
     health: JoinHandle<Latencies>,
     lookups: JoinHandle<Latencies>,
     ingests: JoinHandle<Latencies>,
+    newcomers: JoinHandle<Latencies>,
 }
 
 impl<'a> Watch<'a> {
@@ -84,6 +88,9 @@ impl<'a> Watch<'a> {
             ingests: ask((first..first + MESSAGES)
                 .map(|number| target.other_message(number % CUSTOMERS, number))
                 .collect()),
+            newcomers: ask((first..first + MESSAGES)
+                .map(|number| target.other_message(CUSTOMERS + number, number))
+                .collect()),
             is_over,
         }
     }
@@ -97,10 +104,11 @@ impl<'a> Watch<'a> {
         let ((), export) = tokio::join!(attack, export);
         self.is_over.store(true, Ordering::Relaxed);
         let (health, lookups) = (self.health.await.unwrap(), self.lookups.await.unwrap());
-        let ingests = self.ingests.await.unwrap();
+        let (ingests, newcomers) = (self.ingests.await.unwrap(), self.newcomers.await.unwrap());
         let pid = self.target.server.pid();
         let busy = time_until_idle(pid).await;
-        Observed { health, lookups, ingests, export, memory_mib: peak_memory_mib(pid), busy }
+        let memory_mib = peak_memory_mib(pid);
+        Observed { health, lookups, ingests, newcomers, export, memory_mib, busy }
     }
 }
 
@@ -147,8 +155,8 @@ impl Latencies {
 impl Observed {
     pub(crate) fn header() -> String {
         format!(
-            "{:<34}{:>10}{:>10}{:>10}{:>10}{:>10}{:>10}  result",
-            "attack", "health", "lookup", "ingest", "failed", "memory", "busy"
+            "{:<34}{:>10}{:>10}{:>10}{:>10}{:>10}{:>10}{:>10}  result",
+            "attack", "health", "lookup", "ingest", "newcomer", "failed", "memory", "busy"
         )
     }
 
@@ -159,10 +167,11 @@ impl Observed {
             broken => format!("FAIL: {}", broken.join("; ")),
         };
         format!(
-            "{name:<34}{:>10}{:>10}{:>10}{:>10}{:>10}{:>10}  {result}",
+            "{name:<34}{:>10}{:>10}{:>10}{:>10}{:>10}{:>10}{:>10}  {result}",
             text(self.health.worst()),
             text(self.lookups.p99()),
             text(self.ingests.p99()),
+            text(self.newcomers.p99()),
             self.failures().count(),
             format!("{} MiB", self.memory_mib),
             text(self.busy),
@@ -170,7 +179,7 @@ impl Observed {
     }
 
     fn failures(&self) -> impl Iterator<Item = &String> {
-        let requests = [&self.health, &self.lookups, &self.ingests];
+        let requests = [&self.health, &self.lookups, &self.ingests, &self.newcomers];
         let failed = requests.into_iter().flat_map(|latencies| &latencies.failed);
         failed.chain(self.export.as_ref().err())
     }
@@ -183,6 +192,7 @@ impl Observed {
             ("worst health check", self.health.worst(), HEALTH_MAX),
             ("p99 of lookups", self.lookups.p99(), bound(quiet.lookups.p99(), LOOKUP)),
             ("p99 of messages", self.ingests.p99(), bound(quiet.ingests.p99(), INGEST)),
+            ("p99 of new customers", self.newcomers.p99(), bound(quiet.newcomers.p99(), NEWCOMER)),
             ("time until idle", self.busy, BUSY_MAX),
         ];
         let figures = figures.map(|(name, figure, max)| (name, figure, max * patience));
@@ -218,9 +228,10 @@ fn peak_memory_mib(pid: u32) -> u64 {
     peak.trim().trim_end_matches(" kB").parse::<u64>().unwrap() / 1_024
 }
 
-/// The time until the process uses almost no processor time. It is never idle if that takes longer
-/// than [`IDLE_WITHIN`].
+/// The time until the process uses almost no processor time. Panics after [`IDLE_WITHIN`], or if
+/// the process has ended.
 async fn time_until_idle(pid: u32) -> Duration {
     let begun = Instant::now();
-    until_idle(&[pid], IDLE, IDLE_WITHIN).await.map_or(Duration::MAX, |()| begun.elapsed())
+    until_idle(&[pid], IDLE, IDLE_WITHIN).await.unwrap();
+    begun.elapsed()
 }

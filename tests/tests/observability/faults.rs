@@ -50,7 +50,8 @@ async fn a_killed_leader() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a quiet machine: make observe"]
 async fn a_backlog_of_identity_over_its_bound() {
-    let sections = "[ingest]\noutbox_rows_max = 1000\nevidence_age_ms_max = 600000";
+    let sections = "[ingest]\noutbox_rows_max = 1000\n\
+        evidence_rows_max = 1000000\nevidence_age_ms_max = 600000";
     let mut nodes = [&ServerOptions { sections, ..OPTIONS }; 3].map(node);
     for node in &mut nodes {
         node.set_environment(vec![("ACQUAINT_TEST_EVIDENCE_DELAY_MS".into(), "600000".into())]);

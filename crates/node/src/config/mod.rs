@@ -134,6 +134,10 @@ pub struct IngestConfig {
     /// Undelivered rows in the outbox of one group. Further messages fail with 503.
     #[serde(deserialize_with = "between::<_, u64, 1_000, 1_000_000_000>")]
     pub outbox_rows_max: u64,
+    /// Waiting rows of one workspace, among those that this node has received. Above them,
+    /// responses with `ack=durable` are delayed.
+    #[serde(deserialize_with = "between::<_, u64, 1, 1_000_000_000>")]
+    pub evidence_rows_max: u64,
     /// The age of waiting evidence from which on a workspace cannot send with `ack=durable`.
     /// Further messages fail with 503.
     #[serde(deserialize_with = "between::<_, u64, 10, 86_400_000>")]
@@ -265,6 +269,7 @@ impl Default for IngestConfig {
             anchor_new_strands_per_minute_max: 300,
             entry_messages_max: 1_000,
             outbox_rows_max: 1_000_000,
+            evidence_rows_max: 1_000,
             evidence_age_ms_max: 1_000,
             wait_ms_max: 10_000,
         }

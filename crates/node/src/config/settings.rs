@@ -28,6 +28,7 @@ reloadable! {
     http.requests_in_flight_max,
     ingest.anchor_new_strands_per_minute_max,
     ingest.evidence_age_ms_max,
+    ingest.evidence_rows_max,
     ingest.in_flight_bytes_max,
     ingest.key_messages_per_second_max,
     ingest.key_new_strands_per_minute_max,

@@ -13,10 +13,10 @@
 //! - If a command fails, all requests in it fail with the same error, because the fate of all
 //!   messages is equally unknown.
 //! - A request that stops waiting cancels nothing: its messages are still proposed.
-//! - The age of evidence that identity has not taken is known by workspace, for the messages that
-//!   this node has proposed.
+//! - The evidence that identity has not taken is known by workspace, for the messages that this
+//!   node has proposed.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -32,20 +32,22 @@ use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use super::entries::ENTRY_BYTES_MAX;
+use super::waiting_evidence::WaitingEvidence;
 use crate::Error;
 use crate::fair_queue::FairQueue;
 use crate::metrics::Metrics;
 use crate::replica::Replica;
 use crate::replica::proposals::propose_repeatable;
+use crate::replica::workspaces::Workspaces;
 
 /// The outcomes of messages, with the log index of their command.
 pub(crate) type Outcomes = (u64, Vec<MessageOutcome>);
 
 /// The approximate limit of queued bytes for one group.
 const WAITING_BYTES_MAX: usize = 32 << 20;
-/// The approximate size of a workspace's messages in one turn, while others wait. A larger request
-/// waits for several turns.
-const TURN_BYTES: usize = 256 << 10;
+/// The approximate size of a workspace's messages in one turn, if the cluster has several
+/// workspaces. A larger request waits for several turns.
+const TURN_BYTES: usize = 128 << 10;
 
 type Answer = Result<Outcomes, Arc<Error>>;
 
@@ -71,10 +73,10 @@ struct Shared {
     metrics: Arc<Metrics>,
     queue: Mutex<Queue>,
     watermarks: Arc<Watermarks>,
+    workspaces: Arc<Workspaces>,
     /// The number of the group.
     number: u16,
-    /// The last outbox row of each command, with the time at which it was applied.
-    evidence: Mutex<BTreeMap<WorkspaceId, VecDeque<(FeedPosition, Instant)>>>,
+    evidence: Mutex<BTreeMap<WorkspaceId, WaitingEvidence>>,
 }
 
 #[derive(Default)]
@@ -143,6 +145,7 @@ impl Gather {
                 metrics: Arc::clone(&replica.metrics),
                 queue: Mutex::default(),
                 watermarks: Arc::clone(&replica.watermarks),
+                workspaces: Arc::clone(&replica.workspaces),
                 number,
                 evidence: Mutex::default(),
             };
@@ -186,15 +189,17 @@ impl Gather {
 impl Gather {
     /// The time since which evidence of a workspace waits for identity. `None` if none does.
     pub(super) fn evidence_waits_since(&self, workspace: WorkspaceId) -> Option<Instant> {
-        let taken = self.shared.watermarks.at_workspace(self.shared.number, workspace);
-        let mut evidence = self.shared.evidence.lock();
-        let rows = evidence.get_mut(&workspace)?;
-        forget_taken(rows, taken);
-        let since = rows.front().map(|(_, since)| *since);
-        if since.is_none() {
-            evidence.remove(&workspace);
-        }
-        since
+        self.shared.read_evidence(workspace, WaitingEvidence::since)
+    }
+
+    /// The outbox row up to which identity must apply the evidence of a workspace, so that about
+    /// `rows_max` rows are left. `None` if no more wait.
+    pub(super) fn excess_evidence(
+        &self,
+        workspace: WorkspaceId,
+        rows_max: u64,
+    ) -> Option<FeedPosition> {
+        self.shared.read_evidence(workspace, |waiting| waiting.excess(rows_max))
     }
 }
 
@@ -230,10 +235,27 @@ impl Shared {
         let taken = self.watermarks.at_workspace(self.number, workspace);
         if let Some(last) = last.filter(|last| *last > taken) {
             let mut evidence = self.evidence.lock();
-            let rows = evidence.entry(workspace).or_default();
-            forget_taken(rows, taken);
-            rows.push_back((last, Instant::now()));
+            let waiting = evidence.entry(workspace).or_default();
+            waiting.remove_through(taken);
+            waiting.add(last, Instant::now());
         }
+    }
+
+    /// Reads the evidence of a workspace that still waits.
+    fn read_evidence<T>(
+        &self,
+        workspace: WorkspaceId,
+        read: impl FnOnce(&WaitingEvidence) -> Option<T>,
+    ) -> Option<T> {
+        let taken = self.watermarks.at_workspace(self.number, workspace);
+        let mut evidence = self.evidence.lock();
+        let waiting = evidence.get_mut(&workspace)?;
+        waiting.remove_through(taken);
+        if waiting.since().is_none() {
+            evidence.remove(&workspace);
+            return None;
+        }
+        read(waiting)
     }
 
     /// Ends the right to propose if the queue is empty.
@@ -245,21 +267,15 @@ impl Shared {
 
     /// The requests of the next command: those of one workspace, as many as fit.
     fn next(&self) -> Vec<Waiting> {
+        // Also if no other workspace is in the queue: its next request waits for this command.
+        let quantum = if self.workspaces.count() > 1 { TURN_BYTES } else { ENTRY_BYTES_MAX };
         let mut queue = self.queue.lock();
-        let is_shared = queue.waiting.workspaces() > 1;
-        let quantum = if is_shared { TURN_BYTES } else { ENTRY_BYTES_MAX };
         let (mut count, mut bytes) = (0_usize, 0_usize);
         queue.waiting.turn(quantum, |waiting, weight| {
             count = count.saturating_add(waiting.batch.messages.messages.len());
             bytes = bytes.saturating_add(weight);
             count <= self.messages_max && bytes <= ENTRY_BYTES_MAX
         })
-    }
-}
-
-fn forget_taken(rows: &mut VecDeque<(FeedPosition, Instant)>, taken: FeedPosition) {
-    while rows.front().is_some_and(|(position, _)| *position <= taken) {
-        rows.pop_front();
     }
 }
 

@@ -33,6 +33,7 @@ mod server_orders;
 mod shares;
 mod source_counts;
 mod time;
+mod waiting_evidence;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -147,8 +148,8 @@ impl Node {
             self.see_server_order(&workspace, &entries).await?;
             self.take(workspace.id, entries, options).await
         };
-        let taken = tokio::time::timeout(self.wait_max(), taken);
-        let (done, position) = match taken.await {
+        let deadline = tokio::time::Instant::now() + self.wait_max();
+        let (done, position) = match tokio::time::timeout_at(deadline, taken).await {
             Ok(Ok(taken)) => taken,
             Ok(Err(error)) => return Err(self.undetermined(error)),
             Err(_) => {
@@ -167,6 +168,9 @@ impl Node {
         if let Err(error) = self.count_source(workspace.id, normalizer.source, &counts).await {
             // The messages are stored. Only their counts are lost.
             tracing::error!(%error, "cannot count the messages of a source");
+        }
+        if options.ack == Ack::Durable {
+            self.pace(workspace.id, deadline).await;
         }
         Ok(Report { verdicts, position })
     }

@@ -2,8 +2,9 @@
 //!
 //! - The limits for requests and bodies in progress hold for the whole node. If the cluster has
 //!   several workspaces, one of them can use half of each, so that the others are still received.
-//! - With `ack=durable`, a sender does not wait for identity. It is refused while evidence of its
-//!   workspace waits too long, so that no workspace builds up a backlog. Deferred work, such as a
+//! - With `ack=durable`, a sender does not wait for the identity of its messages. Two limits keep
+//!   it from building up a backlog. Its response is delayed while too much evidence of its
+//!   workspace waits, and it is refused while that evidence is too old. Deferred work, such as a
 //!   large repair or the build of new rules, is no waiting evidence.
 
 use std::collections::HashMap;
@@ -11,9 +12,11 @@ use std::time::Duration;
 
 use acquaint_profile::WorkspaceId;
 use parking_lot::Mutex;
+use tokio::time::{Instant, timeout_at};
 
 use super::entries::Entry;
 use super::gather::Gather;
+use crate::replica::visibility::LastEvidence;
 use crate::replica::workspaces::Workspace;
 use crate::{Error, Node};
 
@@ -85,10 +88,32 @@ impl Node {
         Ok(InProgress { shares: &self.shares, workspace: workspace.id, bytes })
     }
 
+    /// Delays a response until identity has applied the evidence of the workspace that now exceeds
+    /// `ingest.evidence_rows_max`, and not beyond `deadline`. Each anchors group has an equal part
+    /// of the limit.
+    pub(super) async fn pace(&self, workspace: WorkspaceId, deadline: Instant) {
+        let groups = u64::from(self.slot_map().anchors_groups);
+        let rows_max = self.config().ingest.evidence_rows_max.div_ceil(groups);
+        let mut excess = LastEvidence::new(workspace);
+        for (number, gather) in (0..).zip(&self.gathers) {
+            if let Some(position) = gather.excess_evidence(workspace, rows_max) {
+                excess.add_row(number, position);
+            }
+        }
+        // After this time, further requests are refused anyway.
+        let deadline = deadline.min(Instant::now() + self.evidence_age_max());
+        // The messages are durable, so a timeout is no failure.
+        let _ = timeout_at(deadline, self.replica().wait_identified(excess)).await;
+    }
+
+    fn evidence_age_max(&self) -> Duration {
+        Duration::from_millis(self.config().ingest.evidence_age_ms_max)
+    }
+
     /// Refuses messages that would not wait for identity, while older evidence of their workspace
     /// does.
     pub(super) fn check_evidence_age(&self, workspace: &Workspace) -> Result<(), Error> {
-        let age_max = Duration::from_millis(self.config().ingest.evidence_age_ms_max);
+        let age_max = self.evidence_age_max();
         let since = |gather: &Gather| gather.evidence_waits_since(workspace.id);
         let oldest = self.gathers.iter().filter_map(since).min();
         let age = oldest.map(|since| since.elapsed()).filter(|age| *age > age_max);

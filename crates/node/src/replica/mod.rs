@@ -169,6 +169,7 @@ impl<R: Runtime> Replica<R> {
                 store: self.store.clone(),
                 outbox: outbox(&self.store, number, machine),
                 number,
+                anchors_groups: self.slot_map.anchors_groups,
                 anchors: self.group(group)?.clone(),
                 identity: self.group(IDENTITY)?.clone(),
                 watermarks: Arc::clone(&self.watermarks),

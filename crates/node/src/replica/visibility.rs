@@ -35,9 +35,14 @@ impl LastEvidence {
     /// Adds the evidence of messages that an anchors group has applied.
     pub(crate) fn add(&mut self, number: u16, outcomes: &[MessageOutcome]) {
         if let Some(position) = outcomes.iter().filter_map(|outcome| outcome.outbox).max() {
-            let known = self.positions.entry(number).or_default();
-            *known = position.max(*known);
+            self.add_row(number, position);
         }
+    }
+
+    /// Adds the evidence up to a row in the outbox of an anchors group.
+    pub(crate) fn add_row(&mut self, number: u16, position: FeedPosition) {
+        let known = self.positions.entry(number).or_default();
+        *known = position.max(*known);
     }
 }
 

@@ -46,6 +46,7 @@ async fn a_dropped_delivery_ends() {
         store: node.store().clone(),
         outbox: Outbox::new(node.store().clone(), GROUP),
         number: 0,
+        anchors_groups: 1,
         anchors: node.group(GROUP).unwrap().clone(),
         identity: node.group(IDENTITY).unwrap().clone(),
         watermarks: Arc::new(Watermarks::new(1)),

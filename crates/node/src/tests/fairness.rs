@@ -58,6 +58,7 @@ async fn a_message_does_not_wait_for_the_backlog_of_another_workspace() {
     let mut config = two_workspaces(directory.path());
     config.anchors_groups = 1;
     config.ingest.wait_ms_max = 60_000;
+    config.ingest.evidence_rows_max = 100 * BATCH;
     let node = Node::open(config).await.unwrap();
     let (loud, quiet) = (caller_of(&node, "loud"), caller_of(&node, "test"));
     let batches: Vec<_> = (0..4).map(|batch| newcomers(batch * BATCH, BATCH)).collect();
@@ -73,6 +74,46 @@ async fn a_message_does_not_wait_for_the_backlog_of_another_workspace() {
     for number in [0, BATCH, 4 * BATCH] {
         let key = key(&format!("email:u{number}@x.example"));
         node.lookup(&loud, &key, &LookupOptions::default()).await.unwrap();
+    }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn commands_are_small_while_another_workspace_is_silent() {
+    const BATCH: u64 = 100;
+    const BATCHES: u64 = 32;
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = two_workspaces(directory.path());
+    config.ingest.wait_ms_max = 60_000;
+    let node = Node::open(config).await.unwrap();
+    let loud = caller_of(&node, "loud");
+    let batches: Vec<_> = (0..BATCHES).map(|batch| newcomers(batch * BATCH, BATCH)).collect();
+    let sent = join_all(batches.iter().map(|batch| send(&node, &loud, batch, &IDENTIFIED)));
+    assert!(sent.await.iter().all(Result::is_ok));
+    let messages_per_command = BATCHES * BATCH / node.counters().entries.get();
+    assert!(messages_per_command <= 250, "{messages_per_command}");
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_durable_sender_stays_near_identity_and_is_not_refused() {
+    const BATCH: u64 = 500;
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = two_workspaces(directory.path());
+    config.ingest.evidence_rows_max = BATCH / 2;
+    config.ingest.evidence_age_ms_max = 60_000;
+    config.ingest.wait_ms_max = 60_000;
+    let node = Node::open(config).await.unwrap();
+    let loud = caller_of(&node, "loud");
+    for round in 0..8 {
+        let report = send(&node, &loud, &newcomers(round * BATCH, BATCH), &DURABLE).await.unwrap();
+        assert!(!report.position.identified);
+        // This batch alone exceeds the limit, so all batches before it are identified.
+        if let Some(last) = (round * BATCH).checked_sub(1) {
+            let key = key(&format!("email:u{last}@x.example"));
+            let found = node.lookup(&loud, &key, &LookupOptions::default()).await;
+            assert!(found.is_ok(), "round {round}: {found:?}");
+        }
     }
     node.shutdown().await;
 }

@@ -26,7 +26,7 @@ use acquaint_storage::command::{AnchorsCommand, IdentityOutcome};
 use acquaint_storage::row::FeedPosition;
 use tokio::sync::{Notify, watch};
 
-use super::upcoming_rows::UpcomingRows;
+use super::upcoming_rows::{UpcomingRows, command_bytes_max};
 use super::{Progress, Worker};
 use crate::Error;
 use crate::metrics::Metrics;
@@ -46,6 +46,8 @@ pub(crate) struct Parts<R: Runtime> {
     pub(crate) outbox: Outbox,
     /// The number of the anchors group.
     pub(crate) number: u16,
+    /// The count of all anchors groups.
+    pub(crate) anchors_groups: u16,
     pub(crate) anchors: Group<R>,
     pub(crate) identity: Group<R>,
     pub(crate) watermarks: Arc<Watermarks>,
@@ -142,8 +144,8 @@ impl<R: Runtime> EvidenceDelivery<R> {
     /// Delivers the rows of one command. False when there were none.
     async fn deliver(&mut self) -> Result<bool, Error> {
         self.read()?;
-        let is_shared = self.parts.workspaces.count() > 1;
-        let Some((count, command)) = self.upcoming.next(self.parts.outbox.group(), is_shared)
+        let bytes_max = command_bytes_max(self.parts.workspaces.count(), self.parts.anchors_groups);
+        let Some((count, command)) = self.upcoming.next(self.parts.outbox.group(), bytes_max)
         else {
             return Ok(false);
         };

@@ -19,12 +19,22 @@ use crate::fair_queue::FairQueue;
 /// The approximate size of one command, about a thousand rows: enough to amortise its cost, and
 /// little enough not to delay other commands of the identity group.
 const COMMAND_BYTES_MAX: usize = 512 << 10;
-/// The same if the cluster has several workspaces.
-const SHARED_COMMAND_BYTES_MAX: usize = 128 << 10;
+/// The approximate size of the commands of all anchors groups together, if the cluster has several
+/// workspaces. The identity group applies them one after the other, and a new row waits for all.
+const SHARED_COMMANDS_BYTES_MAX: usize = 128 << 10;
 /// The share of one workspace in a turn, about thirty rows.
 const TURN_BYTES: usize = 16 << 10;
 /// The approximate size of the rows that are read ahead. Rows behind them cannot overtake.
 const AHEAD_BYTES_MAX: usize = 8 << 20;
+
+/// The approximate size of a command in a cluster with so many workspaces and anchors groups.
+pub(super) fn command_bytes_max(workspaces: usize, anchors_groups: u16) -> usize {
+    match workspaces {
+        0 | 1 => COMMAND_BYTES_MAX,
+        _ => (SHARED_COMMANDS_BYTES_MAX / usize::from(anchors_groups)).max(TURN_BYTES),
+    }
+}
+
 /// The rows between the watermark and the end of the outbox, as far as they were read.
 #[derive(Default)]
 pub(super) struct UpcomingRows {
@@ -59,14 +69,12 @@ impl UpcomingRows {
         }
     }
 
-    /// The next command and its number of rows. `is_shared`: whether the cluster has several
-    /// workspaces. `None` if there are no rows.
+    /// The next command of about `bytes_max`, and its number of rows. `None` if there are no rows.
     pub(super) fn next(
         &mut self,
         from: GroupId,
-        is_shared: bool,
+        bytes_max: usize,
     ) -> Option<(usize, IdentityCommand)> {
-        let bytes_max = if is_shared { SHARED_COMMAND_BYTES_MAX } else { COMMAND_BYTES_MAX };
         let waiting = self.rows.weight();
         let mut rows = Vec::new();
         let mut left = bytes_max;
@@ -126,7 +134,7 @@ mod tests {
         let mut upcoming = UpcomingRows::default();
         upcoming.push(page((1..=5_000).map(|index| (index, LOUD)).chain([(5_001, QUIET)])));
         assert_eq!(upcoming.read_through(), at(5_001));
-        let (count, command) = upcoming.next(FROM, true).unwrap();
+        let (count, command) = upcoming.next(FROM, command_bytes_max(2, 1)).unwrap();
         let IdentityCommand::Overtake { rows, through, .. } = command else {
             panic!("{command:?}");
         };
@@ -137,12 +145,28 @@ mod tests {
     }
 
     #[test]
+    fn more_groups_do_not_put_more_rows_before_a_quiet_workspace() {
+        let rows_in_flight = |workspaces, groups| {
+            let mut upcoming = UpcomingRows::default();
+            upcoming.push(page((1..=5_000).map(|index| (index, LOUD))));
+            let (count, _) = upcoming.next(FROM, command_bytes_max(workspaces, groups)).unwrap();
+            count * usize::from(groups)
+        };
+        let of_one = rows_in_flight(2, 1);
+        for groups in [2, 4, 8] {
+            let rows = rows_in_flight(2, groups);
+            assert!(rows.abs_diff(of_one) <= of_one / 10, "{rows} and {of_one}");
+        }
+        assert_eq!(rows_in_flight(1, 4), 4 * rows_in_flight(1, 1), "a single one delays no other");
+    }
+
+    #[test]
     fn every_row_is_delivered_once_and_the_watermark_reaches_the_last() {
         let mut upcoming = UpcomingRows::default();
         let workspace = |index: u64| if index.is_multiple_of(7) { QUIET } else { LOUD };
         upcoming.push(page((1..=3_000).map(|index| (index, workspace(index)))));
         let (mut delivered, mut watermark) = (Vec::new(), FeedPosition::default());
-        while let Some((_, command)) = upcoming.next(FROM, true) {
+        while let Some((_, command)) = upcoming.next(FROM, command_bytes_max(2, 1)) {
             let (rows, through) = match command {
                 IdentityCommand::Overtake { rows, through, .. } => (rows, through),
                 IdentityCommand::Observe { rows, .. } => {
