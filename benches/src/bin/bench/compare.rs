@@ -30,6 +30,15 @@ const IDLE_WITHIN: Duration = Duration::from_secs(600);
 /// A workload with its name in the table, its connections and its batch size.
 type Load = (&'static str, Workload, usize, usize);
 
+/// The nodes that a program runs.
+#[derive(Clone, Copy)]
+enum Layout {
+    OneNode,
+    /// One node with a second, idle workspace. Its commands are smaller.
+    TwoWorkspaces,
+    ThreeNodes,
+}
+
 const ONE_NODE: [Load; 6] = [
     ("hot-lookup", Workload::LookupHot, lookups::CONNECTIONS, 1),
     ("mid-conversation", Workload::MidConversation, lookups::CONNECTIONS, 1),
@@ -38,7 +47,18 @@ const ONE_NODE: [Load; 6] = [
     ("batches-known", Workload::IngestKnown, ingests::BATCHES_CONNECTIONS, 100),
     ("batches-new", Workload::IngestNew, ingests::BATCHES_CONNECTIONS, 100),
 ];
+const TWO_WORKSPACES: [Load; 2] = [
+    ("shared-batches", Workload::IngestNew, ingests::BATCHES_CONNECTIONS, 100),
+    ("shared-large", Workload::IngestNew, ingests::LARGE_CONNECTIONS, 1_000),
+];
 const THREE_NODES: Load = ("three-nodes", Workload::IngestKnown, cluster::SINGLES_CONNECTIONS, 1);
+
+/// All loads, in the order of the table.
+const LOADS: [(Layout, &[Load]); 3] = [
+    (Layout::OneNode, &ONE_NODE),
+    (Layout::TwoWorkspaces, &TWO_WORKSPACES),
+    (Layout::ThreeNodes, &[THREE_NODES]),
+];
 
 /// The loaded nodes of one program.
 struct Nodes {
@@ -58,25 +78,27 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         return Err("cannot estimate a margin: BENCH_ROUNDS must be at least 2".to_owned());
     }
     let only = std::env::var("BENCH_ONLY").unwrap_or_default();
-    let is_selected = |(name, ..): &Load| name.contains(&only);
-    let alone: Vec<Load> = ONE_NODE.into_iter().filter(is_selected).collect();
-    if alone.is_empty() && !is_selected(&THREE_NODES) {
-        let names = ONE_NODE.map(|(name, ..)| name).join(", ");
-        return Err(format!("unknown load `{only}`: expected {names} or {}", THREE_NODES.0));
+    let is_selected = |(name, ..): &&Load| name.contains(&only);
+    let all = || LOADS.into_iter().flat_map(|(_, loads)| loads);
+    if !all().any(|load| is_selected(&load)) {
+        let mut names: Vec<&str> = all().map(|(name, ..)| *name).collect();
+        let last = names.pop().unwrap_or_default();
+        return Err(format!("unknown load `{only}`: expected {} or {last}", names.join(", ")));
     }
     println!("before: {}\nafter:  {}", before.display(), after.display());
     println!("{} rounds of {:?}; a margin is two standard errors\n", options.rounds, options.time);
     println!("{:<18}{:<16}{:>9}{:>9}{:>9}{:>9}", "load", "", "before", "after", "change", "margin");
     let mut runs = Runs::new();
-    if !alone.is_empty() {
-        let both = [Nodes::one(before, options).await?, Nodes::one(after, options).await?];
-        for load in alone {
-            compare(&both, load, options, &mut runs).await?;
+    for (layout, loads) in LOADS {
+        let selected: Vec<&Load> = loads.iter().filter(is_selected).collect();
+        if selected.is_empty() {
+            continue;
         }
-    }
-    if is_selected(&THREE_NODES) {
-        let both = [Nodes::three(before, options).await?, Nodes::three(after, options).await?];
-        compare(&both, THREE_NODES, options, &mut runs).await?;
+        let start = |program| Nodes::start(layout, program, options);
+        let both = [start(before).await?, start(after).await?];
+        for load in selected {
+            compare(&both, *load, options, &mut runs).await?;
+        }
     }
     Ok(())
 }
@@ -129,15 +151,17 @@ async fn compare(
 }
 
 impl Nodes {
-    async fn one(program: &Path, options: &Options) -> Result<Self, String> {
-        let node = Node::start(program, CACHE_BYTES).await?;
+    async fn start(layout: Layout, program: &Path, options: &Options) -> Result<Self, String> {
+        let node = match layout {
+            Layout::OneNode => Node::start(program, CACHE_BYTES).await?,
+            Layout::TwoWorkspaces => Node::start_shared(program, CACHE_BYTES).await?,
+            Layout::ThreeNodes => {
+                let (servers, target) = cluster::loaded_nodes(program, options).await?;
+                return Ok(Self { servers: servers.into(), target });
+            }
+        };
         node.load(options).await?;
         Ok(Self { servers: vec![node.server], target: node.target })
-    }
-
-    async fn three(program: &Path, options: &Options) -> Result<Self, String> {
-        let (servers, target) = cluster::loaded_nodes(program, options).await?;
-        Ok(Self { servers: servers.into(), target })
     }
 
     /// Runs a workload. A failed operation is an error, because it would make a program look fast.

@@ -14,7 +14,7 @@ use crate::store::fdatasync;
 /// Clients that send single messages.
 pub(crate) const SINGLES_CONNECTIONS: usize = 64;
 pub(crate) const BATCHES_CONNECTIONS: usize = 8;
-const LARGE_CONNECTIONS: usize = 4;
+pub(crate) const LARGE_CONNECTIONS: usize = 4;
 const MIXED_CONNECTIONS: usize = 16;
 const STEADY_SHARE: f64 = 0.5;
 

@@ -21,6 +21,12 @@ const ANSWERS: usize = 32;
 const INDEXED_WITHIN: Duration = Duration::from_secs(1_800);
 const INDEXED_PAUSE: Duration = Duration::from_millis(100);
 
+const SECOND_WORKSPACE: &str = r#"
+[[workspace]]
+name = "idle"
+secret = "ffeeddccbbaa99887766554433221100ffeeddccbbaa99887766554433221100"
+"#;
+
 /// A node with a process and a directory of its own.
 pub(crate) struct Node {
     pub(crate) server: Server,
@@ -29,7 +35,17 @@ pub(crate) struct Node {
 
 impl Node {
     pub(crate) async fn start(program: &Path, cache_bytes: u64) -> Result<Self, String> {
-        let mut server = Server::prepare(&options(cache_bytes));
+        Self::start_with(program, &options(cache_bytes)).await
+    }
+
+    /// A node with a second workspace, which receives no requests.
+    pub(crate) async fn start_shared(program: &Path, cache_bytes: u64) -> Result<Self, String> {
+        let options = ServerOptions { sections: SECOND_WORKSPACE, ..options(cache_bytes) };
+        Self::start_with(program, &options).await
+    }
+
+    async fn start_with(program: &Path, options: &ServerOptions) -> Result<Self, String> {
+        let mut server = Server::prepare(options);
         use_program(&mut server, program);
         server.try_restart().await?;
         let target = target_of(&[&server]);
