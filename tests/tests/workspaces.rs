@@ -81,8 +81,8 @@ async fn workspaces_share_neither_data_nor_keys() {
 #[tokio::test]
 async fn a_durable_response_is_delayed_and_succeeds_while_identity_stands_still() {
     const WAIT: Duration = Duration::from_secs(3);
-    let sections = "[ingest]\nevidence_rows_max = 1\n\
-        evidence_age_ms_max = 600000\nwait_ms_max = 3000";
+    let limits = "[ingest]\nevidence_rows_max = 1\nevidence_age_ms_max = 600000";
+    let sections = format!("{limits}\nwait_ms_max = {}", WAIT.as_millis()).leak();
     let mut server = Server::prepare(&ServerOptions { sections, ..ServerOptions::default() });
     server.set_environment(vec![("ACQUAINT_TEST_EVIDENCE_DELAY_MS".into(), "600000".into())]);
     server.restart().await;
