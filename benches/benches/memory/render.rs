@@ -56,7 +56,7 @@ impl Customer {
     }
 
     fn ingest(&self, messages: Vec<Value>) {
-        let messages =
+        let messages: Vec<_> =
             messages.into_iter().map(|message| Message::from_json(message, None)).collect();
         let options = IngestOptions::default();
         let ingest = self.node.ingest(&self.caller, messages, &options);

@@ -100,7 +100,7 @@ impl Service for NodeService {
             );
             return Err(Error::refused(ErrorCode::TooLarge, message).into());
         }
-        let messages = messages.iter().map(|text| Message::from_text(text)).collect();
+        let messages: Vec<_> = messages.iter().map(|text| Message::from_text(text)).collect();
         Ok(self.node.ingest(caller, messages, &IngestOptions::default()).await?)
     }
 

@@ -3,6 +3,7 @@
 use std::future::Future;
 use std::time::Duration;
 
+use acquaint_api::limits::BATCH_MESSAGES_MAX;
 use acquaint_testing::{TOKEN, client_builder};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
@@ -28,11 +29,12 @@ pub(crate) enum Attack {
     SlowHeads,
     SlowBodies,
     DurableFlood,
+    FullBatches,
     SlowExports,
 }
 
 impl Attack {
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::OneLookup,
         Self::SixteenLookups,
         Self::BatchLookup,
@@ -40,6 +42,7 @@ impl Attack {
         Self::SlowHeads,
         Self::SlowBodies,
         Self::DurableFlood,
+        Self::FullBatches,
         Self::SlowExports,
     ];
 
@@ -52,6 +55,7 @@ impl Attack {
             Self::SlowHeads => "unauthenticated connections",
             Self::SlowBodies => "unauthenticated slow bodies",
             Self::DurableFlood => "flood with ack=durable",
+            Self::FullBatches => "the same with the largest batches",
             Self::SlowExports => "exports that are read slowly",
         }
     }
@@ -83,7 +87,8 @@ impl Attack {
                 let head = format!("{head}Content-Length: 400000\r\n{host}\r\n");
                 all_for(time, (0..SLOW_BODIES).map(|_| trickle(address, head.clone()))).await;
             }
-            Self::DurableFlood => flood(target, time).await,
+            Self::DurableFlood => flood(target, 200, time).await,
+            Self::FullBatches => flood(target, BATCH_MESSAGES_MAX, time).await,
             Self::SlowExports => {
                 let export = format!("GET /v1/export HTTP/1.1\r\n{authorized}");
                 all_for(time, (0..SLOW_READERS).map(|_| sip(address, export.clone()))).await;
@@ -139,7 +144,7 @@ async fn discard(mut response: reqwest::Response) {
 }
 
 /// Sends new customers as fast as the node takes them, without waiting for their identity.
-async fn flood(target: &Target, time: Duration) {
+async fn flood(target: &Target, batch_messages: usize, time: Duration) {
     let until = Instant::now() + time;
     let flooders = (0..FLOODERS).map(|flooder| {
         let http = client_builder().build().unwrap();
@@ -149,7 +154,8 @@ async fn flood(target: &Target, time: Duration) {
                 if Instant::now() >= until {
                     return;
                 }
-                let batch: Vec<Value> = (0..200).map(|one| stranger(flooder, round, one)).collect();
+                let id = |one| format!("{batch_messages}-{flooder}-{round}-{one}");
+                let batch: Vec<Value> = (0..batch_messages).map(|one| stranger(&id(one))).collect();
                 let request = url.try_clone().unwrap().json(&json!({ "batch": batch }));
                 if let Ok(response) = request.send().await {
                     discard(response).await;
@@ -160,8 +166,7 @@ async fn flood(target: &Target, time: Duration) {
     flooders.collect::<JoinSet<()>>().join_all().await;
 }
 
-fn stranger(flooder: usize, round: u32, one: u32) -> Value {
-    let id = format!("{flooder}-{round}-{one}");
+fn stranger(id: &str) -> Value {
     json!({"type": "identify", "messageId": id, "userId": format!("stranger-{id}"),
         "anonymousId": format!("device-{id}"), "traits": {"email": format!("{id}@example.com")}})
 }

@@ -116,7 +116,8 @@ pub struct Config {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct IngestConfig {
-    /// Bytes of request bodies in progress. Further requests fail with 503.
+    /// Bytes of request bodies in progress, and of the normalized messages of a workspace. Further
+    /// requests fail with 503.
     #[serde(deserialize_with = "between::<_, u64, 1_048_576, 17_179_869_184>")]
     pub in_flight_bytes_max: u64,
     /// Average number of messages per second of one write key. Further messages fail with 429. 0
@@ -135,7 +136,8 @@ pub struct IngestConfig {
     #[serde(deserialize_with = "between::<_, u64, 1_000, 1_000_000_000>")]
     pub outbox_rows_max: u64,
     /// Waiting rows of one workspace, among those that this node has received. Above them,
-    /// responses with `ack=durable` are delayed.
+    /// responses with `ack=durable` are delayed. A value above 5,000 also raises the number of such
+    /// messages that are stored concurrently.
     #[serde(deserialize_with = "between::<_, u64, 1, 1_000_000_000>")]
     pub evidence_rows_max: u64,
     /// The age of waiting evidence from which on a workspace cannot send with `ack=durable`.

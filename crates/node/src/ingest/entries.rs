@@ -8,11 +8,20 @@ use acquaint_storage::command::{IngestBatch, IngestMessage};
 use acquaint_storage::{GroupId, Slot, SlotMap};
 
 use super::gather::Batch;
+use crate::replica::workspaces::Workspaces;
 
 /// The approximate size of an entry. The log, the network and the apply loop process whole entries.
-pub(super) const ENTRY_BYTES_MAX: usize = 1 << 20;
+const ENTRY_BYTES_MAX: usize = 1 << 20;
+/// The same if the cluster has several workspaces. It also holds while the others are silent: their
+/// next message waits for the entry in flight.
+const SHARED_ENTRY_BYTES_MAX: usize = 128 << 10;
 /// The size of a message without its values: ids, hashes and evidence.
-const MESSAGE_BYTES: usize = 512;
+pub(super) const MESSAGE_BYTES: usize = 512;
+
+/// The approximate size of an entry in a cluster with these workspaces.
+pub(super) fn entry_bytes_max(workspaces: &Workspaces) -> usize {
+    if workspaces.are_several() { SHARED_ENTRY_BYTES_MAX } else { ENTRY_BYTES_MAX }
+}
 
 /// The messages of one command, with their indexes in the request.
 #[derive(Debug)]
@@ -29,8 +38,10 @@ pub(super) struct Entries {
     workspace: WorkspaceId,
     slot_map: SlotMap,
     messages_max: usize,
+    bytes_max: usize,
     open: BTreeMap<GroupId, Gathered>,
     full: Vec<Entry>,
+    bytes: usize,
 }
 
 #[derive(Default)]
@@ -41,8 +52,19 @@ struct Gathered {
 }
 
 impl Entries {
-    pub(super) fn new(workspace: WorkspaceId, slot_map: SlotMap, messages_max: usize) -> Self {
-        Self { workspace, slot_map, messages_max, open: BTreeMap::new(), full: Vec::new() }
+    pub(super) fn new(
+        workspace: WorkspaceId,
+        slot_map: SlotMap,
+        messages_max: usize,
+        bytes_max: usize,
+    ) -> Self {
+        let (open, full) = (BTreeMap::new(), Vec::new());
+        Self { workspace, slot_map, messages_max, bytes_max, open, full, bytes: 0 }
+    }
+
+    /// The approximate size of all messages.
+    pub(super) fn bytes(&self) -> usize {
+        self.bytes
     }
 
     /// Adds the message with this index in the request.
@@ -51,7 +73,7 @@ impl Entries {
         let bytes = weight(&message.interaction);
         let gathered = self.open.entry(group).or_default();
         let full = gathered.messages.len() >= self.messages_max
-            || gathered.bytes.saturating_add(bytes) > ENTRY_BYTES_MAX;
+            || gathered.bytes.saturating_add(bytes) > self.bytes_max;
         if full && !gathered.messages.is_empty() {
             let whole = std::mem::take(gathered);
             self.full.push(entry(self.workspace, group, whole));
@@ -59,6 +81,7 @@ impl Entries {
         gathered.indexes.push(index);
         gathered.messages.push(message);
         gathered.bytes += bytes;
+        self.bytes += bytes;
     }
 
     /// The entries. Messages of the same group keep their order.

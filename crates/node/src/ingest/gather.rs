@@ -31,7 +31,7 @@ use acquaint_telemetry::{RequestId, Trace};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
-use super::entries::ENTRY_BYTES_MAX;
+use super::entries::entry_bytes_max;
 use super::waiting_evidence::WaitingEvidence;
 use crate::Error;
 use crate::fair_queue::FairQueue;
@@ -45,9 +45,6 @@ pub(crate) type Outcomes = (u64, Vec<MessageOutcome>);
 
 /// The approximate limit of queued bytes for one group.
 const WAITING_BYTES_MAX: usize = 32 << 20;
-/// The approximate size of a workspace's messages in one turn, if the cluster has several
-/// workspaces. A larger request waits for several turns.
-const TURN_BYTES: usize = 128 << 10;
 
 type Answer = Result<Outcomes, Arc<Error>>;
 
@@ -267,14 +264,13 @@ impl Shared {
 
     /// The requests of the next command: those of one workspace, as many as fit.
     fn next(&self) -> Vec<Waiting> {
-        // Also if no other workspace is in the queue: its next request waits for this command.
-        let quantum = if self.workspaces.count() > 1 { TURN_BYTES } else { ENTRY_BYTES_MAX };
+        let bytes_max = entry_bytes_max(&self.workspaces);
         let mut queue = self.queue.lock();
         let (mut count, mut bytes) = (0_usize, 0_usize);
-        queue.waiting.turn(quantum, |waiting, weight| {
+        queue.waiting.turn(bytes_max, |waiting, weight| {
             count = count.saturating_add(waiting.batch.messages.messages.len());
             bytes = bytes.saturating_add(weight);
-            count <= self.messages_max && bytes <= ENTRY_BYTES_MAX
+            count <= self.messages_max && bytes <= bytes_max
         })
     }
 }

@@ -12,6 +12,9 @@
 //!   does.
 //! - Writes are rejected before the proposal if the disk is nearly full, if the key exceeds one of
 //!   its rates, or if the workspace exceeds a quota or its share of the node.
+//! - Messages come from an iterator, which can parse them. Limits that need only their number are
+//!   checked before the first one is taken.
+//! - A large request is normalized in steps, and other tasks run between them.
 
 mod candidates;
 pub(crate) mod contribution;
@@ -49,15 +52,22 @@ use crate::config::Scope;
 use crate::replica::visibility::LastEvidence;
 use crate::replica::{IDENTITY, rollups};
 use crate::{Action, Caller, Error, Node};
-use entries::{Entries, Entry};
+use entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
 pub(crate) use gather::{Gather, ingest};
 use message_id::Delivery;
 use normalize::Normalizer;
 pub(crate) use notes::notes;
 pub(crate) use quotas::QuotaRates;
 pub(crate) use rates::Rates;
+use shares::InProgress;
 pub(crate) use shares::Shares;
 pub(crate) use source_counts::{SOURCES_MAX, SourceCounts};
+
+/// The approximate size of the messages that are normalized without a pause: 64 at most.
+const STEP_BYTES: usize = 32 << 10;
+
+/// The messages of a request, with the rejections of those that cannot be parsed.
+type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
 
 /// The condition for a response.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -65,7 +75,9 @@ pub enum Ack {
     /// The messages are durable, and visible to every lookup.
     #[default]
     Identified,
-    /// The messages are durable. The position says that identity may still process them.
+    /// The messages are durable. The position says that identity may still process them. The
+    /// request is delayed while the workspace is far ahead of identity: see
+    /// `ingest.evidence_rows_max`.
     Durable,
 }
 
@@ -79,6 +91,9 @@ pub struct IngestOptions {
     /// A text that the sender repeats when it retries the request. Without it, messages without an
     /// id count again in a retry.
     pub idempotency_key: Option<String>,
+    /// The size of the text that the iterator of the messages keeps in memory. It counts against
+    /// the share of the workspace.
+    pub text_bytes: usize,
 }
 
 /// An applied entry.
@@ -95,17 +110,26 @@ impl Node {
     ///
     /// They are their own record, except for those of an export: the audit log says who restored
     /// them.
-    pub async fn ingest(
+    pub async fn ingest<M>(
         &self,
         caller: &Caller,
-        messages: Vec<Result<Message, Rejection>>,
+        messages: M,
         options: &IngestOptions,
-    ) -> Result<Report, Error> {
-        let is_recorded = |message: &Message| message.recorded.is_some();
-        if caller.may(Scope::Restore) && messages.iter().flatten().any(is_recorded) {
-            // It is boxed to keep the future of other requests small.
-            let restored = Box::pin(self.ingest_all(caller, messages, options));
-            return self.audited_change(caller, Action::RestoreMessages, restored).await;
+    ) -> Result<Report, Error>
+    where
+        M: IntoIterator<Item = Result<Message, Rejection>>,
+        M::IntoIter: ExactSizeIterator + Send + 'static,
+    {
+        let mut messages: Messages = Box::new(messages.into_iter());
+        if caller.may(Scope::Restore) {
+            let all: Vec<_> = messages.collect();
+            let is_restored = all.iter().flatten().any(|message| message.recorded.is_some());
+            messages = Box::new(all.into_iter());
+            if is_restored {
+                // It is boxed to keep the future of other requests small.
+                let restored = Box::pin(self.ingest_all(caller, messages, options));
+                return self.audited_change(caller, Action::RestoreMessages, restored).await;
+            }
         }
         self.ingest_all(caller, messages, options).await
     }
@@ -113,7 +137,7 @@ impl Node {
     async fn ingest_all(
         &self,
         caller: &Caller,
-        messages: Vec<Result<Message, Rejection>>,
+        messages: Messages,
         options: &IngestOptions,
     ) -> Result<Report, Error> {
         self.check_space()?;
@@ -123,6 +147,8 @@ impl Node {
         if options.ack == Ack::Durable {
             self.check_evidence_age(&workspace)?;
         }
+        let bytes = messages.len().saturating_mul(MESSAGE_BYTES).max(options.text_bytes);
+        let mut in_progress = self.take_share(&workspace, bytes)?;
         let source = options.source.as_deref().unwrap_or(&caller.source);
         let delivery = Delivery::new(options.idempotency_key.as_deref());
         let normalizer = Normalizer {
@@ -134,21 +160,19 @@ impl Node {
             delivery: &delivery,
             rollup_version: rollups::version_of_new(self.store())?,
         };
-        let limit = self.config().ingest.entry_messages_max;
-        let mut entries = Entries::new(workspace.id, *self.slot_map(), limit);
-        let mut verdicts = Vec::with_capacity(messages.len());
-        for (index, message) in messages.into_iter().enumerate() {
-            verdicts.push(normalize(&normalizer, message, index, &mut entries));
-        }
-        let entries = entries.finish();
-        let _in_progress = self.take_share(&workspace, &entries)?;
+        let (entries, mut verdicts) =
+            self.normalize_all(&normalizer, messages, &mut in_progress).await?;
         self.check_new_strands(&workspace, caller, &entries).await?;
         self.check_backlogs(&entries).await?;
+        let deadline = tokio::time::Instant::now() + self.wait_max();
+        if options.ack == Ack::Durable {
+            let messages = entries.iter().map(|entry| entry.indexes.len()).sum();
+            in_progress.admit_durable(messages).await?;
+        }
         let taken = async {
             self.see_server_order(&workspace, &entries).await?;
             self.take(workspace.id, entries, options).await
         };
-        let deadline = tokio::time::Instant::now() + self.wait_max();
         let (done, position) = match tokio::time::timeout_at(deadline, taken).await {
             Ok(Ok(taken)) => taken,
             Ok(Err(error)) => return Err(self.undetermined(error)),
@@ -173,6 +197,35 @@ impl Node {
             self.pace(workspace.id, deadline).await;
         }
         Ok(Report { verdicts, position })
+    }
+
+    /// The entries of a request, and the verdicts before their proposal.
+    async fn normalize_all(
+        &self,
+        normalizer: &Normalizer<'_>,
+        messages: Messages,
+        in_progress: &mut InProgress<'_>,
+    ) -> Result<(Vec<Entry>, Vec<Verdict>), Error> {
+        let (workspace, slot_map) = (normalizer.workspace.id, *self.slot_map());
+        let messages_max = self.config().ingest.entry_messages_max;
+        let bytes_max = entry_bytes_max(self.workspaces());
+        let mut entries = Entries::new(workspace, slot_map, messages_max, bytes_max);
+        let mut verdicts = Vec::with_capacity(messages.len());
+        let mut step_bytes = 0;
+        for (index, message) in messages.enumerate() {
+            if step_bytes >= STEP_BYTES {
+                step_bytes = 0;
+                // Any number of requests can be between two steps, so their memory needs a limit.
+                in_progress.grow_to(entries.bytes())?;
+                tokio::task::yield_now().await;
+            }
+            let before = entries.bytes();
+            verdicts.push(normalize(normalizer, message, index, &mut entries));
+            // A message without an entry takes time as well.
+            step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
+        }
+        in_progress.grow_to(entries.bytes())?;
+        Ok((entries.finish(), verdicts))
     }
 
     /// Rejects messages of a group whose outbox is full, because the identity group cannot keep up.

@@ -260,9 +260,9 @@ impl Workspaces {
         self.table.load().workspaces.values().cloned().collect()
     }
 
-    /// The number of workspaces.
-    pub(crate) fn count(&self) -> usize {
-        self.table.load().workspaces.len()
+    /// Whether the cluster has several workspaces, which then share the nodes.
+    pub(crate) fn are_several(&self) -> bool {
+        self.table.load().workspaces.len() > 1
     }
 
     /// The number of nodes among which the rates of a workspace are divided.

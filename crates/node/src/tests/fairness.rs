@@ -11,10 +11,10 @@ use serde_json::{Value, json};
 use super::support::{caller, config, key, track};
 use crate::{Ack, Caller, Config, Error, IngestOptions, LookupOptions, Node};
 
-const IDENTIFIED: IngestOptions =
-    IngestOptions { ack: Ack::Identified, source: None, idempotency_key: None };
-const DURABLE: IngestOptions =
-    IngestOptions { ack: Ack::Durable, source: None, idempotency_key: None };
+pub(super) const IDENTIFIED: IngestOptions =
+    IngestOptions { ack: Ack::Identified, source: None, idempotency_key: None, text_bytes: 0 };
+pub(super) const DURABLE: IngestOptions =
+    IngestOptions { ack: Ack::Durable, source: None, idempotency_key: None, text_bytes: 0 };
 
 /// A configuration with the workspaces `test` and `loud`.
 pub(super) fn two_workspaces(directory: &Path) -> Config {
@@ -37,13 +37,13 @@ pub(super) async fn send(
     messages: &[Value],
     options: &IngestOptions,
 ) -> Result<Report, Error> {
-    let messages =
+    let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
     node.ingest(caller, messages, options).await
 }
 
 /// Messages about new customers, each with three identifiers that identity has to join.
-fn newcomers(first: u64, count: u64) -> Vec<Value> {
+pub(super) fn newcomers(first: u64, count: u64) -> Vec<Value> {
     let message = |number: u64| {
         json!({"type": "identify", "messageId": format!("m{number}"), "userId": format!("u{number}"),
             "anonymousId": format!("a{number}"), "traits": {"email": format!("u{number}@x.example")}})

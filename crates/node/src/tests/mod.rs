@@ -21,6 +21,7 @@ mod gather;
 mod kept;
 mod kept_apart;
 mod keys;
+mod large_requests;
 pub(crate) mod matching;
 mod members;
 mod positions;

@@ -28,7 +28,7 @@ const SENDERS: [(Trust, &str); 5] = [
 ];
 
 async fn send(node: &Node, caller: &Caller, messages: Vec<Message>) -> Vec<Verdict> {
-    let messages = messages.into_iter().map(Ok).collect();
+    let messages: Vec<_> = messages.into_iter().map(Ok).collect();
     node.ingest(caller, messages, &IngestOptions::default()).await.unwrap().verdicts
 }
 

@@ -44,7 +44,7 @@ pub(super) async fn try_ingest(
     messages: &[Value],
     options: &IngestOptions,
 ) -> Result<Report, Error> {
-    let messages =
+    let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
     node.ingest(&caller(node), messages, options).await
 }

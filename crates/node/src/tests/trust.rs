@@ -43,7 +43,8 @@ fn messages(today: Day) -> Vec<Value> {
 async fn send(node: &Node, trust: Trust, messages: &[Value]) {
     let mut caller = caller(node);
     caller.trust = trust;
-    let parsed = messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
+    let parsed: Vec<_> =
+        messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
     let options = IngestOptions::default();
     let report = node.ingest(&caller, parsed, &options).await.unwrap();
     assert!(report.verdicts.iter().all(|verdict| verdict.reason.is_none()));

@@ -28,7 +28,7 @@ fn visits(plan: &str) -> Vec<Value> {
 }
 
 async fn ingest(node: &Node, caller: &Caller, messages: &[Value]) -> Report {
-    let messages =
+    let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
     node.ingest(caller, messages, &IngestOptions::default()).await.unwrap()
 }

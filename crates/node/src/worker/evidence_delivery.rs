@@ -144,7 +144,8 @@ impl<R: Runtime> EvidenceDelivery<R> {
     /// Delivers the rows of one command. False when there were none.
     async fn deliver(&mut self) -> Result<bool, Error> {
         self.read()?;
-        let bytes_max = command_bytes_max(self.parts.workspaces.count(), self.parts.anchors_groups);
+        let Parts { workspaces, anchors_groups, .. } = &self.parts;
+        let bytes_max = command_bytes_max(workspaces.are_several(), *anchors_groups);
         let Some((count, command)) = self.upcoming.next(self.parts.outbox.group(), bytes_max)
         else {
             return Ok(false);

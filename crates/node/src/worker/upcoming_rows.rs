@@ -27,11 +27,11 @@ const TURN_BYTES: usize = 16 << 10;
 /// The approximate size of the rows that are read ahead. Rows behind them cannot overtake.
 const AHEAD_BYTES_MAX: usize = 8 << 20;
 
-/// The approximate size of a command in a cluster with so many workspaces and anchors groups.
-pub(super) fn command_bytes_max(workspaces: usize, anchors_groups: u16) -> usize {
-    match workspaces {
-        0 | 1 => COMMAND_BYTES_MAX,
-        _ => (SHARED_COMMANDS_BYTES_MAX / usize::from(anchors_groups)).max(TURN_BYTES),
+/// The approximate size of a command in a cluster with so many anchors groups.
+pub(super) fn command_bytes_max(has_several_workspaces: bool, anchors_groups: u16) -> usize {
+    match has_several_workspaces {
+        false => COMMAND_BYTES_MAX,
+        true => (SHARED_COMMANDS_BYTES_MAX / usize::from(anchors_groups)).max(TURN_BYTES),
     }
 }
 
@@ -134,7 +134,7 @@ mod tests {
         let mut upcoming = UpcomingRows::default();
         upcoming.push(page((1..=5_000).map(|index| (index, LOUD)).chain([(5_001, QUIET)])));
         assert_eq!(upcoming.read_through(), at(5_001));
-        let (count, command) = upcoming.next(FROM, command_bytes_max(2, 1)).unwrap();
+        let (count, command) = upcoming.next(FROM, command_bytes_max(true, 1)).unwrap();
         let IdentityCommand::Overtake { rows, through, .. } = command else {
             panic!("{command:?}");
         };
@@ -146,18 +146,19 @@ mod tests {
 
     #[test]
     fn more_groups_do_not_put_more_rows_before_a_quiet_workspace() {
-        let rows_in_flight = |workspaces, groups| {
+        let rows_in_flight = |are_several, groups| {
             let mut upcoming = UpcomingRows::default();
             upcoming.push(page((1..=5_000).map(|index| (index, LOUD))));
-            let (count, _) = upcoming.next(FROM, command_bytes_max(workspaces, groups)).unwrap();
+            let (count, _) = upcoming.next(FROM, command_bytes_max(are_several, groups)).unwrap();
             count * usize::from(groups)
         };
-        let of_one = rows_in_flight(2, 1);
+        let of_one = rows_in_flight(true, 1);
         for groups in [2, 4, 8] {
-            let rows = rows_in_flight(2, groups);
+            let rows = rows_in_flight(true, groups);
             assert!(rows.abs_diff(of_one) <= of_one / 10, "{rows} and {of_one}");
         }
-        assert_eq!(rows_in_flight(1, 4), 4 * rows_in_flight(1, 1), "a single one delays no other");
+        let alone = |groups| rows_in_flight(false, groups);
+        assert_eq!(alone(4), 4 * alone(1), "a single workspace delays no other");
     }
 
     #[test]
@@ -166,7 +167,7 @@ mod tests {
         let workspace = |index: u64| if index.is_multiple_of(7) { QUIET } else { LOUD };
         upcoming.push(page((1..=3_000).map(|index| (index, workspace(index)))));
         let (mut delivered, mut watermark) = (Vec::new(), FeedPosition::default());
-        while let Some((_, command)) = upcoming.next(FROM, command_bytes_max(2, 1)) {
+        while let Some((_, command)) = upcoming.next(FROM, command_bytes_max(true, 1)) {
             let (rows, through) = match command {
                 IdentityCommand::Overtake { rows, through, .. } => (rows, through),
                 IdentityCommand::Observe { rows, .. } => {

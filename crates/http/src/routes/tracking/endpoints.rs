@@ -6,7 +6,7 @@
 //!   that the SDKs parse. The server never redirects.
 
 use acquaint_api::limits::{BATCH_BYTES_MAX, MESSAGE_BYTES_MAX};
-use acquaint_api::tracking::{MessageKind, Report, Verdict};
+use acquaint_api::tracking::{Message, MessageKind, Rejection, Report, Verdict};
 use acquaint_api::{ErrorCode, Position};
 use acquaint_node::{Ack, IngestOptions};
 use axum::Json;
@@ -141,13 +141,23 @@ async fn answer(
     if headers.get("x-retry-count").is_some_and(|count| count != "0") {
         app.metrics.retries.inc();
     }
-    let parsed = match endpoint {
-        Endpoint::Single(kind) => parse::single(&bytes, kind)?,
-        Endpoint::Batch => parse::batch(&bytes)?,
+    let report = match endpoint {
+        Endpoint::Single(kind) => {
+            let parsed = parse::single(&bytes, kind)?;
+            drop(bytes);
+            let report = ingest(app, head, parsed).await?;
+            if let Some(rejection) = report.verdicts.first().and_then(Verdict::rejection) {
+                return Err(rejection.into());
+            }
+            report
+        }
+        Endpoint::Batch => {
+            let parsed = parse::split_batch(&bytes)?;
+            drop(bytes);
+            ingest(app, head, parsed).await?
+        }
         Endpoint::SdkMetrics => return Ok(Json(json!({"success": true})).into_response()),
     };
-    drop(bytes);
-    let report = ingest(app, head, parsed, endpoint).await?;
     for verdict in &report.verdicts {
         app.metrics.verdicts.with_label_values(&[verdict.verdict.as_str()]).inc();
     }
@@ -155,26 +165,21 @@ async fn answer(
     Ok((StatusCode::OK, Json(TrackingAnswer { success: true, verdicts, position })).into_response())
 }
 
-async fn ingest(
-    app: &App,
-    head: &Parts,
-    parsed: Parsed,
-    endpoint: Endpoint,
-) -> Result<Report, TrackingFailure> {
+async fn ingest<M>(app: &App, head: &Parts, parsed: Parsed<M>) -> Result<Report, TrackingFailure>
+where
+    M: IntoIterator<Item = Result<Message, Rejection>>,
+    M::IntoIter: ExactSizeIterator + Send + 'static,
+{
     let caller = app.access.sender(&head.headers, parsed.write_key.as_deref())?;
     let options = IngestOptions {
         ack: ack(&head.uri)?,
         source: None,
         idempotency_key: idempotency_key(&head.headers)?,
+        text_bytes: parsed.text_bytes,
     };
     let report = caller.node().ingest(&caller, parsed.messages, &options).await?;
     let source = app.metrics.sources.with_label_values(&[caller.label()]);
     source.inc_by(report.verdicts.len() as u64);
-    if let (Endpoint::Single(_), [verdict]) = (endpoint, report.verdicts.as_slice())
-        && let Some(rejection) = verdict.rejection()
-    {
-        return Err(rejection.into());
-    }
     Ok(report)
 }
 

@@ -7,13 +7,17 @@
 //!   message replaces that of the batch completely, so that two devices are never mixed.
 //! - The size of the shared `context`, multiplied by the number of messages, has a limit. A small
 //!   request can therefore not expand into a large batch.
+//! - A batch is only split at first. Each message is parsed when it is taken, so a request that is
+//!   refused for its key or for a limit costs little.
 
 use std::collections::BTreeMap;
+use std::vec;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::{BATCH_CONTEXT_BYTES_MAX, BATCH_MESSAGES_MAX};
 use acquaint_api::tracking::json::{ReadJson, items, members, read_json};
 use acquaint_api::tracking::{Message, MessageKind, Rejection, parse_message};
+use bytes::Bytes;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
 
@@ -21,23 +25,46 @@ use crate::failure::Failure;
 
 /// The content of a tracking body.
 #[derive(Debug, PartialEq)]
-pub(crate) struct Parsed {
+pub(crate) struct Parsed<M = Vec<Result<Message, Rejection>>> {
     /// The `writeKey` member.
     pub(crate) write_key: Option<String>,
     /// The messages, in the order of the body.
-    pub(crate) messages: Vec<Result<Message, Rejection>>,
+    pub(crate) messages: M,
+    /// The size of the text that `messages` keeps in memory.
+    pub(crate) text_bytes: usize,
 }
+
+/// The iterator that parses the messages of a batch.
+#[derive(Debug)]
+pub(crate) struct BatchMessages {
+    texts: vec::IntoIter<Bytes>,
+    defaults: Defaults,
+}
+
+impl Iterator for BatchMessages {
+    type Item = Result<Message, Rejection>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.texts.next().map(|text| self.defaults.message(&text))
+    }
+
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        self.texts.size_hint()
+    }
+}
+
+impl ExactSizeIterator for BatchMessages {}
 
 /// Parses the body of a single message.
 pub(crate) fn single(bytes: &[u8], kind: MessageKind) -> Result<Parsed, Failure> {
     let read = read_json(without_mark(bytes)).map_err(|error| invalid_json(&error))?;
     let write_key = read.value.get("writeKey").and_then(Value::as_str).map(str::to_owned);
-    Ok(Parsed { write_key, messages: vec![Message::from_read(read, Some(kind))] })
+    Ok(Parsed { write_key, messages: vec![Message::from_read(read, Some(kind))], text_bytes: 0 })
 }
 
-/// Parses the body of a batch.
-pub(crate) fn batch(bytes: &[u8]) -> Result<Parsed, Failure> {
-    let bytes = without_mark(bytes);
+/// Splits the body of a batch into its messages.
+pub(crate) fn split_batch(body: &Bytes) -> Result<Parsed<BatchMessages>, Failure> {
+    let bytes = without_mark(body);
     let members: Members<'_> = members(bytes)
         .ok_or_else(|| match serde_json::from_slice::<IgnoredAny>(bytes) {
             Ok(_) => invalid("invalid batch: expected a JSON object"),
@@ -66,11 +93,19 @@ pub(crate) fn batch(bytes: &[u8]) -> Result<Parsed, Failure> {
         );
         return Err(Failure::new(ErrorCode::TooLarge, message));
     }
-    let defaults = Defaults::of(&members);
+    let texts: Vec<Bytes> = list.into_iter().map(|text| body.slice_ref(text)).collect();
     Ok(Parsed {
         write_key: member(&members, "writeKey").value.as_str().map(str::to_owned),
-        messages: list.into_iter().map(|text| defaults.message(text)).collect(),
+        messages: BatchMessages { texts: texts.into_iter(), defaults: Defaults::of(&members) },
+        text_bytes: body.len(),
     })
+}
+
+/// Parses the body of a batch with all its messages.
+#[cfg(test)]
+pub(super) fn batch(bytes: &[u8]) -> Result<Parsed, Failure> {
+    let Parsed { write_key, messages, .. } = split_batch(&Bytes::copy_from_slice(bytes))?;
+    Ok(Parsed { write_key, messages: messages.collect(), text_bytes: 0 })
 }
 
 /// The texts of the members of a batch.
@@ -82,6 +117,7 @@ fn without_mark(bytes: &[u8]) -> &[u8] {
 }
 
 /// The members of a batch that are defaults for its messages.
+#[derive(Debug)]
 struct Defaults {
     context: Map<String, Value>,
     sent_at: Value,
