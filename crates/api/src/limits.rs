@@ -12,6 +12,9 @@ pub const BATCH_BYTES_MAX: usize = 512_000;
 /// The maximum size of the shared `context` of a batch, multiplied by the number of its messages.
 /// With 2,500 messages, the context can have 3,355 bytes.
 pub const BATCH_CONTEXT_BYTES_MAX: usize = 8_388_608;
+/// The maximum size of the messages of a batch after parsing, each with the shared `context`. A
+/// nested object counts as 160 bytes. A batch without a shared `context` cannot reach the limit.
+pub const BATCH_PARSED_BYTES_MAX: usize = 33_554_432;
 /// The maximum number of messages in a batch.
 pub const BATCH_MESSAGES_MAX: usize = 2_500;
 /// The maximum length of a message id.

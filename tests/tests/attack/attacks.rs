@@ -30,11 +30,12 @@ pub(crate) enum Attack {
     SlowBodies,
     DurableFlood,
     FullBatches,
+    SmallObjects,
     SlowExports,
 }
 
 impl Attack {
-    pub(crate) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::OneLookup,
         Self::SixteenLookups,
         Self::BatchLookup,
@@ -43,6 +44,7 @@ impl Attack {
         Self::SlowBodies,
         Self::DurableFlood,
         Self::FullBatches,
+        Self::SmallObjects,
         Self::SlowExports,
     ];
 
@@ -56,6 +58,7 @@ impl Attack {
             Self::SlowBodies => "unauthenticated slow bodies",
             Self::DurableFlood => "flood with ack=durable",
             Self::FullBatches => "the same with the largest batches",
+            Self::SmallObjects => "batches of many small objects",
             Self::SlowExports => "exports that are read slowly",
         }
     }
@@ -89,6 +92,7 @@ impl Attack {
             }
             Self::DurableFlood => flood(target, 200, time).await,
             Self::FullBatches => flood(target, BATCH_MESSAGES_MAX, time).await,
+            Self::SmallObjects => small_objects(target, time).await,
             Self::SlowExports => {
                 let export = format!("GET /v1/export HTTP/1.1\r\n{authorized}");
                 all_for(time, (0..SLOW_READERS).map(|_| sip(address, export.clone()))).await;
@@ -158,12 +162,40 @@ async fn flood(target: &Target, batch_messages: usize, time: Duration) {
                 let batch: Vec<Value> = (0..batch_messages).map(|one| stranger(&id(one))).collect();
                 let request = url.try_clone().unwrap().json(&json!({ "batch": batch }));
                 if let Ok(response) = request.send().await {
+                    // An invalid batch would be no flood.
+                    assert!(!response.status().is_client_error(), "{response:?}");
                     discard(response).await;
                 }
             }
         }
     });
     flooders.collect::<JoinSet<()>>().join_all().await;
+}
+
+/// Sends batches whose objects need far more memory than their text: in the `context` or the
+/// `sentAt` that all messages share, or in each message.
+async fn small_objects(target: &Target, time: Duration) {
+    let objects = |count| vec![json!({"a": 0}); count];
+    let page = json!({"type": "page", "userId": "nester"});
+    let nested = json!({"type": "page", "userId": "nester", "properties": {"x": objects(900)}});
+    let pages = vec![page; BATCH_MESSAGES_MAX];
+    let bodies = [
+        json!({"context": {"x": objects(400)}, "batch": pages}),
+        json!({"sentAt": objects(40_000), "batch": pages}),
+        json!({"batch": vec![nested; 64]}),
+    ];
+    let until = Instant::now() + time;
+    let senders = bodies.iter().cycle().take(FLOODERS).map(|body| {
+        let request = target.batch(&client_builder().build().unwrap(), &[]).json(body);
+        async move {
+            while Instant::now() < until {
+                if let Ok(response) = request.try_clone().unwrap().send().await {
+                    discard(response).await;
+                }
+            }
+        }
+    });
+    senders.collect::<JoinSet<()>>().join_all().await;
 }
 
 fn stranger(id: &str) -> Value {

@@ -17,6 +17,13 @@ const ENTRY_BYTES_MAX: usize = 1 << 20;
 const SHARED_ENTRY_BYTES_MAX: usize = 128 << 10;
 /// The size of a message without its values: ids, hashes and evidence.
 pub(super) const MESSAGE_BYTES: usize = 512;
+/// The additional size of a map in memory. Like the next two, it is about a quarter of the
+/// allocated bytes.
+const MAP_BYTES: usize = 160;
+/// The additional size of a list.
+const LIST_BYTES: usize = 32;
+/// The additional size of a value within a map or a list.
+const ITEM_BYTES: usize = 8;
 
 /// The approximate size of an entry in a cluster with these workspaces.
 pub(super) fn entry_bytes_max(workspaces: &Workspaces) -> usize {
@@ -62,7 +69,7 @@ impl Entries {
         Self { workspace, slot_map, messages_max, bytes_max, open, full, bytes: 0 }
     }
 
-    /// The approximate size of all messages.
+    /// The approximate size of all messages, including their maps and lists.
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }
@@ -71,6 +78,8 @@ impl Entries {
     pub(super) fn push(&mut self, index: usize, message: IngestMessage) {
         let group = self.slot_map.group_of(Slot::of(&message.anchor));
         let bytes = weight(&message.interaction);
+        self.bytes +=
+            bytes + structure_bytes(members(&message.interaction).map(|(_, value)| value));
         let gathered = self.open.entry(group).or_default();
         let full = gathered.messages.len() >= self.messages_max
             || gathered.bytes.saturating_add(bytes) > self.bytes_max;
@@ -81,7 +90,6 @@ impl Entries {
         gathered.indexes.push(index);
         gathered.messages.push(message);
         gathered.bytes += bytes;
-        self.bytes += bytes;
     }
 
     /// The entries. Messages of the same group keep their order.
@@ -111,10 +119,26 @@ fn entry(workspace: WorkspaceId, group: GroupId, gathered: Gathered) -> Entry {
     }
 }
 
+fn members(interaction: &Interaction) -> impl Iterator<Item = (&String, &Value)> {
+    [&interaction.traits, &interaction.properties, &interaction.context].into_iter().flatten()
+}
+
 fn weight(interaction: &Interaction) -> usize {
-    let maps = [&interaction.traits, &interaction.properties, &interaction.context];
-    let members = maps.into_iter().flatten();
-    members
+    members(interaction)
         .map(|(name, value)| name.len() + Value::size_bytes(value))
         .fold(MESSAGE_BYTES, usize::saturating_add)
+}
+
+/// The size of values in memory beyond their encoding. A map of seven bytes of JSON allocates
+/// hundreds.
+fn structure_bytes<'a>(values: impl Iterator<Item = &'a Value>) -> usize {
+    values.map(|value| ITEM_BYTES + container_bytes(value)).sum()
+}
+
+fn container_bytes(value: &Value) -> usize {
+    match value {
+        Value::List(items) => LIST_BYTES + structure_bytes(items.iter()),
+        Value::Map(members) => MAP_BYTES + structure_bytes(members.values()),
+        _ => 0,
+    }
 }

@@ -96,6 +96,14 @@ pub struct IngestOptions {
     pub text_bytes: usize,
 }
 
+/// A request before its proposal.
+struct NormalizedRequest {
+    entries: Vec<Entry>,
+    verdicts: Vec<Verdict>,
+    /// Whether one of the messages comes from an export.
+    has_recorded: bool,
+}
+
 /// An applied entry.
 struct Done {
     indexes: Vec<usize>,
@@ -120,18 +128,7 @@ impl Node {
         M: IntoIterator<Item = Result<Message, Rejection>>,
         M::IntoIter: ExactSizeIterator + Send + 'static,
     {
-        let mut messages: Messages = Box::new(messages.into_iter());
-        if caller.may(Scope::Restore) {
-            let all: Vec<_> = messages.collect();
-            let is_restored = all.iter().flatten().any(|message| message.recorded.is_some());
-            messages = Box::new(all.into_iter());
-            if is_restored {
-                // It is boxed to keep the future of other requests small.
-                let restored = Box::pin(self.ingest_all(caller, messages, options));
-                return self.audited_change(caller, Action::RestoreMessages, restored).await;
-            }
-        }
-        self.ingest_all(caller, messages, options).await
+        self.ingest_all(caller, Box::new(messages.into_iter()), options).await
     }
 
     async fn ingest_all(
@@ -160,17 +157,37 @@ impl Node {
             delivery: &delivery,
             rollup_version: rollups::version_of_new(self.store())?,
         };
-        let (entries, mut verdicts) =
-            self.normalize_all(&normalizer, messages, &mut in_progress).await?;
-        self.check_new_strands(&workspace, caller, &entries).await?;
-        self.check_backlogs(&entries).await?;
+        let request = self.normalize_all(&normalizer, messages, &mut in_progress).await?;
+        if normalizer.may_restore && request.has_recorded {
+            // It is boxed to keep the future of other requests small.
+            let restored =
+                Box::pin(self.commit(caller, &normalizer, request, in_progress, options));
+            return self.audited_change(caller, Action::RestoreMessages, restored).await;
+        }
+        self.commit(caller, &normalizer, request, in_progress, options).await
+    }
+
+    /// Stores the entries of a request, and completes its verdicts.
+    async fn commit(
+        &self,
+        caller: &Caller,
+        normalizer: &Normalizer<'_>,
+        request: NormalizedRequest,
+        mut in_progress: InProgress<'_>,
+        options: &IngestOptions,
+    ) -> Result<Report, Error> {
+        let NormalizedRequest { entries, mut verdicts, .. } = request;
+        let workspace = normalizer.workspace;
         let deadline = tokio::time::Instant::now() + self.wait_max();
         if options.ack == Ack::Durable {
             let messages = entries.iter().map(|entry| entry.indexes.len()).sum();
             in_progress.admit_durable(messages).await?;
         }
+        self.check_backlogs(&entries).await?;
+        // It is the last check, because a refused request would pay for its strands in each retry.
+        self.check_new_strands(workspace, caller, &entries).await?;
         let taken = async {
-            self.see_server_order(&workspace, &entries).await?;
+            self.see_server_order(workspace, &entries).await?;
             self.take(workspace.id, entries, options).await
         };
         let (done, position) = match tokio::time::timeout_at(deadline, taken).await {
@@ -199,19 +216,19 @@ impl Node {
         Ok(Report { verdicts, position })
     }
 
-    /// The entries of a request, and the verdicts before their proposal.
+    /// Takes and normalizes the messages of a request, in steps.
     async fn normalize_all(
         &self,
         normalizer: &Normalizer<'_>,
         messages: Messages,
         in_progress: &mut InProgress<'_>,
-    ) -> Result<(Vec<Entry>, Vec<Verdict>), Error> {
+    ) -> Result<NormalizedRequest, Error> {
         let (workspace, slot_map) = (normalizer.workspace.id, *self.slot_map());
         let messages_max = self.config().ingest.entry_messages_max;
         let bytes_max = entry_bytes_max(self.workspaces());
         let mut entries = Entries::new(workspace, slot_map, messages_max, bytes_max);
         let mut verdicts = Vec::with_capacity(messages.len());
-        let mut step_bytes = 0;
+        let (mut step_bytes, mut has_recorded) = (0, false);
         for (index, message) in messages.enumerate() {
             if step_bytes >= STEP_BYTES {
                 step_bytes = 0;
@@ -219,13 +236,14 @@ impl Node {
                 in_progress.grow_to(entries.bytes())?;
                 tokio::task::yield_now().await;
             }
+            has_recorded |= message.as_ref().is_ok_and(|message| message.recorded.is_some());
             let before = entries.bytes();
             verdicts.push(normalize(normalizer, message, index, &mut entries));
             // A message without an entry takes time as well.
             step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
         }
         in_progress.grow_to(entries.bytes())?;
-        Ok((entries.finish(), verdicts))
+        Ok(NormalizedRequest { entries: entries.finish(), verdicts, has_recorded })
     }
 
     /// Rejects messages of a group whose outbox is full, because the identity group cannot keep up.

@@ -3,7 +3,7 @@
 //! - The limits for requests and bodies in progress hold for the whole node. If the cluster has
 //!   several workspaces, one of them can use half of each, so that the others are still received.
 //! - A request counts with an estimate of its size before its messages are parsed. The size is
-//!   raised while they are normalized. The only request of a workspace is never refused.
+//!   raised while they are normalized. The only request of a workspace can exceed the share.
 //! - With `ack=durable`, a sender does not wait for the identity of its messages. Three limits keep
 //!   it from building up a backlog. Its messages wait before the proposal while too many others are
 //!   in progress, its response is delayed while too much evidence of its workspace waits, and it is
@@ -14,7 +14,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_api::limits::BATCH_MESSAGES_MAX;
+use acquaint_api::ErrorCode;
+use acquaint_api::limits::{BATCH_MESSAGES_MAX, BATCH_PARSED_BYTES_MAX};
 use acquaint_profile::WorkspaceId;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -72,8 +73,16 @@ impl Drop for InProgress<'_> {
 }
 
 impl InProgress<'_> {
-    /// Raises the size of the request, unless its workspace then exceeds its share of the node.
+    /// Raises the size of the request, unless it is too large, or its workspace then exceeds its
+    /// share of the node.
     pub(super) fn grow_to(&mut self, bytes: usize) -> Result<(), Error> {
+        if bytes > BATCH_PARSED_BYTES_MAX {
+            let message = format!(
+                "size of the parsed batch exceeds the limit of {BATCH_PARSED_BYTES_MAX} bytes: \
+                 send fewer messages, or fewer nested objects in the `context`"
+            );
+            return Err(Error::refused(ErrorCode::TooLarge, message));
+        }
         if bytes <= self.bytes {
             return Ok(());
         }

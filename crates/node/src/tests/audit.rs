@@ -7,12 +7,13 @@ use std::time::{Duration, Instant};
 use acquaint_api::ErrorCode;
 use acquaint_api::audit::AuditLine;
 use acquaint_api::profiles::RebuildRequest;
+use acquaint_api::tracking::Message;
 
 use super::cluster::Cluster;
 use super::fairness::{caller_of, two_workspaces};
-use super::support::{caller, config, ingest, key, lookup, track};
+use super::support::{caller, config, export, ingest, key, lookup, track};
 use crate::config::AuditReadsConfig;
-use crate::{Action, AuditFilters, Error, LookupOptions, Node};
+use crate::{Action, AuditFilters, Error, IngestOptions, LookupOptions, Node};
 
 const FAIL_CLOSED: AuditReadsConfig = AuditReadsConfig { reads: 0.0, fail_closed: true };
 
@@ -105,6 +106,22 @@ async fn reads_are_sampled_and_changes_are_not() {
     let node = Node::open(config).await.unwrap();
     while node.prune_audit_records().await.unwrap() {}
     assert_eq!(records(&node, AuditFilters::default()).await, []);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_messages_of_an_export_are_recorded() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(config(directory.path(), 1)).await.unwrap();
+    let restores = || AuditFilters { action: Some(Action::RestoreMessages), ..Default::default() };
+    ingest(&node, &[track("m1", "u", "Seen")]).await;
+    assert_eq!(records(&node, restores()).await, []);
+    let exported = export(&node).await;
+    let exported = exported.lines().find_map(|line| Message::from_export(line.as_bytes()));
+    let messages = vec![exported.unwrap(), Message::from_json(track("m2", "u", "Seen"), None)];
+    node.ingest(&caller(&node), messages, &IngestOptions::default()).await.unwrap();
+    let found = records(&node, restores()).await;
+    assert_eq!(found.iter().map(|line| line.outcome.as_str()).collect::<Vec<_>>(), ["ok"]);
     node.shutdown().await;
 }
 

@@ -2,19 +2,18 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use acquaint_api::ErrorCode;
-use acquaint_api::limits::BATCH_MESSAGES_MAX;
+use acquaint_api::limits::{BATCH_BYTES_MAX, BATCH_MESSAGES_MAX};
 use acquaint_api::tracking::{Message, Rejection};
 use futures::future::join_all;
 use futures::poll;
 use serde_json::{Value, json};
 
 use super::fairness::{DURABLE, IDENTIFIED, caller_of, newcomers, send, two_workspaces};
-use super::support::{caller, config};
-use crate::config::Scope;
-use crate::{Caller, IngestOptions, Node};
+use super::support::{caller, config, lookup};
+use crate::{IngestOptions, Node};
 
 const LARGEST: u64 = BATCH_MESSAGES_MAX as u64;
 
@@ -47,11 +46,6 @@ fn counted(messages: Vec<Value>) -> (Counted, impl Fn() -> usize) {
     (messages, move || taken.load(Ordering::Relaxed))
 }
 
-/// A caller that can only send messages, like a write key.
-fn sender(node: &Node) -> Caller {
-    Caller { scopes: Arc::new([Scope::Ingest].into()), ..caller(node) }
-}
-
 /// Messages with 30 KB each.
 fn heavy(first: u64, count: u64) -> Vec<Value> {
     let properties: serde_json::Map<String, Value> =
@@ -67,7 +61,7 @@ fn heavy(first: u64, count: u64) -> Vec<Value> {
 async fn other_tasks_run_while_a_request_is_parsed() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(config(directory.path(), 2)).await.unwrap();
-    let sender = sender(&node);
+    let sender = caller(&node);
     let invalid = vec![json!({"type": "page"}); 500];
     for (messages, step_max) in [(newcomers(0, 500), 65), (invalid, 65), (heavy(0, 20), 3)] {
         let count = messages.len();
@@ -89,7 +83,7 @@ async fn requests_between_their_steps_have_a_limit_of_memory() {
     let mut config = config(directory.path(), 2);
     config.ingest.in_flight_bytes_max = 1 << 20;
     let node = Node::open(config).await.unwrap();
-    let sender = sender(&node);
+    let sender = caller(&node);
     let long_text = IngestOptions { text_bytes: 1 << 20, ..IDENTIFIED };
     let cases = [
         // The number of the messages, or the size of their text, is known at once.
@@ -109,6 +103,39 @@ async fn requests_between_their_steps_have_a_limit_of_memory() {
         assert!(taken() <= taken_max, "{} messages were parsed", taken());
         drop(first);
         send(&node, &sender, &messages, options).await.expect("a request alone has no limit");
+    }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn small_objects_count_by_their_memory() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(config(directory.path(), 2)).await.unwrap();
+    // Its text has 8 KB, and its objects allocate 600 KB.
+    let objects = vec![json!({"a": 0}); 1_000];
+    let message = json!({"type": "page", "userId": "u", "context": {"x": objects}});
+    let (messages, taken) = counted(vec![message; 220]);
+    let refused = node.ingest(&caller(&node), messages, &IDENTIFIED).await.unwrap_err();
+    assert_eq!(refused.code(), ErrorCode::TooLarge);
+    assert!(refused.to_string().contains("fewer nested objects"), "{refused}");
+    assert!(taken() < 200, "{} messages were parsed", taken());
+    assert_eq!(node.counters().entries.get(), 0);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_batch_without_a_shared_context_is_never_too_large() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = config(directory.path(), 2);
+    config.ingest.wait_ms_max = 120_000;
+    let node = Node::open(config).await.unwrap();
+    // The texts with the most objects and lists. An export must remain importable with them.
+    for item in [json!({}), json!({"": {"": {"": {}}}}), json!([[[[[[[[]]]]]]]])] {
+        let items = vec![item.clone(); 4_000 / (item.to_string().len() + 1)];
+        let message = json!({"type": "page", "userId": "u", "context": {"x": items}});
+        let batch = vec![message; BATCH_BYTES_MAX / 4_000];
+        let report = send(&node, &caller(&node), &batch, &IDENTIFIED).await.unwrap();
+        assert!(report.verdicts.iter().all(|verdict| verdict.reason.is_none()), "{item}");
     }
     node.shutdown().await;
 }
@@ -134,7 +161,7 @@ async fn concurrent_durable_requests_are_stored_in_turn() {
     config.ingest.wait_ms_max = 120_000;
     let rows_max = 2 * LARGEST + 2 * config.ingest.evidence_rows_max;
     let node = Node::open(config).await.unwrap();
-    let sender = sender(&node);
+    let sender = caller(&node);
     let batches: Vec<_> = (0..6).map(|batch| newcomers(batch * LARGEST, LARGEST)).collect();
     let backlog_after = async |batch: &Vec<Value>| {
         send(&node, &sender, batch, &DURABLE).await.unwrap();
@@ -152,7 +179,7 @@ async fn a_durable_request_without_a_turn_is_refused_and_stores_nothing() {
     config.ingest.evidence_age_ms_max = 120_000;
     config.ingest.wait_ms_max = 2_000;
     let node = Node::open(config).await.unwrap();
-    let sender = sender(&node);
+    let sender = caller(&node);
     // This request is not polled after its first proposal, so it keeps its turn.
     let (messages, _) = counted(newcomers(0, 2 * LARGEST));
     let mut admitted = Box::pin(node.ingest(&sender, messages, &DURABLE));
@@ -160,11 +187,19 @@ async fn a_durable_request_without_a_turn_is_refused_and_stores_nothing() {
         assert!(poll!(&mut admitted).is_pending());
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
-    let refused = send(&node, &sender, &newcomers(2 * LARGEST, 1), &DURABLE).await.unwrap_err();
+    let last = newcomers(2 * LARGEST, 1);
+    let refused = send(&node, &sender, &last, &DURABLE).await.unwrap_err();
     assert_eq!(refused.code(), ErrorCode::Overloaded);
     let message = refused.to_string();
     assert!(message.contains("limit of 5000") && message.contains("ingest.evidence_rows_max"));
     assert_eq!(node.counters().undetermined.get(), 0);
     drop(admitted);
+    // A later message is stored after everything in the queue, which can exceed one wait.
+    let (later, begun) = (newcomers(3 * LARGEST, 1), Instant::now());
+    while send(&node, &sender, &later, &IDENTIFIED).await.is_err() {
+        assert!(begun.elapsed() < Duration::from_secs(120));
+    }
+    let unknown = lookup(&node, &format!("user_id:u{}", 2 * LARGEST)).await.unwrap_err();
+    assert_eq!(unknown.code(), ErrorCode::ProfileNotFound);
     node.shutdown().await;
 }

@@ -7,8 +7,8 @@
 //!   message replaces that of the batch completely, so that two devices are never mixed.
 //! - The size of the shared `context`, multiplied by the number of messages, has a limit. A small
 //!   request can therefore not expand into a large batch.
-//! - A batch is only split at first. Each message is parsed when it is taken, so a request that is
-//!   refused for its key or for a limit costs little.
+//! - A batch is split at first, and only its defaults are parsed. Each message is parsed when it is
+//!   taken, so none is if the request is refused for its key or its rate.
 
 use std::collections::BTreeMap;
 use std::vec;
@@ -22,6 +22,10 @@ use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
 
 use crate::failure::Failure;
+
+/// The maximum size of the `sentAt` of a batch, which every message copies. A larger one is left
+/// out.
+const SENT_AT_BYTES_MAX: usize = 128;
 
 /// The content of a tracking body.
 #[derive(Debug, PartialEq)]
@@ -127,7 +131,11 @@ struct Defaults {
 
 impl Defaults {
     fn of(members: &Members<'_>) -> Self {
-        let (context, sent_at) = (member(members, "context"), member(members, "sentAt"));
+        let context = member(members, "context");
+        let sent_at = match members.get("sentAt") {
+            Some(text) if text.len() > SENT_AT_BYTES_MAX => absent(true),
+            _ => member(members, "sentAt"),
+        };
         let is_repaired = context.is_repaired || sent_at.is_repaired;
         let (context, is_repaired) = match context.value {
             Value::Object(context) => (context, is_repaired),
@@ -174,8 +182,11 @@ impl Defaults {
 
 /// Reads a member of the batch. Invalid JSON counts as a value that is left out.
 fn member(members: &Members<'_>, name: &str) -> ReadJson {
-    let absent = |is_repaired| ReadJson { value: Value::Null, is_repaired };
     members.get(name).map_or(absent(false), |text| read_json(text).unwrap_or(absent(true)))
+}
+
+fn absent(is_repaired: bool) -> ReadJson {
+    ReadJson { value: Value::Null, is_repaired }
 }
 
 fn invalid(message: impl Into<String>) -> Failure {
@@ -283,6 +294,15 @@ mod tests {
         assert_eq!(parse(batch_of(BATCH_MESSAGES_MAX, most)).messages.len(), BATCH_MESSAGES_MAX);
         refused(&batch_of(BATCH_MESSAGES_MAX, most + 1).to_string(), ErrorCode::TooLarge);
         assert_eq!(parse(batch_of(10, 20_000)).messages.len(), 10);
+    }
+
+    #[test]
+    fn a_long_time_of_a_batch_is_not_copied_into_its_messages() {
+        let long = vec![0; SENT_AT_BYTES_MAX];
+        let parsed = parse(json!({"sentAt": long, "batch": [{"type": "page", "userId": "u"}]}));
+        let message = parsed.messages[0].as_ref().unwrap();
+        assert_eq!(message.sent_at, None);
+        assert_eq!(message.notes, [Note::ValueDropped]);
     }
 
     #[test]
