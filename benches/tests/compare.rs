@@ -39,6 +39,7 @@ fn the_earlier_program_runs_on_one_side_and_has_the_first_column() {
     let figures = table.lines().find_map(|line| Some(line.split_once("p50, µs")?.1)).unwrap();
     let before_us: f64 = figures.split_whitespace().next().unwrap().parse().unwrap();
     assert!(before_us >= DELAY_MS * 1_000.0, "{table}");
+    assert!(table.contains("processor, µs"), "{table}");
     assert!(!table.contains("singles"), "{table}");
 }
 

@@ -30,6 +30,6 @@ pub use driver::{Pace, Plan, Session, Work, drive};
 pub use error::BenchError;
 pub use population::{ANCHORS, Customer, Loaded, Population, Talker, load};
 pub use results::{Latencies, LatencySummary, Machine, Measured, Report};
-pub use run::{run, run_with};
+pub use run::{run, run_mirrored, run_with};
 pub use settings::Settings;
 pub use workloads::{Generator, Ingest, Keys, Kind, Workload};

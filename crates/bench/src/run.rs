@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::client::{HttpSession, Target};
-use crate::driver::{Plan, drive};
+use crate::client::{HttpOperation, HttpSession, Target};
+use crate::driver::{Mirror, Plan, Session, drive};
 use crate::error::BenchError;
 use crate::population::{Customer, Population};
 use crate::results::Report;
@@ -19,9 +19,22 @@ use crate::workloads::{Common, Generator, Keys, Workload, talkers_of};
 /// during the run are counted in the report.
 pub async fn run(target: &Target, settings: &Settings) -> Result<Report, BenchError> {
     settings.check()?;
-    let mut session = HttpSession::connect(target.node_of(0)).await?;
-    let keys = keys(&mut session, target, settings).await?;
-    run_with(target, settings, keys).await
+    run_with(target, settings, keys(target, settings).await?).await
+}
+
+/// Runs a workload against two stores, which receive each request at the same time. They need the
+/// same population and credentials. The report counts an operation once, with the later answer.
+///
+/// # Errors
+/// The same as for [`run()`].
+pub async fn run_mirrored(
+    [first, second]: [&Target; 2],
+    settings: &Settings,
+) -> Result<Report, BenchError> {
+    settings.check()?;
+    let keys = keys(first, settings).await?;
+    let pairs = connect(first, settings).await?.into_iter().zip(connect(second, settings).await?);
+    run_on(pairs.map(|pair| Mirror(pair.into())).collect(), first, settings, keys).await
 }
 
 /// Runs a workload against a server that is not asked for its customers, such as a floor.
@@ -34,6 +47,25 @@ pub async fn run_with(
     keys: Keys,
 ) -> Result<Report, BenchError> {
     settings.check()?;
+    run_on(connect(target, settings).await?, target, settings, keys).await
+}
+
+/// Opens the connections of a run, spread over the nodes.
+async fn connect(target: &Target, settings: &Settings) -> Result<Vec<HttpSession>, BenchError> {
+    let mut sessions = Vec::with_capacity(settings.connections);
+    for connection in 0..settings.connections {
+        sessions.push(HttpSession::connect(target.node_of(connection)).await?);
+    }
+    Ok(sessions)
+}
+
+/// Runs a workload on open connections.
+async fn run_on(
+    sessions: Vec<impl Session<Operation = HttpOperation>>,
+    target: &Target,
+    settings: &Settings,
+    keys: Keys,
+) -> Result<Report, BenchError> {
     let workload = settings.workload;
     let talkers = keys.talkers;
     let profiles = keys.customers;
@@ -47,8 +79,7 @@ pub async fn run_with(
         connections: settings.connections,
     };
     let mut connections = Vec::new();
-    for connection in 0..settings.connections {
-        let session = HttpSession::connect(target.node_of(connection)).await?;
+    for (connection, session) in sessions.into_iter().enumerate() {
         let mut generator = Generator::new(&common, connection);
         connections.push((session, move || generator.work()));
     }
@@ -67,16 +98,13 @@ pub async fn run_with(
 }
 
 /// The customers of the workload, which have to exist.
-async fn keys(
-    session: &mut HttpSession,
-    target: &Target,
-    settings: &Settings,
-) -> Result<Keys, BenchError> {
+async fn keys(target: &Target, settings: &Settings) -> Result<Keys, BenchError> {
     let workload = settings.workload;
     if !workload.needs_customers() && !workload.needs_talkers() {
         return Ok(Keys::default());
     }
     let refused = |reason: String| BenchError::Population { workload: workload.name(), reason };
+    let session = &mut HttpSession::connect(target.node_of(0)).await?;
     let found = Population::find(session, target).await?;
     let found = found.ok_or_else(|| refused("the store holds no population".into()))?;
     let customers = settings.profiles.unwrap_or(found.profiles);

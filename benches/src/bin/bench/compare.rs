@@ -1,19 +1,22 @@
-//! Two programs under the same loads, in turn: for changes that are smaller than the differences
-//! between two runs.
+//! Two programs under the same loads: for changes that are smaller than the differences between two
+//! runs.
 //!
 //! ```text
-//! round 1   before ─► after        turn   load ─► index complete ─► nodes idle
-//! round 2   after ─► before               └─────── processor time ───────────┘
+//! processor time   each request ─┬─► before ─┬─► indexes complete ─► nodes idle
+//!                                └─► after ──┘
+//! rate, latency    before ─► after, then after ─► before, …
 //! ```
 //!
-//! - A turn ends when its nodes are idle. Their indexing and compactions therefore count as their
-//!   own processor time, and do not slow the other program.
-//! - A turn has no warm-up, whose work would have no operations. The first round is left out.
+//! - The processor time is measured together, so a drift of the machine affects both programs. It
+//!   is measured first, while both stores have the same messages and so compact at similar times.
+//! - Rates and latencies are measured in turn, because a program needs all cores for them.
+//! - A load ends when its nodes are idle, so it includes their indexing and compactions.
+//! - A load has no warm-up, whose work would have no operations. The first round is left out.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use acquaint_bench::{Report, Settings, Target, Workload};
+use acquaint_bench::{BenchError, Report, Settings, Target, Workload, run_mirrored};
 use acquaint_testing::{Server, binary, total_processor_time, until_idle};
 
 use crate::change::{Change, Quotient};
@@ -66,12 +69,6 @@ struct Nodes {
     target: Target,
 }
 
-/// The measurements of one program in one round.
-struct Turn {
-    report: Report,
-    processor_time: Duration,
-}
-
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let [before, after] = &programs(options)?;
     if options.rounds < 2 {
@@ -96,8 +93,11 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         }
         let start = |program| Nodes::start(layout, program, options);
         let both = [start(before).await?, start(after).await?];
+        for load in &selected {
+            together(&both, load.0, &rounds(**load, options, &mut runs)).await?;
+        }
         for load in selected {
-            compare(&both, *load, options, &mut runs).await?;
+            in_turn(&both, load.0, &rounds(*load, options, &mut runs)).await?;
         }
     }
     Ok(())
@@ -113,41 +113,78 @@ fn programs(options: &Options) -> Result<[PathBuf; 2], String> {
     Ok([absolute(before)?, absolute(&binary())?])
 }
 
-/// Measures one load, and prints its lines.
-async fn compare(
-    [before, after]: &[Nodes; 2],
-    (name, workload, connections, batch): Load,
-    options: &Options,
-    runs: &mut Runs,
-) -> Result<(), String> {
+/// The settings of each round of a load, including the first one that is left out.
+fn rounds(load: Load, options: &Options, runs: &mut Runs) -> Vec<Settings> {
+    let (_, workload, connections, batch) = load;
     let usual = lookups::settings(options, workload, connections);
-    let mut rounds = Vec::new();
-    for round in 0..=options.rounds {
-        // The stores are separate, so both can receive the same messages.
-        let (run, warm_up) = (runs.next(), Duration::ZERO);
-        // Three nodes have a smaller population, so a turn uses the one that it finds.
-        let settings = Settings { run, batch, warm_up, profiles: None, ..usual.clone() };
-        rounds.push(if round % 2 == 0 {
-            [before.turn(&settings).await?, after.turn(&settings).await?]
-        } else {
-            let first = after.turn(&settings).await?;
-            [before.turn(&settings).await?, first]
-        });
+    // Three nodes have a smaller population, so a load uses the one that it finds.
+    let usual = Settings { batch, warm_up: Duration::ZERO, profiles: None, ..usual };
+    (0..=options.rounds).map(|_| Settings { run: runs.next(), ..usual.clone() }).collect()
+}
+
+/// Prints the processor time of all nodes for a message or lookup.
+async fn together(
+    [before, after]: &[Nodes; 2],
+    name: &str,
+    rounds: &[Settings],
+) -> Result<(), String> {
+    let mut begun = [before.idle().await?, after.idle().await?];
+    let mut costs = Vec::new();
+    for settings in rounds {
+        let report = complete(run_mirrored([&before.target, &after.target], settings).await)?;
+        // A waiting search shortens the pause of an indexer, so both begin to wait together.
+        let ended: [Duration; 2] = tokio::try_join!(before.idle(), after.idle())?.into();
+        costs.push([0, 1].map(|at| Quotient {
+            amount: ended[at].saturating_sub(begun[at]).as_micros() as f64,
+            per: report.items as f64,
+        }));
+        begun = ended;
     }
-    let line = |figure: &str, of: fn(&Turn) -> Quotient| {
-        let turns: Vec<_> = rounds[1..].iter().map(|turns| turns.each_ref().map(of)).collect();
-        let Some(change) = Change::of(&turns) else {
-            return println!("{name:<18}{figure:<16}too few operations: raise BENCH_SECONDS");
-        };
-        let (Change { before, after, margin_percent }, percent) = (change, change.percent());
-        println!(
-            "{name:<18}{figure:<16}{before:>9.0}{after:>9.0}{percent:>+7.1} %{margin_percent:>7.1} %"
-        );
-    };
-    line("per second", Turn::rate);
-    line("p50, µs", Turn::latency);
-    line("processor, µs", Turn::cost);
+    print_line(name, "processor, µs", &costs);
     Ok(())
+}
+
+/// Prints the messages or lookups per second, and the median latency of a request.
+async fn in_turn(
+    [before, after]: &[Nodes; 2],
+    name: &str,
+    rounds: &[Settings],
+) -> Result<(), String> {
+    let (mut rates, mut latencies) = (Vec::new(), Vec::new());
+    for (round, settings) in rounds.iter().enumerate() {
+        let reports = if round % 2 == 0 {
+            [before.turn(settings).await?, after.turn(settings).await?]
+        } else {
+            let first = after.turn(settings).await?;
+            [before.turn(settings).await?, first]
+        };
+        let reports = reports.each_ref();
+        rates.push(reports.map(|one| Quotient { amount: one.items as f64, per: one.seconds }));
+        latencies.push(reports.map(|one| Quotient { amount: one.latency.p50_us, per: 1.0 }));
+    }
+    print_line(name, "per second", &rates);
+    print_line(name, "p50, µs", &latencies);
+    Ok(())
+}
+
+/// Prints a figure of both programs, without the first round.
+fn print_line(name: &str, figure: &str, rounds: &[[Quotient; 2]]) {
+    let Some(change) = Change::of(&rounds[1..]) else {
+        return println!("{name:<18}{figure:<16}too few operations: raise BENCH_SECONDS");
+    };
+    let (Change { before, after, margin_percent }, percent) = (change, change.percent());
+    println!(
+        "{name:<18}{figure:<16}{before:>9.0}{after:>9.0}{percent:>+7.1} %{margin_percent:>7.1} %"
+    );
+}
+
+/// The report of a load. A failed operation is an error, because it would make a program look fast.
+fn complete(result: Result<Report, BenchError>) -> Result<Report, String> {
+    let report = result.map_err(reason)?;
+    if report.failed() > 0 {
+        return Err(format!("operations failed: {}", Sample::from(report).errors.join(", ")));
+    }
+    Ok(report)
 }
 
 impl Nodes {
@@ -164,33 +201,18 @@ impl Nodes {
         Ok(Self { servers: vec![node.server], target: node.target })
     }
 
-    /// Runs a workload. A failed operation is an error, because it would make a program look fast.
-    async fn turn(&self, settings: &Settings) -> Result<Turn, String> {
+    /// Runs a workload against these nodes alone.
+    async fn turn(&self, settings: &Settings) -> Result<Report, String> {
+        let report = complete(acquaint_bench::run(&self.target, settings).await)?;
+        self.idle().await?;
+        Ok(report)
+    }
+
+    /// Waits until the nodes are idle. Returns their processor time since their start.
+    async fn idle(&self) -> Result<Duration, String> {
         let pids: Vec<u32> = self.servers.iter().map(Server::pid).collect();
-        let begun = total_processor_time(&pids)?;
-        let report = acquaint_bench::run(&self.target, settings).await.map_err(reason)?;
-        if report.failed() > 0 {
-            return Err(format!("operations failed: {}", Sample::from(report).errors.join(", ")));
-        }
         indexed(&self.target).await?;
         until_idle(&pids, IDLE_TIME_MAX, IDLE_WITHIN).await?;
-        Ok(Turn { report, processor_time: total_processor_time(&pids)?.saturating_sub(begun) })
-    }
-}
-
-impl Turn {
-    /// Messages or lookups per second.
-    fn rate(&self) -> Quotient {
-        Quotient { amount: self.report.items as f64, per: self.report.seconds }
-    }
-
-    /// The median latency of a request, in microseconds.
-    fn latency(&self) -> Quotient {
-        Quotient { amount: self.report.latency.p50_us, per: 1.0 }
-    }
-
-    /// The processor time of all nodes for a message or lookup, in microseconds.
-    fn cost(&self) -> Quotient {
-        Quotient { amount: self.processor_time.as_micros() as f64, per: self.report.items as f64 }
+        total_processor_time(&pids)
     }
 }
