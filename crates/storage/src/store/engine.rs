@@ -91,6 +91,7 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
     table.set_metadata_block_size(BLOCK_BYTES);
     table.set_pin_top_level_index_and_filter(true);
     let mut options = Options::default();
+    // Also at the last level: see decision 0057.
     options.set_compression_type(DBCompressionType::Lz4);
     match name {
         DATA => {
@@ -102,11 +103,9 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
             // searching a full write buffer.
             options.set_memtable_prefix_bloom_ratio(WRITE_BUFFER_BLOOM);
             options.set_memtable_whole_key_filtering(true);
-            options.set_bottommost_compression_type(DBCompressionType::Zstd);
             options.set_write_buffer_size(64 << 20);
         }
-        // Entries are read in ranges and soon purged, so filters and stronger compression do not
-        // pay.
+        // Entries are read in ranges and soon purged, so filters do not pay.
         LOG => options.set_write_buffer_size(64 << 20),
         _ => options.set_write_buffer_size(1 << 20),
     }
@@ -197,4 +196,31 @@ pub(crate) fn family<'a>(
     let missing =
         || Error::Engine { action: "find a column family", message: format!("{name} is not open") };
     db.cf_handle(name).ok_or_else(missing)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+
+    /// Earlier programs wrote the last level and snapshots with Zstandard.
+    #[test]
+    fn tables_with_zstandard_stay_readable() {
+        let (directory, cache) = (tempfile::tempdir().unwrap(), Cache::new_lru_cache(1 << 20));
+        let open = |options| {
+            let data = [ColumnFamilyDescriptor::new(DATA, options)];
+            DB::open_cf_descriptors(&database_options(), directory.path(), data).unwrap()
+        };
+        let mut earlier = family_options(DATA, &cache);
+        earlier.set_compression_type(DBCompressionType::Zstd);
+        let (db, row) = (open(earlier), b"row ".repeat(10_000));
+        db.put_cf(family(&db, DATA).unwrap(), b"key", &row).unwrap();
+        db.flush_cf(family(&db, DATA).unwrap()).unwrap();
+        assert!(db.live_files().unwrap()[0].size < row.len() / 10, "the table is compressed");
+        drop(db);
+
+        let db = open(family_options(DATA, &cache));
+        assert_eq!(db.get_cf(family(&db, DATA).unwrap(), b"key").unwrap(), Some(row));
+    }
 }
