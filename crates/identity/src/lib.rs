@@ -62,7 +62,7 @@ pub use model::{
     CoOccurrenceRow, Contradiction, Contribution, DAYS_MAX, Day, DayRange, EXTENT_ROWS_MAX,
     Effects, EpochsRow, Evidence, EvidenceIdentifier, Explanation, ExtentRow, FACTS_PER_VERTEX_MAX,
     Fact, FactId, FactRow, HubSide, IDENTIFIERS_SHOWN_MAX, IdentifierId, IdentifierRow, InvalidId,
-    KeyId, KeyPattern, LAYER_MAX, LinkRow, LinkRule, Lookup, Matching, MatchingFunction,
+    KeyId, KeyPattern, LAYER_MAX, LinkRow, LinkRule, LoginRow, Lookup, Matching, MatchingFunction,
     MatchingKey, MatchingRow, MatchingTable, Member, MemberIdentifier, MemberRow, NamespaceRule,
     OwnershipPeriod, PendingRow, Placement, ProfileChange, ProfileRow, ProfileView, Rank, Reader,
     Reason, Refusal, Refused, RetiringEpoch, RevokedMessage, RevokedRow, RowKey, RowPrefix,

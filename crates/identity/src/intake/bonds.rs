@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::intake::authority::Authority;
 use crate::intake::day_changes::DayChanges;
+use crate::intake::logins;
 use crate::model::{Evidence, LinkRow, Rank, Reader, RowValue, SortedMap, Stage, VertexRow};
 use crate::store::graph::{Bonds, End, Graph};
 use crate::worklist::Worklist;
@@ -128,6 +129,10 @@ fn replace_bond<R: Reader>(
         let by = NeighbourChange { bonds, appeared, recurs };
         count_neighbour(graph, (a, b), by, work)?;
         count_neighbour(graph, (b, a), by, work)?;
+    }
+    if appeared != 0 && bonds == Bonds::Links {
+        logins::update_marks(graph, (a, b), appeared > 0)?;
+        logins::update_marks(graph, (b, a), appeared > 0)?;
     }
     match bonds {
         Bonds::Links => invalidate::link_changed(graph, a, b, change, work),

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use crate::intake::authority::Authority;
 use crate::intake::bonds::{Counted, replace_bonds};
 use crate::intake::day_changes::DayChanges;
+use crate::intake::logins;
 use crate::intake::references::{add_reference, remove_reference};
 use crate::model::{
     Day, Evidence, EvidenceIdentifier, KeyId, Reader, RowKey, RowPrefix, RowValue, SortedMap,
@@ -105,8 +106,8 @@ fn replace_counts<R: Reader>(
         }
         if rule.describes {
             if rule.exclusive {
-                let (days, other) = (old.map(|e| &e.days), new.map(|e| &e.days));
-                replace_trait(graph, *vertex, (TraitKind::Seen, ""), (days, other), work)?;
+                let days = DayChanges::between(old.map(|e| &e.days), new.map(|e| &e.days));
+                logins::change_days(graph, *vertex, &days, work)?;
             }
             let (dates, other) = (old.map(|e| &e.birth_dates), new.map(|e| &e.birth_dates));
             replace_traits(graph, *vertex, TraitKind::BirthDate, dates, other, work)?;
@@ -229,12 +230,9 @@ fn replace_trait<R: Reader>(
     let had = held.is_some();
     let mut row =
         held.unwrap_or_else(|| TraitRow { value: value.to_owned(), days: SortedMap::new() });
-    let use_before = row.login_use();
     let other_days = days.count(&mut row.days);
-    let other_use = row.login_use() != use_before;
     let has = !row.days.is_empty();
     if had != has
-        && kind != TraitKind::Seen
         && let Some(vertex) = graph.vertex_mut(vertex)?
     {
         vertex.traits = vertex.traits.saturating_add_signed(i32::from(has) - i32::from(had));
@@ -244,11 +242,7 @@ fn replace_trait<R: Reader>(
     } else {
         graph.delete(key);
     }
-    if kind == TraitKind::Seen {
-        if other_use {
-            invalidate::login_seen(graph, vertex, work)?;
-        }
-    } else if other_days {
+    if other_days {
         invalidate::traits_changed(graph, vertex, had != has, work)?;
     }
     Ok(())

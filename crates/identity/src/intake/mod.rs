@@ -5,5 +5,6 @@ mod bonds;
 mod day_changes;
 pub(crate) mod evidence_counts;
 pub(crate) mod facts;
+pub(crate) mod logins;
 mod references;
 pub(crate) mod sources;

@@ -47,8 +47,8 @@ pub use subgraph::{
 };
 pub use tables::{
     AttributionRow, BuildingEpoch, CandidateRow, CoOccurrenceRow, EpochsRow, ExtentRow,
-    IdentifierRow, LinkRow, MemberRow, PendingRow, ProfileRow, RetiringEpoch, RevokedRow, RowValue,
-    RulesRow, TraitRow, VertexRow,
+    IdentifierRow, LinkRow, LoginRow, MemberRow, PendingRow, ProfileRow, RetiringEpoch, RevokedRow,
+    RowValue, RulesRow, TraitRow, VertexRow,
 };
 pub use view::{
     Candidate, EXTENT_ROWS_MAX, HubSide, IDENTIFIERS_SHOWN_MAX, Lookup, Member, MemberIdentifier,

@@ -72,6 +72,11 @@ pub enum RowKey {
 }
 
 impl RowKey {
+    /// The key of the days of a login.
+    pub(crate) fn login(vertex: KeyId) -> Self {
+        Self::Trait { vertex, kind: TraitKind::Seen, value: ValueId::of("") }
+    }
+
     /// Whether the row is an input: evidence, facts and rules. Inputs are stored once. All other
     /// tables exist once per epoch of the rules.
     #[must_use]

@@ -130,6 +130,17 @@ impl Rules {
         self.namespace(rank).layer == 0
     }
 
+    /// Whether values of the namespace name people and are no logins.
+    pub(crate) fn is_mailbox(&self, rank: Rank) -> bool {
+        self.names_people(rank) && !self.namespace(rank).exclusive
+    }
+
+    /// The number of logins that the vertex has a link to.
+    pub(crate) fn logins(&self, vertex: &VertexRow) -> u32 {
+        let logins = vertex.neighbours.iter().filter(|(rank, _)| self.namespace(**rank).exclusive);
+        logins.map(|(_, count)| count).sum()
+    }
+
     /// Whether the vertex takes part in the partition of people: it names a person, or a fact links
     /// it.
     pub(crate) fn is_person(&self, vertex: &VertexRow) -> bool {
@@ -217,8 +228,7 @@ impl Rules {
 
     /// Whether the vertex names people, but was seen with too many logins to name one person.
     pub(crate) fn is_crowd(&self, vertex: &VertexRow) -> bool {
-        self.names_people(vertex.rank)
-            && !self.namespace(vertex.rank).exclusive
+        self.is_mailbox(vertex.rank)
             && vertex.neighbours.keys().any(|rank| {
                 self.namespace(*rank).exclusive && self.reach(vertex, *rank) == Reach::None
             })
@@ -230,7 +240,7 @@ impl Rules {
         let is_login = |rank: &Rank| self.namespace(*rank).exclusive;
         let is_asset =
             |rank: &&Rank| !self.names_people(**rank) && self.namespace(**rank).describes;
-        if !self.names_people(vertex.rank) || is_login(&vertex.rank) {
+        if !self.is_mailbox(vertex.rank) {
             return false;
         }
         let mut assets = vertex.neighbours.keys().filter(is_asset);

@@ -178,6 +178,16 @@ pub struct TraitRow {
     pub days: SortedMap<Day, u32>,
 }
 
+/// The days of a login.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoginRow {
+    /// The number of evidence rows per day that describe the login.
+    pub days: SortedMap<Day, u32>,
+    /// The mark that none of its mailboxes has another login, so that none depends on these days.
+    /// A login with many mailboxes has no mark.
+    pub shares_no_mailbox: bool,
+}
+
 /// The part of the days of a login that other rows depend on.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct LoginUse {
@@ -185,7 +195,7 @@ pub(crate) struct LoginUse {
     pub(crate) is_single_day: bool,
 }
 
-impl TraitRow {
+impl LoginRow {
     /// The use of a login with these days.
     pub(crate) fn login_use(&self) -> LoginUse {
         let last_day = self.days.keys().next_back().copied();
@@ -321,6 +331,8 @@ pub enum RowValue {
     Extent(Arc<ExtentRow>),
     /// The number of pending tasks, at least one.
     PendingCount(u64),
+    /// The days of a login.
+    Login(Arc<LoginRow>),
 }
 
 /// Converts each kind of row into a value.
@@ -358,6 +370,7 @@ value! {
     Pending(PendingRow),
     Epochs(EpochsRow),
     Extent(ExtentRow),
+    Login(LoginRow),
 }
 
 /// The members of a profile in one row, so that a lookup reads no range.

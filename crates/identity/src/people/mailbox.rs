@@ -7,8 +7,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::model::{
-    Class, Day, KeyId, LinkRow, Reader, RowKey, RowPrefix, Rules, Stage, TraitKind, Trust, ValueId,
-    VertexRow,
+    Class, Day, KeyId, LinkRow, Reader, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow,
 };
 use crate::ownership::membership::{has_no_owner, sync_member_rows};
 use crate::people::traits::{
@@ -40,7 +39,7 @@ pub(crate) fn classify<R: Reader>(
     let Some(row) = graph.shared_vertex(mailbox)? else {
         return Ok(());
     };
-    if !graph.rules.names_people(row.rank) || graph.rules.namespace(row.rank).exclusive {
+    if !graph.rules.is_mailbox(row.rank) {
         return Ok(());
     }
     let names = first_names(graph, mailbox, &row)?;
@@ -172,8 +171,7 @@ fn login<R: Reader>(
     }
     let people = row.neighbours.iter().filter(|(rank, _)| rules.names_people(**rank));
     let people: u32 = people.map(|(_, count)| *count).sum();
-    let seen = graph.trait_row(vertex, TraitKind::Seen, ValueId::of(""))?;
-    let used = seen.map(|seen| seen.login_use()).unwrap_or_default();
+    let used = graph.login(vertex)?.map(|row| row.login_use()).unwrap_or_default();
     Ok(Some(Login {
         vertex,
         link,

@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use crate::model::{
     AttributionRow, CoOccurrenceRow, Effects, Evidence, EvidenceIdentifier, ExtentRow, FactId,
-    FactRow, IdentifierId, IdentifierRow, KeyId, LinkRow, MatchingKey, ProfileRow, Rank, Reader,
-    RevokedRow, RowKey, RowPrefix, RowValue, Rules, SourceId, StrandId, TraitKind, TraitRow,
-    ValueId, VertexRow,
+    FactRow, IdentifierId, IdentifierRow, KeyId, LinkRow, LoginRow, MatchingKey, ProfileRow, Rank,
+    Reader, RevokedRow, RowKey, RowPrefix, RowValue, Rules, SourceId, StrandId, TraitKind,
+    TraitRow, ValueId, VertexRow,
 };
 use crate::store::rows::{IdMap, Rows};
 
@@ -426,6 +426,16 @@ impl<'a, R: Reader> Graph<'a, R> {
 
     pub(crate) fn fact(&self, fact: FactId) -> Result<Option<Arc<FactRow>>, R::Error> {
         Ok(row!(self.get(&RowKey::Fact { fact })?, Fact))
+    }
+
+    /// The days of a login. Earlier programs stored them as a trait.
+    pub(crate) fn login(&self, vertex: KeyId) -> Result<Option<Arc<LoginRow>>, R::Error> {
+        Ok(match self.get(&RowKey::login(vertex))? {
+            Some(RowValue::Trait(row)) => {
+                Some(Arc::new(LoginRow { days: row.days.clone(), shares_no_mailbox: false }))
+            }
+            value => row!(value, Login),
+        })
     }
 
     pub(crate) fn trait_row(

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::model::{
-    Class, Evidence, KeyId, Placement, Rank, Reader, Scope, Sharing, Stage, StrandId, VertexRow,
+    Class, Evidence, KeyId, Placement, Rank, Reader, Rules, Scope, Sharing, Stage, StrandId,
+    VertexRow,
 };
 use crate::ownership::attribution;
 use crate::ownership::membership::{attributes_per_strand, sync_member_rows};
@@ -255,12 +256,7 @@ fn enqueue_mailbox<R: Reader>(
 ) -> Result<(), R::Error> {
     let rules = graph.rules;
     if let Some(row) = graph.vertex(mailbox)? {
-        let logins: u32 = row
-            .neighbours
-            .iter()
-            .filter(|(rank, _)| rules.namespace(**rank).exclusive)
-            .map(|(_, count)| *count)
-            .sum();
+        let logins = rules.logins(row);
         let is_named = names && logins > 0 && row.traits > 0 || row.owner_name.is_some();
         if logins > 1 || row.traits > 1 || is_named || row.class != Class::Plain {
             work.add(Stage::MAILBOX, mailbox);
@@ -276,12 +272,8 @@ fn enqueue_mailboxes<R: Reader>(
     names: bool,
     work: &mut Worklist,
 ) -> Result<(), R::Error> {
-    for (mailbox, rank) in neighbours(graph, login, |rules, rank| {
-        rules.names_people(rank) && !rules.namespace(rank).exclusive
-    })? {
-        if graph.rules.names_people(rank) {
-            enqueue_mailbox(graph, mailbox, names, work)?;
-        }
+    for (mailbox, _) in neighbours(graph, login, Rules::is_mailbox)? {
+        enqueue_mailbox(graph, mailbox, names, work)?;
     }
     Ok(())
 }
@@ -361,7 +353,7 @@ pub(crate) fn hub_changed<R: Reader>(
     let turned_kiosk = rules.is_kiosk(before) != rules.is_kiosk(after);
     let ranks: BTreeSet<Rank> =
         before.neighbours.keys().chain(after.neighbours.keys()).copied().collect();
-    if rules.names_people(after.rank) && !rules.namespace(after.rank).exclusive {
+    if rules.is_mailbox(after.rank) {
         work.add(Stage::MAILBOX, vertex);
     }
     for rank in ranks {

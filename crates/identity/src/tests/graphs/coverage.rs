@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::intake::logins::OWN_MAILBOXES_MAX;
 use crate::tests::{World, counted, vertex_of};
 use crate::{
     Evidence, KeyId, Lookup, Placement, RowKey, RowValue, Scope, SortedMap, StrandId, TraitKind,
@@ -11,6 +12,7 @@ use crate::{
 pub(crate) fn check(world: &World) -> Result<(), String> {
     let rows = Rows::of(world);
     rows.counts_are_exact(world)?;
+    rows.marks_are_exact(world)?;
     rows.profiles_are_whole()?;
     rows.identifiers_are_held()?;
     rows.interactions_are_somebodys_once()?;
@@ -100,6 +102,31 @@ impl<'a> Rows<'a> {
                 && of(&references) == row.references
                 && (!is_login || of(&kiosks) == row.kiosks);
             ensure(is_exact, || format!("a count of {vertex:?} is wrong: {row:?}"))?;
+        }
+        Ok(())
+    }
+
+    /// Exactly the logins with few mailboxes, none of which has another login, have the mark.
+    fn marks_are_exact(&self, world: &World) -> Result<(), String> {
+        let mut links = Vec::new();
+        for key in self.all.keys() {
+            if let RowKey::Link { vertex, rank, neighbour } = key
+                && world.rules.namespace(self.vertices[vertex].rank).exclusive
+                && world.rules.is_mailbox(*rank)
+            {
+                links.push((vertex, neighbour));
+            }
+        }
+        for (key, value) in &self.all {
+            if let (RowKey::Trait { vertex, .. }, RowValue::Login(row)) = (key, value) {
+                let (own, others): (Vec<_>, Vec<_>) =
+                    links.iter().copied().partition(|(login, _)| *login == vertex);
+                let shares = others.iter().any(|(_, mailbox)| own.contains(&(vertex, mailbox)));
+                let expected = !shares && own.len() <= OWN_MAILBOXES_MAX as usize;
+                ensure(row.shares_no_mailbox == expected, || {
+                    format!("the mark of {vertex:?} should be {expected}")
+                })?;
+            }
         }
         Ok(())
     }
