@@ -82,10 +82,14 @@ impl<'a, R: Reader> Resolver<'a, R> {
         // Without pending tasks, fewer rows can exist below new vertices.
         graph.pending_before()?;
         let mut work = Worklist::new(Cause::Step);
-        for new in evidence {
+        let keys: Vec<RowKey> = evidence.iter().map(Evidence::key).collect();
+        let stored = self.reader.multi_get(&keys)?;
+        // The first evidence of a strand changes all of its vertices.
+        let first = evidence.iter().zip(&stored).filter(|(_, stored)| stored.is_none());
+        graph.fetch_vertices(first.flat_map(|(new, _)| &new.identifiers))?;
+        for ((new, key), stored) in evidence.iter().zip(&keys).zip(stored) {
             work.set_cause(Cause::Strand(new.strand));
-            let key = RowKey::Evidence { strand: new.strand, source: new.source.id() };
-            let old = graph.evidence(&key)?;
+            let old = graph.evidence_since(key, stored);
             let union = match &old {
                 None => new.within_limits().into_owned().into(),
                 Some(old) => {

@@ -58,6 +58,12 @@ impl<R: Read> Reader for Graph<'_, R> {
         Ok(self.rows.get(&self.partition.key(*key))?.map(|IdentityRow(value)| value))
     }
 
+    fn multi_get(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, Error> {
+        let keys: Vec<Key> = keys.iter().map(|key| self.partition.key(*key)).collect();
+        let rows = self.rows.multi_get(&keys)?.into_iter();
+        Ok(rows.map(|row| row.map(|IdentityRow(value)| value)).collect())
+    }
+
     fn scan(
         &self,
         prefix: &RowPrefix,

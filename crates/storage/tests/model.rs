@@ -103,6 +103,11 @@ fn run_batch<'a>(
             Operation::Fetch(from, to) => {
                 let keys: Vec<Key> = (*from..*to).map(key).collect();
                 batch.fetch(&keys).unwrap();
+                // Each key twice, and not in order.
+                let numbers = || (*from..*to).rev().chain(*from..*to);
+                let keys: Vec<Key> = numbers().map(key).collect();
+                let wanted = numbers().map(|number| model.get(&number).map(|value| row(*value)));
+                assert_eq!(batch.multi_get(&keys).unwrap(), wanted.collect::<Vec<_>>());
             }
             Operation::Scan { .. } => {
                 check_scan(&batch, &model, operation);

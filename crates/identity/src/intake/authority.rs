@@ -22,7 +22,8 @@
 use smallvec::SmallVec;
 
 use crate::model::{Evidence, KeyId, Reader, Trust};
-use crate::store::graph::{Bonds, End, Graph};
+use crate::store::bonds::{Bonds, End};
+use crate::store::graph::Graph;
 
 /// One flag for each vertex of evidence. A message has at most sixteen identifiers.
 type Flags = SmallVec<[bool; 16]>;

@@ -6,7 +6,8 @@ use crate::intake::authority::Authority;
 use crate::intake::day_changes::DayChanges;
 use crate::intake::logins;
 use crate::model::{Evidence, LinkRow, Rank, Reader, RowValue, SortedMap, Stage, VertexRow};
-use crate::store::graph::{Bonds, End, Graph};
+use crate::store::bonds::{Bonds, End};
+use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 use crate::worklist::invalidate::{self, LinkChange};
 

@@ -16,7 +16,8 @@ use crate::model::{
     Day, Evidence, EvidenceIdentifier, KeyId, Reader, RowKey, RowPrefix, RowValue, SortedMap,
     Stage, TraitKind, TraitRow, Trust, ValueId, VertexRow,
 };
-use crate::store::graph::{End, Graph};
+use crate::store::bonds::End;
+use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
 
 /// The number of evidence rows that one task counts again at a time.

@@ -8,7 +8,8 @@ use std::sync::Arc;
 
 use crate::intake::day_changes::DayChanges;
 use crate::model::{KeyId, LoginRow, Reader, RowKey};
-use crate::store::graph::{Bonds, End, Graph};
+use crate::store::bonds::{Bonds, End};
+use crate::store::graph::Graph;
 use crate::worklist::neighbours::towards;
 use crate::worklist::{Worklist, invalidate};
 

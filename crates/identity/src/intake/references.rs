@@ -24,7 +24,13 @@ pub(crate) fn add_reference<R: Reader>(
     work: &mut Worklist,
 ) -> Result<(), R::Error> {
     let key = graph.key_of(identifier);
-    let known = graph.identifier(identifier.id)?.map(Arc::unwrap_or_clone);
+    // No identifier exists without its vertex.
+    let known = if graph.vertex(key.vertex)?.is_some() {
+        graph.identifier(identifier.id)?.map(Arc::unwrap_or_clone)
+    } else {
+        create_vertex(graph, identifier, &key, work)?;
+        None
+    };
     let is_new = known.is_none();
     let mut row = known.unwrap_or_else(|| IdentifierRow {
         vertex: key.vertex,
@@ -36,9 +42,6 @@ pub(crate) fn add_reference<R: Reader>(
     let was_anchor = row.anchors > 0;
     row.references += 1;
     row.anchors += u32::from(is_anchor);
-    if graph.vertex(key.vertex)?.is_none() {
-        create_vertex(graph, identifier, &key, work)?;
-    }
     let Some(vertex) = graph.vertex_mut(key.vertex)? else {
         return Ok(());
     };

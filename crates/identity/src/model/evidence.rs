@@ -178,13 +178,9 @@ impl Evidence {
         changed
     }
 
-    /// The keys of the rows that the resolver usually reads for this evidence, so that a store can
-    /// read those of many states at once.
-    pub fn first_reads(&self) -> impl Iterator<Item = RowKey> {
-        let own = RowKey::Evidence { strand: self.strand, source: self.source.id() };
-        // Only new evidence refers to its identifiers, and most of it has a single day.
-        let identifiers = self.identifiers.iter().filter(|_| self.days.len() == 1);
-        std::iter::once(own).chain(identifiers.map(|one| RowKey::Identifier { id: one.id }))
+    /// The key of its row.
+    pub(crate) fn key(&self) -> RowKey {
+        RowKey::Evidence { strand: self.strand, source: self.source.id() }
     }
 
     /// The key of the index entry under one of its vertices.

@@ -13,6 +13,15 @@ pub trait Reader {
     /// If the row cannot be read.
     fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Self::Error>;
 
+    /// Reads several rows, which a store can do faster than one by one. The result has the order of
+    /// the keys.
+    ///
+    /// # Errors
+    /// If a row cannot be read.
+    fn multi_get(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, Self::Error> {
+        keys.iter().map(|key| self.get(key)).collect()
+    }
+
     /// Reads at most `limit` rows of a range in order of key, starting after the key `after`.
     ///
     /// # Errors

@@ -16,7 +16,8 @@ use crate::model::{
     StrandId, VertexRow,
 };
 use crate::people::candidates::remove_candidates;
-use crate::store::graph::{End, Graph};
+use crate::store::bonds::End;
+use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
 
 /// The strand in the key of a member row that stands for a whole identifier.

@@ -26,7 +26,8 @@ use crate::ownership::membership::{
 };
 use crate::people::candidates::remove_candidates;
 use crate::people::traits::{WeightedValue, first_names, owner_name};
-use crate::store::graph::{Bonds, Graph};
+use crate::store::bonds::Bonds;
+use crate::store::graph::Graph;
 use crate::worklist::{Worklist, neighbours};
 
 /// The limit of periods of an asset that changes hands from day to day; the latest are kept. The

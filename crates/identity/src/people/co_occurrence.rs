@@ -10,7 +10,8 @@
 use std::collections::BTreeSet;
 
 use crate::model::{KeyId, Reach, Reader, RowKey, Rules, Stage};
-use crate::store::graph::{Bonds, Graph};
+use crate::store::bonds::Bonds;
+use crate::store::graph::Graph;
 use crate::worklist::{Worklist, neighbours};
 
 /// Recomputes the people who were seen with an asset.

@@ -13,7 +13,8 @@ use crate::ownership::membership::{has_no_owner, sync_member_rows};
 use crate::people::traits::{
     WeightedValue, first_names, has_too_many, is_none_dominant, owner_name, people,
 };
-use crate::store::graph::{End, Graph};
+use crate::store::bonds::End;
+use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
 
 /// The limit of logins that are read for one mailbox. One with more belongs to everybody.

@@ -9,7 +9,8 @@ use crate::model::{
 };
 use crate::people::region::{Bond, Edge, Region, Universe, Vertex};
 use crate::people::traits::names_and_dates;
-use crate::store::graph::{Bonds, Graph};
+use crate::store::bonds::Bonds;
+use crate::store::graph::Graph;
 use crate::store::rows::IdMap;
 
 /// A vertex with everything that connects it.

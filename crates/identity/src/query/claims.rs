@@ -7,7 +7,8 @@
 use crate::model::{Candidate, CandidateRow, KeyId, Reader, Reason, Refused, RowPrefix};
 use crate::people::sighting::sighting;
 use crate::query::lookup::root_now;
-use crate::store::graph::{Bonds, Graph};
+use crate::store::bonds::Bonds;
+use crate::store::graph::Graph;
 
 /// The limit of claims that are searched per vertex.
 const SEARCHED_MAX: usize = 256;

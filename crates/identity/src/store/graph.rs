@@ -11,10 +11,11 @@ use std::sync::Arc;
 
 use crate::model::{
     AttributionRow, CoOccurrenceRow, Effects, Evidence, EvidenceIdentifier, ExtentRow, FactId,
-    FactRow, IdentifierId, IdentifierRow, KeyId, LinkRow, LoginRow, MatchingKey, ProfileRow, Rank,
+    FactRow, IdentifierId, IdentifierRow, KeyId, LinkRow, LoginRow, MatchingKey, ProfileRow,
     Reader, RevokedRow, RowKey, RowPrefix, RowValue, Rules, SourceId, StrandId, TraitKind,
     TraitRow, ValueId, VertexRow,
 };
+use crate::store::bonds::{Bonds, End};
 use crate::store::rows::{IdMap, Rows};
 
 /// A vertex row in memory.
@@ -24,6 +25,13 @@ struct HeldVertex {
     changed: bool,
     /// Whether the reader has no row of the vertex.
     is_new: bool,
+}
+
+impl HeldVertex {
+    fn stored(value: Option<RowValue>) -> Self {
+        let row = if let Some(RowValue::Vertex(row)) = value { Some(row) } else { None };
+        Self { is_new: row.is_none(), changed: false, row }
+    }
 }
 
 /// The rows that a command reads and writes.
@@ -230,12 +238,27 @@ impl<'a, R: Reader> Graph<'a, R> {
             Some(at) => at,
             None => {
                 self.count(1);
-                let row = row!(self.reader.get(&RowKey::Vertex { vertex })?, Vertex);
-                let held = HeldVertex { is_new: row.is_none(), changed: false, row };
+                let held = HeldVertex::stored(self.reader.get(&RowKey::Vertex { vertex })?);
                 self.vertices.insert_full(vertex, held).0
             }
         };
         Ok(&mut self.vertices[at])
+    }
+
+    /// Reads the vertices of identifiers ahead, in one operation.
+    pub(crate) fn fetch_vertices<'i>(
+        &mut self,
+        identifiers: impl Iterator<Item = &'i EvidenceIdentifier>,
+    ) -> Result<(), R::Error> {
+        let mut vertices: Vec<KeyId> = identifiers.map(|one| self.key_of(one).vertex).collect();
+        vertices.sort_unstable();
+        vertices.dedup();
+        let keys: Vec<RowKey> = vertices.iter().map(|&vertex| RowKey::Vertex { vertex }).collect();
+        self.count(keys.len());
+        for (vertex, value) in vertices.into_iter().zip(self.reader.multi_get(&keys)?) {
+            self.vertices.entry(vertex).or_insert_with(|| HeldVertex::stored(value));
+        }
+        Ok(())
     }
 
     pub(crate) fn vertex(&mut self, vertex: KeyId) -> Result<Option<&VertexRow>, R::Error> {
@@ -295,6 +318,15 @@ impl<'a, R: Reader> Graph<'a, R> {
 
     pub(crate) fn evidence(&self, key: &RowKey) -> Result<Option<Arc<Evidence>>, R::Error> {
         Ok(row!(self.get(key)?, Evidence))
+    }
+
+    /// The evidence with this key, whose row before the command is known.
+    pub(crate) fn evidence_since(
+        &self,
+        key: &RowKey,
+        before: Option<RowValue>,
+    ) -> Option<Arc<Evidence>> {
+        row!(self.writes.get(key).cloned().unwrap_or(before), Evidence)
     }
 
     /// Whether the counts contain the evidence. Its index entries exist exactly while they do.
@@ -445,54 +477,5 @@ impl<'a, R: Reader> Graph<'a, R> {
         value: ValueId,
     ) -> Result<Option<Arc<TraitRow>>, R::Error> {
         Ok(row!(self.get(&RowKey::Trait { vertex, kind, value })?, Trait))
-    }
-}
-
-/// A vertex with its rank.
-pub(crate) type End = (KeyId, Rank);
-
-/// The tables of vertices that were seen together, the strongest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Bonds {
-    /// According to evidence with authority over both.
-    Links,
-    /// According to links in mails: a person, and the device in which the mail was opened. It may
-    /// have been forwarded.
-    Mails,
-    /// According to evidence without authority over both.
-    Claims,
-}
-
-impl Bonds {
-    /// The key of a bond, and the key of the entry that points back. The bond is stored under the
-    /// vertex of the weaker namespace, or of two equal ones under the smaller vertex.
-    pub(crate) fn keys(self, a: End, b: End) -> (RowKey, RowKey) {
-        let a_holds = (a.1, b.0) > (b.1, a.0);
-        let (holder, other) = if a_holds { (a, b) } else { (b, a) };
-        let key = |(vertex, _): End, (neighbour, rank): End| match self {
-            Self::Links => RowKey::Link { vertex, rank, neighbour },
-            Self::Mails => RowKey::Mail { vertex, rank, neighbour },
-            Self::Claims => RowKey::Claim { vertex, rank, neighbour },
-        };
-        (key(holder, other), key(other, holder))
-    }
-
-    /// The neighbours of a vertex in one namespace.
-    pub(crate) fn towards(self, vertex: KeyId, rank: Rank) -> RowPrefix {
-        match self {
-            Self::Links => RowPrefix::LinksTowards(vertex, rank),
-            Self::Mails => RowPrefix::MailsTowards(vertex, rank),
-            Self::Claims => RowPrefix::ClaimsTowards(vertex, rank),
-        }
-    }
-
-    /// The neighbour in the key of an entry of this table.
-    pub(crate) fn neighbour(key: &RowKey) -> Option<KeyId> {
-        match key {
-            RowKey::Link { neighbour, .. }
-            | RowKey::Mail { neighbour, .. }
-            | RowKey::Claim { neighbour, .. } => Some(*neighbour),
-            _ => None,
-        }
     }
 }

@@ -1,5 +1,6 @@
 //! Rows in memory: the overlay with the writes of one command, and complete graphs.
 
+pub(crate) mod bonds;
 pub(crate) mod graph;
 mod memory;
 pub(crate) mod rows;

@@ -14,6 +14,7 @@ mod merging;
 mod pending;
 mod people;
 mod preview;
+mod reads;
 mod shrinking;
 mod subgraph;
 mod worst_days;

@@ -9,7 +9,8 @@ use crate::model::{
 use crate::ownership::attribution;
 use crate::ownership::membership::{attributes_per_strand, sync_member_rows};
 use crate::people::staff;
-use crate::store::graph::{Bonds, End, Graph};
+use crate::store::bonds::{Bonds, End};
+use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 use crate::worklist::neighbours::{followers, has_rival, neighbours, towards};
 

@@ -1,7 +1,8 @@
 //! The neighbours of a vertex that may depend on it.
 
 use crate::model::{KeyId, Rank, Reach, Reader, RowKey, RowPrefix, RowValue, Rules};
-use crate::store::graph::{Bonds, End, Graph};
+use crate::store::bonds::{Bonds, End};
+use crate::store::graph::Graph;
 
 /// The neighbours of a vertex in the selected namespaces, except those towards which it is a hub:
 /// their links have stopped, and there may be any number of them.

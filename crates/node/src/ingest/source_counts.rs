@@ -18,8 +18,8 @@ use std::sync::Arc;
 use acquaint_api::tracking::{Note, Verdict, VerdictKind};
 use acquaint_identity::{Source, Trust};
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_storage::Key;
 use acquaint_storage::row::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
+use acquaint_storage::{Key, Read};
 use parking_lot::{Mutex, RwLock};
 
 use crate::{Error, Node};

@@ -201,12 +201,8 @@ impl IdentityMachine {
             let Some(serving_rules) = self.epochs.serving_rules(batch, at.group, workspace)? else {
                 return Ok(IdentityOutcome::UnknownWorkspace);
             };
-            let partition = serving_rules.partition;
-            let first_reads = evidence.iter().flat_map(Evidence::first_reads);
-            let first_reads: Vec<Key> = first_reads.map(|row| partition.key(row)).collect();
-            batch.fetch(&first_reads)?;
             let effects = {
-                let graph = Graph::new(&*batch, partition);
+                let graph = Graph::new(&*batch, serving_rules.partition);
                 Resolver::new(&graph, &serving_rules.rules).observe(&evidence)?
             };
             decisions.push(follow(effects, &serving_rules, &self.epochs, batch)?);

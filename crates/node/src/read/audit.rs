@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use acquaint_api::audit::AuditLine;
 use acquaint_profile::{IdentifierId, ProfileId, Timestamp, WorkspaceId};
 use acquaint_storage::row::{ALL_CUSTOMERS, AuditRow};
-use acquaint_storage::{AuditClass, Key, KeyRange, Order};
+use acquaint_storage::{AuditClass, Key, KeyRange, Order, Read};
 
 use super::AuditFilters;
 use super::context::ReadContext;

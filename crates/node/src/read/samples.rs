@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use acquaint_identity as identity;
 use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{KeyRange, Order};
+use acquaint_storage::{KeyRange, Order, Read};
 
 use super::context::ReadContext;
 use super::fold::{interaction, lags};

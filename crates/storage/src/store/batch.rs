@@ -219,6 +219,21 @@ impl Read for Batch<'_> {
         row.as_deref().map(read).transpose()
     }
 
+    fn multi_get<T: Stored>(&self, keys: &[Key]) -> Result<Vec<Option<T>>, Error> {
+        if keys.len() <= SINGLE_GETS_MAX {
+            return keys.iter().map(|key| self.get(key)).collect();
+        }
+        let (db, keys) = (self.store.db(), keys.iter().map(Key::encode).collect::<Vec<_>>());
+        let found = db.batched_multi_get_cf(family(db, DATA)?, &keys, false);
+        let mut rows = Vec::with_capacity(keys.len());
+        for (key, stored) in keys.iter().zip(found) {
+            let stored = stored.map_err(Error::engine("read rows"))?;
+            let row = self.rows.get(key).map_or(stored.as_deref(), Option::as_deref);
+            rows.push(row.map(codec::decode).transpose()?);
+        }
+        Ok(rows)
+    }
+
     fn scan_bytes(
         &self,
         range: &KeyRange,

@@ -19,6 +19,9 @@ pub trait Read {
         read: impl FnOnce(&[u8]) -> Result<T, Error>,
     ) -> Result<Option<T>, Error>;
 
+    /// Reads several rows at once. The result has the order of the keys.
+    fn multi_get<T: Stored>(&self, keys: &[Key]) -> Result<Vec<Option<T>>, Error>;
+
     /// The bytes of up to `limit` rows of a range.
     fn scan_bytes(
         &self,

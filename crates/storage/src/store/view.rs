@@ -92,13 +92,7 @@ impl<'a> View<'a> {
         reads.is_some_and(|reads| reads.reuse_row(self.store.changes(), &key.encode(), since))
     }
 
-    /// Reads several rows at once. The result has the order of the keys.
-    pub fn multi_get<T: Stored>(&self, keys: &[Key]) -> Result<Vec<Option<T>>, Error> {
-        let rows = self.multi_get_sized(keys)?;
-        Ok(rows.into_iter().map(|row| row.map(|(row, _)| row)).collect())
-    }
-
-    /// Like [`View::multi_get`], with the stored size of each row in bytes.
+    /// Like [`Read::multi_get`], with the stored size of each row in bytes.
     pub fn multi_get_sized<T: Stored>(
         &self,
         keys: &[Key],
@@ -263,6 +257,10 @@ impl Read for View<'_> {
         let row = found.map_err(read_error("read a row"))?;
         self.store.cache_row(&key, row.as_deref(), self.at);
         self.counted(row.as_deref(), read)
+    }
+
+    fn multi_get<T: Stored>(&self, keys: &[Key]) -> Result<Vec<Option<T>>, Error> {
+        self.multi_get_bytes(keys, codec::decode)
     }
 
     fn scan_bytes(

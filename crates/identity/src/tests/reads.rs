@@ -1,0 +1,108 @@
+//! The stored rows that the most frequent messages read. Reads are most of the time of a command,
+//! and one group applies the commands of all messages in turn.
+
+use std::cell::RefCell;
+use std::convert::Infallible;
+
+use crate::intake::logins::OWN_MAILBOXES_MAX;
+use crate::tests::{World, difference, from_scratch, rules, seen, trusted, vertex};
+use crate::{
+    Effects, Evidence, Memory, Reader, Resolver, RowKey, RowPrefix, RowValue, TraitRow, Trust,
+};
+
+/// A reader that records the table of each read.
+struct Recording<'a> {
+    memory: &'a Memory,
+    reads: RefCell<Vec<String>>,
+}
+
+fn table(key: &RowKey) -> String {
+    format!("{key:?}").split(' ').next().unwrap().to_owned()
+}
+
+impl Reader for Recording<'_> {
+    type Error = Infallible;
+
+    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Infallible> {
+        self.reads.borrow_mut().push(table(key));
+        self.memory.get(key)
+    }
+
+    fn multi_get(&self, keys: &[RowKey]) -> Result<Vec<Option<RowValue>>, Infallible> {
+        let read = keys.first().map(|key| format!("{} of {}", keys.len(), table(key)));
+        self.reads.borrow_mut().extend(read);
+        self.memory.multi_get(keys)
+    }
+
+    fn scan(
+        &self,
+        prefix: &RowPrefix,
+        after: Option<&RowKey>,
+        limit: usize,
+    ) -> Result<Vec<(RowKey, RowValue)>, Infallible> {
+        self.reads.borrow_mut().push(format!("range of {}", table(&prefix.first())));
+        self.memory.scan(prefix, after, limit)
+    }
+}
+
+/// The reads of a command with this evidence. Its effects are not applied.
+fn reads(world: &World, evidence: &[Evidence]) -> String {
+    let recording = Recording { memory: &world.memory, reads: RefCell::default() };
+    Resolver::new(&recording, &world.rules).observe(evidence).unwrap();
+    recording.reads.into_inner().join(", ")
+}
+
+fn stated(identifiers: &str, days: &[u32]) -> Evidence {
+    trusted(Trust::Server, seen(identifiers, days))
+}
+
+const NEW_DAY: &str = "PendingCount, 1 of Evidence, Revoked, Trait";
+
+#[test]
+fn new_customers_share_their_reads() {
+    let customers = [stated("u1 e1 a1", &[1]), stated("u2 e2 a2", &[1]), stated("u2 p2", &[1])];
+    let reads = reads(&World::new(rules()), &customers);
+    assert_eq!(reads, "PendingCount, 3 of Evidence, 7 of Vertex, Revoked");
+}
+
+#[test]
+fn a_new_day_of_a_login_reads_its_mailboxes_only_while_it_shares_one() {
+    let mut world = from_scratch(&rules(), &[stated("u1 e1", &[1]), stated("u1", &[2])], &[]);
+    let (new_day, other) = ([stated("u1", &[9])], stated("u2 e1", &[5, 6]));
+    assert_eq!(reads(&world, &new_day), NEW_DAY);
+    world.observe(std::slice::from_ref(&other));
+    assert!(reads(&world, &new_day).contains("range of Link"));
+    world.retract(&other);
+    assert_eq!(reads(&world, &new_day), NEW_DAY);
+}
+
+#[test]
+fn a_login_with_many_mailboxes_has_no_mark() {
+    let with_mailbox = |number| stated(&format!("u1 e{number}"), &[1]);
+    let mut evidence: Vec<_> = (0..=OWN_MAILBOXES_MAX).map(with_mailbox).collect();
+    evidence.push(stated("u1", &[2]));
+    let (mut world, new_day) = (from_scratch(&rules(), &evidence, &[]), [stated("u1", &[9])]);
+    assert_ne!(reads(&world, &new_day), NEW_DAY);
+    world.retract(&evidence[0]);
+    assert_eq!(reads(&world, &new_day), NEW_DAY);
+}
+
+#[test]
+fn days_in_the_earlier_format_count_and_are_converted() {
+    let evidence = [stated("u1 e1", &[1, 2]), stated("u2 e1", &[5, 6]), stated("u3 e3", &[1])];
+    let [mut earlier, mut present] = [(); 2].map(|()| from_scratch(&rules(), &evidence, &[]));
+    for key in ["u1", "u2", "u3"].map(|login| RowKey::login(vertex(login))) {
+        let Ok(Some(RowValue::Login(row))) = earlier.memory.get(&key) else { panic!("{key:?}") };
+        let row = TraitRow { value: String::new(), days: row.days.clone() };
+        let writes = vec![(key, Some(row.into()))];
+        earlier.memory.apply(Effects { writes, ..Effects::default() });
+    }
+    for world in [&mut earlier, &mut present] {
+        world.observe(&[stated("u2", &[7]), stated("u3", &[7])]);
+        assert_eq!(world.profiles(), "u1 u2 e1 | u3 e3");
+        // The first login is still in use, so the second one is not its successor.
+        world.observe(&[stated("u1", &[9])]);
+        assert_eq!(world.profiles(), "e1 | u1 | u2 | u3 e3");
+    }
+    assert_eq!(difference(&earlier, &present), None);
+}
