@@ -53,9 +53,13 @@ fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {
 
 /// The samples encode to the frozen bytes, and the frozen bytes decode to the samples.
 fn check<T: Stored + PartialEq + Debug>(samples: &[(&str, T)]) {
-    let file = format!("{}.v{}.txt", T::NAME, T::VERSION);
+    check_file(&format!("{}.v{}.txt", T::NAME, T::VERSION), samples);
+}
+
+/// Like [`check`], for variants that were added after the file of their version was frozen.
+fn check_file<T: Stored + PartialEq + Debug>(file: &str, samples: &[(&str, T)]) {
     let now: Vec<_> = samples.iter().map(|(name, value)| (*name, codec::encode(value))).collect();
-    let frozen = frozen(&file, &now);
+    let frozen = frozen(file, &now);
     assert_eq!(frozen.len(), samples.len(), "{file}");
     for ((name, bytes), (_, value)) in now.iter().zip(samples) {
         assert_eq!(HEXLOWER.encode(bytes), HEXLOWER.encode(&frozen[*name]), "{file}: {name}");
@@ -139,6 +143,9 @@ fn rows_of_identity_are_frozen() {
     let rows: Vec<_> =
         samples::graph_rows().into_iter().map(|(name, row)| (name, IdentityRow(row))).collect();
     check(&rows);
+    let days = identity::SortedMap::from([(identity::Day(7), 2)]);
+    let login = identity::LoginRow { days, shares_no_mailbox: true };
+    check_file("IdentityRow.v1.login.txt", &[("login", IdentityRow(login.into()))]);
     let ids = |bytes: &[u8]| {
         bytes.iter().map(|byte| identity::IdentifierId([*byte; 16])).collect::<BTreeSet<_>>()
     };

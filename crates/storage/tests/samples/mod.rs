@@ -378,13 +378,6 @@ pub(crate) fn graph_rows() -> Vec<(&'static str, identity::RowValue)> {
                 }],
             }),
         ),
-        (
-            "login",
-            RowValue::from(identity::LoginRow {
-                days: identity::SortedMap::from([(identity::Day(7), 2)]),
-                shares_no_mailbox: true,
-            }),
-        ),
         ("pending-count", RowValue::PendingCount(300)),
         (
             "pending",
