@@ -52,7 +52,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     rows.push(identity::row(options, &mut runs).await);
     let results = Results {
         date: machine::date(),
-        commit: machine::commit(),
+        commit: machine::commit(options),
         command: options.command.clone(),
         machine: Machine::this(),
         disk: machine::disk(dir.path()),

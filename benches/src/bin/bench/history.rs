@@ -41,7 +41,7 @@ impl Entry {
         let reason = |ratio: &Ratio| Some((ratio.name, ratio.value().err()?));
         Self {
             date: machine::date(),
-            commit: machine::commit(),
+            commit: machine::commit(options),
             machine: Machine::this(),
             profiles: options.profiles,
             rounds: options.rounds,

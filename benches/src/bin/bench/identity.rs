@@ -10,16 +10,20 @@ use crate::options::Options;
 use crate::results::{Part, Row};
 
 pub(crate) const HASH_MAP: &str = "hash map of the same rows";
+const ENGINE: &str = "identity engine";
+const OTHER_PROGRAM: &str = "cannot measure the engine of another program: unset ACQUAINT_TEST_BIN";
 /// A round takes many seconds, so there are few.
 const ROUNDS_MAX: usize = 3;
 
 /// Resolves messages on one thread, without log, store and network.
+///
+/// The engine is linked into this process, so the results of another program have no figure.
 pub(crate) async fn row(options: &Options, runs: &mut Runs) -> Row {
     let stream = Stream::load();
     let rules = Stream::rules();
     let floor = Cell::new(0.0);
     let sample = |per_second: f64, latency| Sample { per_second, errors: Vec::new(), latency };
-    let engine = Contender::new("identity engine", |_| {
+    let engine = Contender::new(ENGINE, |_| {
         let resolved = resolve_identifiers(&stream, options.identifiers, &rules);
         floor.set(resolved.floor_messages_per_second());
         let latency = LatencySummary::from(&resolved.commands);
@@ -42,5 +46,31 @@ pub(crate) async fn row(options: &Options, runs: &mut Runs) -> Row {
         connections: 1,
     };
     let rounds = options.rounds.min(ROUNDS_MAX);
-    measure(heading, vec![engine, map], rounds, runs).await
+    let contenders = if options.has_other_program {
+        [ENGINE, HASH_MAP].map(|name| Contender::missing(name, OTHER_PROGRAM.to_owned()))
+    } else {
+        [engine, map]
+    };
+    measure(heading, contenders.into(), rounds, runs).await
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+    use crate::quick::Ratio;
+
+    async fn ratio(has_other_program: bool) -> Result<f64, String> {
+        let usual = Options::parse(&["quick".to_owned()]).unwrap();
+        let options = Options { has_other_program, identifiers: 1, rounds: 1, ..usual };
+        let row = Ok(row(&options, &mut Runs::new()).await);
+        Ratio { name: "identity", other: HASH_MAP, row }.value()
+    }
+
+    #[tokio::test]
+    async fn only_the_program_of_this_build_has_a_ratio() {
+        assert_eq!(ratio(true).await, Err(OTHER_PROGRAM.to_owned()));
+        assert!(ratio(false).await.unwrap() > 0.0);
+    }
 }

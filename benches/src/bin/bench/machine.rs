@@ -5,6 +5,8 @@ use std::process::Command;
 
 use acquaint_testing::{binary, repository};
 
+use crate::options::Options;
+
 /// The first line of a program's output, or `unknown`.
 fn first_line(program: &str, arguments: &[&str]) -> String {
     let output = Command::new(program).args(arguments).current_dir(repository()).output();
@@ -15,11 +17,11 @@ fn first_line(program: &str, arguments: &[&str]) -> String {
 }
 
 /// The commit of the measured binary.
-pub(crate) fn commit() -> String {
+pub(crate) fn commit(options: &Options) -> String {
     if let Ok(commit) = std::env::var("BENCH_COMMIT") {
         return commit;
     }
-    if std::env::var_os("ACQUAINT_TEST_BIN").is_some() {
+    if options.has_other_program {
         return "unknown (ACQUAINT_TEST_BIN)".to_owned();
     }
     let commit = first_line("git", &["rev-parse", "--short=12", "HEAD"]);

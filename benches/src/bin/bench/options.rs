@@ -29,6 +29,8 @@ pub(crate) struct Options {
     pub(crate) rounds: usize,
     /// The number of identifiers in the identity benchmark.
     pub(crate) identifiers: usize,
+    /// Whether `ACQUAINT_TEST_BIN` names the program, which may then be another build.
+    pub(crate) has_other_program: bool,
     /// The results of an earlier run for comparison. For `compare`, the earlier program.
     pub(crate) before: Option<PathBuf>,
     /// The path of the results as JSON.
@@ -78,6 +80,7 @@ impl Options {
             warm_up: Duration::ZERO,
             rounds: number("BENCH_ROUNDS", rounds)? as usize,
             identifiers: if is_quick { 30_000 } else { 100_000 },
+            has_other_program: std::env::var_os("ACQUAINT_TEST_BIN").is_some(),
             before: None,
             json: base.join("benches/results/full.json"),
             report: base.join("docs/benchmarks.md"),
