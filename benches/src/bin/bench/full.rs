@@ -136,7 +136,7 @@ async fn ingest_and_rates(
 fn settings() -> Vec<(String, String)> {
     let node = [
         ("durability", "every answer waits for fdatasync of the log"),
-        ("groups of anchors", "4, also in a cluster (14 in runs before decision 0045)"),
+        ("groups of anchors", "4, also in a cluster"),
         ("cache", "256 MiB, in a cluster 128 MiB each"),
     ];
     let of = |name: &str, settings: &[(&str, &str)]| {

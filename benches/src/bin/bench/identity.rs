@@ -12,8 +12,6 @@ use crate::results::{Part, Row};
 pub(crate) const HASH_MAP: &str = "hash map of the same rows";
 const ENGINE: &str = "identity engine";
 const OTHER_PROGRAM: &str = "cannot measure the engine of another program: unset ACQUAINT_TEST_BIN";
-/// A round takes many seconds, so there are few.
-const ROUNDS_MAX: usize = 3;
 
 /// Resolves messages on one thread, without log, store and network.
 ///
@@ -45,13 +43,12 @@ pub(crate) async fn row(options: &Options, runs: &mut Runs) -> Row {
         unit: "messages/s",
         connections: 1,
     };
-    let rounds = options.rounds.min(ROUNDS_MAX);
     let contenders = if options.has_other_program {
         [ENGINE, HASH_MAP].map(|name| Contender::missing(name, OTHER_PROGRAM.to_owned()))
     } else {
         [engine, map]
     };
-    measure(heading, contenders.into(), rounds, runs).await
+    measure(heading, contenders.into(), options.rounds, runs).await
 }
 
 #[cfg(test)]

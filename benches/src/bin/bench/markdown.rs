@@ -63,6 +63,38 @@ fn pairs(text: &mut String, heads: [&str; 2], pairs: &[(String, String)]) {
     }
 }
 
+fn size(results: &Results) -> String {
+    format!(
+        "{} profiles; {} rounds of {} s for each contender; {:.0} minutes in all",
+        grouped(results.profiles as f64),
+        results.rounds,
+        results.seconds,
+        results.minutes
+    )
+}
+
+/// A warning that names the conditions in which two runs differ. None if they are equal.
+fn unequal_conditions(now: &Results, then: &Results) -> Option<String> {
+    let machine = |run: &Results| {
+        (run.machine.processor.clone(), run.machine.cores, run.machine.kernel.clone())
+    };
+    let conditions = [
+        ("machine", machine(now) == machine(then)),
+        ("settings", now.settings == then.settings),
+        ("number of profiles", now.profiles == then.profiles),
+        ("number of rounds", now.rounds == then.rounds),
+        ("length of a round", now.seconds.total_cmp(&then.seconds).is_eq()),
+    ];
+    let unequal: Vec<&str> =
+        conditions.iter().filter(|(_, is_equal)| !is_equal).map(|(name, _)| *name).collect();
+    (!unequal.is_empty()).then(|| {
+        format!(
+            "\n**The factors include other differences of the runs:** {}.\n",
+            unequal.join(", ")
+        )
+    })
+}
+
 fn machine(text: &mut String, results: &Results, before: Option<&Results>) {
     let machine = &results.machine;
     let gib = machine.memory_bytes as f64 / (1_u64 << 30) as f64;
@@ -74,20 +106,12 @@ fn machine(text: &mut String, results: &Results, before: Option<&Results>) {
         ("memory".to_owned(), format!("{gib:.1} GiB")),
         ("kernel".to_owned(), machine.kernel.clone()),
         ("disk".to_owned(), results.disk.clone()),
-        (
-            "size".to_owned(),
-            format!(
-                "{} profiles; {} rounds of {} s for each contender; {:.0} minutes in all",
-                grouped(results.profiles as f64),
-                results.rounds,
-                results.seconds,
-                results.minutes
-            ),
-        ),
+        ("size".to_owned(), size(results)),
     ];
     facts.extend(results.versions.iter().cloned());
     if let Some(before) = before {
-        facts.push(("before".to_owned(), format!("commit {}, {}", before.commit, before.date)));
+        let run = format!("commit {}, {}; {}", before.commit, before.date, size(before));
+        facts.push(("before".to_owned(), run));
     }
     text.push_str("\n## Machine and versions\n");
     pairs(text, ["", ""], &facts);
@@ -109,18 +133,22 @@ fn ratios(text: &mut String, results: &Results, before: Option<&Results>) {
         let row = results.rows.iter().find(|row| row.id == id)?;
         row.ratio(other)
     };
-    text.push_str("\n## Ratios\n\n| what | ratio | lowest and highest round |");
+    text.push_str("\n## Ratios\n");
+    text.extend(before.and_then(|before| unequal_conditions(results, before)));
+    text.push_str("\n| what | ratio | lowest and highest round |");
     text.push_str(if before.is_some() { " before | factor |\n" } else { "\n" });
     text.push_str("|---|---|---|");
     text.push_str(if before.is_some() { "---|---|\n" } else { "\n" });
     for (id, other, what) in RATIOS {
         let found = of(results, id, other);
         let cell = found.map_or("–".to_owned(), |ratio| format!("**{}**", digits(ratio.median)));
-        let range = found.map_or("–".to_owned(), range);
-        let _ = write!(text, "| {what} | {cell} | {range} |");
+        let rounds = found.map_or("–".to_owned(), range);
+        let _ = write!(text, "| {what} | {cell} | {rounds} |");
         if let Some(before) = before {
             let earlier = of(before, id, other);
-            let cell = earlier.map_or("–".to_owned(), |ratio| digits(ratio.median));
+            let cell = earlier.map_or("–".to_owned(), |then| {
+                format!("{} [{}]", digits(then.median), range(then))
+            });
             let factor = found.zip(earlier).and_then(|(now, then)| now.factor_since(then));
             let factor = factor.map_or("–".to_owned(), |factor| format!("{factor:.2}"));
             let _ = write!(text, " {cell} | {factor} |");
@@ -137,7 +165,7 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
     let has_others = rows.iter().any(|row| !row.others.is_empty());
     let mut heads = vec!["what", "clients", unit, "p50", "p99", "p99.9", "steal"];
     if before.is_some() {
-        heads.extend(["rate before", "factor of ratio"]);
+        heads.extend(["rate and p50 before", "factor of ratio"]);
     }
     if has_others {
         heads.push("node / other (rate of the other)");
@@ -168,10 +196,13 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
     }
 }
 
-/// The rate of an earlier run, and the factor since then.
+/// The rate and the median latency of an earlier run, and the factor since then.
 fn factor(row: &Row, before: &Results) -> [String; 2] {
     let earlier = before.rows.iter().find(|one| one.id == row.id);
-    let rate = earlier.and_then(|one| one.node.series()).map(|then| grouped(then.rate.median));
+    let rate = earlier.and_then(|one| one.node.series()).map(|then| {
+        let [median, min, max] = [then.rate.median, then.rate.min, then.rate.max].map(grouped);
+        format!("{median} [{min}–{max}]<br>{}", duration(then.p50_us))
+    });
     let factor = earlier.and_then(|one| row.factor_since(one)).map(|factor| format!("{factor:.2}"));
     [rate, factor].map(|cell| cell.unwrap_or_else(|| "–".to_owned()))
 }
@@ -245,7 +276,31 @@ fn duration(micros: f64) -> String {
 
 #[cfg(test)]
 mod tests {
+    #![allow(clippy::unwrap_used)]
+
     use super::*;
+
+    fn recorded(name: &str) -> Results {
+        let path = acquaint_testing::repository().join(format!("benches/results/{name}.json"));
+        serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn a_report_names_the_unequal_conditions_of_its_runs() {
+        let warning = |change: fn(&mut Results)| {
+            let mut before = recorded("full");
+            change(&mut before);
+            let text = report(&recorded("full"), Some(&before), &[]);
+            let line = text.lines().find_map(|line| line.split_once("differences of the runs:** "));
+            line.map(|(_, conditions)| conditions.to_owned())
+        };
+        assert_eq!(warning(|run| run.commit.clear()), None);
+        assert_eq!(warning(|run| run.machine.cores += 1).unwrap(), "machine.");
+        assert_eq!(warning(|run| run.settings.clear()).unwrap(), "settings.");
+        assert_eq!(warning(|run| run.profiles += 1).unwrap(), "number of profiles.");
+        assert_eq!(warning(|run| run.rounds += 1).unwrap(), "number of rounds.");
+        assert_eq!(warning(|run| run.seconds /= 2.0).unwrap(), "length of a round.");
+    }
 
     #[test]
     fn numbers_are_made_readable() {

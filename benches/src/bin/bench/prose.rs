@@ -13,7 +13,8 @@ and appends them to `benches/history.ndjson`. [operations.md](operations.md#meas
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
 - **Rates** are medians of the rounds, with the lowest and the highest. Latencies are medians of each round's quantile.
 - **A factor compares the ratios of two runs** (`make bench BEFORE=benches/results/25b63bb.json`), in a row with several ratios the first.
-  The rates of two runs are not comparable: the floors show how much the machine has changed.
+  The rates of two runs are not comparable: the floors show how much the machine has changed. `make bench-baseline` measures 25b63bb
+  again, with the present settings. That program has no search index, and its identity engine is not measured.
 - **Steal** is the highest share of a turn in which the host of a virtual machine ran other guests. A round with more than 5 % is
   repeated, up to twice the number of rounds in all. The rounds with the least steal count, whatever their rates.
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.
@@ -36,7 +37,7 @@ pub(crate) const READING: &str = "
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |
 | three nodes / etcd put | single messages with identity beside bare puts of 400 bytes; both on a majority of three disks, which here is one disk | six processes on the same cores; one disk syncs for all |
-| identity / hash map | the resolver in memory beside a hash map that takes the same rows once | size of the processor's caches |
+| identity / hash map | the resolver in memory beside a hash map that takes the same rows once | size of the processor's caches; an engine that writes more rows also slows its floor |
 
 Bytes of a message are those of the workload, not of a customer's real messages. A small population fits into caches; the row with a cache of
 8 MiB reads through the file system's cache, which is warm.
