@@ -234,6 +234,10 @@ deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit
 bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/benchmarks.md (30 minutes; BEFORE=FILE, BENCH_PROFILES=n, BENCH_ROUNDS=n)
 	$(CARGO) run --release --locked --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
 
+.PHONY: bench-baseline
+bench-baseline: bench-programs ## Build and measure the program before the work on speed, for `make bench BEFORE=FILE` (25 minutes)
+	@sh benches/baseline.sh "$(CARGO_TARGET_DIR)"
+
 .PHONY: bench-quick
 bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
 	$(CARGO) run --release --locked --bin bench -- quick
