@@ -179,7 +179,7 @@ fn write_json(path: &Path, results: &Results) -> Result<(), String> {
     std::fs::write(path, text).map_err(|error| failed(error.to_string()))
 }
 
-fn read_json(path: &Path) -> Result<Results, String> {
+pub(crate) fn read_json(path: &Path) -> Result<Results, String> {
     let text = std::fs::read_to_string(path);
     let text = text.map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let results = serde_json::from_str(&text);

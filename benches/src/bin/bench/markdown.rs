@@ -75,6 +75,7 @@ fn size(results: &Results) -> String {
 
 /// A warning that names the conditions in which two runs differ. None if they are equal.
 fn unequal_conditions(now: &Results, then: &Results) -> Option<String> {
+    // The reported memory of equal machines differs slightly, so it is not compared.
     let machine = |run: &Results| {
         (run.machine.processor.clone(), run.machine.cores, run.machine.kernel.clone())
     };
@@ -279,18 +280,16 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-
-    fn recorded(name: &str) -> Results {
-        let path = acquaint_testing::repository().join(format!("benches/results/{name}.json"));
-        serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap()
-    }
+    use crate::full::read_json;
 
     #[test]
     fn a_report_names_the_unequal_conditions_of_its_runs() {
+        let path = acquaint_testing::repository().join("benches/results/full.json");
+        let now = read_json(&path).unwrap();
         let warning = |change: fn(&mut Results)| {
-            let mut before = recorded("full");
+            let mut before = now.clone();
             change(&mut before);
-            let text = report(&recorded("full"), Some(&before), &[]);
+            let text = report(&now, Some(&before), &[]);
             let line = text.lines().find_map(|line| line.split_once("differences of the runs:** "));
             line.map(|(_, conditions)| conditions.to_owned())
         };
