@@ -43,8 +43,6 @@ exec "$(dirname "$0")/release/acquaint" "$@"
 END
 chmod +x "$folder/acquaint"
 
-# A run with failed operations also writes its results. They must not replace the recorded ones.
 ACQUAINT_TEST_BIN="$folder/acquaint" BENCH_COMMIT="$commit" \
-    "$target/release/bench" full --out "$folder" --json "$folder/results.json"
-cp "$folder/results.json" "benches/results/$commit.json"
+    "$target/release/bench" full --out "$folder" --json "benches/results/$commit.json"
 echo "wrote benches/results/$commit.json"

@@ -7,11 +7,11 @@ use acquaint_benches::nodes;
 use acquaint_benches::peers::Etcd;
 use acquaint_testing::{Server, binary};
 
-use crate::contender::{Heading, Runs, measure, peer_reason, reason};
+use crate::contender::{Heading, Runs, measure, reason};
 use crate::lookups::{CONNECTIONS, settings};
 use crate::node::{indexed, runs as contender, target_of, use_program};
 use crate::options::Options;
-use crate::peers::{Peer, etcd_puts};
+use crate::peers::{Peer, etcd_puts, if_installed};
 use crate::results::{Part, Row};
 
 /// Divisible by three, so that every node has the same number.
@@ -52,7 +52,7 @@ impl Cluster {
             options: Options { profiles: profiles(options), ..options.clone() },
             _servers: servers,
             target,
-            etcd: Etcd::start(dir).await.map_err(peer_reason),
+            etcd: if_installed(Etcd::start(dir).await)?,
         })
     }
 
@@ -62,7 +62,7 @@ impl Cluster {
     }
 
     /// Single messages through all nodes, beside puts through all etcd members.
-    pub(crate) async fn singles(&self, runs: &mut Runs) -> Row {
+    pub(crate) async fn singles(&self, runs: &mut Runs) -> Result<Row, String> {
         let settings = settings(&self.options, Workload::IngestKnown, SINGLES_CONNECTIONS);
         let contenders = vec![
             contender("three nodes", &self.target, settings),
@@ -79,8 +79,8 @@ impl Cluster {
     }
 
     /// All results of three nodes.
-    pub(crate) async fn rows(&self, runs: &mut Runs) -> Vec<Row> {
-        let mut rows = vec![self.singles(runs).await];
+    pub(crate) async fn rows(&self, runs: &mut Runs) -> Result<Vec<Row>, String> {
+        let mut rows = vec![self.singles(runs).await?];
         let lines = [
             (
                 Workload::IngestKnown,
@@ -111,8 +111,8 @@ impl Cluster {
             let settings = Settings { batch, ..settings(&self.options, workload, connections) };
             let heading = Heading { id, part: Part::Cluster, title, unit, connections };
             let contenders = vec![contender("three nodes", &self.target, settings)];
-            rows.push(measure(heading, contenders, self.options.rounds, runs).await);
+            rows.push(measure(heading, contenders, self.options.rounds, runs).await?);
         }
-        rows
+        Ok(rows)
     }
 }

@@ -1,4 +1,7 @@
 //! The contenders of a row: the node, its floors and its peers, measured in turn.
+//!
+//! A failed turn or operation is an error of the whole row, because a refusal is faster than the
+//! work. Only a contender that is missing from the start leaves a gap in the results.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -18,6 +21,16 @@ pub(crate) struct Sample {
     pub(crate) per_second: f64,
     pub(crate) latency: LatencySummary,
     pub(crate) errors: Vec<String>,
+}
+
+impl Sample {
+    /// The sample, or an error if any of its operations failed.
+    fn without_errors(self) -> Result<Self, String> {
+        if !self.errors.is_empty() {
+            return Err(format!("operations failed: {}", self.errors.join(", ")));
+        }
+        Ok(self)
+    }
 }
 
 type Measurement<'a> = Pin<Box<dyn Future<Output = Result<Sample, String>> + 'a>>;
@@ -45,7 +58,7 @@ impl<'a> Contender<'a> {
         }
     }
 
-    /// A contender that cannot be measured, with the reason.
+    /// A contender that takes no turns, such as a peer that is not installed.
     pub(crate) fn missing(name: &str, reason: String) -> Self {
         Self { name: name.to_owned(), kind: Kind::Missing(reason) }
     }
@@ -86,7 +99,7 @@ struct Round {
 }
 
 impl Round {
-    async fn measure(contenders: &mut [Contender<'_>], runs: &mut Runs) -> Self {
+    async fn measure(contenders: &mut [Contender<'_>], runs: &mut Runs) -> Result<Self, String> {
         let mut round = Self { samples: Vec::new(), steal: None };
         for contender in contenders {
             let Kind::Ready(measure) = &mut contender.kind else {
@@ -94,15 +107,13 @@ impl Round {
                 continue;
             };
             let before = Ticks::now();
-            let sample = measure(runs.next()).await;
+            let sample = measure(runs.next()).await.and_then(Sample::without_errors);
+            let sample = sample.map_err(|reason| format!("{}: {reason}", contender.name))?;
             let steal = before.and_then(|before| Ticks::now()?.steal_since(before));
             round.steal = round.steal.into_iter().chain(steal).reduce(f64::max);
-            if let Err(reason) = &sample {
-                contender.kind = Kind::Missing(reason.clone());
-            }
-            round.samples.push(sample.ok());
+            round.samples.push(Some(sample));
         }
-        round
+        Ok(round)
     }
 
     /// The ratio of the node's rate to that of a contender.
@@ -117,23 +128,20 @@ impl Round {
 }
 
 /// Measures rounds until `count` are undisturbed, or twice as many in all. Returns the `count` with
-/// the least steal time. Rates have no part in the choice, and no error is lost with a round.
-async fn least_disturbed(count: usize, mut measure: impl AsyncFnMut() -> Round) -> Vec<Round> {
+/// the least steal time. Rates have no part in the choice.
+async fn least_disturbed(
+    count: usize,
+    mut measure: impl AsyncFnMut() -> Result<Round, String>,
+) -> Result<Vec<Round>, String> {
     let mut rounds: Vec<Round> = Vec::new();
     while rounds.iter().filter(|round| !round.is_disturbed()).count() < count
         && rounds.len() < 2 * count
     {
-        rounds.push(measure().await);
+        rounds.push(measure().await?);
     }
     rounds.sort_by(|a, b| a.steal.unwrap_or(0.0).total_cmp(&b.steal.unwrap_or(0.0)));
-    for dropped in rounds.split_off(count) {
-        for (kept, dropped) in rounds[0].samples.iter_mut().zip(dropped.samples) {
-            if let Some((kept, dropped)) = kept.as_mut().zip(dropped) {
-                kept.errors.extend(dropped.errors);
-            }
-        }
-    }
-    rounds
+    rounds.truncate(count);
+    Ok(rounds)
 }
 
 /// Measures the contenders in turn, round by round. The first one is the node.
@@ -142,9 +150,10 @@ pub(crate) async fn measure(
     mut contenders: Vec<Contender<'_>>,
     rounds: usize,
     runs: &mut Runs,
-) -> Row {
+) -> Result<Row, String> {
     let rounds =
         least_disturbed(rounds, async || Round::measure(&mut contenders, runs).await).await;
+    let rounds = rounds.map_err(|reason| format!("cannot measure {}: {reason}", heading.id))?;
     let mut all = contenders.into_iter().enumerate().map(|(place, contender)| {
         let samples: Vec<Sample> =
             rounds.iter().filter_map(|round| round.samples[place].clone()).collect();
@@ -154,7 +163,7 @@ pub(crate) async fn measure(
             Kind::Missing(missing) => Outcome::Missing { missing },
             Kind::Ready(_) => outcome(&samples),
         };
-        Other { name: contender.name, ratio: outcome.series().and(ratio), outcome }
+        Other { name: contender.name, ratio, outcome }
     });
     let node = all.next().map(|first| first.outcome);
     let row = Row {
@@ -168,7 +177,7 @@ pub(crate) async fn measure(
         steal: rounds.iter().filter_map(|round| round.steal).reduce(f64::max),
     };
     eprintln!("{}", line(&row));
-    row
+    Ok(row)
 }
 
 fn outcome(samples: &[Sample]) -> Outcome {
@@ -186,7 +195,6 @@ fn outcome(samples: &[Sample]) -> Outcome {
         p99_us: median(|one| one.p99_us),
         p99_9_us: median(|one| one.p99_9_us),
         max_us: samples.iter().map(|one| one.latency.max_us).fold(0.0, f64::max),
-        errors: samples.iter().flat_map(|one| one.errors.clone()).collect(),
         points: samples.first().map(|one| one.latency.points.clone()).unwrap_or_default(),
         rounds,
     })
@@ -195,12 +203,7 @@ fn outcome(samples: &[Sample]) -> Outcome {
 /// The progress line of a row.
 fn line(row: &Row) -> String {
     let rate = |outcome: &Outcome| match outcome {
-        Outcome::Measured(series) if series.errors.is_empty() => {
-            format!("{:.0}", series.rate.median)
-        }
-        Outcome::Measured(series) => {
-            format!("{:.0} ERRORS {:?}", series.rate.median, series.errors)
-        }
+        Outcome::Measured(series) => format!("{:.0}", series.rate.median),
         Outcome::Missing { missing } => format!("MISSING ({missing})"),
     };
     let mut text = format!("{:<32} {:>9} {}", row.id, rate(&row.node), row.unit);
@@ -261,35 +264,65 @@ pub(crate) fn peer_reason(error: PeerError) -> String {
 
 #[cfg(test)]
 mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use std::future::ready;
+
     use super::*;
 
-    /// Chooses two of the rounds with these shares of steal. The rate of a round is its number, and
-    /// the first has an error. Returns the chosen samples, and the number of measured rounds.
-    async fn choose(steals: &[Option<f64>]) -> (Vec<Sample>, usize) {
-        let mut measured = 0;
-        let rounds = least_disturbed(2, async || {
-            let errors = (measured == 0).then(|| "refused".to_owned()).into_iter().collect();
-            let latency = LatencySummary::default();
-            let sample = Sample { per_second: measured as f64, latency, errors };
-            measured += 1;
-            Round { samples: vec![Some(sample)], steal: steals[measured - 1] }
-        })
-        .await;
-        (rounds.into_iter().flat_map(|round| round.samples).flatten().collect(), measured)
+    fn sample(per_second: f64) -> Sample {
+        Sample { per_second, latency: LatencySummary::default(), errors: Vec::new() }
+    }
+
+    fn steady(name: &str) -> Contender<'static> {
+        Contender::new(name, |_| ready(Ok(sample(1.0))))
+    }
+
+    async fn two_rounds(contenders: [Contender<'_>; 2]) -> Result<Row, String> {
+        let heading =
+            Heading { id: "row", part: Part::Ingest, title: "", unit: "", connections: 1 };
+        measure(heading, contenders.into(), 2, &mut Runs::new()).await
     }
 
     #[tokio::test]
-    async fn disturbed_rounds_are_repeated_and_keep_their_errors() {
-        let cases = [
-            (vec![None; 2], [0.0, 1.0]),
-            (vec![Some(0.3), Some(0.0), Some(0.05)], [1.0, 2.0]),
-            (vec![Some(0.4), Some(0.1), Some(0.3), Some(0.2)], [1.0, 3.0]),
+    async fn a_failure_of_any_contender_in_any_round_is_an_error() {
+        let refused = Sample { errors: vec!["1 x 503".to_owned()], ..sample(1.0) };
+        let failures = [
+            (Err("no connection".to_owned()), "no connection"),
+            (Ok(refused), "operations failed: 1 x 503"),
         ];
-        for (steals, rates) in cases {
-            let (samples, measured) = choose(&steals).await;
-            assert_eq!(measured, steals.len());
-            assert_eq!(samples.iter().map(|one| one.per_second).collect::<Vec<_>>(), rates);
-            assert_eq!(samples.iter().flat_map(|one| &one.errors).collect::<Vec<_>>(), ["refused"]);
+        for (failure, reason) in failures {
+            for (place, round) in [(0, 0), (0, 1), (1, 0), (1, 1)] {
+                let mut turns = vec![Ok(sample(1.0)); 4];
+                turns[round].clone_from(&failure);
+                let mut contenders = ["node", "peer"].map(steady);
+                contenders[place] = Contender::new("faulty", move |_| ready(turns.remove(0)));
+                let error = two_rounds(contenders).await.unwrap_err();
+                assert_eq!(error, format!("cannot measure row: faulty: {reason}"));
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn a_missing_peer_leaves_only_its_ratio_empty() {
+        let peer = Contender::missing("peer", "not installed".to_owned());
+        let row = two_rounds([steady("node"), peer]).await.unwrap();
+        assert_eq!(row.node.series().unwrap().rounds, [1.0, 1.0]);
+        assert_eq!(row.ratio("peer"), None);
+    }
+
+    #[tokio::test]
+    async fn disturbed_rounds_are_repeated() {
+        let cases = [
+            (vec![None; 2], [None; 2]),
+            (vec![Some(0.3), Some(0.0), Some(0.05)], [Some(0.0), Some(0.05)]),
+            (vec![Some(0.4), Some(0.1), Some(0.3), Some(0.2)], [Some(0.1), Some(0.2)]),
+        ];
+        for (mut steals, expected) in cases {
+            let next = async || Ok(Round { samples: Vec::new(), steal: steals.remove(0) });
+            let chosen = least_disturbed(2, next).await.unwrap();
+            assert_eq!(chosen.iter().map(|round| round.steal).collect::<Vec<_>>(), expected);
+            assert_eq!(steals, []);
         }
     }
 }

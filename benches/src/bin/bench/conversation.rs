@@ -26,22 +26,21 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         };
         let at = |pace, workload| Settings { pace, ..settings(options, workload, CONNECTIONS) };
         let alone = vec![node.runs(at(Pace::Full, workload))];
-        let full = measure(heading(), alone, options.rounds, &mut runs).await;
-        let highest = full.node.series().ok_or("no read succeeded")?.rate.median;
+        let full = measure(heading(), alone, options.rounds, &mut runs).await?;
+        let highest = full.rate()?;
         let pace = Pace::Rate((highest * STEADY_SHARE).round());
         let contenders = vec![
             node.runs(at(pace, workload)),
             node::runs("plain lookup", &node.target, at(pace, Workload::LookupHot)),
             floor.runs(at(pace, Workload::LookupHot)),
         ];
-        let half = measure(heading(), contenders, options.rounds, &mut runs).await;
+        let half = measure(heading(), contenders, options.rounds, &mut runs).await?;
         println!("{id}: at most {highest:.0}/s; at half of that:");
         let others = half.others.iter().map(|other| (other.name.as_str(), &other.outcome));
         for (name, outcome) in [(id, &half.node)].into_iter().chain(others) {
             let series = outcome.series().ok_or("no read succeeded")?;
             println!("  {name:<16} p50 {:>6.0} µs   p99 {:>6.0} µs", series.p50_us, series.p99_us);
         }
-        crate::full::without_errors([&full, &half].into_iter())?;
     }
     Ok(())
 }

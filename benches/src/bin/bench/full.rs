@@ -41,15 +41,11 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let mut known = Known { versions: machine::versions(), ..Known::default() };
     let mut runs = Runs::new();
     let mut rows = one_node(options, dir.path(), &mut known, &mut runs).await?;
-    match Cluster::start(dir.path(), options).await {
-        Ok(cluster) => {
-            let version = cluster.etcd_version();
-            known.version("etcd", version.as_ref().map(String::as_str));
-            rows.extend(cluster.rows(&mut runs).await);
-        }
-        Err(reason) => eprintln!("bench: three nodes are not measured: {reason}"),
-    }
-    rows.push(identity::row(options, &mut runs).await);
+    let cluster = Cluster::start(dir.path(), options).await?;
+    known.version("etcd", cluster.etcd_version().as_deref());
+    rows.extend(cluster.rows(&mut runs).await?);
+    drop(cluster);
+    rows.push(identity::row(options, &mut runs).await?);
     let results = Results {
         date: machine::date(),
         commit: machine::commit(options),
@@ -66,8 +62,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         rows,
     };
     write_json(&options.json, &results)?;
-    render(options, &results)?;
-    without_errors(results.rows.iter())
+    render(options, &results)
 }
 
 /// Results of a single node.
@@ -90,8 +85,8 @@ async fn one_node(
     known.size("bytes of an answer about a customer with nine anchors", talker_bytes);
     known.size("bytes of the node's cache", CACHE_BYTES);
     let mut rows = store::rows(options, dir, answer_bytes, runs).await?;
-    let postgres = peers::postgres(dir, options).await;
-    let redis = peers::redis(dir, options, answer_bytes).await;
+    let postgres = peers::postgres(dir, options).await?;
+    let redis = peers::redis(dir, options, answer_bytes).await?;
     known.version("PostgreSQL", postgres.as_ref().map(|peer| peer.version.as_str()));
     known.version("Redis", redis.as_ref().map(|peer| peer.version.as_str()));
     if let Ok(postgres) = &postgres {
@@ -101,14 +96,14 @@ async fn one_node(
     let lookups =
         Lookups { options, node: &node, postgres: &postgres, redis: &redis, answer_bytes };
     rows.extend(lookups.rows(runs).await?);
-    let more = ingest_and_rates(&lookups, &postgres, &rows, runs).await;
+    let more = ingest_and_rates(&lookups, &postgres, &rows, runs).await?;
     rows.extend(more);
     let ingests = Ingests { options, node: &node, postgres: &postgres };
-    rows.extend(ingests.mixed(runs).await);
+    rows.extend(ingests.mixed(runs).await?);
     drop(redis);
     known.size("bytes on disk after all ingest", node.bytes_on_disk());
     node.restart(CACHE_BYTES_COLD).await?;
-    rows.push(lookups::cold(options, &node, answer_bytes, runs).await);
+    rows.push(lookups::cold(options, &node, answer_bytes, runs).await?);
     Ok(rows)
 }
 
@@ -118,18 +113,18 @@ async fn ingest_and_rates(
     postgres: &Peer<Postgres>,
     before: &[Row],
     runs: &mut Runs,
-) -> Vec<Row> {
+) -> Result<Vec<Row>, String> {
     let ingests = Ingests { options: lookups.options, node: lookups.node, postgres };
     let mut rows = Vec::new();
     if let Some(hot) = before.iter().find(|row| row.id == "lookup-hot") {
-        rows.extend(lookups.at_a_rate(hot, runs).await);
+        rows.push(lookups.at_a_rate(hot, runs).await?);
     }
-    rows.extend(ingests.rows(runs).await);
+    rows.extend(ingests.rows(runs).await?);
     let singles = format!("{}-1", Workload::IngestKnown);
     if let Some(singles) = rows.iter().find(|row| row.id == singles).cloned() {
-        rows.extend(ingests.at_a_rate(&singles, runs).await);
+        rows.push(ingests.at_a_rate(&singles, runs).await?);
     }
-    rows
+    Ok(rows)
 }
 
 /// Settings that affect the speed.
@@ -184,20 +179,4 @@ pub(crate) fn read_json(path: &Path) -> Result<Results, String> {
     let text = text.map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let results = serde_json::from_str(&text);
     results.map_err(|error| format!("cannot read {}: {error}", path.display()))
-}
-
-/// An error if any contender had failed operations.
-pub(crate) fn without_errors<'a>(rows: impl Iterator<Item = &'a Row>) -> Result<(), String> {
-    let errors: Vec<String> = rows
-        .flat_map(|row| {
-            let others = row.others.iter().map(|other| &other.outcome);
-            let all = std::iter::once(&row.node).chain(others);
-            let errors = all.filter_map(|outcome| outcome.series()).flat_map(|one| &one.errors);
-            errors.map(|error| format!("{}: {error}", row.id)).collect::<Vec<_>>()
-        })
-        .collect();
-    match errors.is_empty() {
-        true => Ok(()),
-        false => Err(format!("operations failed:\n  {}", errors.join("\n  "))),
-    }
 }

@@ -37,7 +37,7 @@ impl Entry {
         let digits = |number: f64| (number * 1e4).round() / 1e4;
         let value = |ratio: &Ratio| (ratio.name, ratio.value().ok().map(digits));
         let rates = |ratio: &Ratio| (ratio.name, ratio.rates().map(|rate| rate.map(f64::round)));
-        let steal = |ratio: &Ratio| Some((ratio.name, digits(ratio.row.as_ref().ok()?.steal?)));
+        let steal = |ratio: &Ratio| Some((ratio.name, digits(ratio.row.steal?)));
         let reason = |ratio: &Ratio| Some((ratio.name, ratio.value().err()?));
         Self {
             date: machine::date(),

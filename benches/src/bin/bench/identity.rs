@@ -16,7 +16,7 @@ const OTHER_PROGRAM: &str = "cannot measure the engine of another program: unset
 /// Resolves messages on one thread, without log, store and network.
 ///
 /// The engine is linked into this process, so the results of another program have no figure.
-pub(crate) async fn row(options: &Options, runs: &mut Runs) -> Row {
+pub(crate) async fn row(options: &Options, runs: &mut Runs) -> Result<Row, String> {
     let stream = Stream::load();
     let rules = Stream::rules();
     let floor = Cell::new(0.0);
@@ -61,7 +61,7 @@ mod tests {
     async fn ratio(has_other_program: bool) -> Result<f64, String> {
         let usual = Options::parse(&["quick".to_owned()]).unwrap();
         let options = Options { has_other_program, identifiers: 1, rounds: 1, ..usual };
-        let row = Ok(row(&options, &mut Runs::new()).await);
+        let row = row(&options, &mut Runs::new()).await.unwrap();
         Ratio { name: "identity", other: HASH_MAP, row }.value()
     }
 

@@ -61,7 +61,12 @@ impl Ingests<'_> {
     }
 
     /// One kind of messages in batches of one size.
-    pub(crate) async fn row(&self, workload: Workload, batch: usize, runs: &mut Runs) -> Row {
+    pub(crate) async fn row(
+        &self,
+        workload: Workload,
+        batch: usize,
+        runs: &mut Runs,
+    ) -> Result<Row, String> {
         let (kind, connections) = (self.kind(workload), connections_of(batch));
         let peer =
             |write| postgres_writes(self.postgres, self.options, write, kind, batch, connections);
@@ -82,7 +87,7 @@ impl Ingests<'_> {
     }
 
     /// Batches of 100 messages: half of the time for new customers, half for known ones.
-    pub(crate) async fn new_and_known(&self, runs: &mut Runs) -> Row {
+    pub(crate) async fn new_and_known(&self, runs: &mut Runs) -> Result<Row, String> {
         const BATCH: usize = 100;
         let half = Options { time: self.options.time.mul_f64(0.5), ..self.options.clone() };
         let half = &half;
@@ -124,7 +129,7 @@ impl Ingests<'_> {
     }
 
     /// One client that waits for each response, beside consecutive fdatasync calls.
-    async fn one_client(&self, workload: Workload, runs: &mut Runs) -> Row {
+    async fn one_client(&self, workload: Workload, runs: &mut Runs) -> Result<Row, String> {
         let settings = settings(self.options, workload, 1);
         let kind = self.kind(workload);
         let contenders = vec![
@@ -143,8 +148,8 @@ impl Ingests<'_> {
     }
 
     /// All results of ingest.
-    pub(crate) async fn rows(&self, runs: &mut Runs) -> Vec<Row> {
-        let mut rows = vec![self.one_client(Workload::IngestKnown, runs).await];
+    pub(crate) async fn rows(&self, runs: &mut Runs) -> Result<Vec<Row>, String> {
+        let mut rows = vec![self.one_client(Workload::IngestKnown, runs).await?];
         for workload in [
             Workload::IngestKnown,
             Workload::IngestNew,
@@ -152,19 +157,19 @@ impl Ingests<'_> {
             Workload::IngestOmnichannel,
         ] {
             for batch in [1, 10, 100, 1_000] {
-                rows.push(self.row(workload, batch, runs).await);
+                rows.push(self.row(workload, batch, runs).await?);
             }
         }
-        rows.push(self.new_and_known(runs).await);
-        rows.push(self.one_client(Workload::IngestSameDay, runs).await);
+        rows.push(self.new_and_known(runs).await?);
+        rows.push(self.one_client(Workload::IngestSameDay, runs).await?);
         for batch in [1, 100] {
-            rows.push(self.row(Workload::IngestSameDay, batch, runs).await);
+            rows.push(self.row(Workload::IngestSameDay, batch, runs).await?);
         }
-        rows
+        Ok(rows)
     }
 
     /// Lookups and messages on the same connections.
-    pub(crate) async fn mixed(&self, runs: &mut Runs) -> Vec<Row> {
+    pub(crate) async fn mixed(&self, runs: &mut Runs) -> Result<Vec<Row>, String> {
         let mut rows = Vec::new();
         for (workload, title) in [
             (Workload::Mixed95, "95 % lookups, 5 % messages"),
@@ -179,14 +184,14 @@ impl Ingests<'_> {
                 connections: MIXED_CONNECTIONS,
             };
             let contenders = vec![self.node.runs(settings)];
-            rows.push(measure(heading, contenders, self.options.rounds, runs).await);
+            rows.push(measure(heading, contenders, self.options.rounds, runs).await?);
         }
-        rows
+        Ok(rows)
     }
 
     /// Single messages at half of the highest rate, for tail latencies.
-    pub(crate) async fn at_a_rate(&self, full: &Row, runs: &mut Runs) -> Option<Row> {
-        let highest = full.node.series()?.rate.median;
+    pub(crate) async fn at_a_rate(&self, full: &Row, runs: &mut Runs) -> Result<Row, String> {
+        let highest = full.rate()?;
         let rate = (highest * STEADY_SHARE).round();
         let settings =
             Settings { pace: Pace::Rate(rate), ..self.settings(Workload::IngestKnown, 1) };
@@ -200,6 +205,6 @@ impl Ingests<'_> {
             connections: SINGLES_CONNECTIONS,
         };
         let contenders = vec![self.node.runs(settings)];
-        Some(measure(heading, contenders, self.options.rounds, runs).await)
+        measure(heading, contenders, self.options.rounds, runs).await
     }
 }

@@ -39,7 +39,7 @@ impl Lookups<'_> {
         workload: Workload,
         bytes: usize,
         runs: &mut Runs,
-    ) -> Row {
+    ) -> Result<Row, String> {
         let profiles = self.options.profiles;
         let floor = Floor::start(bytes, profiles);
         let of_floor = match workload {
@@ -67,7 +67,7 @@ impl Lookups<'_> {
     }
 
     /// Lookups of 1,000 customers.
-    pub(crate) async fn hot(&self, runs: &mut Runs) -> Row {
+    pub(crate) async fn hot(&self, runs: &mut Runs) -> Result<Row, String> {
         let names = ("lookup-hot", "1,000 customers by login");
         self.beside_floor(names, Workload::LookupHot, self.answer_bytes, runs).await
     }
@@ -77,37 +77,37 @@ impl Lookups<'_> {
         let bytes = self.node.answer_bytes(&self.node.talker_lookups()).await?;
         let names =
             ("mid-conversation", "customers with nine anchors, each changed since its last lookup");
-        Ok(self.beside_floor(names, Workload::MidConversation, bytes, runs).await)
+        self.beside_floor(names, Workload::MidConversation, bytes, runs).await
     }
 
     /// All results of lookups.
     pub(crate) async fn rows(&self, runs: &mut Runs) -> Result<Vec<Row>, String> {
-        let mut rows = vec![self.hot(runs).await];
+        let mut rows = vec![self.hot(runs).await?];
         for (id, title, workload) in [
             ("lookup-profile-id", "1,000 customers by profile id", Workload::LookupProfileId),
             ("lookup-strong", "1,000 customers, consistency=strong", Workload::LookupStrong),
             ("lookup-zipf", "all customers, Zipf", Workload::LookupZipf),
             ("lookup-uniform", "all customers, uniform", Workload::LookupUniform),
         ] {
-            rows.push(self.beside_floor((id, title), workload, self.answer_bytes, runs).await);
+            rows.push(self.beside_floor((id, title), workload, self.answer_bytes, runs).await?);
         }
         let target = &self.node.target;
         let keys = (0..100).map(|number| acquaint_bench::Customer { number }.key());
         let batch = target.lookup_many(&keys.collect::<Vec<_>>());
         let bytes = self.node.answer_bytes(&[batch]).await?;
         let names = ("lookup-batch", "all customers, 100 in a request");
-        rows.push(self.beside_floor(names, Workload::LookupBatch, bytes, runs).await);
+        rows.push(self.beside_floor(names, Workload::LookupBatch, bytes, runs).await?);
         let timelines = self.node.customer_lookups("/timeline?limit=20");
         let bytes = self.node.answer_bytes(&timelines).await?;
         let names = ("timeline", "latest interactions of all customers, Zipf");
-        rows.push(self.beside_floor(names, Workload::Timeline, bytes, runs).await);
+        rows.push(self.beside_floor(names, Workload::Timeline, bytes, runs).await?);
         rows.push(self.mid_conversation(runs).await?);
         Ok(rows)
     }
 
     /// Lookups at half of the highest rate, for tail latencies.
-    pub(crate) async fn at_a_rate(&self, full: &Row, runs: &mut Runs) -> Option<Row> {
-        let highest = full.node.series()?.rate.median;
+    pub(crate) async fn at_a_rate(&self, full: &Row, runs: &mut Runs) -> Result<Row, String> {
+        let highest = full.rate()?;
         let rate = (highest * STEADY_SHARE).round();
         let settings = Settings { pace: Pace::Rate(rate), ..self.settings(Workload::LookupHot) };
         let floor = Floor::start(self.answer_bytes, self.options.profiles);
@@ -120,7 +120,7 @@ impl Lookups<'_> {
             unit: "lookups/s",
             connections: CONNECTIONS,
         };
-        Some(measure(heading, contenders, self.options.rounds, runs).await)
+        measure(heading, contenders, self.options.rounds, runs).await
     }
 }
 
@@ -136,7 +136,12 @@ pub(crate) fn settings(options: &Options, workload: Workload, connections: usize
 }
 
 /// Lookups of all customers with a cache that is much smaller than the store.
-pub(crate) async fn cold(options: &Options, node: &Node, bytes: usize, runs: &mut Runs) -> Row {
+pub(crate) async fn cold(
+    options: &Options,
+    node: &Node,
+    bytes: usize,
+    runs: &mut Runs,
+) -> Result<Row, String> {
     let floor = Floor::start(bytes, options.profiles);
     let settings = settings(options, Workload::LookupUniform, CONNECTIONS);
     let contenders = vec![node.runs(settings.clone()), floor.runs(settings)];

@@ -11,7 +11,7 @@
 //! - Contenders take turns within each round, so that a drift of the machine's speed affects all of
 //!   them. A ratio is the median of the ratios of the rounds.
 //! - A peer that is not installed leaves its ratios empty, with the reason. The other results are
-//!   complete.
+//!   complete. Any other failure ends the run before it writes results, a report or history.
 //! - `ACQUAINT_TEST_BIN` sets another binary to measure, and `BENCH_COMMIT` its commit. Variables
 //!   that begin with `ACQUAINT_TEST_` are passed on to it. `BENCH_PROFILES`, `BENCH_SECONDS` (may
 //!   be a fraction) and `BENCH_ROUNDS` set the size.

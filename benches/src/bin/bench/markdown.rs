@@ -180,7 +180,7 @@ fn table(text: &mut String, part: Part, rows: &[&Row], before: Option<&Results>)
                 cells.extend(["–", "–", "–"].map(str::to_owned));
             }
             Outcome::Measured(series) => {
-                cells.push(format!("{} {}{}", rate(series.rate), row.unit, failures(&row.node)));
+                cells.push(format!("{} {}", rate(series.rate), row.unit));
                 let times = [series.p50_us, series.p99_us, series.p99_9_us];
                 cells.extend(times.map(duration));
             }
@@ -212,24 +212,15 @@ fn other(other: &crate::results::Other) -> String {
     match (&other.outcome, other.ratio) {
         (Outcome::Missing { missing }, _) => format!("{}: missing ({missing})", other.name),
         (Outcome::Measured(series), Some(ratio)) => format!(
-            "**{}** [{}] {} ({}){}",
+            "**{}** [{}] {} ({})",
             digits(ratio.median),
             range(ratio),
             other.name,
-            grouped(series.rate.median),
-            failures(&other.outcome)
+            grouped(series.rate.median)
         ),
         (Outcome::Measured(_), None) => {
-            format!("{}: no ratio{}", other.name, failures(&other.outcome))
+            format!("{}: no ratio", other.name)
         }
-    }
-}
-
-fn failures(outcome: &Outcome) -> String {
-    let errors = outcome.series().map(|series| series.errors.as_slice()).unwrap_or_default();
-    match errors.is_empty() {
-        true => String::new(),
-        false => format!(" (failed: {})", errors.join(", ")),
     }
 }
 

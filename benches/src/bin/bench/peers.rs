@@ -7,7 +7,7 @@ use acquaint_bench::{
     BenchError, Customer, Ingest, Kind, Message, Pace, Plan, Session, Talker, Work, drive,
 };
 use acquaint_benches::peers::{
-    Etcd, EtcdSession, PeerMessage, Postgres, PostgresSession, Redis, RedisSession,
+    Etcd, EtcdSession, PeerError, PeerMessage, Postgres, PostgresSession, Redis, RedisSession,
 };
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -28,6 +28,15 @@ pub(crate) const ETCD_PUT: &str = "etcd put";
 
 /// A peer, or the reason why it is missing.
 pub(crate) type Peer<P> = Result<P, String>;
+
+/// A peer that is not installed is missing. Any other failure to start is an error.
+pub(crate) fn if_installed<P>(started: Result<P, PeerError>) -> Result<Peer<P>, String> {
+    match started {
+        Ok(peer) => Ok(Ok(peer)),
+        Err(error @ PeerError::Missing { .. }) => Ok(Err(error.to_string())),
+        Err(error) => Err(format!("{error}\nrepair this peer, or uninstall it to run without it")),
+    }
+}
 
 fn peer_error(error: impl std::fmt::Display) -> BenchError {
     BenchError::Peer(error.to_string())
@@ -122,8 +131,9 @@ fn plan(options: &Options) -> Plan {
 }
 
 /// PostgreSQL with the population.
-pub(crate) async fn postgres(dir: &Path, options: &Options) -> Peer<Postgres> {
-    let postgres = Postgres::start(dir).await.map_err(peer_reason)?;
+pub(crate) async fn postgres(dir: &Path, options: &Options) -> Result<Peer<Postgres>, String> {
+    let peer = if_installed(Postgres::start(dir).await)?;
+    let Ok(postgres) = &peer else { return Ok(peer) };
     let all = Arc::new(std::sync::atomic::AtomicUsize::new(0));
     let (profiles, talkers) = (options.profiles, options.talkers);
     let mut tasks = tokio::task::JoinSet::new();
@@ -156,19 +166,24 @@ pub(crate) async fn postgres(dir: &Path, options: &Options) -> Peer<Postgres> {
         done.map_err(|error| error.to_string())??;
     }
     postgres.settle().await.map_err(peer_reason)?;
-    Ok(postgres)
+    Ok(peer)
 }
 
 /// Redis with the responses about the population.
-pub(crate) async fn redis(dir: &Path, options: &Options, answer_bytes: usize) -> Peer<Redis> {
-    let redis = Redis::start(dir).await.map_err(peer_reason)?;
+pub(crate) async fn redis(
+    dir: &Path,
+    options: &Options,
+    answer_bytes: usize,
+) -> Result<Peer<Redis>, String> {
+    let peer = if_installed(Redis::start(dir).await)?;
+    let Ok(redis) = &peer else { return Ok(peer) };
     let mut session = redis.session().await.map_err(peer_reason)?;
     let value = vec![b'x'; answer_bytes];
     for number in 0..options.profiles {
         let user = Customer { number }.user();
         session.set(user.as_bytes(), &value).await.map_err(peer_reason)?;
     }
-    Ok(redis)
+    Ok(peer)
 }
 
 /// Messages into PostgreSQL.
@@ -292,4 +307,15 @@ pub(crate) fn etcd_puts<'a>(
         let measured = drive(all, &plan(options)).await.map_err(reason)?;
         Ok(Sample::from(measured))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_peer_that_is_not_installed_is_no_error() {
+        let peer = if_installed::<()>(Err(PeerError::Missing { program: "etcd" }));
+        assert!(matches!(peer, Ok(Err(reason)) if reason.starts_with("etcd is not installed")));
+    }
 }

@@ -3,7 +3,6 @@
 use std::time::Instant;
 
 use acquaint_bench::Workload;
-use acquaint_benches::peers::Postgres;
 use acquaint_testing::binary;
 
 use crate::cluster::Cluster;
@@ -14,14 +13,14 @@ use crate::ingests::Ingests;
 use crate::lookups::Lookups;
 use crate::node::Node;
 use crate::options::{CACHE_BYTES, Options};
-use crate::peers::{self, ETCD_PUT, POSTGRES_MERGE, Peer};
+use crate::peers::{self, ETCD_PUT, POSTGRES_MERGE};
 use crate::results::{Outcome, Row};
 
 /// A ratio of the quick run.
 pub(crate) struct Ratio {
     pub(crate) name: &'static str,
     pub(crate) other: &'static str,
-    pub(crate) row: Result<Row, String>,
+    pub(crate) row: Row,
 }
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
@@ -29,10 +28,11 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let dir = tempfile::tempdir().map_err(|error| error.to_string())?;
     let mut runs = Runs::new();
     let mut ratios = Vec::new();
+    let mut push = |name, other, row| ratios.push(Ratio { name, other, row });
     {
         let node = Node::start(&binary(), CACHE_BYTES).await?;
         node.load(options).await?;
-        let postgres = peers::postgres(dir.path(), options).await;
+        let postgres = peers::postgres(dir.path(), options).await?;
         let redis = Err("not part of the quick run".to_owned());
         let lookups = Lookups {
             options,
@@ -41,55 +41,28 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
             redis: &redis,
             answer_bytes: node.answer_bytes(&node.customer_lookups("")).await?,
         };
-        push(&mut ratios, "hot lookup", "constant bytes", Ok(lookups.hot(&mut runs).await));
-        let row = lookups.mid_conversation(&mut runs).await;
-        push(&mut ratios, "mid-conversation lookup", "constant bytes", row);
-        ingest(options, &node, &postgres, &mut ratios, &mut runs).await;
+        push("hot lookup", "constant bytes", lookups.hot(&mut runs).await?);
+        let row = lookups.mid_conversation(&mut runs).await?;
+        push("mid-conversation lookup", "constant bytes", row);
+        let ingests = Ingests { options, node: &node, postgres: &postgres };
+        let row = ingests.new_and_known(&mut runs).await?;
+        push("batch ingest, new and known people", POSTGRES_MERGE, row);
+        let row = ingests.row(Workload::IngestKnown, 1, &mut runs).await?;
+        push("single messages, 64 clients", POSTGRES_MERGE, row);
     }
-    match Cluster::start(dir.path(), options).await {
-        Ok(cluster) => {
-            let row = cluster.singles(&mut runs).await;
-            push(&mut ratios, "three nodes, single messages", ETCD_PUT, Ok(row));
-        }
-        Err(reason) => push(&mut ratios, "three nodes, single messages", ETCD_PUT, Err(reason)),
-    }
-    let row = identity::row(options, &mut runs).await;
-    push(&mut ratios, "identity", identity::HASH_MAP, Ok(row));
+    let row = Cluster::start(dir.path(), options).await?.singles(&mut runs).await?;
+    push("three nodes, single messages", ETCD_PUT, row);
+    push("identity", identity::HASH_MAP, identity::row(options, &mut runs).await?);
     print(&ratios);
     history::append(&options.history, &Entry::new(options, &ratios))?;
     println!("appended to {} after {:.0?}", options.history.display(), begun.elapsed());
-    // A rate with failed operations is not valid: the command fails after it has printed all rows.
-    let failed = ratios.iter().filter_map(|ratio| ratio.row.as_ref().ok());
-    crate::full::without_errors(failed)
-}
-
-async fn ingest(
-    options: &Options,
-    node: &Node,
-    postgres: &Peer<Postgres>,
-    ratios: &mut Vec<Ratio>,
-    runs: &mut Runs,
-) {
-    let ingests = Ingests { options, node, postgres };
-    let row = ingests.new_and_known(runs).await;
-    push(ratios, "batch ingest, new and known people", POSTGRES_MERGE, Ok(row));
-    let row = ingests.row(Workload::IngestKnown, 1, runs).await;
-    push(ratios, "single messages, 64 clients", POSTGRES_MERGE, Ok(row));
-}
-
-fn push(
-    ratios: &mut Vec<Ratio>,
-    name: &'static str,
-    other: &'static str,
-    row: Result<Row, String>,
-) {
-    ratios.push(Ratio { name, other, row });
+    Ok(())
 }
 
 impl Ratio {
     /// The median of the rounds, or the reason why there is none.
     pub(crate) fn value(&self) -> Result<f64, String> {
-        let row = self.row.as_ref().map_err(Clone::clone)?;
+        let row = &self.row;
         if let Some(ratio) = row.ratio(self.other) {
             return Ok(ratio.median);
         }
@@ -104,9 +77,7 @@ impl Ratio {
 
     /// The rates of the node and of the other contender.
     pub(crate) fn rates(&self) -> [Option<f64>; 2] {
-        let Ok(row) = &self.row else {
-            return [None, None];
-        };
+        let row = &self.row;
         let other = row.others.iter().find(|other| other.name == self.other);
         let rate = |outcome: &Outcome| Some(outcome.series()?.rate.median);
         [rate(&row.node), other.and_then(|other| rate(&other.outcome))]

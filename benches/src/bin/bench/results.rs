@@ -93,8 +93,6 @@ pub(crate) struct Series {
     pub(crate) p99_9_us: f64,
     /// The slowest of all rounds.
     pub(crate) max_us: f64,
-    /// The number of failed operations by kind, over all rounds.
-    pub(crate) errors: Vec<String>,
     /// The quantiles of the least disturbed round, for the plot of tail latencies.
     pub(crate) points: Vec<(f64, f64)>,
     /// The rate of each round.
@@ -130,6 +128,14 @@ impl Spread {
 }
 
 impl Row {
+    /// The median rate of the node, or the reason why it is missing.
+    pub(crate) fn rate(&self) -> Result<f64, String> {
+        match &self.node {
+            Outcome::Measured(series) => Ok(series.rate.median),
+            Outcome::Missing { missing } => Err(missing.clone()),
+        }
+    }
+
     /// The ratio to another contender, by its name.
     pub(crate) fn ratio(&self, other: &str) -> Option<Spread> {
         self.others.iter().find(|one| one.name == other)?.ratio
@@ -157,7 +163,6 @@ mod tests {
                 p99_us: 0.0,
                 p99_9_us: 0.0,
                 max_us: 0.0,
-                errors: Vec::new(),
                 points: Vec::new(),
                 rounds: vec![rate],
             })

@@ -51,7 +51,8 @@ pub(crate) async fn rows(
     let title = "append 400 bytes and fdatasync, one after another";
     let syncs = vec![fdatasync(dir, time)];
     rows.push(
-        measure(heading("floor-fdatasync", title, "syncs/s", 1), syncs, options.rounds, runs).await,
+        measure(heading("floor-fdatasync", title, "syncs/s", 1), syncs, options.rounds, runs)
+            .await?,
     );
     let cache_bytes = usize::try_from(CACHE_BYTES).unwrap_or(usize::MAX);
     let store = dir.join("point-gets");
@@ -72,7 +73,7 @@ pub(crate) async fn rows(
     let title = "RocksDB point get of an answer's bytes, cached, one thread";
     rows.push(
         measure(heading("floor-rocksdb-get", title, "gets/s", 1), vec![gets], options.rounds, runs)
-            .await,
+            .await?,
     );
     for (id, title, threads) in [
         ("floor-rocksdb-write", "RocksDB synced write of 400 bytes, one thread", 1),
@@ -89,7 +90,7 @@ pub(crate) async fn rows(
         });
         rows.push(
             measure(heading(id, title, "writes/s", threads), vec![writes], options.rounds, runs)
-                .await,
+                .await?,
         );
     }
     Ok(rows)

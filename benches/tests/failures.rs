@@ -1,0 +1,42 @@
+//! Failed runs of `bench full` and `bench quick`, with real nodes. They must record nothing.
+
+#![cfg(target_os = "linux")]
+#![allow(clippy::unwrap_used)]
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::process::Command;
+
+/// Runs the benchmarks with a peer whose program exits at once. Checks that they fail and write no
+/// file, and returns their error output.
+fn fail(arguments: &[&str], peer: &str) -> String {
+    let (programs, out) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let script = programs.path().join(peer);
+    fs::write(&script, format!("#!/bin/sh\necho {peer} is broken\nexit 1\n")).unwrap();
+    fs::set_permissions(&script, fs::Permissions::from_mode(0o755)).unwrap();
+    let path = format!("{}:{}", programs.path().display(), std::env::var("PATH").unwrap());
+
+    let output = Command::new(env!("CARGO_BIN_EXE_bench"))
+        .args(arguments)
+        .args(["--out", ".", "--json", "results.json"])
+        .current_dir(out.path())
+        .envs([("BENCH_PROFILES", "50"), ("BENCH_SECONDS", "0.05"), ("BENCH_ROUNDS", "1")])
+        .env("PATH", path)
+        .output()
+        .unwrap();
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
+    assert_eq!(fs::read_dir(out.path()).unwrap().count(), 0, "{output:?}");
+    String::from_utf8(output.stderr).unwrap()
+}
+
+#[test]
+fn a_broken_peer_ends_the_full_run() {
+    let errors = fail(&["full"], "redis-server");
+    assert!(errors.contains("redis-server is broken"), "{errors}");
+}
+
+#[test]
+fn a_broken_cluster_ends_the_quick_run() {
+    let errors = fail(&["quick"], "etcd");
+    assert!(errors.contains("etcd is broken"), "{errors}");
+}
