@@ -40,3 +40,9 @@ fn a_broken_cluster_ends_the_quick_run() {
     let errors = fail(&["quick"], "etcd");
     assert!(errors.contains("etcd is broken"), "{errors}");
 }
+
+#[test]
+fn earlier_results_are_read_before_the_run_can_replace_them() {
+    let errors = fail(&["full", "--before", "results.json"], "redis-server");
+    assert!(errors.starts_with("bench: cannot read results.json"), "{errors}");
+}

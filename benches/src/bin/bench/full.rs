@@ -36,6 +36,8 @@ impl Known {
 }
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
+    // The results of this run can replace the same file.
+    let before = earlier_results(options)?;
     let begun = Instant::now();
     let dir = tempfile::tempdir().map_err(|error| error.to_string())?;
     let mut known = Known { versions: machine::versions(), ..Known::default() };
@@ -62,7 +64,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         rows,
     };
     write_json(&options.json, &results)?;
-    render(options, &results)
+    render(options, &results, before.as_ref())
 }
 
 /// Results of a single node.
@@ -148,16 +150,19 @@ fn settings() -> Vec<(String, String)> {
 
 /// Writes the report again, from the results of an earlier run.
 pub(crate) fn render_again(options: &Options) -> Result<(), String> {
-    render(options, &read_json(&options.json)?)
+    render(options, &read_json(&options.json)?, earlier_results(options)?.as_ref())
 }
 
-fn render(options: &Options, results: &Results) -> Result<(), String> {
-    let before = options.before.as_deref().map(read_json).transpose()?;
+fn earlier_results(options: &Options) -> Result<Option<Results>, String> {
+    options.before.as_deref().map(read_json).transpose()
+}
+
+fn render(options: &Options, results: &Results, before: Option<&Results>) -> Result<(), String> {
     let failed =
         |path: &Path, error: std::io::Error| format!("cannot write {}: {error}", path.display());
     std::fs::create_dir_all(&options.pictures).map_err(|error| failed(&options.pictures, error))?;
     let pictures = pictures::draw(&options.pictures, results)?;
-    let text = markdown::report(results, before.as_ref(), &pictures);
+    let text = markdown::report(results, before, &pictures);
     std::fs::write(&options.report, text).map_err(|error| failed(&options.report, error))?;
     println!("wrote {} and {} pictures", options.report.display(), pictures.len());
     Ok(())
