@@ -7,6 +7,9 @@ use acquaint_testing::{binary, repository};
 
 use crate::options::Options;
 
+/// The name of the measured program among the versions.
+pub(crate) const PROGRAM: &str = "acquaint";
+
 /// The first line of a program's output, or `unknown`.
 fn first_line(program: &str, arguments: &[&str]) -> String {
     let output = Command::new(program).args(arguments).current_dir(repository()).output();
@@ -41,7 +44,7 @@ pub(crate) fn date() -> String {
 pub(crate) fn versions() -> Vec<(String, String)> {
     let node = binary().display().to_string();
     vec![
-        ("acquaint".to_owned(), first_line(&node, &["--version"])),
+        (PROGRAM.to_owned(), first_line(&node, &["--version"])),
         ("rustc".to_owned(), first_line("rustc", &["--version"])),
     ]
 }

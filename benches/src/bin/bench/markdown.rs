@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use crate::machine::PROGRAM;
 use crate::peers::{ETCD_PUT, POSTGRES_LOOKUP, POSTGRES_MERGE};
 use crate::pictures::Picture;
 use crate::prose;
@@ -75,12 +76,19 @@ fn size(results: &Results) -> String {
 
 /// A warning that names the conditions in which two runs differ. None if they are equal.
 fn unequal_conditions(now: &Results, then: &Results) -> Option<String> {
-    // The reported memory of equal machines differs slightly, so it is not compared.
     let machine = |run: &Results| {
         (run.machine.processor.clone(), run.machine.cores, run.machine.kernel.clone())
     };
+    // The reported memory of equal machines differs slightly.
+    let memory_gib = |run: &Results| run.machine.memory_bytes.div_ceil(1 << 30);
+    let other_versions = |run: &Results| -> Vec<(String, String)> {
+        run.versions.iter().filter(|(name, _)| name != PROGRAM).cloned().collect()
+    };
     let conditions = [
         ("machine", machine(now) == machine(then)),
+        ("memory", memory_gib(now) == memory_gib(then)),
+        ("disk", now.disk == then.disk),
+        ("versions of compiler or peers", other_versions(now) == other_versions(then)),
         ("settings", now.settings == then.settings),
         ("number of profiles", now.profiles == then.profiles),
         ("number of rounds", now.rounds == then.rounds),
@@ -286,6 +294,14 @@ mod tests {
         };
         assert_eq!(warning(|run| run.commit.clear()), None);
         assert_eq!(warning(|run| run.machine.cores += 1).unwrap(), "machine.");
+        assert_eq!(warning(|run| run.machine.memory_bytes -= 4_096), None);
+        assert_eq!(warning(|run| run.machine.memory_bytes *= 2).unwrap(), "memory.");
+        assert_eq!(warning(|run| run.disk.clear()).unwrap(), "disk.");
+        assert_eq!(warning(|run| run.versions[0].1.clear()), None);
+        assert_eq!(
+            warning(|run| run.versions[2].1.clear()).unwrap(),
+            "versions of compiler or peers."
+        );
         assert_eq!(warning(|run| run.settings.clear()).unwrap(), "settings.");
         assert_eq!(warning(|run| run.profiles += 1).unwrap(), "number of profiles.");
         assert_eq!(warning(|run| run.rounds += 1).unwrap(), "number of rounds.");
