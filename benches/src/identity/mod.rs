@@ -19,7 +19,5 @@ mod resolve;
 mod sample;
 mod stream;
 
-pub use resolve::{
-    COMMAND_MESSAGES, Resolved, Shares, Strands, finish, resolve, resolve_identifiers, shares,
-};
+pub use resolve::{COMMAND_MESSAGES, Resolved, Shares, Strands, finish, resolve, shares};
 pub use stream::{Message, Stream, evidence, identifier};

@@ -58,14 +58,12 @@ pub struct Resolved {
     pub rows: usize,
     /// The total time of all commands.
     pub took: Duration,
-    /// The floor: the time to look up the same rows and to insert each into a hash map, in random
-    /// order.
-    pub floor: Duration,
     /// The time of each command of [`COMMAND_MESSAGES`] messages.
     pub commands: Latencies,
     /// Resident memory per identifier, where the system reports it: rows, and the evidence of every
     /// strand.
     pub bytes_per_identifier: Option<usize>,
+    memory: Memory,
 }
 
 impl Resolved {
@@ -74,24 +72,23 @@ impl Resolved {
         self.messages as f64 / self.took.as_secs_f64()
     }
 
-    /// The rate if every message cost only its share of the floor.
-    pub fn floor_messages_per_second(&self) -> f64 {
-        self.messages as f64 / self.floor.as_secs_f64()
-    }
-
-    /// The measured rate as a share of the floor's rate.
-    pub fn share_of_floor(&self) -> f64 {
-        self.floor.as_secs_f64() / self.took.as_secs_f64()
+    /// Measures the floor of these rows, and returns the rate as a share of it. The floor looks up
+    /// each row and inserts it into a hash map, in random order.
+    pub fn measure_share_of_floor(&self) -> f64 {
+        floor(&self.memory).as_secs_f64() / self.took.as_secs_f64()
     }
 }
 
-/// Resolves as many replicas of the stream as are needed for at least so many identifiers.
-pub fn resolve_identifiers(stream: &Stream, identifiers: usize, rules: &Rules) -> Resolved {
-    resolve(stream, identifiers.div_ceil(stream.identifiers), rules)
-}
-
-/// Resolves the messages of so many replicas of the stream, command by command.
-pub fn resolve(stream: &Stream, replicas: usize, rules: &Rules) -> Resolved {
+/// Resolves replicas of the stream with at least so many identifiers, command by command.
+///
+/// `before_command` receives the messages of each command, outside the timing.
+pub fn resolve(
+    stream: &Stream,
+    identifiers: usize,
+    rules: &Rules,
+    mut before_command: impl FnMut(&[Message]),
+) -> Resolved {
+    let replicas = identifiers.div_ceil(stream.identifiers);
     let resident_before = resident();
     let (mut memory, mut strands) = (Memory::default(), Strands::default());
     let (mut messages, mut states, mut commands) = (0, 0, Vec::new());
@@ -99,6 +96,7 @@ pub fn resolve(stream: &Stream, replicas: usize, rules: &Rules) -> Resolved {
         // The creation of messages is not measured.
         let added = stream.messages(replicas, start..start + COMMAND_MESSAGES, rules);
         messages += added.len();
+        before_command(&added);
         let begun = Instant::now();
         let (changed, _) = strands.add(added);
         states += changed.len();
@@ -115,9 +113,9 @@ pub fn resolve(stream: &Stream, replicas: usize, rules: &Rules) -> Resolved {
         states,
         rows: memory.rows().count(),
         took: commands.iter().sum(),
-        floor: floor(&memory),
         commands: Latencies::from_iter(commands),
         bytes_per_identifier: grown.map(|bytes| bytes / identifiers),
+        memory,
     }
 }
 

@@ -78,6 +78,11 @@ impl Stream {
 }
 
 impl Message {
+    /// The canonical values of its identifiers.
+    pub fn identifiers(&self) -> impl Iterator<Item = &str> {
+        self.silent.identifiers.iter().map(|one| one.canonical.as_str())
+    }
+
     fn of(message: sample::Message) -> Self {
         let evidence = message.evidence;
         let contribution = Contribution {

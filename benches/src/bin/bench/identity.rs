@@ -1,17 +1,41 @@
-//! The identity engine in memory, beside a hash map with the same rows.
+//! The identity engine in memory, beside a hash map that counts the same identifiers.
+//!
+//! The two alternate with each command, so that a brief change of the machine's speed affects both.
+//! The work of the hash map does not depend on the rows of the engine (decision 0060).
 
 use std::cell::Cell;
+use std::collections::HashMap;
+use std::hint::black_box;
+use std::time::{Duration, Instant};
 
 use acquaint_bench::LatencySummary;
-use acquaint_benches::identity::{Stream, resolve_identifiers};
+use acquaint_benches::identity::{Message, Stream, resolve};
 
 use crate::contender::{Contender, Heading, Runs, Sample, measure};
 use crate::options::Options;
 use crate::results::{Part, Row};
 
-pub(crate) const HASH_MAP: &str = "hash map of the same rows";
+pub(crate) const HASH_MAP: &str = "hash map of identifiers";
 const ENGINE: &str = "identity engine";
 const OTHER_PROGRAM: &str = "cannot measure the engine of another program: unset ACQUAINT_TEST_BIN";
+
+/// The floor: the number of messages with each identifier, and the time to count them.
+#[derive(Default)]
+struct Floor {
+    counts: HashMap<String, u64>,
+    took: Duration,
+}
+
+impl Floor {
+    fn count(&mut self, messages: &[Message]) {
+        let begun = Instant::now();
+        for identifier in messages.iter().flat_map(Message::identifiers) {
+            *self.counts.entry(identifier.to_owned()).or_default() += 1;
+        }
+        black_box(&self.counts);
+        self.took += begun.elapsed();
+    }
+}
 
 /// Resolves messages on one thread, without log, store and network.
 ///
@@ -19,17 +43,18 @@ const OTHER_PROGRAM: &str = "cannot measure the engine of another program: unset
 pub(crate) async fn row(options: &Options, runs: &mut Runs) -> Result<Row, String> {
     let stream = Stream::load();
     let rules = Stream::rules();
-    let floor = Cell::new(0.0);
+    let floor_rate = Cell::new(0.0);
     let sample = |per_second: f64, latency| Sample { per_second, errors: Vec::new(), latency };
     let engine = Contender::new(ENGINE, |_| {
-        let resolved = resolve_identifiers(&stream, options.identifiers, &rules);
-        floor.set(resolved.floor_messages_per_second());
+        let mut floor = Floor::default();
+        let resolved = resolve(&stream, options.identifiers, &rules, |added| floor.count(added));
+        floor_rate.set(resolved.messages as f64 / floor.took.as_secs_f64());
         let latency = LatencySummary::from(&resolved.commands);
         let measured = sample(resolved.messages_per_second(), latency);
         async move { Ok(measured) }
     });
     let map = Contender::new(HASH_MAP, |_| {
-        let measured = sample(floor.get(), LatencySummary::default());
+        let measured = sample(floor_rate.get(), LatencySummary::default());
         async move { Ok(measured) }
     });
     let title = format!(
@@ -63,6 +88,16 @@ mod tests {
         let options = Options { has_other_program, identifiers: 1, rounds: 1, ..usual };
         let row = row(&options, &mut Runs::new()).await.unwrap();
         Ratio { name: "identity", other: HASH_MAP, row }.value()
+    }
+
+    #[test]
+    fn the_floor_counts_the_identifiers_of_all_resolved_messages() {
+        let (stream, rules, mut floor) = (Stream::load(), Stream::rules(), Floor::default());
+        let resolved = resolve(&stream, 1, &rules, |added| floor.count(added));
+        let messages = stream.messages(1, 0..resolved.messages, &rules);
+        let expected = messages.iter().flat_map(Message::identifiers).count();
+        assert!(expected > resolved.messages);
+        assert_eq!(floor.counts.values().sum::<u64>(), expected as u64);
     }
 
     #[tokio::test]

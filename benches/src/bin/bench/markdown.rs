@@ -29,11 +29,7 @@ const RATIOS: [(&str, &str, &str); 8] = [
     ),
     ("ingest-known-one-client", "fdatasync", "one client, one message at a time / fdatasync"),
     ("cluster-ingest-known-1", ETCD_PUT, "three nodes, single messages / etcd put"),
-    (
-        "identity-resolve",
-        crate::identity::HASH_MAP,
-        "identity in memory / hash map of the same rows",
-    ),
+    ("identity-resolve", crate::identity::HASH_MAP, "identity in memory / hash map of identifiers"),
 ];
 
 /// The whole report.

@@ -37,7 +37,7 @@ pub(crate) const READING: &str = "
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |
 | three nodes / etcd put | single messages with identity beside bare puts of 400 bytes; both on a majority of three disks, which here is one disk | six processes on the same cores; one disk syncs for all |
-| identity / hash map | the resolver in memory beside a hash map that takes the same rows once | size of the processor's caches; an engine that writes more rows also slows its floor |
+| identity / hash map | the resolver in memory beside a hash map that counts the identifiers of the same messages; they alternate every 1,000 messages | size of the processor's caches, which both share |
 
 Bytes of a message are those of the workload, not of a customer's real messages. A small population fits into caches; the row with a cache of
 8 MiB reads through the file system's cache, which is warm.

@@ -52,7 +52,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     }
     let row = Cluster::start(dir.path(), options).await?.singles(&mut runs).await?;
     push("three nodes, single messages", ETCD_PUT, row);
-    push("identity", identity::HASH_MAP, identity::row(options, &mut runs).await?);
+    push("identity in memory", identity::HASH_MAP, identity::row(options, &mut runs).await?);
     print(&ratios);
     history::append(&options.history, &Entry::new(options, &ratios))?;
     println!("appended to {} after {:.0?}", options.history.display(), begun.elapsed());

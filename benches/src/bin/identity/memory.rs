@@ -1,6 +1,6 @@
 //! The report of resolution in memory, for growing numbers of identifiers.
 
-use acquaint_benches::identity::{COMMAND_MESSAGES, Resolved, Stream, resolve_identifiers, shares};
+use acquaint_benches::identity::{COMMAND_MESSAGES, Resolved, Stream, resolve, shares};
 use acquaint_identity::Rules;
 
 /// Measures from the smallest to the largest number of identifiers, in steps of a factor of ten.
@@ -21,7 +21,7 @@ pub(crate) fn bench(stream: &Stream, smallest: usize, largest: usize, rules: &Ru
     );
     let mut wanted = smallest;
     while wanted <= largest {
-        print(&resolve_identifiers(stream, wanted, rules));
+        print(&resolve(stream, wanted, rules, |_| {}));
         wanted *= 10;
     }
 }
@@ -35,7 +35,7 @@ fn print(resolved: &Resolved) {
         resolved.states,
         resolved.rows,
         resolved.messages_per_second(),
-        resolved.share_of_floor(),
+        resolved.measure_share_of_floor(),
         bytes.map_or("unknown".to_owned(), |bytes| bytes.to_string()),
         resolved.commands,
     );
