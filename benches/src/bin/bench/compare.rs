@@ -181,9 +181,7 @@ fn print_line(name: &str, figure: &str, rounds: &[[Quotient; 2]]) {
 /// The report of a load. A failed operation is an error, because it would make a program look fast.
 fn complete(result: Result<Report, BenchError>) -> Result<Report, String> {
     let report = result.map_err(reason)?;
-    if report.failed() > 0 {
-        return Err(format!("operations failed: {}", Sample::from(report).errors.join(", ")));
-    }
+    Sample::from(report.clone()).without_errors()?;
     Ok(report)
 }
 

@@ -25,7 +25,7 @@ pub(crate) struct Sample {
 
 impl Sample {
     /// The sample, or an error if any of its operations failed.
-    fn without_errors(self) -> Result<Self, String> {
+    pub(crate) fn without_errors(self) -> Result<Self, String> {
         if !self.errors.is_empty() {
             return Err(format!("operations failed: {}", self.errors.join(", ")));
         }
@@ -314,15 +314,22 @@ mod tests {
     #[tokio::test]
     async fn disturbed_rounds_are_repeated() {
         let cases = [
-            (vec![None; 2], [None; 2]),
-            (vec![Some(0.3), Some(0.0), Some(0.05)], [Some(0.0), Some(0.05)]),
-            (vec![Some(0.4), Some(0.1), Some(0.3), Some(0.2)], [Some(0.1), Some(0.2)]),
+            (vec![None; 2], [0.0, 1.0]),
+            (vec![Some(0.3), Some(0.0), Some(0.05)], [1.0, 2.0]),
+            (vec![Some(0.4), Some(0.1), Some(0.3), Some(0.2)], [1.0, 3.0]),
         ];
-        for (mut steals, expected) in cases {
-            let next = async || Ok(Round { samples: Vec::new(), steal: steals.remove(0) });
-            let chosen = least_disturbed(2, next).await.unwrap();
+        for (steals, rates) in cases {
+            // The rate of a round is its number.
+            let mut rounds = steals.iter().zip(0..).map(|(&steal, number)| Round {
+                samples: vec![Some(sample(f64::from(number)))],
+                steal,
+            });
+            let chosen = least_disturbed(2, async || Ok(rounds.next().unwrap())).await.unwrap();
+            assert!(rounds.next().is_none());
+            let expected = rates.map(|number| steals[number as usize]);
             assert_eq!(chosen.iter().map(|round| round.steal).collect::<Vec<_>>(), expected);
-            assert_eq!(steals, []);
+            let samples = chosen.into_iter().flat_map(|round| round.samples).flatten();
+            assert_eq!(samples.map(|one| one.per_second).collect::<Vec<_>>(), rates);
         }
     }
 }
