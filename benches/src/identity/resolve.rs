@@ -54,8 +54,6 @@ pub struct Resolved {
     pub messages: usize,
     /// Changed pieces of evidence that reached the resolver.
     pub states: usize,
-    /// Rows at the end.
-    pub rows: usize,
     /// The total time of all commands.
     pub took: Duration,
     /// The time of each command of [`COMMAND_MESSAGES`] messages.
@@ -67,6 +65,11 @@ pub struct Resolved {
 }
 
 impl Resolved {
+    /// The number of rows at the end.
+    pub fn rows(&self) -> usize {
+        self.memory.rows().count()
+    }
+
     /// Messages resolved per second.
     pub fn messages_per_second(&self) -> f64 {
         self.messages as f64 / self.took.as_secs_f64()
@@ -111,7 +114,6 @@ pub fn resolve(
         identifiers,
         messages,
         states,
-        rows: memory.rows().count(),
         took: commands.iter().sum(),
         commands: Latencies::from_iter(commands),
         bytes_per_identifier: grown.map(|bytes| bytes / identifiers),

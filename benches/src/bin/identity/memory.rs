@@ -33,7 +33,7 @@ fn print(resolved: &Resolved) {
         resolved.identifiers,
         resolved.messages,
         resolved.states,
-        resolved.rows,
+        resolved.rows(),
         resolved.messages_per_second(),
         resolved.measure_share_of_floor(),
         bytes.map_or("unknown".to_owned(), |bytes| bytes.to_string()),
