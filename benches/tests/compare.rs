@@ -7,10 +7,9 @@
 #![allow(clippy::unwrap_used)]
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Output};
 
-use acquaint_testing::binary;
+use acquaint_testing::{binary, write_script};
 
 const DELAY_MS: f64 = 50.0;
 
@@ -29,8 +28,7 @@ fn the_earlier_program_runs_on_one_side_and_has_the_first_column() {
         starts.display(),
         binary().display()
     );
-    fs::write(&script, text).unwrap();
-    fs::set_permissions(&script, fs::Permissions::from_mode(0o755)).unwrap();
+    write_script(&script, &text);
 
     let output = compare(&["--before", script.to_str().unwrap()], "hot");
     assert!(output.status.success(), "{output:?}");

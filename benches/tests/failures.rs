@@ -4,16 +4,16 @@
 #![allow(clippy::unwrap_used)]
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
+
+use acquaint_testing::write_script;
 
 /// Runs the benchmarks with a peer whose program exits at once. Checks that they fail and write no
 /// file, and returns their error output.
 fn fail(arguments: &[&str], peer: &str) -> String {
     let (programs, out) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let script = programs.path().join(peer);
-    fs::write(&script, format!("#!/bin/sh\necho {peer} is broken\nexit 1\n")).unwrap();
-    fs::set_permissions(&script, fs::Permissions::from_mode(0o755)).unwrap();
+    write_script(&script, &format!("#!/bin/sh\necho {peer} is broken\nexit 1\n"));
     let path = format!("{}:{}", programs.path().display(), std::env::var("PATH").unwrap());
 
     let output = Command::new(env!("CARGO_BIN_EXE_bench"))

@@ -5,11 +5,10 @@
 
 #![allow(clippy::unwrap_used)]
 
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use acquaint_testing::repository;
+use acquaint_testing::{repository, write_script};
 
 /// Writes three object files in three seconds, then the library.
 const CARGO: &str = r#"#!/bin/sh
@@ -27,12 +26,7 @@ fn prepare(folder: &Path) {
     for file in ["deploy/rocksdb.sh", "Cargo.lock"] {
         std::fs::copy(repository().join(file), folder.join(file)).unwrap();
     }
-    write_program(&folder.join("cargo"), CARGO);
-}
-
-fn write_program(path: &Path, text: &str) {
-    std::fs::write(path, text).unwrap();
-    std::fs::set_permissions(path, PermissionsExt::from_mode(0o755)).unwrap();
+    write_script(&folder.join("cargo"), CARGO);
 }
 
 fn script(folder: &Path) -> Command {
@@ -58,7 +52,7 @@ fn a_build_of_conda_forge_needs_no_compiler() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     prepare(folder);
-    write_program(&folder.join("micromamba"), MICROMAMBA);
+    write_script(&folder.join("micromamba"), MICROMAMBA);
     let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
     let config = |choice: &str| {
         let mut script = script(folder);
