@@ -29,7 +29,7 @@ git archive "$commit" | tar -x -C "$folder/source"
 # The build links the RocksDB that `make tools` has compiled.
 [ "$(rocksdb_version Cargo.lock)" = "$(rocksdb_version "$folder/source/Cargo.lock")" ] ||
     fail "it needs another version of RocksDB; choose a later commit in $0"
-cargo build --release --locked --bin acquaint \
+"${CARGO:-cargo}" build --release --locked --bin acquaint \
     --manifest-path "$folder/source/Cargo.toml" --target-dir "$folder"
 
 cat >"$folder/acquaint" <<'END'
