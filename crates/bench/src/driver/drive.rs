@@ -4,12 +4,13 @@
 //!   after the intended start. Work in [`Session::prepare`] is no part of either.
 //! - At full speed latency equals service time.
 //! - In waves, all connections prepare a number of operations first and then time them together,
-//!   so that nothing but the timed operations runs during the timed phase.
+//!   so that nothing but the timed operations runs during the timed phase. This phase lasts for all
+//!   connections until the last one has its last answer (decision 0061).
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::sync::Barrier;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -59,11 +60,8 @@ where
             return Err(BenchError::Setting(text));
         }
     };
-    let together = Arc::new(Together {
-        barrier: Barrier::new(connections.len()),
-        over: AtomicBool::new(false),
-    });
     let count = connections.len();
+    let phase = Arc::new(Phase { start: TimedBarrier::new(count), end: TimedBarrier::new(count) });
     let begun = Instant::now();
     let mut tasks = JoinSet::new();
     for (index, (session, source)) in connections.into_iter().enumerate() {
@@ -76,12 +74,12 @@ where
             busy: Duration::ZERO,
             last: begun + plan.warm_up,
         };
-        let (together, wave) = (Arc::clone(&together), plan.wave);
+        let (phase, wave) = (Arc::clone(&phase), plan.wave);
         tasks.spawn(async move {
             match asked {
                 Some(rate) => connection.at_rate(index, Schedule::new(rate, count), begun).await,
                 None if wave == 0 => connection.at_full_speed().await,
-                None => connection.in_waves(wave, &together).await,
+                None => connection.in_waves(wave, &phase).await,
             }
         });
     }
@@ -98,7 +96,7 @@ where
     measured.took = match asked {
         Some(_) => last - (begun + plan.warm_up),
         // The rates of the connections added up: an operation that was under way at the end of the
-        // warm-up, or a connection that waits for the others of its wave, takes no time.
+        // warm-up takes no time. In waves, all connections have the same time.
         None if per_second > 0.0 => {
             Duration::from_secs_f64(measured.operations as f64 / per_second)
         }
@@ -107,10 +105,33 @@ where
     Ok(measured)
 }
 
-/// State of all connections of a load in waves.
-struct Together {
+/// The timed phase of each wave.
+struct Phase {
+    start: TimedBarrier,
+    end: TimedBarrier,
+}
+
+/// A barrier that reports the same time to all connections.
+struct TimedBarrier {
     barrier: Barrier,
-    over: AtomicBool,
+    last_arrival: Mutex<Instant>,
+}
+
+impl TimedBarrier {
+    fn new(connections: usize) -> Self {
+        Self { barrier: Barrier::new(connections), last_arrival: Mutex::new(Instant::now()) }
+    }
+
+    /// Waits for all connections, and returns the time of the last arrival. Between two calls, all
+    /// must pass another barrier, so that none replaces the time before the others have read it.
+    async fn wait(&self) -> Instant {
+        {
+            let mut last_arrival = self.last_arrival.lock();
+            *last_arrival = Instant::now();
+        }
+        self.barrier.wait().await;
+        *self.last_arrival.lock()
+    }
 }
 
 /// The result of one connection.
@@ -127,7 +148,7 @@ struct Connection<S, F> {
     from: Instant,
     end: Instant,
     part: Measured,
-    /// At full speed: time of measured operations, in waves without their preparation.
+    /// At full speed: the time of the measured operations, or of the measured phases of waves.
     busy: Duration,
     /// The last measured answer.
     last: Instant,
@@ -188,7 +209,7 @@ where
         }
     }
 
-    async fn in_waves(mut self, size: usize, together: &Together) -> Done {
+    async fn in_waves(mut self, size: usize, phase: &Phase) -> Done {
         loop {
             let mut wave = Vec::with_capacity(size);
             for _ in 0..size {
@@ -197,23 +218,17 @@ where
                     wave.push(work);
                 }
             }
-            together.barrier.wait().await;
-            let begun = Instant::now();
+            let begun = phase.start.wait().await;
             let counts = begun >= self.from;
             for work in &wave {
                 self.timed(work, Duration::ZERO, counts).await;
             }
+            let ended = phase.end.wait().await;
             if counts {
-                self.busy += begun.elapsed();
+                self.busy += ended - begun;
             }
-            // One connection decides for all, so that all do the same number of waves, and one
-            // after the warm-up at least.
-            let is_leader = together.barrier.wait().await.is_leader();
-            if is_leader && counts && Instant::now() >= self.end {
-                together.over.store(true, Ordering::SeqCst);
-            }
-            together.barrier.wait().await;
-            if together.over.load(Ordering::SeqCst) {
+            // All connections have the same times, so all end after the same wave.
+            if counts && ended >= self.end {
                 return self.done();
             }
         }
@@ -260,6 +275,8 @@ where
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+
+    use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
     use super::*;
 
@@ -401,6 +418,43 @@ mod tests {
         // Four connections, each with one operation in two milliseconds of timed time.
         let rate = measured.per_second();
         assert!((1_300.0..=2_100.0).contains(&rate), "{rate}");
+    }
+
+    /// A connection to a server that answers one operation in a millisecond, and serves one
+    /// connection for `burst` operations in a row.
+    struct Queued {
+        server: Arc<Semaphore>,
+        turn: Option<OwnedSemaphorePermit>,
+        burst: u64,
+        number: u64,
+    }
+
+    impl Session for Queued {
+        type Operation = ();
+
+        async fn call(&mut self, (): &()) -> Result<(), BenchError> {
+            let turn = match self.turn.take() {
+                Some(turn) => turn,
+                None => Arc::clone(&self.server).acquire_owned().await.unwrap(),
+            };
+            tokio::time::sleep(Duration::from_millis(1)).await;
+            self.number += 1;
+            self.turn = (!self.number.is_multiple_of(self.burst)).then_some(turn);
+            Ok(())
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_rate_is_that_of_the_server_in_any_order_of_service() {
+        for (wave, burst) in [(0, 1), (0, 8), (8, 8), (8, 4), (8, 1), (1, 1)] {
+            let server = Arc::new(Semaphore::new(1));
+            let session = || Queued { server: Arc::clone(&server), turn: None, burst, number: 0 };
+            let connections = (0..4).map(|_| (session(), || Work::one(()))).collect();
+            let warm_up = Duration::from_millis(100);
+            let plan = Plan { wave, warm_up, ..plan(Pace::Full, Duration::from_secs(2)) };
+            let rate = drive(connections, &plan).await.unwrap().per_second();
+            assert!((rate - 1_000.0).abs() < 20.0, "{rate} in waves of {wave}, bursts of {burst}");
+        }
     }
 
     #[tokio::test]

@@ -24,7 +24,7 @@ pub struct Measured {
     pub missed: u64,
     /// Operations a second that were asked for.
     pub asked: Option<f64>,
-    /// From the end of the warm-up until the last answer.
+    /// The measured time: after the warm-up, and in waves without their preparation.
     pub took: Duration,
     /// From the intended start until the answer. At full speed it equals the service time.
     pub latency: Latencies,
