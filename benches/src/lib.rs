@@ -5,6 +5,7 @@
 //! - Reports begin with rows, bytes and cache sizes, because all results depend on them.
 //! - Results are medians of several rounds, with their spread.
 //! - Node, floor and peers have the same driver and client, from `acquaint-bench`.
+//! - Client, floors and engines have the allocator of the node.
 
 mod floor;
 pub mod identity;
@@ -12,6 +13,9 @@ pub mod nodes;
 pub mod peers;
 
 pub use floor::{FloorServer, floor_server_if_asked, sync_rate};
+// Linking jemalloc replaces `malloc` in every program with this library. A `#[global_allocator]`
+// here would conflict with the one that counts allocations in `make bench-memory`.
+use tikv_jemallocator as _;
 
 /// A number from an environment variable, or the default.
 pub fn setting(name: &str, default: usize) -> usize {

@@ -142,6 +142,7 @@ fn settings() -> Vec<(String, String)> {
     };
     vec![
         of("node", &node),
+        of("load generator and floors", &[("allocator", "jemalloc")]),
         of("PostgreSQL", Postgres::SETTINGS),
         of("Redis", Redis::SETTINGS),
         of("etcd", Etcd::SETTINGS),
