@@ -244,7 +244,8 @@ impl From<Measured> for Sample {
     }
 }
 
-/// Two measurements of equal length, combined: all items in the total time.
+/// Two measurements of equal length, combined: all items in the total time. The latency is that of
+/// the second.
 pub(crate) fn together(first: Sample, second: Sample) -> Sample {
     let parts = [first.per_second, second.per_second];
     Sample {

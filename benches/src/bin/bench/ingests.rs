@@ -121,7 +121,7 @@ impl Ingests<'_> {
         let heading = Heading {
             id: "ingest-new-and-known-100",
             part: Part::Ingest,
-            title: "new and known people in turn, batches of 100",
+            title: "new and known people in turn, batches of 100 (latency: of known people)",
             unit: "messages/s",
             connections: connections_of(BATCH),
         };
