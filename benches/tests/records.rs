@@ -7,7 +7,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use acquaint_testing::{repository, skip};
+use acquaint_testing::{assert_same_bytes, repository, skip};
 use serde_json::{Value, json};
 
 const LOOKUP_DELAY: &str = "ACQUAINT_TEST_LOOKUP_DELAY_MS";
@@ -41,8 +41,7 @@ fn a_quick_run_records_six_ratios_and_shows_delayed_lookups() {
     let entry = read_json(&out.join("history.ndjson"));
     let switch = json!([LOOKUP_DELAY, DELAY_MS.to_string()]);
     assert!(entry["switches"].as_array().unwrap().contains(&switch), "{entry}");
-    // The margin is for requests that cross an end of the measured time.
-    let rate_max = 1.1 * CONNECTIONS * 1_000.0 / DELAY_MS;
+    let rate_max = CONNECTIONS * 1_000.0 / DELAY_MS;
     for name in ["hot lookup", "mid-conversation lookup"] {
         assert!(entry["rates"][name][0].as_f64().unwrap() <= rate_max, "{entry}");
     }
@@ -64,6 +63,6 @@ fn the_published_report_has_the_recorded_results() {
     let output = command.output().unwrap();
     assert!(output.status.success(), "{output:?}");
 
-    let read = |folder: &Path| fs::read_to_string(folder.join("benchmarks.md")).unwrap();
-    assert_eq!(read(out.path()), read(&repository().join("docs")));
+    let read = |folder: &Path| fs::read(folder.join("benchmarks.md")).unwrap();
+    assert_same_bytes(&read(out.path()), &read(&repository().join("docs")), "docs/benchmarks.md");
 }
