@@ -244,17 +244,6 @@ impl From<Measured> for Sample {
     }
 }
 
-/// Two measurements of equal length, combined: all items in the total time. The latency is that of
-/// the second.
-pub(crate) fn together(first: Sample, second: Sample) -> Sample {
-    let parts = [first.per_second, second.per_second];
-    Sample {
-        per_second: parts.iter().sum::<f64>() / 2.0,
-        errors: [first.errors, second.errors].concat(),
-        latency: second.latency,
-    }
-}
-
 pub(crate) fn reason(error: BenchError) -> String {
     error.to_string()
 }

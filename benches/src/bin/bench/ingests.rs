@@ -1,13 +1,13 @@
 //! Results of ingest, each beside the same work in PostgreSQL, and of mixed load.
 
-use acquaint_bench::{Kind, Pace, Settings, Workload, run};
+use acquaint_bench::{Kind, Pace, Settings, Workload};
 use acquaint_benches::peers::Postgres;
 
-use crate::contender::{Contender, Heading, Runs, Sample, measure, reason, together};
+use crate::contender::{Heading, Runs, measure};
 use crate::lookups::settings;
-use crate::node::{Node, indexed};
+use crate::node::Node;
 use crate::options::Options;
-use crate::peers::{POSTGRES_MERGE, Peer, Write, postgres_writes, write_once};
+use crate::peers::{Peer, Write, postgres_writes};
 use crate::results::{Part, Row};
 use crate::store::fdatasync;
 
@@ -38,6 +38,7 @@ fn connections_of(batch: usize) -> usize {
 fn people(workload: Workload) -> &'static str {
     match workload {
         Workload::IngestNew => "new people",
+        Workload::IngestNewAndKnown => "new and known people in turn",
         Workload::IngestMerge => "every third message joins two profiles",
         Workload::IngestOmnichannel => "eight channels",
         Workload::IngestSameDay => "known people on the same day",
@@ -50,16 +51,6 @@ impl Ingests<'_> {
         Settings { batch, ..settings(self.options, workload, connections_of(batch)) }
     }
 
-    fn kind(&self, workload: Workload) -> Kind {
-        match workload {
-            Workload::IngestNew => Kind::New,
-            Workload::IngestMerge => Kind::Merge,
-            Workload::IngestOmnichannel => Kind::Omnichannel,
-            Workload::IngestSameDay => Kind::SameDay(self.options.profiles),
-            _ => Kind::Known(self.options.profiles),
-        }
-    }
-
     /// One kind of messages in batches of one size.
     pub(crate) async fn row(
         &self,
@@ -67,12 +58,16 @@ impl Ingests<'_> {
         batch: usize,
         runs: &mut Runs,
     ) -> Result<Row, String> {
-        let (kind, connections) = (self.kind(workload), connections_of(batch));
+        let (kind, connections) =
+            (Kind::of(workload, self.options.profiles), connections_of(batch));
         let peer =
             |write| postgres_writes(self.postgres, self.options, write, kind, batch, connections);
         let mut contenders =
             vec![self.node.runs(self.settings(workload, batch)), peer(Write::Merge)];
-        let is_simple = matches!(workload, Workload::IngestNew | Workload::IngestKnown);
+        let is_simple = matches!(
+            workload,
+            Workload::IngestNew | Workload::IngestKnown | Workload::IngestNewAndKnown
+        );
         if is_simple && matches!(batch, 1 | 100) {
             contenders.push(peer(Write::Insert));
         }
@@ -86,52 +81,10 @@ impl Ingests<'_> {
         measure(heading, contenders, self.options.rounds, runs).await
     }
 
-    /// Batches of 100 messages: half of the time for new customers, half for known ones.
-    pub(crate) async fn new_and_known(&self, runs: &mut Runs) -> Result<Row, String> {
-        const BATCH: usize = 100;
-        let half = Options { time: self.options.time.mul_f64(0.5), ..self.options.clone() };
-        let half = &half;
-        let kinds = [Workload::IngestNew, Workload::IngestKnown];
-        let node = Contender::new("node", move |number| {
-            let settings = kinds.map(|workload| Settings {
-                run: number,
-                time: half.time,
-                ..self.settings(workload, BATCH)
-            });
-            let target = &self.node.target;
-            async move {
-                let first = run(target, &settings[0]).await.map_err(reason)?;
-                let second = run(target, &settings[1]).await.map_err(reason)?;
-                indexed(target).await?;
-                Ok(together(Sample::from(first), Sample::from(second)))
-            }
-        });
-        let half = &half;
-        let peer = match self.postgres {
-            Err(reason) => Contender::missing(POSTGRES_MERGE, reason.clone()),
-            Ok(postgres) => Contender::new(POSTGRES_MERGE, move |number| {
-                let kinds = kinds.map(|workload| self.kind(workload));
-                let write = move |kind| {
-                    let connections = connections_of(BATCH);
-                    write_once(postgres, half, Write::Merge, kind, BATCH, connections, number)
-                };
-                async move { Ok(together(write(kinds[0]).await?, write(kinds[1]).await?)) }
-            }),
-        };
-        let heading = Heading {
-            id: "ingest-new-and-known-100",
-            part: Part::Ingest,
-            title: "new and known people in turn, batches of 100 (latency: of known people)",
-            unit: "messages/s",
-            connections: connections_of(BATCH),
-        };
-        measure(heading, vec![node, peer], self.options.rounds, runs).await
-    }
-
     /// One client that waits for each response, beside consecutive fdatasync calls.
     async fn one_client(&self, workload: Workload, runs: &mut Runs) -> Result<Row, String> {
         let settings = settings(self.options, workload, 1);
-        let kind = self.kind(workload);
+        let kind = Kind::of(workload, self.options.profiles);
         let contenders = vec![
             self.node.runs(settings),
             fdatasync(self.node.server.dir(), self.options.time.mul_f64(0.5)),
@@ -160,7 +113,7 @@ impl Ingests<'_> {
                 rows.push(self.row(workload, batch, runs).await?);
             }
         }
-        rows.push(self.new_and_known(runs).await?);
+        rows.push(self.row(Workload::IngestNewAndKnown, 100, runs).await?);
         rows.push(self.one_client(Workload::IngestSameDay, runs).await?);
         for batch in [1, 100] {
             rows.push(self.row(Workload::IngestSameDay, batch, runs).await?);

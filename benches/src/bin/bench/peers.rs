@@ -75,6 +75,7 @@ pub(crate) enum Write {
 struct PostgresWrite {
     session: PostgresSession,
     write: Write,
+    kind: Kind,
 }
 
 impl Session for PostgresWrite {
@@ -85,7 +86,12 @@ impl Session for PostgresWrite {
             Write::Insert => self.session.insert_only(batch).await,
             Write::Merge => self.session.resolve_and_merge(batch).await,
         };
-        written.map(drop).map_err(peer_error)
+        let new = written.map_err(peer_error)?.new;
+        // PostgreSQL discards a duplicate faster than it stores a message.
+        if new < batch.len() as u64 && !self.kind.has_duplicates() {
+            return Err(BenchError::Partial("a duplicate message"));
+        }
+        Ok(())
     }
 }
 
@@ -209,7 +215,7 @@ pub(crate) fn postgres_writes<'a>(
 }
 
 /// One measurement of [`postgres_writes`].
-pub(crate) async fn write_once(
+async fn write_once(
     postgres: &Postgres,
     options: &Options,
     write: Write,
@@ -224,7 +230,7 @@ pub(crate) async fn write_once(
         let mut ingest = Ingest::new(kind, 1, run, connection);
         let work =
             move || Work { operation: peer_messages(&ingest.batch(batch)), items: batch as u64 };
-        all.push((PostgresWrite { session, write }, work));
+        all.push((PostgresWrite { session, write, kind }, work));
     }
     let measured = drive(all, &plan(options)).await.map_err(reason)?;
     Ok(Sample::from(measured))
@@ -311,7 +317,33 @@ pub(crate) fn etcd_puts<'a>(
 
 #[cfg(test)]
 mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use std::time::Duration;
+
+    use acquaint_testing::skip;
+
     use super::*;
+
+    #[tokio::test]
+    async fn a_message_that_postgres_discards_is_an_error() {
+        let postgres = match if_installed(Postgres::start(&std::env::temp_dir()).await).unwrap() {
+            Ok(postgres) => postgres,
+            Err(reason) => return skip("a_message_that_postgres_discards_is_an_error", &reason),
+        };
+        // A turn without time sends one batch.
+        let usual = Options::parse(&["quick".to_owned()]).unwrap();
+        let options = Options { warm_up: Duration::ZERO, time: Duration::ZERO, ..usual };
+        for (run, write) in [(1, Write::Merge), (2, Write::Insert)] {
+            let turn = async |kind| {
+                write_once(&postgres, &options, write, kind, 10, 1, run).await?.without_errors()
+            };
+            turn(Kind::New).await.unwrap();
+            let error = turn(Kind::Known(5)).await.unwrap_err();
+            assert!(error.contains("1 x a duplicate message"), "{write:?}: {error}");
+            turn(Kind::Omnichannel).await.unwrap();
+        }
+    }
 
     #[test]
     fn a_peer_that_is_not_installed_is_no_error() {

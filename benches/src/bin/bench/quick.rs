@@ -45,7 +45,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         let row = lookups.mid_conversation(&mut runs).await?;
         push("mid-conversation lookup", "constant bytes", row);
         let ingests = Ingests { options, node: &node, postgres: &postgres };
-        let row = ingests.new_and_known(&mut runs).await?;
+        let row = ingests.row(Workload::IngestNewAndKnown, 100, &mut runs).await?;
         push("batch ingest, new and known people", POSTGRES_MERGE, row);
         let row = ingests.row(Workload::IngestKnown, 1, &mut runs).await?;
         push("single messages, 64 clients", POSTGRES_MERGE, row);

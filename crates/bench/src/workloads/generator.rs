@@ -66,13 +66,7 @@ pub(crate) struct Common {
 impl Generator {
     pub(crate) fn new(common: &Common, connection: usize) -> Self {
         let Common { keys, run, seed, .. } = common;
-        let kind = match common.workload {
-            Workload::IngestNew => Kind::New,
-            Workload::IngestMerge => Kind::Merge,
-            Workload::IngestOmnichannel => Kind::Omnichannel,
-            Workload::IngestSameDay => Kind::SameDay(keys.customers),
-            _ => Kind::Known(keys.customers),
-        };
+        let kind = Kind::of(common.workload, keys.customers);
         Self {
             workload: common.workload,
             target: Arc::clone(&common.target),
@@ -106,6 +100,7 @@ impl Generator {
             Workload::IngestOmnichannel => self.ingest(self.batch, Expect::Taken),
             Workload::IngestNew
             | Workload::IngestKnown
+            | Workload::IngestNewAndKnown
             | Workload::IngestSameDay
             | Workload::IngestMerge => self.ingest(self.batch, Expect::Accepted),
             Workload::Mixed95 => self.mixed(5),

@@ -7,6 +7,7 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::omnichannel::Mix;
+use super::workload::Workload;
 use crate::client::{Message, Properties, Traits};
 use crate::population::{Customer, mixed, time, uuid};
 
@@ -19,10 +20,31 @@ pub enum Kind {
     Known(usize),
     /// The same on the day of their last visit, in the population of the same seed.
     SameDay(usize),
+    /// [`Self::New`] and [`Self::Known`] in turn.
+    NewAndKnown(usize),
     /// Every third message joins two profiles.
     Merge,
     /// Eight channels.
     Omnichannel,
+}
+
+impl Kind {
+    /// The messages of a workload, in a population with this number of customers.
+    pub fn of(workload: Workload, customers: usize) -> Self {
+        match workload {
+            Workload::IngestNew => Self::New,
+            Workload::IngestNewAndKnown => Self::NewAndKnown(customers),
+            Workload::IngestMerge => Self::Merge,
+            Workload::IngestOmnichannel => Self::Omnichannel,
+            Workload::IngestSameDay => Self::SameDay(customers),
+            _ => Self::Known(customers),
+        }
+    }
+
+    /// Whether some messages are sent twice on purpose.
+    pub fn has_duplicates(self) -> bool {
+        self == Self::Omnichannel
+    }
 }
 
 /// The messages of one connection, without an end.
@@ -64,7 +86,10 @@ impl Ingest {
         let id = format!("{}-{}-{count}", self.run, self.connection);
         match self.kind {
             Kind::New => self.new_person(id),
-            Kind::Known(customers) | Kind::SameDay(customers) => self.known_person(id, customers),
+            Kind::NewAndKnown(_) if count.is_multiple_of(2) => self.new_person(id),
+            Kind::Known(customers) | Kind::SameDay(customers) | Kind::NewAndKnown(customers) => {
+                self.known_person(id, customers)
+            }
             Kind::Merge => self.merging(id, count),
             Kind::Omnichannel => self.mix.message(id, &mut self.rng),
         }
@@ -126,8 +151,14 @@ mod tests {
 
     use super::*;
 
-    const KINDS: [Kind; 5] =
-        [Kind::New, Kind::SameDay(50), Kind::Known(50), Kind::Merge, Kind::Omnichannel];
+    const KINDS: [Kind; 6] = [
+        Kind::New,
+        Kind::SameDay(50),
+        Kind::Known(50),
+        Kind::NewAndKnown(50),
+        Kind::Merge,
+        Kind::Omnichannel,
+    ];
 
     #[test]
     fn seed_run_and_connection_decide() {
@@ -153,14 +184,23 @@ mod tests {
 
     #[test]
     fn message_ids_are_unique_between_runs_and_connections() {
-        for kind in [Kind::New, Kind::Known(50), Kind::Merge] {
+        for kind in KINDS {
             let mut ids = BTreeSet::new();
             for (run, connection) in [(1, 0), (1, 1), (2, 0), (2, 1)] {
                 let batch = Ingest::new(kind, 1, run, connection).batch(100);
                 ids.extend(batch.into_iter().map(|message| message.message_id));
             }
-            assert_eq!(ids.len(), 400, "{kind:?}");
+            assert_eq!(ids.len() < 400, kind.has_duplicates(), "{kind:?}");
         }
+    }
+
+    #[test]
+    fn half_of_a_batch_of_new_and_known_people_is_known() {
+        let batch = Ingest::new(Kind::of(Workload::IngestNewAndKnown, 1), 1, 2, 3).batch(100);
+        let users = batch.into_iter().filter_map(|message| message.user_id);
+        let (known, new): (Vec<_>, Vec<_>) =
+            users.partition(|user| *user == Customer { number: 0 }.user());
+        assert_eq!((known.len(), BTreeSet::from_iter(new).len()), (50, 50));
     }
 
     #[test]

@@ -24,6 +24,8 @@ pub enum Workload {
     IngestNew,
     /// Messages about known people on any day. Most of them are new evidence for identity.
     IngestKnown,
+    /// Messages about new and known people in turn.
+    IngestNewAndKnown,
     /// Messages about known people on the day of their last visit. They are no new evidence.
     IngestSameDay,
     /// Messages of which every third joins two profiles.
@@ -48,7 +50,7 @@ pub enum Workload {
 
 impl Workload {
     /// All workloads.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::LookupHot,
         Self::LookupZipf,
         Self::LookupUniform,
@@ -57,6 +59,7 @@ impl Workload {
         Self::LookupStrong,
         Self::IngestNew,
         Self::IngestKnown,
+        Self::IngestNewAndKnown,
         Self::IngestSameDay,
         Self::IngestMerge,
         Self::IngestOmnichannel,
@@ -80,6 +83,7 @@ impl Workload {
             Self::LookupStrong => "lookup-strong",
             Self::IngestNew => "ingest-new",
             Self::IngestKnown => "ingest-known",
+            Self::IngestNewAndKnown => "ingest-new-and-known",
             Self::IngestSameDay => "ingest-same-day",
             Self::IngestMerge => "ingest-merge",
             Self::IngestOmnichannel => "ingest-omnichannel",
@@ -106,8 +110,11 @@ impl Workload {
             Self::LookupStrong => "lookups of 1,000 customers with consistency=strong",
             Self::IngestNew => "messages about new people, --batch per request",
             Self::IngestKnown => "messages about known people, --batch per request",
+            Self::IngestNewAndKnown => {
+                "messages about new and known people in turn, --batch per request"
+            }
             Self::IngestSameDay => {
-                "the same on the day of their last visit, which identity has already"
+                "messages about known people on the day of their last visit, --batch per request"
             }
             Self::IngestMerge => {
                 "messages of which every third merges two profiles, --batch per request"
@@ -144,6 +151,7 @@ impl Workload {
             Self::LookupBatch
                 | Self::IngestNew
                 | Self::IngestKnown
+                | Self::IngestNewAndKnown
                 | Self::IngestSameDay
                 | Self::IngestMerge
                 | Self::IngestOmnichannel
