@@ -30,7 +30,8 @@ pub struct Settings {
     pub profiles: Option<usize>,
     /// The seed of all choices.
     pub seed: u64,
-    /// Different for every run on one store, since it is part of message ids.
+    /// The number of the run, different for every run on one store. It is part of message ids, and
+    /// selects the customers together with the seed.
     pub run: u64,
 }
 

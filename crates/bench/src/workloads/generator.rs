@@ -10,7 +10,7 @@ use super::workload::Workload;
 use super::zipf::Zipf;
 use crate::client::{Expect, HttpOperation, Target};
 use crate::driver::Work;
-use crate::population::{Customer, Talker};
+use crate::population::{Customer, Talker, mixed};
 
 /// Customers of hot lookups.
 const HOT_CUSTOMERS: usize = 1_000;
@@ -75,7 +75,7 @@ impl Generator {
             run: *run,
             connection,
             connections: common.connections,
-            rng: ChaCha8Rng::seed_from_u64(seed ^ (connection as u64) << 32),
+            rng: ChaCha8Rng::seed_from_u64(mixed([*seed, *run, connection as u64])),
             zipf: Zipf::new(keys.customers),
             ingest: Ingest::new(kind, *seed, *run, connection),
             count: 0,
@@ -187,7 +187,7 @@ mod tests {
             keys: Keys {
                 customers: 100,
                 talkers: 10,
-                profile_ids: Arc::new(vec!["pf_a".into(), "pf_b".into()]),
+                profile_ids: Arc::new((0..100).map(|number| format!("pf_{number}")).collect()),
             },
             batch: workload.batch(),
             seed: 1,
@@ -212,6 +212,19 @@ mod tests {
             if !workload.needs_talkers() {
                 assert_ne!(requests(workload, 1, 0), requests(workload, 2, 0), "{workload}");
             }
+        }
+    }
+
+    /// Repeated lookups would find the responses that the run before has left in the cache.
+    #[test]
+    fn another_run_looks_up_other_customers() {
+        for workload in Workload::ALL.into_iter().filter(|one| !one.needs_talkers()) {
+            let [mut first, mut second] =
+                [1, 2].map(|run| Generator::new(&Common { run, ..common(workload) }, 0));
+            let is_equal =
+                |_: &_| first.work().operation.request == second.work().operation.request;
+            let equal = (0..100).filter(is_equal).count();
+            assert!(equal < 20, "{workload}: {equal}");
         }
     }
 

@@ -125,7 +125,7 @@ struct Run {
     /// Seed of the requests
     #[arg(long, default_value_t = 1, value_name = "NUMBER")]
     seed: u64,
-    /// Number of the run, a part of message ids; by default the time in milliseconds
+    /// Number of the run, which selects message ids and customers; by default the time in ms
     #[arg(long, value_name = "NUMBER")]
     run: Option<u64>,
     /// Also write the report to a file, as JSON
