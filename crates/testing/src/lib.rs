@@ -55,7 +55,9 @@ pub use nodes::{
     Host, Server, ServerOptions, TOKEN, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER, binary, form_cluster,
     run_command,
 };
-pub use processor_time::{processor_time, total_processor_time, until_idle};
+pub use processor_time::{
+    processor_time, total_processor_time, until_descendants_idle, until_idle,
+};
 pub use recording_proxy::{ProxyFault, RecordedRequest, RecordingProxy};
 pub use repository::repository;
 pub use same_bytes::assert_same_bytes;

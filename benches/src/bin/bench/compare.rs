@@ -20,15 +20,13 @@ use acquaint_bench::{BenchError, Report, Settings, Target, Workload, run_mirrore
 use acquaint_testing::{Server, binary, total_processor_time, until_idle};
 
 use crate::change::{Change, Quotient};
-use crate::contender::{Runs, Sample, reason};
+use crate::contender::{IDLE_WITHIN, Runs, Sample, reason};
 use crate::node::{Node, indexed};
 use crate::options::{CACHE_BYTES, Options};
 use crate::{cluster, ingests, lookups};
 
 /// Nodes are idle if they take at most this processor time in a tenth of a second.
 const IDLE_TIME_MAX: Duration = Duration::from_millis(10);
-/// The longest wait for idle nodes.
-const IDLE_WITHIN: Duration = Duration::from_secs(600);
 
 /// A workload with its name in the table, its connections and its batch size.
 type Load = (&'static str, Workload, usize, usize);

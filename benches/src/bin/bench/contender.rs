@@ -2,18 +2,27 @@
 //!
 //! A failed turn or operation is an error of the whole row, because a refusal is faster than the
 //! work. Only a contender that is missing from the start leaves a gap in the results.
+//!
+//! A turn begins when all servers are idle, so that the compactions of one do not slow another.
 
 use std::future::Future;
 use std::pin::Pin;
+use std::time::Duration;
 
 use acquaint_bench::{BenchError, LatencySummary, Measured, Report};
 use acquaint_benches::peers::PeerError;
+use acquaint_testing::until_descendants_idle;
 
 use crate::results::{Other, Outcome, Part, Row, Series, Spread};
 use crate::steal::Ticks;
 
 /// The highest share of steal time in a turn of an undisturbed round.
 const STEAL_MAX: f64 = 0.05;
+/// All servers together are idle if they take at most this processor time in a tenth of a second.
+/// The heartbeats of two clusters take about half of it.
+const IDLE_TIME_MAX: Duration = Duration::from_millis(30);
+/// The longest wait for idle servers.
+pub(crate) const IDLE_WITHIN: Duration = Duration::from_secs(600);
 
 /// One measurement of one contender.
 #[derive(Clone, Debug)]
@@ -99,13 +108,18 @@ struct Round {
 }
 
 impl Round {
-    async fn measure(contenders: &mut [Contender<'_>], runs: &mut Runs) -> Result<Self, String> {
+    async fn measure(
+        contenders: &mut [Contender<'_>],
+        runs: &mut Runs,
+        until_idle: impl AsyncFn() -> Result<(), String>,
+    ) -> Result<Self, String> {
         let mut round = Self { samples: Vec::new(), steal: None };
         for contender in contenders {
             let Kind::Ready(measure) = &mut contender.kind else {
                 round.samples.push(None);
                 continue;
             };
+            until_idle().await?;
             let before = Ticks::now();
             let sample = measure(runs.next()).await.and_then(Sample::without_errors);
             let sample = sample.map_err(|reason| format!("{}: {reason}", contender.name))?;
@@ -151,8 +165,9 @@ pub(crate) async fn measure(
     rounds: usize,
     runs: &mut Runs,
 ) -> Result<Row, String> {
-    let rounds =
-        least_disturbed(rounds, async || Round::measure(&mut contenders, runs).await).await;
+    let until_idle = || until_descendants_idle(IDLE_TIME_MAX, IDLE_WITHIN);
+    let round = async || Round::measure(&mut contenders, runs, until_idle).await;
+    let rounds = least_disturbed(rounds, round).await;
     let rounds = rounds.map_err(|reason| format!("cannot measure {}: {reason}", heading.id))?;
     let mut all = contenders.into_iter().enumerate().map(|(place, contender)| {
         let samples: Vec<Sample> =
@@ -256,6 +271,7 @@ pub(crate) fn peer_reason(error: PeerError) -> String {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
+    use std::cell::RefCell;
     use std::future::ready;
 
     use super::*;
@@ -299,6 +315,23 @@ mod tests {
         let row = two_rounds([steady("node"), peer]).await.unwrap();
         assert_eq!(row.node.series().unwrap().rounds, [1.0, 1.0]);
         assert_eq!(row.ratio("peer"), None);
+    }
+
+    #[tokio::test]
+    async fn each_turn_waits_for_idle_servers() {
+        let steps = &RefCell::new(Vec::new());
+        let mut contenders = ["node", "peer"].map(|name| {
+            Contender::new(name, move |_| {
+                steps.borrow_mut().push(name);
+                ready(Ok(sample(1.0)))
+            })
+        });
+        let until_idle = async || {
+            steps.borrow_mut().push("idle");
+            Ok(())
+        };
+        Round::measure(&mut contenders, &mut Runs::new(), until_idle).await.unwrap();
+        assert_eq!(*steps.borrow(), ["idle", "node", "idle", "peer"]);
     }
 
     #[tokio::test]

@@ -143,6 +143,10 @@ fn settings() -> Vec<(String, String)> {
     vec![
         of("node", &node),
         of("load generator and floors", &[("allocator", "jemalloc")]),
+        of(
+            "turns",
+            &[("start", "when all servers are idle"), ("customers", "drawn for each turn")],
+        ),
         of("PostgreSQL", Postgres::SETTINGS),
         of("Redis", Redis::SETTINGS),
         of("etcd", Etcd::SETTINGS),
