@@ -17,8 +17,8 @@ fn fail(arguments: &[&str], peer: &str) -> String {
     let path = format!("{}:{}", programs.path().display(), std::env::var("PATH").unwrap());
 
     let output = Command::new(env!("CARGO_BIN_EXE_bench"))
-        .args(arguments)
-        .args(["--out", ".", "--json", "results.json"])
+        .args([arguments[0], "--out", ".", "--json", "results.json"])
+        .args(&arguments[1..])
         .current_dir(out.path())
         .envs([("BENCH_PROFILES", "50"), ("BENCH_SECONDS", "0.05"), ("BENCH_ROUNDS", "1")])
         .env("PATH", path)
@@ -39,6 +39,14 @@ fn a_broken_peer_ends_the_full_run() {
 fn a_broken_cluster_ends_the_quick_run() {
     let errors = fail(&["quick"], "etcd");
     assert!(errors.contains("etcd is broken"), "{errors}");
+}
+
+#[test]
+fn an_impossible_folder_is_reported_before_the_run() {
+    for (mode, option) in [("quick", "--out"), ("full", "--out"), ("full", "--json")] {
+        let errors = fail(&[mode, option, "/dev/null/results"], "redis-server");
+        assert!(errors.starts_with("bench: cannot create the folder of /dev/null/"), "{errors}");
+    }
 }
 
 #[test]

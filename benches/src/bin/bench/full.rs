@@ -12,7 +12,7 @@ use crate::contender::Runs;
 use crate::ingests::Ingests;
 use crate::lookups::{self, Lookups};
 use crate::node::Node;
-use crate::options::{CACHE_BYTES, CACHE_BYTES_COLD, Options};
+use crate::options::{CACHE_BYTES, CACHE_BYTES_COLD, Options, create_folder_of};
 use crate::peers::{self, Peer};
 use crate::results::{Results, Row};
 use crate::{identity, machine, markdown, pictures, store};
@@ -38,6 +38,8 @@ impl Known {
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
     // The results of this run can replace the same file.
     let before = earlier_results(options)?;
+    create_folder_of(&options.json)?;
+    create_folder_of(&options.report)?;
     let begun = Instant::now();
     let dir = tempfile::tempdir().map_err(|error| error.to_string())?;
     let mut known = Known { versions: machine::versions(), ..Known::default() };
@@ -175,9 +177,6 @@ fn render(options: &Options, results: &Results, before: Option<&Results>) -> Res
 
 fn write_json(path: &Path, results: &Results) -> Result<(), String> {
     let failed = |reason: String| format!("cannot write {}: {reason}", path.display());
-    if let Some(folder) = path.parent() {
-        std::fs::create_dir_all(folder).map_err(|error| failed(error.to_string()))?;
-    }
     let mut text =
         serde_json::to_string_pretty(results).map_err(|error| failed(error.to_string()))?;
     text.push('\n');

@@ -1,6 +1,6 @@
 //! Arguments and settings of a run.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use acquaint_testing::repository;
@@ -118,6 +118,12 @@ impl Options {
             false => Err("BENCH_PROFILES, BENCH_SECONDS and BENCH_ROUNDS are positive".to_owned()),
         }
     }
+}
+
+/// Creates the folder of an output file. A run does this first, so that a bad path fails early.
+pub(crate) fn create_folder_of(file: &Path) -> Result<(), String> {
+    let created = file.parent().map_or(Ok(()), std::fs::create_dir_all);
+    created.map_err(|error| format!("cannot create the folder of {}: {error}", file.display()))
 }
 
 fn number(name: &str, default: f64) -> Result<f64, String> {

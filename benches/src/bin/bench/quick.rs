@@ -12,7 +12,7 @@ use crate::identity;
 use crate::ingests::Ingests;
 use crate::lookups::Lookups;
 use crate::node::Node;
-use crate::options::{CACHE_BYTES, Options};
+use crate::options::{CACHE_BYTES, Options, create_folder_of};
 use crate::peers::{self, ETCD_PUT, POSTGRES_MERGE};
 use crate::results::{Outcome, Row};
 
@@ -24,6 +24,7 @@ pub(crate) struct Ratio {
 }
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
+    create_folder_of(&options.history)?;
     let begun = Instant::now();
     let dir = tempfile::tempdir().map_err(|error| error.to_string())?;
     let mut runs = Runs::new();
