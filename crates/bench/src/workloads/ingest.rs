@@ -22,7 +22,7 @@ pub enum Kind {
     SameDay(usize),
     /// [`Self::New`] and [`Self::Known`] in turn.
     NewAndKnown(usize),
-    /// Every third message joins two profiles.
+    /// Every third message joins two profiles of earlier batches.
     Merge,
     /// Eight channels.
     Omnichannel,
@@ -76,11 +76,11 @@ impl Ingest {
 
     /// The next messages.
     pub fn batch(&mut self, messages: usize) -> Vec<Message> {
-        (0..messages).map(|_| self.message()).collect()
+        (0..messages).map(|_| self.message(messages as u64)).collect()
     }
 
-    /// The next message.
-    pub fn message(&mut self) -> Message {
+    /// The next message of a batch of this size.
+    fn message(&mut self, batch: u64) -> Message {
         let count = self.count;
         self.count += 1;
         let id = format!("{}-{}-{count}", self.run, self.connection);
@@ -90,7 +90,7 @@ impl Ingest {
             Kind::Known(customers) | Kind::SameDay(customers) | Kind::NewAndKnown(customers) => {
                 self.known_person(id, customers)
             }
-            Kind::Merge => self.merging(id, count),
+            Kind::Merge => self.merging(id, count, batch),
             Kind::Omnichannel => self.mix.message(id, &mut self.rng),
         }
     }
@@ -124,11 +124,14 @@ impl Ingest {
             .properties(properties)
     }
 
-    /// Two browsers of strangers, then the login that joins them: a profile of three, message by
-    /// message.
-    fn merging(&mut self, id: String, count: u64) -> Message {
-        let person = mixed([self.run, self.connection as u64, count / 3]);
-        let name = format!("merge-{}-{}-{}", self.run, self.connection, count / 3);
+    /// A browser, a login, and a message with the browser and the login of an earlier batch. Within
+    /// one batch, a store could unite them before it has written any profile.
+    fn merging(&mut self, id: String, count: u64, batch: u64) -> Message {
+        // The people of the first joins have no earlier messages, and are created by them.
+        let lead = if count % 3 == 2 { 0 } else { (batch + 1) / 3 };
+        let number = count / 3 + lead;
+        let person = mixed([self.run, self.connection as u64, number]);
+        let name = format!("merge-{}-{}-{number}", self.run, self.connection);
         let time = time(self.rng.random_range(0..300), 30_000);
         let browser = uuid(7, person);
         match count % 3 {
@@ -204,15 +207,25 @@ mod tests {
     }
 
     #[test]
-    fn every_third_message_joins_a_browser_and_a_login() {
-        let batch = Ingest::new(Kind::Merge, 1, 1, 1).batch(30);
-        for three in batch.chunks(3) {
-            let (browser, login) = (&three[0].anonymous_id, &three[1].user_id);
-            assert!(three[0].user_id.is_none() && three[1].anonymous_id.is_none());
-            assert_eq!((&three[2].anonymous_id, &three[2].user_id), (browser, login));
+    fn every_third_message_joins_two_profiles_of_earlier_batches() {
+        for size in [1, 2, 3, 10, 100, 1_000] {
+            let mut ingest = Ingest::new(Kind::Merge, 1, 1, 1);
+            let (mut separate, mut merges) = (BTreeSet::new(), Vec::new());
+            for _ in 0..9 {
+                let (mut created, mut merged) = (Vec::new(), 0);
+                for message in ingest.batch(size) {
+                    match (message.anonymous_id, message.user_id) {
+                        (Some(browser), Some(login)) => {
+                            merged +=
+                                usize::from(separate.remove(&browser) && separate.remove(&login));
+                        }
+                        (browser, login) => created.extend(browser.or(login)),
+                    }
+                }
+                separate.extend(created);
+                merges.push(merged);
+            }
+            assert_eq!(merges[3..].iter().sum::<usize>(), 6 * size / 3, "{size}: {merges:?}");
         }
-        let browsers: BTreeSet<_> =
-            batch.iter().filter_map(|one| one.anonymous_id.as_ref()).collect();
-        assert_eq!(browsers.len(), 10);
     }
 }
