@@ -32,4 +32,4 @@ pub use population::{ANCHORS, Customer, Loaded, Population, Talker, load};
 pub use results::{Latencies, LatencySummary, Machine, Measured, Report};
 pub use run::{run, run_mirrored, run_with};
 pub use settings::Settings;
-pub use workloads::{Generator, Ingest, Keys, Kind, Workload};
+pub use workloads::{Generator, Ingest, Keys, Kind, Workload, is_shared_identifier};

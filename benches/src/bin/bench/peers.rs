@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use acquaint_bench::{
     BenchError, Customer, Ingest, Kind, Message, Pace, Plan, Session, Talker, Work, drive,
+    is_shared_identifier,
 };
 use acquaint_benches::peers::{
     Etcd, EtcdSession, PeerError, PeerMessage, Postgres, PostgresSession, Redis, RedisSession,
@@ -48,6 +49,7 @@ fn peer_message(message: &Message) -> PeerMessage {
     PeerMessage {
         message_id: message.message_id.clone(),
         identifiers: identifiers
+            .filter(|(_, value)| !is_shared_identifier(value))
             .map(|(namespace, value)| (namespace.to_owned(), value.to_owned()))
             .collect(),
         time_millis: message.timestamp,
@@ -319,6 +321,7 @@ pub(crate) fn etcd_puts<'a>(
 mod tests {
     #![allow(clippy::unwrap_used)]
 
+    use std::collections::BTreeSet;
     use std::time::Duration;
 
     use acquaint_testing::skip;
@@ -342,6 +345,18 @@ mod tests {
             let error = turn(Kind::Known(5)).await.unwrap_err();
             assert!(error.contains("1 x a duplicate message"), "{write:?}: {error}");
             turn(Kind::Omnichannel).await.unwrap();
+        }
+    }
+
+    #[test]
+    fn no_identifier_joins_the_people_of_two_connections() {
+        for kind in [Kind::New, Kind::Merge, Kind::Omnichannel] {
+            let [first, second] = [0, 1].map(|connection| {
+                let messages = peer_messages(&Ingest::new(kind, 1, 1, connection).batch(10_000));
+                BTreeSet::from_iter(messages.into_iter().flat_map(|message| message.identifiers))
+            });
+            assert!(first.len() > 1_000, "{kind:?}");
+            assert_eq!(first.intersection(&second).next(), None, "{kind:?}");
         }
     }
 

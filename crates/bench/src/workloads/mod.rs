@@ -9,4 +9,5 @@ mod zipf;
 pub(crate) use generator::{Common, talkers_of};
 pub use generator::{Generator, Keys};
 pub use ingest::{Ingest, Kind};
+pub use omnichannel::is_shared_identifier;
 pub use workload::Workload;

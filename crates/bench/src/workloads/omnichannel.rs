@@ -6,6 +6,9 @@
 //!   customers. Households share a telephone. Some fields hold placeholders, some messages come
 //!   twice and some late.
 
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
 use rand::Rng;
 
 use crate::client::{Device, Message, Properties, Traits};
@@ -18,6 +21,7 @@ const TABLETS: u64 = 20;
 /// Messages after which a person has another browser.
 const COOKIE_MESSAGES: u64 = 12;
 const REPEATED_PERCENT: u32 = 3;
+const PLACEHOLDER: &str = "null";
 const PLACEHOLDER_PERCENT: u32 = 1;
 const DAYS: usize = 180;
 
@@ -31,6 +35,19 @@ const EVENTS: [&str; 6] = [
     "Order Completed",
 ];
 const NAMES: [&str; 8] = ["Julia", "Marco", "Anna", "Peter", "Lea", "Tomas", "Ines", "Ravi"];
+
+/// Whether the value of an identifier is the placeholder, or belongs to a device of a shop. A peer
+/// without rules for identity must ignore these, or it merges unrelated people into one profile.
+pub fn is_shared_identifier(value: &str) -> bool {
+    static OF_TABLETS: LazyLock<BTreeSet<String>> =
+        LazyLock::new(|| (0..TABLETS).flat_map(tablet).collect());
+    value == PLACEHOLDER || OF_TABLETS.contains(value)
+}
+
+/// The device id and the anonymous id of a tablet.
+fn tablet(number: u64) -> [String; 2] {
+    [uuid(12, number), uuid(13, number)]
+}
 
 #[derive(Debug)]
 pub(crate) struct Mix {
@@ -93,7 +110,7 @@ impl Mix {
             number,
             login: format!("mix-{number}"),
             email: match placeholder {
-                true => "null".to_owned(),
+                true => PLACEHOLDER.to_owned(),
                 false => format!("mix-{number}@example.com"),
             },
             phone: format!("+1{:010}", 2_020_000_000 + phone_of % 7_000_000_000),
@@ -186,10 +203,10 @@ fn app(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
 }
 
 fn shop(person: &Person, id: String, time: i64, rng: &mut impl Rng) -> Message {
-    let tablet = rng.random_range(0..TABLETS);
-    let device = Device { id: uuid(12, tablet), ..Device::default() };
+    let [device, browser] = tablet(rng.random_range(0..TABLETS));
+    let device = Device { id: device, ..Device::default() };
     let message = |kind| {
-        let message = Message::new(kind, "store", id, time).anonymous(uuid(13, tablet));
+        let message = Message::new(kind, "store", id, time).anonymous(browser);
         message.device(device)
     };
     match rng.random_range(0..100) {
