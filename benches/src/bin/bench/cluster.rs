@@ -28,7 +28,7 @@ pub(crate) struct Cluster {
 }
 
 /// The number of customers of a cluster.
-fn profiles(options: &Options) -> usize {
+pub(crate) fn profiles(options: &Options) -> usize {
     options.profiles.min(PROFILES_MAX)
 }
 

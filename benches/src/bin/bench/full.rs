@@ -7,12 +7,12 @@ use acquaint_bench::{Machine, Workload};
 use acquaint_benches::peers::{Etcd, Postgres, Redis};
 use acquaint_testing::binary;
 
-use crate::cluster::Cluster;
+use crate::cluster::{self, Cluster};
 use crate::contender::Runs;
 use crate::ingests::Ingests;
 use crate::lookups::{self, Lookups};
 use crate::node::Node;
-use crate::options::{CACHE_BYTES, CACHE_BYTES_COLD, Options, create_folder_of};
+use crate::options::{CACHE_BYTES, CACHE_BYTES_COLD, METHOD, Options, create_folder_of};
 use crate::peers::{self, Peer};
 use crate::results::{Results, Row};
 use crate::{identity, machine, markdown, pictures, store};
@@ -81,13 +81,14 @@ async fn one_node(
     let answer_bytes = node.answer_bytes(&node.customer_lookups("")).await?;
     let talker_bytes = node.answer_bytes(&node.talker_lookups()).await?;
     known.size("profiles", options.profiles);
+    known.size("profiles of three nodes", cluster::profiles(options));
     known.size("customers with nine anchors", options.talkers);
     known.size("messages loaded", loaded.messages);
     known.size("seconds to load them", format!("{:.1}", loaded.took.as_secs_f64()));
     known.size("bytes on disk after loading", node.bytes_on_disk());
     known.size("bytes of an answer about a customer", answer_bytes);
     known.size("bytes of an answer about a customer with nine anchors", talker_bytes);
-    known.size("bytes of the node's cache", CACHE_BYTES);
+    known.size("bytes of the node's block cache", CACHE_BYTES);
     let mut rows = store::rows(options, dir, answer_bytes, runs).await?;
     let postgres = peers::postgres(dir, options).await?;
     let redis = peers::redis(dir, options, answer_bytes).await?;
@@ -106,6 +107,8 @@ async fn one_node(
     rows.extend(ingests.mixed(runs).await?);
     drop(redis);
     known.size("bytes on disk after all ingest", node.bytes_on_disk());
+    // The ingest has enlarged the profiles.
+    let answer_bytes = node.answer_bytes(&node.customer_lookups("")).await?;
     node.restart(CACHE_BYTES_COLD).await?;
     rows.push(lookups::cold(options, &node, answer_bytes, runs).await?);
     Ok(rows)
@@ -136,7 +139,8 @@ fn settings() -> Vec<(String, String)> {
     let node = [
         ("durability", "every answer waits for fdatasync of the log"),
         ("groups of anchors", "4, also in a cluster"),
-        ("cache", "256 MiB, in a cluster 128 MiB each"),
+        ("block cache", "256 MiB, in a cluster 128 MiB each"),
+        ("cache of responses", "64 MiB"),
     ];
     let of = |name: &str, settings: &[(&str, &str)]| {
         let text = settings.iter().map(|(name, value)| format!("{name} = {value}"));
@@ -145,10 +149,7 @@ fn settings() -> Vec<(String, String)> {
     vec![
         of("node", &node),
         of("load generator and floors", &[("allocator", "jemalloc")]),
-        of(
-            "turns",
-            &[("start", "when all servers are idle"), ("customers", "drawn for each turn")],
-        ),
+        of("benchmarks", &[("method", &METHOD.to_string())]),
         of("PostgreSQL", Postgres::SETTINGS),
         of("Redis", Redis::SETTINGS),
         of("etcd", Etcd::SETTINGS),

@@ -8,7 +8,7 @@ use acquaint_bench::Machine;
 use serde::Serialize;
 
 use crate::machine;
-use crate::options::Options;
+use crate::options::{METHOD, Options};
 use crate::quick::Ratio;
 
 /// One quick run.
@@ -16,6 +16,8 @@ use crate::quick::Ratio;
 pub(crate) struct Entry {
     date: String,
     commit: String,
+    /// See [`METHOD`]. Lines before method 2 do not have it.
+    method: u32,
     machine: Machine,
     profiles: usize,
     rounds: usize,
@@ -42,6 +44,7 @@ impl Entry {
         Self {
             date: machine::date(),
             commit: machine::commit(options),
+            method: METHOD,
             machine: Machine::this(),
             profiles: options.profiles,
             rounds: options.rounds,

@@ -148,7 +148,7 @@ pub(crate) async fn cold(
     let heading = Heading {
         id: "lookup-uniform-small-cache",
         part: Part::Lookups,
-        title: "all customers, uniform, after a restart with a cache of 8 MiB",
+        title: "all customers, uniform, after all ingest and a restart with a block cache of 8 MiB",
         unit: "lookups/s",
         connections: CONNECTIONS,
     };

@@ -18,8 +18,9 @@ and appends them to `benches/history.ndjson`. [operations.md](operations.md#meas
 - **Steal** is the highest share of a turn in which the host of a virtual machine ran other guests. A round with more than 5 % is
   repeated, up to twice the number of rounds in all. The rounds with the least steal count, whatever their rates.
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.
-- **The search index catches up after each turn of the node**, outside the timing, so that it does not slow the next contender. At full
-  speed it falls behind: a rate of ingest that it can follow for hours is lower.
+- **A turn begins when all servers are idle**, so that the background work of one does not slow another. Indexing, compactions and vacuum
+  after a turn are outside the timing, so **rates of ingest are those of a burst**. Decision 0062 compares them with longer turns.
+- **A turn has few large batches.** With fewer than 100 requests in a turn, p99 and p99.9 are its slowest request.
 - **Closed loop** unless a table says otherwise: each connection sends its next request after the answer.
 ";
 
@@ -33,14 +34,15 @@ pub(crate) const READING: &str = "
 | lookup / Redis GET | a cache that someone else keeps up to date; another protocol, no HTTP | as above |
 | lookup / PostgreSQL join | one prepared statement: identifier, profile as JSONB, all identifiers | PostgreSQL has a process for each connection; more connections cost it more |
 | mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, in waves of 512 until the last answer, while the floor runs without pauses (decision 0061); the node refreshes most responses during the writes, outside the timing (decision 0050) | background work after the writes: these messages have no texts, which would cost the search index more |
-| ingest / PostgreSQL resolve-and-merge | durable ingest with identity, one prepared statement for each batch; PostgreSQL does less: no rules, no way back, no sources of traits | the latency of fdatasync, which both wait for; checkpoints and compactions |
+| ingest / PostgreSQL resolve-and-merge | durable ingest with identity, one prepared statement for each batch; PostgreSQL does less: no rules, no way back, no sources of traits | the latency of fdatasync, which both wait for; compactions and vacuum that begin during a turn; batches of PostgreSQL wait for each other if they share a customer, more often in a small population |
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |
 | three nodes / etcd put | single messages with identity beside bare puts of 400 bytes; both on a majority of three disks, which here is one disk | six processes on the same cores; one disk syncs for all |
 | identity / hash map | the resolver in memory beside a hash map that counts the identifiers of the same messages; they alternate every 1,000 messages | size of the processor's caches, which both share |
 
-Bytes of a message are those of the workload, not of a customer's real messages. A small population fits into caches; the row with a cache of
-8 MiB reads through the file system's cache, which is warm.
+Bytes of a message are those of the workload, not of a customer's real messages. A small population fits into caches; the row with a block cache
+of 8 MiB keeps its cache of responses, and reads through the file system's cache, which is warm. Lookups of all customers become faster from
+round to round, while the caches fill.
 ";
 
 /// The tables in their order, each with a note.
@@ -55,7 +57,9 @@ pub(crate) const PARTS: [(Part, &str, &str); 7] = [
         "Ingest",
         "Each answer means that the message is on disk, and that identity and lookups have it. A request carries one batch. \
          Messages of known people have random days, so most are new evidence and take a second round of consensus. \
-         Those on the same day take one, like all messages of a visit after its first.",
+         Those on the same day take one, like all messages of a visit after its first. \
+         Each turn of eight channels has new people, and most of its single messages are first contacts. \
+         PostgreSQL receives these messages without placeholders and shared devices, which the node has to detect.",
     ),
     (
         Part::Mixed,
@@ -77,6 +81,6 @@ pub(crate) const PARTS: [(Part, &str, &str); 7] = [
     (
         Part::Floors,
         "Floors of the machine",
-        "The least that a durable store has to do, without HTTP.",
+        "The least that a durable store has to do, without HTTP. For writes, the column p50 has the mean.",
     ),
 ];

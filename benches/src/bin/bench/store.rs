@@ -16,12 +16,12 @@ const MESSAGE_BYTES: usize = 400;
 const POINT_GETS: usize = 100_000;
 const WRITERS: usize = 64;
 
-fn rate(per_second: f64) -> Sample {
-    let mean_us = 1e6 / per_second;
+/// The sample of threads that each make one call after another. Its latency is the mean.
+fn rate(per_second: f64, threads: usize) -> Sample {
+    let mean_us = 1e6 * threads as f64 / per_second;
     Sample {
         per_second,
         errors: Vec::new(),
-        // The calls are consecutive, so the rate is the inverse of the latency.
         latency: LatencySummary { p50_us: mean_us, mean_us, ..LatencySummary::default() },
     }
 }
@@ -32,7 +32,7 @@ pub(crate) fn fdatasync<'a>(dir: &'a Path, time: Duration) -> Contender<'a> {
         let dir = dir.to_owned();
         async move {
             let synced = tokio::task::spawn_blocking(move || sync_rate(&dir, MESSAGE_BYTES, time));
-            Ok(rate(synced.await.map_err(|error| error.to_string())?))
+            Ok(rate(synced.await.map_err(|error| error.to_string())?, 1))
         }
     })
 }
@@ -85,7 +85,7 @@ pub(crate) async fn rows(
                 let write = move || synced_writes(&store, MESSAGE_BYTES, threads, time);
                 let written = tokio::task::spawn_blocking(write).await;
                 let written = written.map_err(|error| error.to_string())?;
-                Ok(rate(written.map_err(peer_reason)?))
+                Ok(rate(written.map_err(peer_reason)?, threads))
             }
         });
         rows.push(
@@ -94,4 +94,14 @@ pub(crate) async fn rows(
         );
     }
     Ok(rows)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn concurrent_calls_overlap() {
+        assert_eq!([1, 64].map(|threads| rate(1e6, threads).latency.p50_us), [1.0, 64.0]);
+    }
 }
