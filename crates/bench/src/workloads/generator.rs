@@ -48,6 +48,8 @@ pub struct Generator {
     rng: ChaCha8Rng,
     zipf: Zipf,
     ingest: Ingest,
+    /// The verdicts of messages that count as a success.
+    verdicts: Expect,
     count: u64,
 }
 
@@ -78,6 +80,7 @@ impl Generator {
             rng: ChaCha8Rng::seed_from_u64(mixed([*seed, *run, connection as u64])),
             zipf: Zipf::new(keys.customers),
             ingest: Ingest::new(kind, *seed, *run, connection),
+            verdicts: if kind.has_duplicates() { Expect::Taken } else { Expect::Accepted },
             count: 0,
         }
     }
@@ -97,12 +100,12 @@ impl Generator {
             }
             Workload::LookupProfileId => self.lookup_profile_id(),
             Workload::LookupBatch => self.lookup_batch(),
-            Workload::IngestOmnichannel => self.ingest(self.batch, Expect::Taken),
             Workload::IngestNew
             | Workload::IngestKnown
             | Workload::IngestNewAndKnown
             | Workload::IngestSameDay
-            | Workload::IngestMerge => self.ingest(self.batch, Expect::Accepted),
+            | Workload::IngestMerge
+            | Workload::IngestOmnichannel => self.ingest(self.batch),
             Workload::Mixed95 => self.mixed(5),
             Workload::Mixed50 => self.mixed(50),
             Workload::MidConversation => self.mid_conversation(""),
@@ -142,14 +145,14 @@ impl Generator {
         Work { operation: HttpOperation::new(request, Expect::Profiles), items: keys.len() as u64 }
     }
 
-    fn ingest(&mut self, messages: usize, expect: Expect) -> Work<HttpOperation> {
+    fn ingest(&mut self, messages: usize) -> Work<HttpOperation> {
         let request = self.target.ingest(&self.ingest.batch(messages));
-        Work { operation: HttpOperation::new(request, expect), items: messages as u64 }
+        Work { operation: HttpOperation::new(request, self.verdicts), items: messages as u64 }
     }
 
     fn mixed(&mut self, writes_percent: u32) -> Work<HttpOperation> {
         if self.rng.random_range(0..100) < writes_percent {
-            return self.ingest(1, Expect::Accepted);
+            return self.ingest(1);
         }
         let number = self.customer();
         self.lookup(&Customer { number }.key(), "")
