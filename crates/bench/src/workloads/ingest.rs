@@ -193,7 +193,7 @@ mod tests {
                 let batch = Ingest::new(kind, 1, run, connection).batch(100);
                 ids.extend(batch.into_iter().map(|message| message.message_id));
             }
-            assert_eq!(ids.len() < 400, kind.has_duplicates(), "{kind:?}");
+            assert_eq!(ids.len() == 400, !kind.has_duplicates(), "{kind:?}");
         }
     }
 
@@ -204,6 +204,20 @@ mod tests {
         let (known, new): (Vec<_>, Vec<_>) =
             users.partition(|user| *user == Customer { number: 0 }.user());
         assert_eq!((known.len(), BTreeSet::from_iter(new).len()), (50, 50));
+    }
+
+    #[test]
+    fn single_messages_join_a_browser_and_a_login_of_their_own() {
+        let mut ingest = Ingest::new(Kind::Merge, 1, 1, 1);
+        let messages: Vec<_> = (0..30).flat_map(|_| ingest.batch(1)).collect();
+        for three in messages.chunks(3) {
+            let (browser, login) = (&three[0].anonymous_id, &three[1].user_id);
+            assert!(three[0].user_id.is_none() && three[1].anonymous_id.is_none());
+            assert_eq!((&three[2].anonymous_id, &three[2].user_id), (browser, login));
+        }
+        let browsers: BTreeSet<_> =
+            messages.iter().filter_map(|one| one.anonymous_id.as_ref()).collect();
+        assert_eq!(browsers.len(), 10);
     }
 
     #[test]
