@@ -20,6 +20,7 @@ and appends them to `benches/history.ndjson`. [operations.md](operations.md#meas
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.
 - **A turn begins when all servers are idle**, so that the background work of one does not slow another. Indexing, compactions and vacuum
   after a turn are outside the timing, so **rates of ingest are those of a burst**. Decision 0062 compares them with longer turns.
+  At full speed the search index falls behind: a rate of ingest that it can follow for hours is lower.
 - **A turn has few large batches.** With fewer than 100 requests in a turn, p99 and p99.9 are its slowest request.
 - **Closed loop** unless a table says otherwise: each connection sends its next request after the answer.
 ";
@@ -41,8 +42,7 @@ pub(crate) const READING: &str = "
 | identity / hash map | the resolver in memory beside a hash map that counts the identifiers of the same messages; they alternate every 1,000 messages | size of the processor's caches, which both share |
 
 Bytes of a message are those of the workload, not of a customer's real messages. A small population fits into caches; the row with a block cache
-of 8 MiB keeps its cache of responses, and reads through the file system's cache, which is warm. Lookups of all customers become faster from
-round to round, while the caches fill.
+of 8 MiB keeps its cache of responses, and reads through the file system's cache, which is warm.
 ";
 
 /// The tables in their order, each with a note.
