@@ -1,11 +1,20 @@
 // Presses Execute on every operation of the page at /docs, and prints a line of JSON for each:
-// {"operation": "get /v1/facts", "status": 200}.
+// {"operation": "get /v1/facts", "status": 200, "elements": 30}. `elements` is the size of the
+// response in the DOM. A request to another origin is an error.
 //
 //   node execute.cjs DIRECTORY_OF_PLAYWRIGHT CHROMIUM URL
 const [, , modules, executablePath, url] = process.argv;
 const { chromium } = require(`${modules}/node_modules/playwright-core`);
 
+// The page omits its requests to other hosts on `localhost` and 127.0.0.1. So the browser reaches
+// the node under another address, and no other host at all.
+const address = new URL(url);
+const nodeHost = address.hostname;
+address.hostname = "127.0.0.2";
+
 const ARGUMENTS = [
+  `--host-resolver-rules=MAP ${address.hostname} ${nodeHost}, MAP * ~NOTFOUND, EXCLUDE ${nodeHost}`,
+  "--no-proxy-server",
   "--disable-gpu",
   "--disable-quic",
   "--no-first-run",
@@ -30,12 +39,16 @@ async function execute(block) {
   const summary = block.locator(".opblock-summary-control");
   const method = await block.locator(".opblock-summary-method").innerText();
   const path = await block.locator(".opblock-summary-path").getAttribute("data-path");
+  const operation = `${method.toLowerCase()} ${path}`;
   await summary.dispatchEvent("click");
-  await press(block);
+  await press(block).catch((cause) => {
+    throw new Error(`cannot execute ${operation}`, { cause });
+  });
   const status = await block.locator(".live-responses-table .response-col_status").last().innerText();
+  const elements = await block.locator(".live-responses-table *").count();
   // Many open operations make the page slow.
   await summary.dispatchEvent("click");
-  console.log(JSON.stringify({ operation: `${method.toLowerCase()} ${path}`, status: parseInt(status, 10) }));
+  console.log(JSON.stringify({ operation, status: parseInt(status, 10), elements }));
 }
 
 async function main() {
@@ -50,7 +63,12 @@ async function main() {
   const work = async () => {
     const page = await browser.newPage();
     page.setDefaultTimeout(20_000);
-    await page.goto(url);
+    page.on("request", (request) => {
+      if (new URL(request.url()).origin === address.origin) return;
+      console.error(`request to another origin: ${request.url()}`);
+      process.exitCode = 1;
+    });
+    await page.goto(address.href);
     await page.locator(".opblock").first().waitFor();
     const sections = await page.locator(".opblock-tag-section").all();
     while (next < sections.length) {

@@ -18,7 +18,12 @@ use crate::routes::{self, tracking};
 pub(crate) fn router(app: App) -> Router {
     let tracking =
         Router::from(tracking::router()).method_not_allowed_fallback(tracking::method_not_allowed);
-    let config = Config::from("/openapi.json").try_it_out_enabled(true);
+    let config = Config::from("/openapi.json")
+        .try_it_out_enabled(true)
+        // The default sends the address of the node to a public validator.
+        .validator_url("none")
+        // Highlighting creates an element for each token, so a long response blocks the page.
+        .with_syntax_highlight(false);
     let try_it_out = SwaggerUi::new("/docs").config(config);
     let others = Router::from(routes::bounded())
         .merge(routes::undocumented::router())

@@ -128,7 +128,7 @@ async fn the_document_and_the_router_agree() {
 }
 
 #[tokio::test]
-async fn the_page_to_try_it_on_loads_nothing_from_outside() {
+async fn the_node_serves_the_files_of_the_api_page() {
     let surface = Surface::open().await;
     let page = surface.get("/docs/").await;
     assert_eq!(page.status, 200);

@@ -13,6 +13,9 @@ use tokio::process::Command;
 use crate::Surface;
 use crate::examples::{REJECTED, load_demo_customer};
 
+/// The DOM elements of a response on the page. Their number must not grow with its body.
+const RESPONSE_ELEMENTS_MAX: u64 = 100;
+
 /// The directory of the tools, if `tests/openapi/install.sh` has installed them.
 pub(crate) fn tools(test: &str) -> Option<PathBuf> {
     let cache = std::env::var_os("ACQUAINT_TEST_SDK_DIR").map(PathBuf::from).unwrap_or_else(|| {
@@ -99,6 +102,9 @@ async fn every_operation_can_be_executed_on_the_page() {
     let paths = document["paths"].as_object().unwrap().values();
     let operations: usize = paths.map(|item| item.as_object().unwrap().len()).sum();
     assert_eq!(executed.len(), operations, "{output}");
+    for one in &executed {
+        assert!(one["elements"].as_u64().unwrap() <= RESPONSE_ELEMENTS_MAX, "{one}");
+    }
     let failed: BTreeSet<&str> = executed
         .iter()
         .filter(|one| !(200..300).contains(&one["status"].as_u64().unwrap_or(0)))
