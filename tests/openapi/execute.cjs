@@ -62,7 +62,8 @@ async function main() {
   let next = 0;
   const work = async () => {
     const page = await browser.newPage();
-    page.setDefaultTimeout(20_000);
+    // The limit detects a page that hangs. On busy cores, an operation can take over ten seconds.
+    page.setDefaultTimeout(60_000);
     page.on("request", (request) => {
       if (new URL(request.url()).origin === address.origin) return;
       console.error(`request to another origin: ${request.url()}`);
