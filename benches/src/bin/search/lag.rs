@@ -65,7 +65,9 @@ pub(crate) async fn measure(workload: Workload) {
 async fn send(target: &Target, workload: Workload, pace: Pace, number: u64) -> Report {
     let settings =
         Settings { pace, batch: BATCH, time: seconds(), ..Settings::new(workload, number) };
-    run(target, &settings).await.expect("the node answers")
+    let report = run(target, &settings).await.expect("the node answers");
+    assert_eq!(report.failed(), 0, "{:?}", report.first_error);
+    report
 }
 
 fn print(report: &Report) {
