@@ -8,6 +8,7 @@ use std::time::Duration;
 use acquaint_consensus::Options;
 use acquaint_storage::row::NodeRow;
 use acquaint_transport::{ClusterId, NodeId, TcpOptions, TcpTransport};
+use futures::future::BoxFuture;
 
 use super::bootstrap::{node_row, open_store};
 use super::provision::{provision, slot_map};
@@ -34,7 +35,14 @@ const PROVISION_TIMEOUT: Duration = Duration::from_secs(5);
 impl Node {
     /// Starts a node. A single node is ready when this returns. A member of a cluster becomes ready
     /// later, when it has contact to a majority ([`Node::is_ready`]).
-    pub async fn open(config: Config) -> Result<Arc<Self>, Error> {
+    // The compiler copies the body of an `async fn` into each module that awaits it. A boxed future
+    // from a function that is not inlined is compiled once.
+    #[inline(never)]
+    pub fn open(config: Config) -> BoxFuture<'static, Result<Arc<Self>, Error>> {
+        Box::pin(Self::open_unboxed(config))
+    }
+
+    async fn open_unboxed(config: Config) -> Result<Arc<Self>, Error> {
         let store = open_store(&config)?;
         let row = node_row(&store, &config)?;
         let slot_map = slot_map(&store, &row)?;

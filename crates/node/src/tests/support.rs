@@ -1,4 +1,6 @@
 //! A node for tests, and requests to it.
+//!
+//! The futures of requests are boxed like that of [`Node::open`], so they are compiled once.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -12,6 +14,7 @@ use acquaint_identity::RowKey;
 use acquaint_profile::Timestamp;
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{Key, Order, codec};
+use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
 use crate::{Caller, Config, Error, IngestOptions, LookupOptions, Node};
@@ -39,14 +42,15 @@ pub(super) async fn ingest(node: &Node, messages: &[Value]) -> Report {
     try_ingest(node, messages, &IngestOptions::default()).await.unwrap()
 }
 
-pub(super) async fn try_ingest(
-    node: &Node,
+#[inline(never)]
+pub(super) fn try_ingest<'a>(
+    node: &'a Node,
     messages: &[Value],
-    options: &IngestOptions,
-) -> Result<Report, Error> {
+    options: &'a IngestOptions,
+) -> BoxFuture<'a, Result<Report, Error>> {
     let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
-    node.ingest(&caller(node), messages, options).await
+    Box::pin(async move { node.ingest(&caller(node), messages, options).await })
 }
 
 pub(super) async fn lookup(node: &Arc<Node>, key: &str) -> Result<ProfileBody, Error> {
@@ -54,16 +58,19 @@ pub(super) async fn lookup(node: &Arc<Node>, key: &str) -> Result<ProfileBody, E
 }
 
 /// The profile of a lookup, as the type of the API. Checks that this type gives the same JSON.
-pub(super) async fn lookup_with(
-    node: &Arc<Node>,
-    key: &str,
-    options: &LookupOptions,
-) -> Result<ProfileBody, Error> {
-    let json = node.lookup(&caller(node), &self::key(key), options).await?;
-    let text = std::str::from_utf8(&json).unwrap();
-    let body: ProfileBody = serde_json::from_str(text).unwrap();
-    assert_eq!(serde_json::to_string(&body).unwrap(), text);
-    Ok(body)
+#[inline(never)]
+pub(super) fn lookup_with<'a>(
+    node: &'a Arc<Node>,
+    key: &'a str,
+    options: &'a LookupOptions,
+) -> BoxFuture<'a, Result<ProfileBody, Error>> {
+    Box::pin(async move {
+        let json = node.lookup(&caller(node), &self::key(key), options).await?;
+        let text = std::str::from_utf8(&json).unwrap();
+        let body: ProfileBody = serde_json::from_str(text).unwrap();
+        assert_eq!(serde_json::to_string(&body).unwrap(), text);
+        Ok(body)
+    })
 }
 
 pub(super) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
