@@ -9,7 +9,8 @@ use acquaint_testing::{Host, Server, ServerOptions, form_cluster, run_command};
 const ANCHORS_GROUPS: u16 = 4;
 /// The number of all groups.
 pub const GROUPS: u16 = ANCHORS_GROUPS + 2;
-const CACHE_BYTES: u64 = 128 << 20;
+/// The size of the block cache of each node.
+pub const CACHE_BYTES: u64 = 128 << 20;
 const SETTLED_WITHIN: Duration = Duration::from_secs(60);
 
 fn options() -> ServerOptions {

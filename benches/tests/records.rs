@@ -39,6 +39,9 @@ fn a_quick_run_records_six_ratios_and_shows_delayed_lookups() {
     assert!(output.status.success(), "{output:?}");
 
     let entry = read_json(&out.join("history.ndjson"));
+    let is_shared =
+        option_env!("ROCKSDB_LIB_DIR").is_some() && option_env!("ROCKSDB_STATIC").is_none();
+    assert_eq!(entry["rocksdb"], if is_shared { "shared" } else { "static" });
     let switch = json!([LOOKUP_DELAY, DELAY_MS.to_string()]);
     assert!(entry["switches"].as_array().unwrap().contains(&switch), "{entry}");
     let rate_max = CONNECTIONS * 1_000.0 / DELAY_MS;

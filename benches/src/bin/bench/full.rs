@@ -4,6 +4,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use acquaint_bench::{Machine, Workload};
+use acquaint_benches::nodes;
 use acquaint_benches::peers::{Etcd, Postgres, Redis};
 use acquaint_testing::binary;
 
@@ -16,6 +17,9 @@ use crate::options::{CACHE_BYTES, CACHE_BYTES_COLD, METHOD, Options, create_fold
 use crate::peers::{self, Peer};
 use crate::results::{Results, Row};
 use crate::{identity, machine, markdown, pictures, store};
+
+/// The default size of the cache of responses. It is not configured: the baseline has no such key.
+const ANSWERS_BYTES_MAX: u64 = 64 << 20;
 
 /// Sizes and versions that are only available while servers run.
 #[derive(Default)]
@@ -77,6 +81,7 @@ async fn one_node(
     runs: &mut Runs,
 ) -> Result<Vec<Row>, String> {
     let mut node = Node::start(&binary(), CACHE_BYTES).await?;
+    known.version("RocksDB library", Ok(node.rocksdb_linkage()));
     let loaded = node.load(options).await?;
     let answer_bytes = node.answer_bytes(&node.customer_lookups("")).await?;
     let talker_bytes = node.answer_bytes(&node.talker_lookups()).await?;
@@ -136,11 +141,13 @@ async fn ingest_and_rates(
 
 /// Settings that affect the speed.
 fn settings() -> Vec<(String, String)> {
+    let mib = |bytes: u64| format!("{} MiB", bytes >> 20);
+    let caches = format!("{}, in a cluster {} each", mib(CACHE_BYTES), mib(nodes::CACHE_BYTES));
     let node = [
         ("durability", "every answer waits for fdatasync of the log"),
         ("groups of anchors", "4, also in a cluster"),
-        ("block cache", "256 MiB, in a cluster 128 MiB each"),
-        ("cache of responses", "64 MiB"),
+        ("block cache", &caches),
+        ("cache of responses", &mib(ANSWERS_BYTES_MAX)),
     ];
     let of = |name: &str, settings: &[(&str, &str)]| {
         let text = settings.iter().map(|(name, value)| format!("{name} = {value}"));
@@ -189,4 +196,14 @@ pub(crate) fn read_json(path: &Path) -> Result<Results, String> {
     let text = text.map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let results = serde_json::from_str(&text);
     results.map_err(|error| format!("cannot read {}: {error}", path.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_reported_cache_of_responses_is_the_default() {
+        assert_eq!(ANSWERS_BYTES_MAX, acquaint_node::Config::default().answers_bytes_max);
+    }
 }

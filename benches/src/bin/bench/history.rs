@@ -19,6 +19,8 @@ pub(crate) struct Entry {
     /// See [`METHOD`]. Lines before method 2 do not have it.
     method: u32,
     machine: Machine,
+    /// See [`Node::rocksdb_linkage`](crate::node::Node::rocksdb_linkage).
+    rocksdb: &'static str,
     profiles: usize,
     rounds: usize,
     seconds: f64,
@@ -35,7 +37,7 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    pub(crate) fn new(options: &Options, ratios: &[Ratio]) -> Self {
+    pub(crate) fn new(options: &Options, rocksdb: &'static str, ratios: &[Ratio]) -> Self {
         let digits = |number: f64| (number * 1e4).round() / 1e4;
         let value = |ratio: &Ratio| (ratio.name, ratio.value().ok().map(digits));
         let rates = |ratio: &Ratio| (ratio.name, ratio.rates().map(|rate| rate.map(f64::round)));
@@ -46,6 +48,7 @@ impl Entry {
             commit: machine::commit(options),
             method: METHOD,
             machine: Machine::this(),
+            rocksdb,
             profiles: options.profiles,
             rounds: options.rounds,
             seconds: options.time.as_secs_f64(),

@@ -84,7 +84,7 @@ fn unequal_conditions(now: &Results, then: &Results) -> Option<String> {
         ("machine", machine(now) == machine(then)),
         ("memory", memory_gib(now) == memory_gib(then)),
         ("disk", now.disk == then.disk),
-        ("versions of compiler or peers", other_versions(now) == other_versions(then)),
+        ("versions of compiler, RocksDB or peers", other_versions(now) == other_versions(then)),
         ("settings", now.settings == then.settings),
         ("number of profiles", now.profiles == then.profiles),
         ("number of rounds", now.rounds == then.rounds),
@@ -296,7 +296,7 @@ mod tests {
         assert_eq!(warning(|run| run.versions[0].1.clear()), None);
         assert_eq!(
             warning(|run| run.versions[2].1.clear()).unwrap(),
-            "versions of compiler or peers."
+            "versions of compiler, RocksDB or peers."
         );
         assert_eq!(warning(|run| run.settings.clear()).unwrap(), "settings.");
         assert_eq!(warning(|run| run.profiles += 1).unwrap(), "number of profiles.");

@@ -80,6 +80,16 @@ impl Node {
         bytes_below(&self.server.data_dir())
     }
 
+    /// How the process links RocksDB: `static`, `shared`, or `unknown` without `/proc`.
+    pub(crate) fn rocksdb_linkage(&self) -> &'static str {
+        // The program can be a script, so its file does not show the libraries.
+        match std::fs::read_to_string(format!("/proc/{}/maps", self.server.pid())) {
+            Ok(mappings) if mappings.contains("/librocksdb.so") => "shared",
+            Ok(_) => "static",
+            Err(_) => "unknown",
+        }
+    }
+
     /// The mean length of responses.
     pub(crate) async fn answer_bytes(&self, requests: &[Vec<u8>]) -> Result<usize, String> {
         let mut session = HttpSession::new(self.target.node_of(0));

@@ -48,7 +48,7 @@ pub(crate) struct Options {
 /// The version of the workloads and of their measurement. Raise it with each change after which
 /// earlier ratios are not comparable.
 pub(crate) const METHOD: u32 = 2;
-/// The cache size of every node's store, and of the shared buffers of PostgreSQL.
+/// The cache size of a single node's store, and of the shared buffers of PostgreSQL.
 pub(crate) const CACHE_BYTES: u64 = 256 << 20;
 /// The cache size for reads of a store that does not fit.
 pub(crate) const CACHE_BYTES_COLD: u64 = 8 << 20;

@@ -30,7 +30,7 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let mut runs = Runs::new();
     let mut ratios = Vec::new();
     let mut push = |name, other, row| ratios.push(Ratio { name, other, row });
-    {
+    let rocksdb = {
         let node = Node::start(&binary(), CACHE_BYTES).await?;
         node.load(options).await?;
         let postgres = peers::postgres(dir.path(), options).await?;
@@ -50,12 +50,13 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         push("batch ingest, new and known people", POSTGRES_MERGE, row);
         let row = ingests.row(Workload::IngestKnown, 1, &mut runs).await?;
         push("single messages, 64 clients", POSTGRES_MERGE, row);
-    }
+        node.rocksdb_linkage()
+    };
     let row = Cluster::start(dir.path(), options).await?.singles(&mut runs).await?;
     push("three nodes, single messages", ETCD_PUT, row);
     push("identity in memory", identity::HASH_MAP, identity::row(options, &mut runs).await?);
     print(&ratios);
-    history::append(&options.history, &Entry::new(options, &ratios))?;
+    history::append(&options.history, &Entry::new(options, rocksdb, &ratios))?;
     println!("appended to {} after {:.0?}", options.history.display(), begun.elapsed());
     Ok(())
 }
