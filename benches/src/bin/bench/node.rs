@@ -80,7 +80,7 @@ impl Node {
         bytes_below(&self.server.data_dir())
     }
 
-    /// How the process links RocksDB: `static`, `shared`, or `unknown` without `/proc`.
+    /// The linkage of RocksDB in the process: `static`, `shared`, or `unknown` without `/proc`.
     pub(crate) fn rocksdb_linkage(&self) -> &'static str {
         // The program can be a script, so its file does not show the libraries.
         match std::fs::read_to_string(format!("/proc/{}/maps", self.server.pid())) {
