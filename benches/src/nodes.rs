@@ -6,7 +6,7 @@ use acquaint_api::cluster::ClusterBody;
 use acquaint_testing::{Host, Server, ServerOptions, form_cluster, run_command};
 
 /// The number of anchors groups, as in `config/cluster`.
-const ANCHORS_GROUPS: u16 = 4;
+pub const ANCHORS_GROUPS: u16 = 4;
 /// The number of all groups.
 pub const GROUPS: u16 = ANCHORS_GROUPS + 2;
 /// The size of the block cache of each node.

@@ -145,7 +145,7 @@ fn settings() -> Vec<(String, String)> {
     let caches = format!("{}, in a cluster {} each", mib(CACHE_BYTES), mib(nodes::CACHE_BYTES));
     let node = [
         ("durability", "every answer waits for fdatasync of the log"),
-        ("groups of anchors", "4, also in a cluster"),
+        ("groups of anchors", &format!("{}, also in a cluster", nodes::ANCHORS_GROUPS)),
         ("block cache", &caches),
         ("cache of responses", &mib(ANSWERS_BYTES_MAX)),
     ];

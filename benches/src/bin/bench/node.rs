@@ -7,6 +7,7 @@ use acquaint_bench::{
     BenchError, Customer, HttpSession, Keys, Loaded, Population, Settings, Talker, Target, load,
     run, run_with,
 };
+use acquaint_benches::nodes::ANCHORS_GROUPS;
 use acquaint_benches::{FloorServer, bytes_below};
 use acquaint_testing::{Server, ServerOptions, TOKEN, WRITE_KEY_SERVER};
 
@@ -114,7 +115,7 @@ impl Node {
 }
 
 fn options(cache_bytes: u64) -> ServerOptions {
-    ServerOptions { cache_bytes, ..ServerOptions::default() }
+    ServerOptions { anchors_groups: ANCHORS_GROUPS, cache_bytes, ..ServerOptions::default() }
 }
 
 /// The test switches of this process, for the node.
