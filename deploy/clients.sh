@@ -9,7 +9,7 @@ set -eu
 
 cd "$(dirname "$0")/.."
 out="${1:-target/clients}"
-tools="${ACQUAINT_CACHE:-$HOME/.cache/acquaint}/clients"
+tools="${TOOLS_CACHE:-$HOME/.cache/acquaint}/clients"
 mkdir -p "$out" "$tools"
 out="$(cd "$out" && pwd)"
 

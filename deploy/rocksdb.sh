@@ -15,7 +15,8 @@
 set -eu
 
 cd "$(dirname "$0")/.."
-cache="${ACQUAINT_CACHE:-$HOME/.cache/acquaint}"
+# Without the prefix ACQUAINT_: a node reads such variables as settings, and refuses unknown ones.
+cache="${TOOLS_CACHE:-$HOME/.cache/acquaint}"
 target="${CARGO_TARGET_DIR:-$cache/target}"
 cargo="${CARGO:-cargo}"
 config=.cargo/config.toml

@@ -32,7 +32,7 @@ fn prepare(folder: &Path) {
 fn script(folder: &Path) -> Command {
     let mut script = Command::new("sh");
     script.arg(folder.join("deploy/rocksdb.sh")).env("CARGO", folder.join("cargo"));
-    script.env("ACQUAINT_CACHE", folder.join("cache")).env("PROGRESS_SECONDS", "1");
+    script.env("TOOLS_CACHE", folder.join("cache")).env("PROGRESS_SECONDS", "1");
     script.env_remove("ROCKSDB");
     script
 }
