@@ -154,7 +154,8 @@ class Pod:
     def delete(self):
         self.sidecar.stop()
         self.pre_stop()
-        assert self.node.stop() == 0
+        code = self.node.stop()
+        assert code == 0, f"{self.name} ended with code {code}:\n{self.node.log.read_text()}"
         for volume in self.spec["volumes"]:
             shutil.rmtree(self.folder / volume["name"])
 

@@ -143,7 +143,6 @@ async fn the_conformance_suite_passes_where_it_applies() {
         .arg(directory.path())
         .env("ACQUAINT_DISK_FREE_BYTES_MIN", "67108864")
         .stdin(Stdio::null())
-        .stderr(Stdio::null())
         .stdout(Stdio::null())
         .spawn()
         .unwrap();

@@ -31,7 +31,7 @@ impl OpenNode {
     fn start(folder: &Path) -> Self {
         let mut command = Command::new(binary());
         command.args(["serve", "--listen", "127.0.0.1:0", "--data-dir", "data"]);
-        command.current_dir(folder).stdout(Stdio::piped()).stderr(Stdio::null());
+        command.current_dir(folder).stdout(Stdio::piped());
         let mut process = command.spawn().unwrap();
         let mut line = String::new();
         BufReader::new(process.stdout.take().unwrap()).read_line(&mut line).unwrap();
