@@ -4,7 +4,7 @@
 //!   Writes continue once there is space again.
 //! - A node never serves a damaged store as if it were complete: it exits with an error that names
 //!   the store, or its responses are the same as before the damage.
-//! - SIGTERM ends a node with exit code 0 at any moment of its start.
+//! - SIGTERM ends a node with exit code 0 at any moment of its start, and afterwards.
 
 #![allow(clippy::unwrap_used)]
 
@@ -185,4 +185,24 @@ async fn damaged_table_files_are_detected() {
 async fn a_damaged_write_ahead_log_is_detected() {
     let wal = |name: &str| name.ends_with(".log") && name != "server.log";
     is_refused_or_whole(wal, "write-ahead log").await;
+}
+
+/// Exit handlers destroy the static objects of RocksDB. A thread that still closes the store then
+/// aborts the process, but only in a few of a hundred stops. The loader reports them in every stop.
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+#[tokio::test]
+async fn only_an_instrumented_node_runs_exit_handlers() {
+    for is_instrumented in [false, true] {
+        let mut environment = vec![("LD_DEBUG".to_owned(), "files".to_owned())];
+        if is_instrumented {
+            environment.push(("LLVM_PROFILE_FILE".to_owned(), "/dev/null".to_owned()));
+        }
+        let mut server = Server::prepare(&ServerOptions::default());
+        server.set_environment(environment);
+        server.restart().await;
+        let (status, log) = (server.stop().await, server.log());
+        // An instrumented node can abort before the loader reports.
+        let ran_handlers = log.contains("calling fini") || !status.success();
+        assert_eq!(ran_handlers, is_instrumented, "{status}: {log}");
+    }
 }
