@@ -13,22 +13,19 @@ pub const GROUPS: u16 = ANCHORS_GROUPS + 2;
 pub const CACHE_BYTES: u64 = 128 << 20;
 const SETTLED_WITHIN: Duration = Duration::from_secs(60);
 
-fn options() -> ServerOptions {
-    ServerOptions {
-        anchors_groups: ANCHORS_GROUPS,
-        cache_bytes: CACHE_BYTES,
-        ..ServerOptions::default()
-    }
+/// The options of a node with a block cache of this size.
+pub fn options(cache_bytes: u64) -> ServerOptions {
+    ServerOptions { anchors_groups: ANCHORS_GROUPS, cache_bytes, ..ServerOptions::default() }
 }
 
 /// A single running node.
 pub async fn alone() -> Server {
-    Server::start(&options()).await
+    Server::start(&options(CACHE_BYTES)).await
 }
 
 /// A node with an empty disk, not started yet.
 pub fn another() -> Server {
-    Server::prepare_at(Host::loopback_with_peers(), &options())
+    Server::prepare_at(Host::loopback_with_peers(), &options(CACHE_BYTES))
 }
 
 /// A cluster of three nodes, each of which leads its share of the groups.

@@ -7,7 +7,7 @@ use acquaint_bench::{
     BenchError, Customer, HttpSession, Keys, Loaded, Population, Settings, Talker, Target, load,
     run, run_with,
 };
-use acquaint_benches::nodes::ANCHORS_GROUPS;
+use acquaint_benches::nodes::options;
 use acquaint_benches::{FloorServer, bytes_below};
 use acquaint_testing::{Server, ServerOptions, TOKEN, WRITE_KEY_SERVER};
 
@@ -112,10 +112,6 @@ impl Node {
         let one = |number| format!("/v1/profiles/{}", Talker { number }.key());
         (0..ANSWERS).map(|number| self.target.get(&one(number))).collect()
     }
-}
-
-fn options(cache_bytes: u64) -> ServerOptions {
-    ServerOptions { anchors_groups: ANCHORS_GROUPS, cache_bytes, ..ServerOptions::default() }
 }
 
 /// The test switches of this process, for the node.
