@@ -96,6 +96,8 @@ class Training:
             process.terminate()
             if process.wait(STOP_SECONDS_MAX) != 0:
                 sys.exit(f"train: {name} exited with code {process.returncode}")
+            if "the store is still open" in log.read_text():
+                sys.exit(f"train: cannot use {name}: it exited without writing its counts")
         except BaseException:
             process.kill()
             process.wait()

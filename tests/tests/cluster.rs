@@ -311,6 +311,7 @@ async fn a_rolling_restart_fails_no_request() {
         let number = status(&servers[server])["node"].to_string();
         output_of(&servers[other], &["cluster", "drain", &number]);
         assert!(servers[server].stop().await.success(), "{}", servers[server].log());
+        assert!(servers[server].has_closed_its_store(), "{}", servers[server].log());
         servers[server].restart().await;
         output_of(&servers[other], &["cluster", "drain", &number, "--off"]);
     }

@@ -4,10 +4,12 @@
 //!   Writes continue once there is space again.
 //! - A node never serves a damaged store as if it were complete: it exits with an error that names
 //!   the store, or its responses are the same as before the damage.
-//! - SIGTERM ends a node with exit code 0 at any moment of its start, and afterwards.
+//! - SIGTERM ends a node with exit code 0 at any moment of its start, and afterwards. A running
+//!   node closes its store first.
 
 #![allow(clippy::unwrap_used)]
 
+use std::io::Write;
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -187,22 +189,27 @@ async fn a_damaged_write_ahead_log_is_detected() {
     is_refused_or_whole(wal, "write-ahead log").await;
 }
 
-/// Exit handlers destroy the static objects of RocksDB. A thread that still closes the store then
-/// aborts the process, but only in a few of a hundred stops. The loader reports them in every stop.
-#[cfg(all(target_os = "linux", target_env = "gnu"))]
+/// An exit beside a thread that still closes the store aborts, but only in a few of a hundred
+/// stops. The files show after every stop whether the store was closed.
 #[tokio::test]
-async fn only_an_instrumented_node_runs_exit_handlers() {
-    for is_instrumented in [false, true] {
-        let mut environment = vec![("LD_DEBUG".to_owned(), "files".to_owned())];
-        if is_instrumented {
-            environment.push(("LLVM_PROFILE_FILE".to_owned(), "/dev/null".to_owned()));
-        }
-        let mut server = Server::prepare(&ServerOptions::default());
-        server.set_environment(environment);
+async fn a_node_closes_its_store_before_it_exits() {
+    const ROUNDS: u32 = 5;
+    let mut server = Server::prepare(&ServerOptions::default());
+    let environment = [
+        ("ACQUAINT_HTTP__HEALTH_LISTEN", "127.0.0.1:0"),
+        ("ACQUAINT_HTTP__SHUTDOWN_MS_MAX", "100"),
+    ];
+    server.set_environment(environment.map(|(name, value)| (name.into(), value.into())).into());
+    for round in 0..ROUNDS {
         server.restart().await;
-        let (status, log) = (server.stop().await, server.log());
-        // An instrumented node can abort before the loader reports.
-        let ran_handlers = log.contains("calling fini") || !status.success();
-        assert_eq!(ran_handlers, is_instrumented, "{status}: {log}");
+        // A request without an end, so that a thread of the server holds the node at the exit.
+        let mut client = TcpStream::connect(server.address()).unwrap();
+        let head = "POST /v1/track HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{";
+        client.write_all(head.as_bytes()).unwrap();
+        import(&server, &messages(), BY_100).await;
+        let status = server.stop().await;
+        assert!(status.success(), "round {round}: {status}\n{}", server.log());
+        assert!(server.has_closed_its_store(), "round {round}: {}", server.log());
     }
+    assert!(server.log().contains("requests are still in progress"), "{}", server.log());
 }

@@ -1,7 +1,7 @@
 //! The entry point of the `acquaint` program; the library has everything else.
 
-use std::io::Write;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use clap::Parser;
 
@@ -9,26 +9,26 @@ use clap::Parser;
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
+/// The time limit for the remaining threads to close the store. A store that stays open recovers
+/// as after a crash.
+const CLOSE_TIME_MAX: Duration = Duration::from_secs(5);
+
 fn main() -> ExitCode {
     let arguments = acquaint_cli::Arguments::parse();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     match runtime {
         Ok(runtime) => {
             let exit = runtime.block_on(acquaint_cli::run(arguments));
-            // A program that `make tuned` has instrumented writes its counts at an ordinary exit.
-            let is_instrumented = std::env::var_os("LLVM_PROFILE_FILE").is_some();
             if exit == acquaint_cli::Exit::Node {
                 // The node was not shut down.
                 exit.now();
             }
-            if !is_instrumented {
-                // Best effort, as at an ordinary exit.
-                let _ = std::io::stdout().flush();
-                // HTTP threads end in the background, and the last one closes the store.
-                exit.now();
-            }
             // A thread that is blocked on standard input must not delay the exit.
             runtime.shutdown_background();
+            if !acquaint_storage::wait_until_closed(CLOSE_TIME_MAX) {
+                tracing::warn!("shutdown time exceeded: the store is still open");
+                exit.now();
+            }
             exit.into()
         }
         Err(error) => {

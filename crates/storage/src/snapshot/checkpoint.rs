@@ -17,6 +17,7 @@ use crate::{
     store::{
         directory::remove_dir,
         engine::{self, DATA, META, family, range_options},
+        open_databases::OpenDatabase,
     },
 };
 
@@ -30,6 +31,8 @@ pub struct Checkpoint {
     dir: PathBuf,
     cache: Cache,
     sync: bool,
+    /// The last field, so that it is dropped last.
+    _open: OpenDatabase,
 }
 
 impl Checkpoint {
@@ -137,11 +140,12 @@ impl Store {
         // everything.
         made.and_then(|checkpoint| checkpoint.create_checkpoint_with_log_size(&dir, 0))
             .map_err(Error::engine("make a checkpoint"))?;
+        let open = OpenDatabase::count();
         let cache = self.cache().clone();
         let mut options = Options::default();
         options.set_max_open_files(engine::OPEN_FILES_MAX);
         let db = DB::open_cf_descriptors_read_only(&options, &dir, engine::families(&cache), false)
             .map_err(Error::engine("open a checkpoint"))?;
-        Ok(Checkpoint { db, dir, cache, sync: self.is_synced() })
+        Ok(Checkpoint { db, dir, cache, sync: self.is_synced(), _open: open })
     }
 }

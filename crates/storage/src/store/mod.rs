@@ -20,6 +20,7 @@ mod disk_space;
 pub(crate) mod engine;
 mod footprint;
 pub(crate) mod format_marker;
+pub(crate) mod open_databases;
 mod options;
 mod read;
 mod read_budget;
@@ -47,6 +48,7 @@ pub use disk_space::{DiskSpace, DiskSpaceProbe};
 pub use engine::Order;
 pub use footprint::Footprint;
 pub use format_marker::FORMAT;
+pub use open_databases::wait_until_closed;
 pub use options::StoreOptions;
 pub use read::{Read, RowBytes};
 pub use read_budget::ReadBudget;
@@ -59,6 +61,7 @@ use self::{
     disk_space::DiskSpaceGuard,
     engine::{DATA, LOG, META, family},
     footprint::Changes,
+    open_databases::OpenDatabase,
     replacement::Replacements,
     row_cache::{CachedRow, RowCache},
     wal_sync_marker::WalSyncMarker,
@@ -106,12 +109,15 @@ struct Inner {
     changes: Changes,
     writes: Writes,
     replacements: Replacements,
+    /// The last field, so that it is dropped last.
+    _open: OpenDatabase,
 }
 
 impl Store {
     /// Opens the store of a data directory, or creates it. Completes operations that a crash
     /// interrupted.
     pub fn open(options: &StoreOptions) -> Result<Self, Error> {
+        let open = OpenDatabase::count();
         let path = &options.path;
         let rows_bytes = options.cache_bytes / ROW_CACHE_PART;
         // A hit takes no lock. With 0, the cache adapts its table to the size of the blocks.
@@ -150,6 +156,7 @@ impl Store {
             changes: Changes::new(),
             writes: Writes::default(),
             replacements: Replacements::default(),
+            _open: open,
         };
         let store = Self { inner: Arc::new(inner) };
         format_marker::check(&store)?;

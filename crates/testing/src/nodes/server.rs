@@ -8,6 +8,7 @@
 
 use std::fs::{File, OpenOptions};
 use std::net::SocketAddr;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -241,6 +242,18 @@ impl Server {
     pub async fn stop(&mut self) -> ExitStatus {
         self.signal("TERM");
         self.wait_for_exit().await
+    }
+
+    /// Whether the last run closed the store. RocksDB reserves about 70 MiB for its write-ahead
+    /// log, and releases the unused part when it closes the file.
+    pub fn has_closed_its_store(&self) -> bool {
+        const UNUSED_BYTES_MAX: u64 = 16 << 20;
+        let mut files = std::fs::read_dir(self.data_dir().join("db")).expect("the store exists");
+        let is_released = files.all(|file| {
+            let file = file.and_then(|file| file.metadata()).expect("the file can be read");
+            file.blocks() * 512 < file.len() + UNUSED_BYTES_MAX
+        });
+        is_released && !self.log().contains("the store is still open")
     }
 
     /// Sends a signal to the process. The name is without `SIG`.
