@@ -44,9 +44,11 @@ features="$(sed -n 's/^rocksdb = .*features = \[\(.*\)\].*/\1/p' Cargo.toml | tr
 library="$cache/rocksdb/$version-$machine-$features"
 
 # Checksums of the log and of blocks take one instruction a word with these; every x86 processor
-# since 2010 has them. RocksDB chooses when it is compiled, not when it runs.
+# since 2010 has them. On x86 RocksDB chooses when it is compiled. On Arm it also checks the
+# processor when it runs.
 case "$machine" in
 x86_64) flags="-msse4.2 -mpclmul" ;;
+aarch64) flags="-march=armv8-a+crc+crypto" ;;
 *) flags="" ;;
 esac
 

@@ -24,6 +24,7 @@ done
 # The instructions for checksums, as in deploy/rocksdb.sh.
 case "$(uname -m)" in
 x86_64) checksums="-msse4.2 -mpclmul" ;;
+aarch64) checksums="-march=armv8-a+crc+crypto" ;;
 *) checksums="" ;;
 esac
 # The allocator refuses to start on larger pages than it was built for. Arm kernels have up to
