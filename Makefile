@@ -165,7 +165,7 @@ attack: build ## Attack a node with huge customers, floods and slow connections,
 
 .PHONY: worst-days
 worst-days: tools ## Test kiosks, shared mailboxes and a million browsers at full size (minutes, 6 GB of memory)
-	ACQUAINT_WORST_DAYS=full $(CARGO) test --release --locked -p acquaint-identity --lib worst_days -- --nocapture --test-threads=1
+	ACQUAINT_TEST_WORST_DAYS=full $(CARGO) test --release --locked -p acquaint-identity --lib worst_days -- --nocapture --test-threads=1
 
 .PHONY: orders
 orders: build ## Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups

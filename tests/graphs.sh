@@ -17,12 +17,12 @@ tests="$($run -- --list)" || exit 1
 properties="$(echo "$tests" | sed -n 's/^\(tests::graphs::.*\): test$/\1/p' | grep -v '::found::' |
     grep -e "${GRAPHS_ONLY:-}")"
 count="$(echo "$properties" | wc -l)"
-export ACQUAINT_GRAPHS="$(((graphs + count - 1) / count))"
-export ACQUAINT_GRAPHS_FROM="${GRAPHS_FROM:-0}"
+export ACQUAINT_TEST_GRAPHS="$(((graphs + count - 1) / count))"
+export ACQUAINT_TEST_GRAPHS_FROM="${GRAPHS_FROM:-0}"
 
 failed=0
 for property in $properties; do
     $run "$property" -- --exact --nocapture || failed=$((failed + 1))
 done
-echo "graphs: $ACQUAINT_GRAPHS for each of $count properties, from seed $ACQUAINT_GRAPHS_FROM; $failed failed"
+echo "graphs: $ACQUAINT_TEST_GRAPHS for each of $count properties, from seed $ACQUAINT_TEST_GRAPHS_FROM; $failed failed"
 [ "$failed" -eq 0 ]

@@ -15,7 +15,7 @@ cd "$(dirname "$0")/.." || exit 1
 root="$(pwd)"
 cargo="${CARGO:-cargo}"
 good_target="${CARGO_TARGET_DIR:-$HOME/.cache/acquaint/target}"
-work="${ACQUAINT_MUTATIONS_DIR:-$HOME/.cache/acquaint/mutations}"
+work="${ACQUAINT_TEST_MUTATIONS_DIR:-$HOME/.cache/acquaint/mutations}"
 tree="$work/tree"
 export CARGO_TARGET_DIR="$work/target"
 export CARGO_TERM_COLOR=never

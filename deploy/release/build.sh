@@ -4,7 +4,7 @@
 #   sh deploy/release/build.sh DIRECTORY
 #
 # RocksDB is compiled into the program, whichever library .cargo/config.toml names. The result
-# contains no path of the builder and no time of the build. ACQUAINT_PGO is one more flag of both
+# contains no path of the builder and no time of the build. PGO_FLAG is one more flag of both
 # compilers, without its prefix: see tune.sh.
 set -eu
 
@@ -31,6 +31,6 @@ esac
 # 64 KiB.
 if [ "$(uname -m)" = aarch64 ]; then export JEMALLOC_SYS_WITH_LG_PAGE=16; fi
 
-ROCKSDB_COMPILE=1 RUSTFLAGS="$rust${ACQUAINT_PGO:+ -C$ACQUAINT_PGO}" \
-    CFLAGS="$c" CXXFLAGS="$c $checksums${ACQUAINT_PGO:+ -f$ACQUAINT_PGO}" \
+ROCKSDB_COMPILE=1 RUSTFLAGS="$rust${PGO_FLAG:+ -C$PGO_FLAG}" \
+    CFLAGS="$c" CXXFLAGS="$c $checksums${PGO_FLAG:+ -f$PGO_FLAG}" \
     "${CARGO:-cargo}" build --release --locked --bin acquaint --target-dir "$target"

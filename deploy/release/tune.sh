@@ -20,7 +20,7 @@ export CARGO_BUILD_TARGET
 program="$CARGO_BUILD_TARGET/release/acquaint"
 
 echo "tune: building the instrumented program"
-ACQUAINT_PGO=profile-generate sh deploy/release/build.sh "$target/instrumented"
+PGO_FLAG=profile-generate sh deploy/release/build.sh "$target/instrumented"
 
 # Cargo would not compile RocksDB again for new counts.
 rm -rf "$target/counts" "$target/optimized"
@@ -28,7 +28,7 @@ python3 -B deploy/release/train.py "$target/instrumented/$program" "$target/coun
 "llvm-profdata-$llvm" merge --output "$target/counts.profdata" "$target/counts"
 
 echo "tune: building the optimized program"
-ACQUAINT_PGO="profile-use=$target/counts.profdata" sh deploy/release/build.sh "$target/optimized"
+PGO_FLAG="profile-use=$target/counts.profdata" sh deploy/release/build.sh "$target/optimized"
 cp "$target/optimized/$program" "$target/acquaint"
 sh deploy/symbols.sh "$target/acquaint"
 echo "built $target/acquaint"

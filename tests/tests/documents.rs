@@ -4,6 +4,7 @@
 //!   tests of every invariant.
 //! - Every error code has a page, and every page an error code.
 //! - `docs/operations.md` lists every metric of a node.
+//! - A node accepts every `ACQUAINT_` variable that a script, a test or a document names.
 //! - Every source file begins with a module comment and has a bounded length.
 //! - Every relative link has a target.
 
@@ -159,6 +160,31 @@ async fn every_metric_is_documented() {
     let documented = words_in_backticks(&read(&repository().join("docs/operations.md")));
     let missing: Vec<_> = printed.difference(&documented).collect();
     assert!(missing.is_empty(), "not in docs/operations.md: {missing:?}");
+}
+
+/// A node refuses unknown variables with its prefix, so a script that exports one stops its nodes.
+#[test]
+fn a_node_accepts_every_variable_with_its_prefix() {
+    const PREFIX: &str = "ACQUAINT_";
+    // Placeholders, and examples of names that a node refuses.
+    const UNKNOWN: [&str; 5] = ["KEY", "NODEID", "PORT", "SECTION__KEY", "SERVICE_HOST"];
+    let is_in_name = |letter: &char| matches!(letter, 'A'..='Z' | '0'..='9' | '_');
+    let mut names: BTreeSet<String> = BTreeSet::new();
+    for ending in [".md", ".py", ".rs", ".service", ".sh", ".toml", ".yaml", "Makefile"] {
+        for text in files(ending).iter().map(|path| read(path)) {
+            let rests = text.split(PREFIX).skip(1);
+            names.extend(rests.map(|rest| rest.chars().take_while(is_in_name).collect()));
+        }
+    }
+    // The code completes a name that ends with an underscore.
+    names.retain(|name| !name.is_empty() && !name.ends_with('_'));
+    let server = Server::prepare(&ServerOptions::default());
+    names.retain(|name| {
+        let mut check = server.command();
+        let output = check.args(["config", "check"]).env(format!("{PREFIX}{name}"), "1").output();
+        String::from_utf8_lossy(&output.unwrap().stderr).contains("unknown field")
+    });
+    assert_eq!(Vec::from_iter(names), UNKNOWN, "use the prefix {PREFIX}TEST_, or none");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! The bytes of every key and of every version of every stored type, frozen in `tests/frozen`.
 //!
-//! A file there is never edited: when a test here fails, the code is wrong. A type that must change takes the next
-//! version, learns to read the old one, and gets a new file; `ACQUAINT_FREEZE=1` writes the files that are missing.
+//! A file there is never edited: when a test here fails, the code is wrong. A type that must change
+//! takes the next version, reads the old one, and gets a new file.
+//! `ACQUAINT_TEST_FREEZE=1` writes the files that are missing.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod samples;
@@ -38,7 +39,7 @@ fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {
     // Asked when run: work trees share a target directory, and the build of one serves the others.
     let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo tells where the crate is");
     let path = PathBuf::from(crate_dir).join("tests/frozen").join(file);
-    if !path.exists() && std::env::var_os("ACQUAINT_FREEZE").is_some() {
+    if !path.exists() && std::env::var_os("ACQUAINT_TEST_FREEZE").is_some() {
         let lines = now.iter().map(|(name, bytes)| format!("{name} {}\n", HEXLOWER.encode(bytes)));
         fs::write(&path, lines.collect::<String>()).unwrap();
     }

@@ -243,8 +243,8 @@ fn a_bad_value_names_its_line_and_what_is_allowed() {
 
 #[test]
 fn a_bad_variable_or_flag_is_named() {
-    let message = load("", &[("ACQUAINT_NODE_ID", "many")], &[]).unwrap_err();
-    assert!(message.starts_with("ACQUAINT_NODE_ID: "), "{message}");
+    let message = load("", &[("ACQUAINT_ANCHORS_GROUPS", "many")], &[]).unwrap_err();
+    assert!(message.starts_with("ACQUAINT_ANCHORS_GROUPS: invalid type"), "{message}");
     let message = load("", &[("ACQUAINT_NODEID", "1")], &[]).unwrap_err();
     assert!(message.starts_with("ACQUAINT_NODEID: unknown field `nodeid`"), "{message}");
     let message = load("", &[], &["ingest.wait_ms_max=1"]).unwrap_err();

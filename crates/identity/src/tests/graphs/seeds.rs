@@ -2,10 +2,10 @@
 //!
 //! | variable | meaning |
 //! |---|---|
-//! | `ACQUAINT_SEED` | only the script of this seed, as printed by a failure |
-//! | `ACQUAINT_GRAPHS` | the number of scripts, instead of that of the property |
-//! | `ACQUAINT_GRAPHS_FROM` | the first seed |
-//! | `ACQUAINT_GRAPHS_THREADS` | the number of threads; that of the processors by default |
+//! | `ACQUAINT_TEST_SEED` | only the script of this seed, as printed by a failure |
+//! | `ACQUAINT_TEST_GRAPHS` | the number of scripts, instead of that of the property |
+//! | `ACQUAINT_TEST_GRAPHS_FROM` | the first seed |
+//! | `ACQUAINT_TEST_GRAPHS_THREADS` | the number of threads; that of the processors by default |
 //!
 //! A failing script is reduced and printed, with the command that repeats it.
 
@@ -27,11 +27,11 @@ fn number(variable: &str) -> Option<u64> {
 
 /// The first seed, and the number of seeds.
 fn asked_for(count: u64) -> (u64, u64) {
-    match number("ACQUAINT_SEED") {
+    match number("ACQUAINT_TEST_SEED") {
         Some(seed) => (seed, 1),
         None => (
-            number("ACQUAINT_GRAPHS_FROM").unwrap_or(0),
-            number("ACQUAINT_GRAPHS").unwrap_or(count),
+            number("ACQUAINT_TEST_GRAPHS_FROM").unwrap_or(0),
+            number("ACQUAINT_TEST_GRAPHS").unwrap_or(count),
         ),
     }
 }
@@ -53,7 +53,7 @@ pub(crate) fn each_seed<P: Fn(&mut Random)>(count: u64, property: P) {
 pub(crate) fn for_seeds<P: Fn(&mut Random) -> Script + Sync>(count: u64, property: P) {
     let name = name_of(&property);
     let (first, count) = asked_for(count);
-    let threads = number("ACQUAINT_GRAPHS_THREADS").unwrap_or_else(|| {
+    let threads = number("ACQUAINT_TEST_GRAPHS_THREADS").unwrap_or_else(|| {
         std::thread::available_parallelism().map_or(1, |threads| threads.get() as u64)
     });
     let next = AtomicU64::new(0);
@@ -90,7 +90,7 @@ fn report(name: &str, seed: u64, script: Script) {
 
 fn report_seed(name: &str, seed: u64) {
     eprintln!(
-        "failed; once more:\n  ACQUAINT_SEED={seed} cargo test --release -p acquaint-identity --lib {name}"
+        "failed; once more:\n  ACQUAINT_TEST_SEED={seed} cargo test --release -p acquaint-identity --lib {name}"
     );
 }
 

@@ -5,7 +5,7 @@
 //! - No two people are merged, every vertex is found, and the rows equal a computation of
 //!   everything at once.
 //! - The tests are small by default. `make worst-days` runs them completely
-//!   (`ACQUAINT_WORST_DAYS=full`) and prints the costs.
+//!   (`ACQUAINT_TEST_WORST_DAYS=full`) and prints the costs.
 
 mod days;
 mod kiosk;
@@ -32,9 +32,9 @@ const STEPS_MAX: u32 = 100_000;
 
 /// The size of a test: the complete one if the environment asks for it.
 fn size(small: u32, full: u32) -> u32 {
-    match std::env::var("ACQUAINT_WORST_DAYS").as_deref() {
+    match std::env::var("ACQUAINT_TEST_WORST_DAYS").as_deref() {
         Ok("full") => full,
-        Ok(other) => panic!("ACQUAINT_WORST_DAYS is `full` or absent, not `{other}`"),
+        Ok(other) => panic!("ACQUAINT_TEST_WORST_DAYS is `full` or absent, not `{other}`"),
         Err(_) => small,
     }
 }
