@@ -43,15 +43,6 @@ machine="$(uname -m)"
 features="$(sed -n 's/^rocksdb = .*features = \[\(.*\)\].*/\1/p' Cargo.toml | tr -dc 'a-z0-9,-' | tr ',' '-')"
 library="$cache/rocksdb/$version-$machine-$features"
 
-# Checksums of the log and of blocks take one instruction a word with these; every x86 processor
-# since 2010 has them. On x86 RocksDB chooses when it is compiled. On Arm it also checks the
-# processor when it runs.
-case "$machine" in
-x86_64) flags="-msse4.2 -mpclmul" ;;
-aarch64) flags="-march=armv8-a+crc+crypto" ;;
-*) flags="" ;;
-esac
-
 # The shared library of the same version of the engine.
 engine="${version#*+}"
 shared="$cache/rocksdb/conda-forge-$engine-$machine"
@@ -73,12 +64,13 @@ elif [ -d "$shared" ] && [ "${ROCKSDB:-}" != compiled ]; then
 else
     echo "rocksdb: compiling $version once for all builds (a quarter of an hour on two cores)"
     building="$library.building"
+    checksums="$(sh deploy/release/checksum-flags.sh)"
     begun="$(date +%s)"
     mkdir -p "$library"
     progress &
     reporter=$!
     trap 'kill "$reporter" 2>/dev/null || true' EXIT
-    CXXFLAGS="${CXXFLAGS:-} $flags" ROCKSDB_COMPILE=1 \
+    CXXFLAGS="${CXXFLAGS:-} $checksums" ROCKSDB_COMPILE=1 \
         "$cargo" build --release --locked --package librocksdb-sys --target-dir "$building"
     kill "$reporter" 2>/dev/null || true
     trap - EXIT

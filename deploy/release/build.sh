@@ -21,12 +21,7 @@ for map in "$PWD=/source" "${CARGO_HOME:-$HOME/.cargo}=/cargo" "$target=/target"
     rust="$rust --remap-path-prefix=$map"
     c="$c -ffile-prefix-map=$map"
 done
-# The instructions for checksums, as in deploy/rocksdb.sh.
-case "$(uname -m)" in
-x86_64) checksums="-msse4.2 -mpclmul" ;;
-aarch64) checksums="-march=armv8-a+crc+crypto" ;;
-*) checksums="" ;;
-esac
+checksums="$(sh deploy/release/checksum-flags.sh)"
 # The allocator refuses to start on larger pages than it was built for. Arm kernels have up to
 # 64 KiB.
 if [ "$(uname -m)" = aarch64 ]; then export JEMALLOC_SYS_WITH_LG_PAGE=16; fi

@@ -22,8 +22,8 @@ for file in a b c; do : >"$out/$file.o"; sleep 1; done
 
 /// Copies what the script reads, with the substitute for cargo.
 fn prepare(folder: &Path) {
-    std::fs::create_dir_all(folder.join("deploy")).unwrap();
-    for file in ["deploy/rocksdb.sh", "Cargo.lock"] {
+    std::fs::create_dir_all(folder.join("deploy/release")).unwrap();
+    for file in ["deploy/rocksdb.sh", "deploy/release/checksum-flags.sh", "Cargo.lock"] {
         std::fs::copy(repository().join(file), folder.join(file)).unwrap();
     }
     write_script(&folder.join("cargo"), CARGO);
