@@ -250,6 +250,10 @@ bench-compare: bench-programs ## Compare rates, latencies and processor time wit
 bench-conversation: build ## Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
 	$(CARGO) run --release --locked --bin bench -- conversation
 
+.PHONY: bench-headroom
+bench-headroom: bench-programs ## Estimate the gains of ingest from one round of consensus and from combined requests (5 minutes)
+	$(CARGO) run --release --locked --bin bench -- headroom
+
 .PHONY: bench-programs
 bench-programs: tools
 	@sh deploy/install-tools.sh bench || echo "bench: some peers are not installed; their ratios will be missing" >&2

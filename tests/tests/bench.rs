@@ -124,3 +124,21 @@ async fn failed_operations_and_wrong_arguments_have_exit_codes() {
         assert!(text.contains(message), "{arguments:?}: {text}");
     }
 }
+
+/// `make bench-headroom` takes this workload for ingest without the work of identity.
+#[tokio::test]
+async fn messages_of_the_same_day_are_no_new_evidence() {
+    let server = Server::start(&ServerOptions::default()).await;
+    assert_eq!(code(&load(&server, "300")), 0);
+    let applied = async || {
+        let (_, health) = server.get("/health/ready").await;
+        let mut groups = health["groups"].as_array().unwrap().iter();
+        groups.find(|one| one["group"] == "identity-0").unwrap()["applied"].as_u64().unwrap()
+    };
+    server.export_settled().await;
+    let before = applied().await;
+    run(&server, "ingest-same-day", &["--batch", "100", "--duration", "0.3"]);
+    assert_eq!(applied().await, before);
+    run(&server, "ingest-known", &["--batch", "100", "--duration", "0.3"]);
+    assert!(applied().await > before);
+}

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use crate::machine;
 use crate::options::{METHOD, Options};
-use crate::quick::Ratio;
+use crate::ratio::Ratio;
 
 /// One quick run.
 #[derive(Debug, Serialize)]
@@ -39,7 +39,7 @@ pub(crate) struct Entry {
 impl Entry {
     pub(crate) fn new(options: &Options, rocksdb: &'static str, ratios: &[Ratio]) -> Self {
         let digits = |number: f64| (number * 1e4).round() / 1e4;
-        let value = |ratio: &Ratio| (ratio.name, ratio.value().ok().map(digits));
+        let value = |ratio: &Ratio| (ratio.name, ratio.value().ok().map(|one| digits(one.median)));
         let rates = |ratio: &Ratio| (ratio.name, ratio.rates().map(|rate| rate.map(f64::round)));
         let steal = |ratio: &Ratio| Some((ratio.name, digits(ratio.row.steal?)));
         let reason = |ratio: &Ratio| Some((ratio.name, ratio.value().err()?));

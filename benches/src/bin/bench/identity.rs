@@ -81,13 +81,13 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::quick::Ratio;
+    use crate::ratio::Ratio;
 
     async fn ratio(has_other_program: bool) -> Result<f64, String> {
         let usual = Options::parse(&["quick".to_owned()]).unwrap();
         let options = Options { has_other_program, identifiers: 1, rounds: 1, ..usual };
         let row = row(&options, &mut Runs::new()).await.unwrap();
-        Ratio { name: "identity", other: HASH_MAP, row }.value()
+        Ratio { name: "identity", other: HASH_MAP, row }.value().map(|ratio| ratio.median)
     }
 
     #[test]

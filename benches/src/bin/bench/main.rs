@@ -5,6 +5,7 @@
 //! bench quick                   six ratios ─► standard output, benches/history.ndjson
 //! bench compare --before FILE   this program beside an earlier one ─► standard output
 //! bench conversation            latencies of contexts and preferences ─► standard output
+//! bench headroom                ingest with less work, beside its peers ─► standard output
 //! bench report [--before FILE]  the JSON of an earlier `full` ─► docs/benchmarks.md again
 //! ```
 //!
@@ -22,6 +23,7 @@ mod compare;
 mod contender;
 mod conversation;
 mod full;
+mod headroom;
 mod history;
 mod identity;
 mod ingests;
@@ -34,6 +36,7 @@ mod peers;
 mod pictures;
 mod prose;
 mod quick;
+mod ratio;
 mod results;
 mod steal;
 mod store;
@@ -54,6 +57,7 @@ async fn main() -> ExitCode {
             Mode::Quick => quick::run(&options).await,
             Mode::Compare => compare::run(&options).await,
             Mode::Conversation => conversation::run(&options).await,
+            Mode::Headroom => headroom::run(&options).await,
             Mode::Report => full::render_again(&options),
         },
         Err(reason) => Err(reason),

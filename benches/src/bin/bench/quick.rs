@@ -14,14 +14,7 @@ use crate::lookups::Lookups;
 use crate::node::Node;
 use crate::options::{CACHE_BYTES, Options, create_folder_of};
 use crate::peers::{self, ETCD_PUT, POSTGRES_MERGE};
-use crate::results::{Outcome, Row};
-
-/// A ratio of the quick run.
-pub(crate) struct Ratio {
-    pub(crate) name: &'static str,
-    pub(crate) other: &'static str,
-    pub(crate) row: Row,
-}
+use crate::ratio::{Ratio, print};
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
     create_folder_of(&options.history)?;
@@ -59,46 +52,4 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     history::append(&options.history, &Entry::new(options, rocksdb, &ratios))?;
     println!("appended to {} after {:.0?}", options.history.display(), begun.elapsed());
     Ok(())
-}
-
-impl Ratio {
-    /// The median of the rounds, or the reason why there is none.
-    pub(crate) fn value(&self) -> Result<f64, String> {
-        let row = &self.row;
-        if let Some(ratio) = row.ratio(self.other) {
-            return Ok(ratio.median);
-        }
-        let other = row.others.iter().find(|other| other.name == self.other);
-        let outcomes = [Some(&row.node), other.map(|other| &other.outcome)];
-        let missing = outcomes.into_iter().flatten().find_map(|outcome| match outcome {
-            Outcome::Missing { missing } => Some(missing.clone()),
-            Outcome::Measured(_) => None,
-        });
-        Err(missing.unwrap_or_else(|| "no operation succeeded".to_owned()))
-    }
-
-    /// The rates of the node and of the other contender.
-    pub(crate) fn rates(&self) -> [Option<f64>; 2] {
-        let row = &self.row;
-        let other = row.others.iter().find(|other| other.name == self.other);
-        let rate = |outcome: &Outcome| Some(outcome.series()?.rate.median);
-        [rate(&row.node), other.and_then(|other| rate(&other.outcome))]
-    }
-}
-
-fn print(ratios: &[Ratio]) {
-    println!("{:<36} {:>7}   {:>10} {:>10}", "", "ratio", "node/s", "other/s");
-    for ratio in ratios {
-        let [node, other] =
-            ratio.rates().map(|rate| rate.map_or("-".into(), |rate| format!("{rate:.0}")));
-        match ratio.value() {
-            Ok(value) => println!(
-                "{:<36} {value:>7.3}   {node:>10} {other:>10}  / {}",
-                ratio.name, ratio.other
-            ),
-            Err(reason) => {
-                println!("{:<36} MISSING   {node:>10} {other:>10}  {reason}", ratio.name)
-            }
-        }
-    }
 }
