@@ -29,7 +29,7 @@ use tokio_util::task::TaskTracker;
 
 use crate::audit::Audit;
 use crate::config::Reloads;
-use crate::ingest::{Gather, QuotaRates, Rates, Shares, SourceCounts};
+use crate::ingest::{Cohorts, Gather, Held, QuotaRates, Rates, Shares, SourceCounts};
 use crate::metrics::Metrics;
 use crate::read::answer_cache::AnswerCache;
 use crate::read::pool::ReadPool;
@@ -57,6 +57,10 @@ pub struct Node {
     replica: Replica<TokioRuntime>,
     /// The queues of messages, one for each anchors group.
     pub(crate) gathers: Vec<Gather>,
+    /// The single messages that wait to be proposed together.
+    pub(crate) cohorts: Cohorts<Held>,
+    /// Whether the last measurement of the load found no idle cores.
+    pub(crate) is_saturated: AtomicBool,
     /// The rate limits of access keys.
     pub(crate) rates: ArcSwap<Rates>,
     /// The used parts of the quotas of workspaces.
@@ -106,6 +110,8 @@ impl Node {
                 .is_enabled()
                 .then(|| Arc::new(Issuer::new(&oauth.issuer, &oauth.resource))),
             gathers: Gather::of_groups(&replica, config.ingest.entry_messages_max)?,
+            cohorts: Cohorts::new(Held::release),
+            is_saturated: AtomicBool::new(false),
             rates: ArcSwap::from_pointee(Rates::new(&config.ingest)),
             quota_rates: QuotaRates::new(),
             shares: Shares::default(),

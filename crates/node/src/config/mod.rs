@@ -132,6 +132,9 @@ pub struct IngestConfig {
     /// Messages in one log entry.
     #[serde(deserialize_with = "between::<_, usize, 1, 100_000>")]
     pub entry_messages_max: usize,
+    /// The wait of a single message for its cohort. 0 disables cohorts.
+    #[serde(deserialize_with = "between::<_, u64, 0, 1_000>")]
+    pub cohort_wait_ms_max: u64,
     /// Undelivered rows in the outbox of one group. Further messages fail with 503.
     #[serde(deserialize_with = "between::<_, u64, 1_000, 1_000_000_000>")]
     pub outbox_rows_max: u64,
@@ -270,6 +273,7 @@ impl Default for IngestConfig {
             key_new_strands_per_minute_max: 20_000,
             anchor_new_strands_per_minute_max: 300,
             entry_messages_max: 1_000,
+            cohort_wait_ms_max: 50,
             outbox_rows_max: 1_000_000,
             evidence_rows_max: 1_000,
             evidence_age_ms_max: 1_000,

@@ -8,6 +8,7 @@
 //! - A request without company is proposed at once, by its own task.
 //! - While a command of a group is in flight, further messages for the group are queued. A task
 //!   proposes them next, within the limits of an entry, and serves workspaces in turn.
+//! - The requests of a cohort are queued together, so an idle group receives one command for them.
 //! - If the queue is full, the workspace with the most bytes in it gives way: its newest request is
 //!   refused. A workspace within its share is therefore never refused because of another.
 //! - If a command fails, all requests in it fail with the same error, because the fate of all
@@ -90,6 +91,40 @@ struct Waiting {
     answer: oneshot::Sender<Answer>,
 }
 
+impl Waiting {
+    /// The messages of the current request, and the wait for their outcomes.
+    fn new(batch: Batch) -> (Self, impl Future<Output = Result<Outcomes, Error>>) {
+        let (answer, answered) = oneshot::channel::<Answer>();
+        let outcomes = async {
+            let gone = |_| Error::Unavailable { message: "the node is stopping".to_owned() };
+            answered.await.map_err(gone)?.map_err(Error::Together)
+        };
+        (Self { batch, request: Trace::current().id(), answer }, outcomes)
+    }
+}
+
+/// The messages of a request for one group, before they are queued.
+pub(crate) struct Held {
+    gather: Gather,
+    waiting: Waiting,
+}
+
+impl Held {
+    /// Queues all requests, and then begins their proposals.
+    pub(crate) fn release(requests: Vec<Self>) {
+        let mut turns = Vec::new();
+        for Self { gather, waiting } in requests {
+            let mut queue = gather.shared.queue.lock();
+            gather.shared.push(&mut queue.waiting, waiting);
+            if !std::mem::replace(&mut queue.is_busy, true) {
+                turns.push(Turn { gather: gather.clone(), has_begun: true });
+            }
+        }
+        // The end of a turn starts the task for its queue.
+        drop(turns);
+    }
+}
+
 /// The right to propose. When it ends, for whatever reason, a new task proposes the queued
 /// messages.
 struct Turn {
@@ -157,12 +192,9 @@ impl Gather {
         let waiting = {
             let mut queue = self.shared.queue.lock();
             if queue.is_busy {
-                let (answer, answered) = oneshot::channel();
-                let (workspace, bytes) = (batch.messages.workspace, batch.bytes);
-                let request = Trace::current().id();
-                queue.waiting.push(workspace, Waiting { batch, request, answer }, bytes);
-                self.shared.shorten(&mut queue.waiting);
-                Ok(answered)
+                let (waiting, outcomes) = Waiting::new(batch);
+                self.shared.push(&mut queue.waiting, waiting);
+                Ok(outcomes)
             } else {
                 queue.is_busy = true;
                 Err(batch)
@@ -173,13 +205,17 @@ impl Gather {
                 let _turn = Turn { gather: self.clone(), has_begun: true };
                 self.shared.propose(batch.messages).await
             }
-            Ok(answered) => match answered.await {
-                Ok(answer) => answer.map_err(Error::Together),
-                Err(_gone) => {
-                    Err(Error::Unavailable { message: "the node is stopping".to_owned() })
-                }
-            },
+            Ok(outcomes) => outcomes.await,
         }
+    }
+
+    /// Like [`propose`](Self::propose), but the messages wait for [`Held::release`].
+    pub(super) fn hold(
+        &self,
+        batch: Batch,
+    ) -> (Held, impl Future<Output = Result<Outcomes, Error>>) {
+        let (waiting, outcomes) = Waiting::new(batch);
+        (Held { gather: self.clone(), waiting }, outcomes)
     }
 }
 
@@ -209,9 +245,11 @@ impl Shared {
         Ok((index, outcomes))
     }
 
-    /// Refuses the newest requests of the workspace with the most bytes, until the queue is within
-    /// its limit. They were not proposed.
-    fn shorten(&self, waiting: &mut FairQueue<Waiting>) {
+    /// Queues a request. Then refuses the newest requests of the workspace with the most bytes,
+    /// until the queue is within its limit. They were not proposed.
+    fn push(&self, waiting: &mut FairQueue<Waiting>, request: Waiting) {
+        let (workspace, bytes) = (request.batch.messages.workspace, request.batch.bytes);
+        waiting.push(workspace, request, bytes);
         while waiting.weight() > WAITING_BYTES_MAX {
             let Some((workspace, refused)) = waiting.pop_heaviest() else {
                 return;

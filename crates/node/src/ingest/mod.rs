@@ -17,6 +17,7 @@
 //! - A large request is normalized in steps, and other tasks run between them.
 
 mod candidates;
+mod cohorts;
 pub(crate) mod contribution;
 mod entries;
 #[cfg(test)]
@@ -39,7 +40,8 @@ mod time;
 mod waiting_evidence;
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
 
 use acquaint_api::Position;
 use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictKind};
@@ -52,8 +54,10 @@ use crate::config::Scope;
 use crate::replica::visibility::LastEvidence;
 use crate::replica::{IDENTITY, rollups};
 use crate::{Action, Caller, Error, Node};
+pub(crate) use cohorts::Cohorts;
+use cohorts::Member;
 use entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
-pub(crate) use gather::{Gather, ingest};
+pub(crate) use gather::{Gather, Held, ingest};
 use message_id::Delivery;
 use normalize::Normalizer;
 pub(crate) use notes::notes;
@@ -111,6 +115,8 @@ struct Done {
     number: u16,
     group: u16,
     index: u64,
+    /// The place of the request in its cohort, which includes the wait for identity.
+    _member: Option<Member<Held>>,
 }
 
 impl Node {
@@ -279,7 +285,9 @@ impl Node {
     ) -> Result<(Vec<Done>, Position), Error> {
         let start = Instant::now();
         let any = !entries.is_empty();
-        let done = try_join_all(entries.into_iter().map(|entry| self.propose_entry(entry))).await?;
+        let cohort_wait = self.cohort_wait(&entries, options.ack);
+        let proposals = entries.into_iter().map(|entry| self.propose_entry(entry, cohort_wait));
+        let done = try_join_all(proposals).await?;
         let mut position = self.start_of_position();
         for entry in &done {
             let index = position.groups.entry(entry.group).or_default();
@@ -306,11 +314,36 @@ impl Node {
         Ok((done, position))
     }
 
-    async fn propose_entry(&self, entry: Entry) -> Result<Done, Error> {
+    /// The longest wait of a request for its cohort. `None` if it joins none.
+    ///
+    /// A cohort saves processor time in replication, and can add latency.
+    fn cohort_wait(&self, entries: &[Entry], ack: Ack) -> Option<Duration> {
+        let is_single = matches!(entries, [entry] if entry.indexes.len() == 1);
+        let saves_time = self.transport().is_some() && self.is_saturated.load(Ordering::Relaxed);
+        if !(is_single && saves_time && ack == Ack::Identified) {
+            return None;
+        }
+        let wait = Duration::from_millis(self.config().ingest.cohort_wait_ms_max);
+        (!wait.is_zero()).then(|| wait.min(self.wait_max() / 2))
+    }
+
+    async fn propose_entry(
+        &self,
+        entry: Entry,
+        cohort_wait: Option<Duration>,
+    ) -> Result<Done, Error> {
         let gather = self.gathers.get(usize::from(entry.number));
         let missing = || Error::Inconsistent(format!("{} is not on this node", entry.group));
-        let committed = gather.ok_or_else(missing)?.propose(entry.batch);
-        let (index, outcomes) = committed.await?;
+        let gather = gather.ok_or_else(missing)?;
+        let (member, (index, outcomes)) = match cohort_wait {
+            None => (None, gather.propose(entry.batch).await?),
+            Some(wait_max) => {
+                self.counters().cohort_requests.inc();
+                let workspace = entry.batch.messages.workspace;
+                let (held, outcomes) = gather.hold(entry.batch);
+                (Some(self.cohorts.join(workspace, held, wait_max)), outcomes.await?)
+            }
+        };
         self.wait_applied(entry.group, index).await?;
         Ok(Done {
             indexes: entry.indexes,
@@ -318,6 +351,7 @@ impl Node {
             number: entry.number,
             group: entry.group.number(),
             index,
+            _member: member,
         })
     }
 

@@ -54,6 +54,8 @@ pub struct Metrics {
     pub facts_kept_apart: IntCounterVec,
     /// Log entries proposed to anchors groups.
     pub entries: IntCounter,
+    /// Requests that joined a cohort.
+    pub cohort_requests: IntCounter,
     /// Time from the first proposal of a request until its last entry is applied.
     pub durable_seconds: Histogram,
     /// Time from then on until the identity group has applied the evidence.
@@ -176,6 +178,10 @@ impl Metrics {
             entries: IntCounter::new(
                 "acquaint_ingest_entries_total",
                 "Log entries proposed to anchors groups.",
+            )?,
+            cohort_requests: IntCounter::new(
+                "acquaint_ingest_cohort_requests_total",
+                "Requests that joined a cohort because the node had no idle cores.",
             )?,
             durable_seconds: histogram(
                 "acquaint_ingest_durable_seconds",
@@ -380,6 +386,7 @@ impl Metrics {
         registry.register(Box::new(self.stored_bytes.clone()))?;
         registry.register(Box::new(self.facts_kept_apart.clone()))?;
         registry.register(Box::new(self.entries.clone()))?;
+        registry.register(Box::new(self.cohort_requests.clone()))?;
         registry.register(Box::new(self.durable_seconds.clone()))?;
         registry.register(Box::new(self.identity_seconds.clone()))?;
         registry.register(Box::new(self.undetermined.clone()))?;

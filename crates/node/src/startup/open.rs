@@ -87,9 +87,8 @@ impl Node {
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
             }
-        } else {
-            node.start_worker(LoadMonitor::new(node));
         }
+        node.start_worker(LoadMonitor::new(node));
         if let Some(issuer) = &node.issuer {
             node.start_worker(IssuerKeys(Arc::clone(issuer)));
         }

@@ -10,6 +10,7 @@ mod bounds;
 mod budgets;
 mod changes;
 mod cluster;
+mod cohorts;
 mod convergence;
 mod conversation;
 mod doctor;

@@ -1,10 +1,12 @@
-//! Permits the preparation of log entries while the node has idle cores.
+//! Measures whether the node has idle cores. With them, a single node prepares log entries. Without
+//! them, a node of a cluster proposes single messages in cohorts.
 //!
 //! - A preparation shortens a write by using a second thread. On busy cores, the switches between
 //!   the threads take that time from lookups instead.
 //! - A core is idle if the machine has no work for it, and the limits of the process include it.
 
 use std::fs::read_to_string;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -13,11 +15,11 @@ use crate::{Error, Node};
 
 /// The time between two measurements. Linux counts in hundredths of a second.
 const INTERVAL: Duration = Duration::from_millis(250);
-/// The mean number of idle cores from which on entries are prepared. On two cores, a single client
+/// The mean number of idle cores below which a node is saturated. On two cores, a single client
 /// leaves about one, and lookups at full speed leave less than half of one.
 const IDLE_CORES_MIN: f64 = 0.6;
 
-/// The worker that measures the load. A node without peers has one.
+/// The worker that measures the load.
 pub(crate) struct LoadMonitor {
     node: Weak<Node>,
     /// The cores that the process may use, within its affinity and the quota of its container.
@@ -56,9 +58,10 @@ impl Worker for LoadMonitor {
         let now = CpuTime::now();
         let last = std::mem::replace(&mut self.last, now);
         let idle = now.zip(last).and_then(|(now, last)| now.idle_cores_since(last, self.allowed));
-        // An unknown load permits preparations.
+        // An unknown load counts as low.
         let has_idle_cores = idle.is_none_or(|idle| idle >= IDLE_CORES_MIN);
         node.replica().consensus().permit_preparation(has_idle_cores);
+        node.is_saturated.store(!has_idle_cores, Ordering::Relaxed);
         Ok(Progress::Idle)
     }
 
