@@ -130,12 +130,6 @@ impl Round {
         Ok(round)
     }
 
-    /// The ratio of the node's rate to that of a contender.
-    fn ratio(&self, place: usize) -> Option<f64> {
-        let rate = |place: usize| Some(self.samples[place].as_ref()?.per_second);
-        Some(rate(0)? / rate(place).filter(|other| *other > 0.0)?)
-    }
-
     fn is_disturbed(&self) -> bool {
         self.steal.is_some_and(|steal| steal > STEAL_MAX)
     }
@@ -172,23 +166,23 @@ pub(crate) async fn measure(
     let mut all = contenders.into_iter().enumerate().map(|(place, contender)| {
         let samples: Vec<Sample> =
             rounds.iter().filter_map(|round| round.samples[place].clone()).collect();
-        let ratios: Vec<f64> = rounds.iter().filter_map(|round| round.ratio(place)).collect();
-        let ratio = Spread::of(&ratios);
         let outcome = match contender.kind {
             Kind::Missing(missing) => Outcome::Missing { missing },
             Kind::Ready(_) => outcome(&samples),
         };
-        Other { name: contender.name, ratio, outcome }
+        (contender.name, outcome)
     });
-    let node = all.next().map(|first| first.outcome);
+    let node = all.next().map_or_else(|| outcome(&[]), |(_, first)| first);
+    let other = |(name, outcome)| Other { name, ratio: node.ratio_to(&outcome), outcome };
+    let others = all.map(other).collect();
     let row = Row {
         id: heading.id.to_owned(),
         part: heading.part,
         title: heading.title.to_owned(),
         unit: heading.unit.to_owned(),
         connections: heading.connections,
-        node: node.unwrap_or_else(|| outcome(&[])),
-        others: all.collect(),
+        node,
+        others,
         steal: rounds.iter().filter_map(|round| round.steal).reduce(f64::max),
     };
     eprintln!("{}", line(&row));

@@ -80,6 +80,13 @@ impl Outcome {
             Self::Missing { .. } => None,
         }
     }
+
+    /// The ratios of the rates in the same rounds, except those in which the other rate is zero.
+    pub(crate) fn ratio_to(&self, other: &Self) -> Option<Spread> {
+        let rounds = self.series()?.rounds.iter().zip(&other.series()?.rounds);
+        let ratios = rounds.filter(|(_, other)| **other > 0.0).map(|(own, other)| own / other);
+        Spread::of(&ratios.collect::<Vec<_>>())
+    }
 }
 
 /// The rounds of one contender.
@@ -141,13 +148,9 @@ impl Row {
         let Some((last, others)) = self.others.split_last() else {
             return Vec::new();
         };
-        let ratio = |outcome: &Outcome| {
-            let rounds = outcome.series()?.rounds.iter().zip(&last.outcome.series()?.rounds);
-            Spread::of(&rounds.map(|(rate, of_last)| rate / of_last).collect::<Vec<_>>())
-        };
         let row = |outcome: &Outcome| Self {
             node: outcome.clone(),
-            others: vec![Other { ratio: ratio(outcome), ..last.clone() }],
+            others: vec![Other { ratio: outcome.ratio_to(&last.outcome), ..last.clone() }],
             ..self.clone()
         };
         [&self.node].into_iter().chain(others.iter().map(|other| &other.outcome)).map(row).collect()
