@@ -215,6 +215,18 @@ release: ## Write program, symbols, SBOM, licences, chart and checksums into tar
 	@python3 -B deploy/release/package.py $(if $(filter 1,$(NOT_PORTABLE)),--not-portable) \
 		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" target/dist
 
+# The commit of the latest release, and its program.
+RELEASE ?= e4eb9d30
+RELEASED ?= $(CARGO_TARGET_DIR)/releases/$(RELEASE)/acquaint
+
+.PHONY: released
+released: tools
+	@$(if $(filter file,$(origin RELEASED)),sh tests/releases/build.sh "$(CARGO_TARGET_DIR)" "$(RELEASE)")
+
+.PHONY: record-release
+record-release: released ## Record the data and answers of RELEASE=commit, which `make test` then replays (Linux; RELEASED=its program)
+	@python3 -B tests/releases/record.py "$(RELEASED)" "$(RELEASE)"
+
 .PHONY: tuned
 tuned: ## Build a faster program with profile-guided optimization (two full builds; installs Clang)
 	@sh deploy/install-tools.sh build && sh deploy/install-tools.sh tune

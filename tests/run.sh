@@ -85,6 +85,16 @@ peers() {
     sh deploy/install-tools.sh bench || echo "peers: not all could be installed"
 }
 
+# The data and answers of earlier releases. Their nodes get a shifted clock, which needs Linux.
+releases() {
+    if [ "$(uname)" != Linux ]; then
+        echo "releases: the replay needs Linux" >>"$ACQUAINT_TEST_SKIPS_FILE"
+        return
+    fi
+    python3 -B -m unittest discover --quiet -s tests/releases &&
+        python3 -B tests/releases/replay.py "$CARGO_TARGET_DIR/debug/acquaint"
+}
+
 # Each skipped test has written a line `name: reason`. In CI, tests/allowed-skips.txt has to list
 # it; elsewhere the line is only printed.
 skips() {
@@ -141,6 +151,7 @@ if [ "$mode" = all ]; then
     part observe observe
     part faults faults
     part peers peers
+    part releases releases
     part tests tests
     # nextest does not run the examples in the documentation.
     part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet

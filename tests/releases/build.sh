@@ -1,0 +1,31 @@
+#!/bin/sh
+# Builds the program of a commit as TARGET_DIR/releases/COMMIT/acquaint, unless it is there.
+#
+#   sh tests/releases/build.sh TARGET_DIR COMMIT
+set -eu
+
+mkdir -p "${1:?the target directory of cargo}/releases"
+releases="$(realpath "$1/releases")"
+commit="${2:?a commit}"
+folder="$releases/$commit"
+[ ! -x "$folder/acquaint" ] || exit 0
+
+fail() {
+    echo "cannot build $commit: $1; or give its program as RELEASED=PATH" >&2
+    exit 1
+}
+
+rocksdb_version() {
+    grep -A 1 '^name = "librocksdb-sys"' "$1"
+}
+
+git cat-file -e "$commit^{commit}" 2>/dev/null || fail "it needs a clone that has this commit"
+mkdir -p "$folder/source"
+git archive "$commit" | tar -x -C "$folder/source"
+# The build links the RocksDB that `make tools` has installed.
+[ "$(rocksdb_version Cargo.lock)" = "$(rocksdb_version "$folder/source/Cargo.lock")" ] ||
+    fail "it needs another version of RocksDB"
+"${CARGO:-cargo}" build --locked --bin acquaint \
+    --manifest-path "$folder/source/Cargo.toml" --target-dir "$folder/target"
+mv "$folder/target/debug/acquaint" "$folder/acquaint"
+rm -rf "$folder/source" "$folder/target"

@@ -1,0 +1,300 @@
+"""The writes that make the data of a sample, in three runs of a node."""
+
+import hmac
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+from node import Json, Node, free_address, rpc, until
+
+PROOF_OF_ADA = hmac.new(b"identity-secret-of-the-sample-0001", b"ada", "sha256").hexdigest()
+# Without this flag, the node of a replay sends nothing to the recorded address.
+WEBHOOKS = ["--set", "changes.private_webhooks=true"]
+SIGNED = {"author": "ops", "reason": "a sample"}
+CONTACTS = """Name,Email,Newsletter
+Ida,ida@example.com,yes
+Jon,jon@example.com,no
+Cleo,cleo@example.com,yes
+"""
+
+
+def message(kind: str, name: str, day: int, /, **members: Json) -> Json:
+    return {"type": kind, "messageId": name, "timestamp": f"2026-05-{day:02}T10:00:00Z", **members}
+
+
+def track(name: str, day: int, user: str, event: str, **properties: Json) -> Json:
+    return message("track", name, day, userId=user, event=event, properties=properties)
+
+
+def consent(name: str, day: int, user: str, purpose: str, granted: bool, **more: Json) -> Json:
+    return track(name, day, user, "Consent Updated", purpose=purpose, granted=granted, **more)
+
+
+def order(name: str, day: int, user: str, **more: Json) -> Json:
+    return track(
+        name, day, user, "Order Completed", order_id=name, revenue=49.9, currency="EUR", **more
+    )
+
+
+def person(name: str, **traits: Json) -> Json:
+    return {"firstName": name.title(), "email": f"{name}@example.com", **traits}
+
+
+def login(name: str, **traits: Json) -> Json:
+    return message("identify", name, 1, userId=name, traits=person(name, **traits))
+
+
+def send(node: Node, key: str, *messages: Json) -> str:
+    report = node.ok("POST /v1/batch", {"batch": messages}, key)
+    if any(one["verdict"] != "accepted" or "detail" in one for one in report["verdicts"]):
+        raise RuntimeError(report)
+    return report["position"]
+
+
+def tool(node: Node, name: str, key: str = "token-of-agent", **arguments: Json) -> None:
+    result = node.ok("POST /mcp", rpc("tools/call", name=name, arguments=arguments), key)["result"]
+    if result["isError"]:
+        raise RuntimeError(result)
+
+
+def fact(node: Node, kind: str, **members: str) -> str:
+    return node.ok("POST /v1/facts", {"kind": kind, **members, **SIGNED})["id"]
+
+
+def every_section(node: Node) -> None:
+    cards = [{"type": "loyalty_id", "id": "card-kx"}, {"type": "crm_id", "id": "C-1"}]
+    ada = login("ada", phone="(205) 522-8041", birthday="1985-03-04", city="Köln")
+    mail = {"channel": "email", "traits": {"email": "ada@example.com"}}
+    send(
+        node,
+        "key-of-backend",
+        {**ada, "anonymousId": "ada-browser", "context": {"externalIds": cards}},
+        consent("ada-consent", 2, "ada", "email_marketing", True),
+        order("ada-order", 3, "ada", card="card-kx"),
+        track("ada-refund", 4, "ada", "Order Refunded", total=10, currency="EUR"),
+        track("ada-survey", 5, "ada", "Survey Answered", survey="nps", score=9),
+        track("ada-chat", 6, "ada", "Chat Ended", text="The kettle leaks", sentiment=-0.4),
+        message("group", "ada-group", 7, userId="ada", groupId="acme", traits={"plan": "gold"}),
+        message("alias", "ada-alias", 8, userId="ada", previousId="ada-before"),
+        message(
+            "screen", "ada-app", 9, userId="ada", name="Home", context={"device": {"id": "d-1"}}
+        ),
+        message("track", "ada-mail", 9, anonymousId="reader", event="Email Opened", context=mail),
+        # A rollup with an overflow row.
+        login("max", **{f"note{number}": "long " * 100 for number in range(10)}),
+    )
+    proven = {"context": {"identityHash": PROOF_OF_ADA}}
+    send(
+        node,
+        "key-of-web",
+        message("page", "ada-page", 10, anonymousId="ada-browser", name="Product help"),
+        order("ada-web-order", 3, "ada"),
+        {**consent("ada-proven", 11, "ada", "sms", True), **proven},
+        message("identify", "claim", 12, userId="ada", traits={"email": "max@example.com"}),
+    )
+    flawed = [{"type": "track", "event": "Lost"}, track("flawed", 2, "max", "Call", sentiment=5)]
+    node.ok("POST /v1/batch", {"batch": flawed}, "key-of-backend")
+
+
+def consents(node: Node, user: str) -> None:
+    def one(number: int, day: int, purpose: str, granted: bool, **more: Json) -> Json:
+        return consent(f"{user}-{number}", day, user, purpose, granted, **more)
+
+    send(
+        node,
+        "key-of-backend",
+        login(user),
+        one(1, 2, "tie_grant_last", False),
+        one(2, 2, "tie_grant_last", True),
+        one(3, 2, "tie_refusal_last", True),
+        one(4, 2, "tie_refusal_last", False),
+        one(5, 3, "expired", True, expires_at="2026-05-20T00:00:00Z"),
+        one(6, 3, "expiring", True, expires_at="2027-05-20T00:00:00Z"),
+        one(7, 4, "email_marketing", True),
+        one(8, 5, "email_marketing", False),
+        one(9, 5, "newsletter", False),
+        one(10, 5, "clamped", False),
+        {**one(11, 4, "clamped", True), "timestamp": "2030-01-01T00:00:00Z"},
+        one(12, 5, "late", False),
+        {**one(13, 4, "late", True), "sentAt": "2026-05-04T10:00:10Z"},
+    )
+    send(node, "key-of-web", one(14, 6, "email_marketing", True))
+    node.ok(f"PUT /v1/profiles/user_id:{user}/consents/calls", {"granted": False})
+
+
+def preferences(node: Node, user: str) -> None:
+    stated = [
+        {"topic": "Contact Channel", "value": "phone"},
+        {"topic": "contact_channel", "value": "chat"},
+        {"topic": "hobby", "value": "chess", "several": True},
+        {"topic": "hobby", "value": "rowing", "several": True},
+        {"topic": "hobby", "value": "golf", "several": True},
+        {"topic": "hobby", "value": "golf", "several": True, "removed": True},
+        {"topic": "diet", "value": "vegan"},
+        {"topic": "diet", "value": "no nuts", "several": True},
+        {"topic": "size", "value": 42, "scope": "Shoes"},
+        {"topic": "season", "value": "spring", "expires_at": "2026-05-20T00:00:00Z"},
+        {"topic": "colour", "value": "green", "several": True},
+    ]
+    events = [
+        track(f"{user}-{day}", day, user, "Preference Stated", **properties)
+        for day, properties in enumerate(stated, 2)
+    ]
+    guess = track(f"{user}-guess", 2, user, "Preference Inferred", topic="tea", value="black")
+    send(node, "key-of-backend", login(user), guess, *events)
+    node.ok(f"DELETE /v1/profiles/user_id:{user}/preferences/colour")
+
+
+def notes(node: Node, user: str) -> None:
+    send(node, "key-of-backend", login(user, preferences={"size": "s"}))
+    key, address = f"user_id:{user}", f"email:{user}@example.com"
+    tool(node, "set_preference", customer=key, topic="size", value="m", stated=True)
+    tool(node, "set_preference", customer=address, topic="Contact Channel", value="chat")
+    for event, text in [("Promise Made", "a call about the lamp"), ("Order Completed", "a bulb")]:
+        tool(
+            node, "record_interaction", customer=key, event=event, channel="chat", text=text, id="1"
+        )
+
+
+def devices(node: Node) -> None:
+    """A laptop that is handed on, a phone and an address of two, and a kiosk."""
+    laptop = [
+        message("identify", f"{name}-{day}", day, anonymousId="laptop", traits=person(name))
+        for name, days in [("greta", [1, 2, 3]), ("hugo", [20, 21, 22])]
+        for day in days
+    ]
+    views = [message("page", f"laptop-{day}", day, anonymousId="laptop") for day in [2, 21]]
+    couple = [
+        login(name, phone="+12055550123", email="home@example.com") for name in ["kim", "leo"]
+    ]
+    kiosk = [
+        message("page", f"kiosk-{number}", 5, userId=f"visitor-{number}", anonymousId="kiosk")
+        for number in range(12)
+    ]
+    call = message(
+        "page", "call", 2, anonymousId="kim-tab", context={"traits": {"phone": "+12055550123"}}
+    )
+    tab = message("page", "kim-tab", 2, userId="kim", anonymousId="kim-tab")
+    send(node, "key-of-backend", *laptop, *views, *couple, *kiosk, call, tab)
+    greta = node.ok("GET /v1/profiles/email:greta@example.com")["id"]
+    node.ok(f"PUT /v1/profiles/{greta}/consents/ads", {"granted": False})
+
+
+def facts(node: Node) -> Json:
+    send(node, "key-of-backend", *map(login, ["nia", "olga", "pia", "quinn", "rosa"]))
+    send(node, "key-of-till", login("sam", preferences={"bag": "paper"}), order("sam-1", 2, "sam"))
+    node.ok(f"DELETE /v1/facts/{fact(node, 'block', key='user_id:nia')}")
+    return {
+        "must_link": fact(node, "must_link", a="user_id:nia", b="email:jon@example.com"),
+        "never_link": fact(node, "never_link", a="user_id:olga", b="email:olga@example.com"),
+        "block": fact(node, "block", key="email:pia@example.com"),
+        "split": fact(node, "split", key="email:quinn@example.com"),
+        "revoke_message": fact(node, "revoke_message", key="user_id:rosa", message="rosa"),
+        "revoke": fact(node, "revoke", source="till"),
+    }
+
+
+def imported(node: Node) -> None:
+    (node.folder / "contacts.csv").write_text(CONTACTS)
+    targets = ["Name=traits.firstName", "Email=traits.email", "Newsletter=consent.newsletter"]
+    node.command("import", "contacts.csv", *(f"--map={target}" for target in targets))
+
+
+def other_workspaces(node: Node) -> None:
+    send(node, "key-of-outlet", order("outlet-1", 2, "ada"), login("bob"))
+    note = {"event": "Order Completed", "channel": "chat", "text": "ordered by phone"}
+    tool(node, "record_interaction", "token-of-outlet", customer="user_id:bob", **note)
+    send(node, "key-of-market", order("market-1", 2, "ada"))
+    send(node, "token-of-market", order("market-2", 2, "ada"))
+
+
+def tokens(node: Node, name: str) -> Json:
+    """A token before and after its rotation, and a revoked one."""
+    reader = {"kind": "token", "scopes": ["profiles:read"]}
+    secrets = {
+        f"{name} replaced": node.ok("POST /v1/keys", {**reader, "name": name})["secret"],
+        f"{name} valid": node.ok(f"POST /v1/keys/{name}", {"overlapSeconds": 0})["secret"],
+        f"{name} revoked": node.ok("POST /v1/keys", {**reader, "name": f"{name}-2"})["secret"],
+    }
+    node.ok(f"DELETE /v1/keys/{name}-2")
+    return secrets
+
+
+def new_rules(node: Node) -> None:
+    rules = (node.folder / "identity.toml").read_text()
+    node.ok("POST /v1/identity/rules", {"rules": rules, **SIGNED})
+    until("built rules", lambda: node.ok("GET /v1/identity/rules")["building"]["ready"])
+    node.ok("POST /v1/identity/rules/2/switch")
+
+
+class Receiver(BaseHTTPRequestHandler):
+    """The address of the webhook."""
+
+    status = 500
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["content-length"]))
+        self.send_response_only(self.status)
+        self.end_headers()
+
+
+def write(node: Node) -> Json:
+    """Writes everything. Returns the ids, tokens and export that the node has issued."""
+    receiver = HTTPServer(("127.0.0.1", 0), Receiver)
+    threading.Thread(target=receiver.serve_forever, daemon=True).start()
+    issued = {}
+    with node.running("2026-06-01T08:00:00Z", *WEBHOOKS):
+        hook = node.ok("POST /v1/webhooks", {"url": f"http://127.0.0.1:{receiver.server_port}/"})
+        issued["webhook"] = hook["webhook"]["id"]
+        every_section(node)
+        new_rules(node)
+        consents(node, "cleo")
+        preferences(node, "dora")
+        notes(node, "emil")
+        devices(node)
+        imported(node)
+        other_workspaces(node)
+        issued["tokens"] = tokens(node, "desk")
+        issued["cursor"] = node.ok("GET /v1/changes")["cursor"]
+        issued["facts"] = facts(node)
+        issued["page"] = node.ok("GET /v1/profiles/user_id:ada/timeline?limit=2")["next"]
+        issued["asOf"] = node.ok("GET /v1/profiles/user_id:emil/context")["asOf"]
+        issued["id"] = node.ok("GET /v1/profiles/user_id:ada")["id"]
+        wait_for_workers()
+    # After twelve hours of failures, a message becomes a dead letter. With a peer address, the node
+    # stores its row as a member.
+    member = ["--set", f"cluster.peer_listen={free_address()}"]
+    with node.running("2026-06-01T21:00:00Z", *WEBHOOKS, *member):
+        letters = f"GET /v1/webhooks/{issued['webhook']}/dead-letters"
+        until("a dead letter", lambda: node.ok(letters)["deadLetters"])
+        wait_for_workers()
+    Receiver.status = 204
+    # The search index must not be ahead of the state, which stays behind in this run.
+    with node.running("2026-06-02T08:00:00Z", *WEBHOOKS, "--set", "search.enabled=false"):
+        # More work than one command may do. No later entry is applied in the sample.
+        visits = [
+            message("page", f"uma-{n}", 3, userId="uma", anonymousId=f"tab-{n}") for n in range(60)
+        ]
+        send(node, "key-of-backend", login("uma"), *visits)
+        consents(node, "vera")
+        preferences(node, "will")
+        notes(node, "xena")
+        issued["position"] = send(
+            node, "key-of-backend", login("yuri"), order("emil-1", 30, "emil")
+        )
+        fact(node, "revoke_message", key="user_id:yuri", message="yuri")
+        node.command("identity", "rebuild")
+        issued["tokens"] |= tokens(node, "shift")
+        policy = node.ok("GET /v1/privacy")["policy"]
+        node.ok(
+            "PUT /v1/privacy", {"policy": policy + '[purpose.analytics]\nfields = ["orders"]\n'}
+        )
+        node.settle()
+        issued["export"] = node.command("export")
+        wait_for_workers()
+    return issued
+
+
+def wait_for_workers() -> None:
+    """A node stores the counts of its sources every five seconds, and its other records sooner."""
+    time.sleep(7)

@@ -1,0 +1,105 @@
+"""Records the sample of a release in a new folder beside this file.
+
+Usage: record.py PROGRAM NAME
+"""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import history
+import surface
+from answers import CLOCK, ask
+from node import HERE, Json, Node
+from questions import questions
+from replay import replay, unpacked
+from unapplied import hold_back_state
+
+# Patterns for every kind of key that a release writes, as `acquaint inspect` prints it.
+# fmt: off
+GROUPS = [
+    r"\d interaction", "seen ", "rollup .*whole$", "rollup .*day=", "overflow$", "strand workspace",
+    "strand interaction", "outbox", "watermark", "slots$", "stored bytes",
+]
+FEED = ["(anchors|identity|registry)", "workspace", "at"]
+REGISTRY = [
+    r"workspace \S+$", "workspace name", "access key", "setting", "node", "source", "quotas",
+    "audit record", "audited customer", "audit extent", "webhook", "dead letter",
+]
+GRAPH = [
+    "Evidence", "SourceStrand", "VertexEvidence", "Vertex", "Link", "Trait", "Identifier",
+    "Profile", "Member", "Candidate", "Fact", "Pending", "Rules", "CoOccurrence", "Attribution",
+    "Revoked", "Epochs", "Extent", "PendingCount", "Claim", "Mail",
+]
+# fmt: on
+KINDS = [
+    *GROUPS,
+    *(f"^node feed {kind}" for kind in FEED),
+    *(f"^registry {kind}" for kind in REGISTRY),
+    *(rf"epoch=\d+ {table}\b" for table in GRAPH),
+]
+# Kinds that a sample may lack: they are newer than the first release, and some exist only briefly.
+OPTIONAL = ["refolds$", "refold sums$", "^registry delivery"]
+
+
+def census(rows: list[Json]) -> dict[str, int]:
+    """The number of rows of each kind, and of unapplied entries of each group."""
+    keys = [row["key"] for row in rows if row["family"] == "data"]
+    if unknown := [key for key in keys if not re.search("|".join(KINDS + OPTIONAL), key)]:
+        sys.exit(f"cannot record: add the kind of `{unknown[0]}` to KINDS")
+    counts = {kind: sum(bool(re.search(kind, key)) for key in keys) for kind in KINDS}
+    entries = [row["key"].split(" log ") for row in rows if row["family"] == "log"]
+    meta = {row["key"]: row["value"] for row in rows if row["family"] == "meta"}
+    for group, last in dict(entries).items():
+        [applied] = re.findall(r"index: (\d+)", meta[f"{group} applied"])
+        counts[f"unapplied entries of {group}"] = int(last) - int(applied)
+    return counts
+
+
+def record(program: Path, folder: Path, sample: Path) -> None:
+    shutil.copytree(HERE / "config", folder)
+    files = sorted(path.name for path in folder.iterdir())
+    node = Node(program, folder)
+    issued = history.write(node)
+    hold_back_state(folder / "data")
+    counts = census(node.rows())
+    print(*(f"{count:6} {kind}" for kind, count in counts.items()), sep="\n")
+    if missing := [kind for kind, count in counts.items() if count == 0]:
+        sys.exit(f"cannot record: history.py leaves no {missing}")
+    sample.mkdir()
+    pack = ["tar", "-czf", sample / "node.tar.gz", "--exclude=LOG*", "--owner=0", "--group=0"]
+    subprocess.run([*pack, "data", *files], cwd=folder, check=True)
+
+    with unpacked(program, sample) as node, node.running(CLOCK):
+        node.settle()
+        (sample / "surface.txt").write_text("".join(f"{name}\n" for name in surface.names(node)))
+        export = node.command("export")
+        if export != issued["export"]:
+            sys.exit("cannot record: the unapplied entries do not restore the state")
+        (sample / "export.ndjson").write_text(export)
+        with (sample / "answers.ndjson").open("w") as answers:
+            for question in questions(issued):
+                print(json.dumps({**question, "answer": ask(node, question)}), file=answers)
+    (sample / "corrections.ndjson").touch()
+    if problems := replay(program, sample):
+        sys.exit("\n".join(["cannot record: the release does not repeat its answers", *problems]))
+
+
+def main(program: Path, name: str) -> None:
+    if (HERE / name).exists():
+        sys.exit(f"cannot record: {HERE / name} exists, and a sample never changes")
+    with tempfile.TemporaryDirectory() as scratch:
+        sample = Path(scratch, "sample")
+        record(program, Path(scratch, "node"), sample)
+        shutil.copytree(sample, HERE / name)
+    print(f"recorded {HERE / name}")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    main(Path(sys.argv[1]), sys.argv[2])

@@ -1,0 +1,75 @@
+"""Opens the sample of every release with a program, and compares the answers.
+
+Usage: replay.py PROGRAM
+"""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import surface
+from answers import CLOCK, ask, by_name, differences, unexplained
+from node import HERE, Json, Node
+
+
+def read_lines(path: Path) -> list[Json]:
+    return [json.loads(line) for line in path.read_text().splitlines() if line]
+
+
+@contextmanager
+def unpacked(program: Path, sample: Path) -> Iterator[Node]:
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(["tar", "-xzf", sample / "node.tar.gz", "-C", folder], check=True)
+        yield Node(program, Path(folder))
+
+
+def replay(program: Path, sample: Path) -> list[str]:
+    """The problems of a program with a sample."""
+    found = []
+
+    def compare(answer: str, was: Json, now: Json) -> None:
+        found.extend({"answer": answer, **one} for one in differences(was, now))
+
+    export = by_name(read_lines(sample / "export.ndjson"))
+    with unpacked(program, sample) as node:
+        problems = [f"unreadable row: {row}" for row in node.rows() if is_unreadable(row)]
+        with node.running(CLOCK):
+            node.settle()
+            gone = set((sample / "surface.txt").read_text().splitlines()) - set(surface.names(node))
+            problems += [f"removed or renamed: {name}" for name in sorted(gone)]
+            compare("export", export, by_name(node.ok("GET /v1/export")))
+            for question in read_lines(sample / "answers.ndjson"):
+                compare(question["name"], question["answer"], ask(node, question))
+        shutil.rmtree(node.folder / "data")
+        with node.running(CLOCK):
+            node.command("import", shutil.copy(sample / "export.ndjson", node.folder))
+            node.settle()
+            compare("imported export", export, by_name(node.ok("GET /v1/export")))
+    return [*problems, *unexplained(found, read_lines(sample / "corrections.ndjson"))]
+
+
+def is_unreadable(row: Json) -> bool:
+    """`acquaint inspect` prints the bytes of a value that it cannot decode."""
+    return bool(re.search(r"\d+ bytes [0-9a-f]*…?$", row["value"]))
+
+
+def main(program: Path) -> int:
+    samples = sorted(path.parent for path in HERE.glob("*/node.tar.gz"))
+    is_failed = not samples
+    for sample in samples:
+        problems = replay(program, sample)
+        print(*problems, f"release {sample.name}: {len(problems)} problems", sep="\n")
+        if any(problem.startswith("{") for problem in problems):
+            print(f"Add each intended change, with its reason, to {sample}/corrections.ndjson")
+        is_failed |= bool(problems)
+    return int(is_failed)
+
+
+if __name__ == "__main__":
+    sys.exit(main(Path(sys.argv[1])) if len(sys.argv) == 2 else __doc__)
