@@ -105,6 +105,12 @@ for (const [name, forged] of Object.entries({
 }
 const narrow = await get(token({ scope: "ingest" }));
 assert.match(narrow.headers.get("www-authenticate"), /insufficient_scope", scope="profiles:read", res/);
+const write = await fetch(resource, {
+  method: "POST",
+  headers: { authorization: `Bearer ${token({ scope: "profiles:read" })}` },
+  body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: { name: "set_preference" } }),
+});
+assert.match(write.headers.get("www-authenticate"), /insufficient_scope", scope="ingest profiles:read", res/);
 assert.equal((await get(token({ scope: "export" }), "/v1/export")).status, 403, "a scope beyond oauth.scopes");
 
 keys = { next: curve("P-256") };

@@ -102,6 +102,8 @@ async fn official_clients_call_every_tool_on_a_cluster() {
             let (unknown, known) = results.split_last().unwrap();
             for ((name, _), result) in calls.iter().zip(known) {
                 assert_eq!(result["error"], false, "{client:?} {name}: {result}");
+                let facts = result["structured"]["text"].as_str().unwrap();
+                assert!(result["text"].as_str().unwrap().starts_with(facts), "{result}");
             }
             assert_eq!(unknown["error"], true, "{unknown}");
             assert!(unknown["text"].as_str().unwrap().contains("profile_not_found"), "{unknown}");

@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use acquaint_testing::{
-    Host, Server, ServerOptions, TOKEN, binary, form_cluster, repository, run_command, skip,
+    Host, Server, ServerOptions, TOKEN, binary, form_cluster, free_address, repository,
+    run_command, skip,
 };
 
 const OPTIONS: ServerOptions = ServerOptions {
@@ -102,6 +103,13 @@ async fn the_console_serves_its_users_and_resists_attacks() {
 async fn the_console_works_with_one_node_of_three_down() {
     let Some(browser) = Browser::find("console on a cluster") else { return };
     browser.run("cluster.test.mjs", &cluster_with_a_node_down(&["--customers", "300"]).await);
+}
+
+#[tokio::test]
+async fn a_page_of_an_allowed_origin_uses_the_tools() {
+    let Some(browser) = Browser::find("tools in a page") else { return };
+    let sections = format!("[http]\ncors_origins = [\"http://{}\"]", free_address()).leak();
+    browser.run("tools.test.mjs", &[Server::start(&ServerOptions { sections, ..OPTIONS }).await]);
 }
 
 #[tokio::test]

@@ -7,9 +7,10 @@
 //! | class | CORS | rebinding guard | ready, permit | time limit |
 //! |---|---|---|---|---|
 //! | tracking | yes | | yes | yes |
-//! | bounded | reads, for configured origins | yes | yes | yes |
+//! | bounded | reads and tools, for configured origins | yes | yes | yes |
 //! | administrative | | yes | | yes |
 //! | console | | yes | by page | yes |
+//! | discovery | for configured origins | | | |
 //! | public | | | | |
 //!
 //! - All checks are in one function. Each middleware layer of the framework would box a future and
@@ -68,17 +69,19 @@ impl CheckedRouter {
         let in_flight = InFlight::begin(&self.app.metrics.in_flight);
         let is_gzip_accepted = compression::is_accepted(request.headers());
         let reader = match route.class {
-            Class::Bounded => read_cors::reader(&self.app.options.cors_origins, &request),
+            Class::Bounded | Class::Discovery => {
+                read_cors::reader(&self.app.options.cors_origins, &request)
+            }
             _ => None,
         };
         let mut response = match route.class {
-            Class::Public => self.route(request).await,
             Class::Tracking if method == Method::OPTIONS => {
                 tracking::cors::preflight(request.uri().path())
             }
             _ if method == Method::OPTIONS && reader.is_some() => {
                 read_cors::preflight(request.uri().path())
             }
+            Class::Public | Class::Discovery => self.route(request).await,
             class => self
                 .checked(class, request, client, &work)
                 .await

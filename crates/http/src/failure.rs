@@ -67,9 +67,7 @@ impl IntoResponse for Failure {
         body.error.successors = self.successors.as_deref().cloned();
         let mut response = self.respond(self.code.status(), body);
         let challenge = match self.missing_scope {
-            Some(scope) => {
-                format!(r#"Bearer error="insufficient_scope", scope="{scope}""#).parse().ok()
-            }
+            Some(scope) => insufficient_scope(&[scope]).parse().ok(),
             None => {
                 (self.code == ErrorCode::Unauthorized).then(|| HeaderValue::from_static("Bearer"))
             }
@@ -77,6 +75,12 @@ impl IntoResponse for Failure {
         response.headers_mut().extend(challenge.map(|value| (header::WWW_AUTHENTICATE, value)));
         response
     }
+}
+
+/// The challenge that asks a client for a token with these scopes.
+pub(crate) fn insufficient_scope(scopes: &[Scope]) -> String {
+    let scopes: Vec<&str> = scopes.iter().map(|scope| scope.as_str()).collect();
+    format!(r#"Bearer error="insufficient_scope", scope="{}""#, scopes.join(" "))
 }
 
 impl From<ServiceError> for Failure {

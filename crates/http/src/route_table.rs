@@ -41,6 +41,8 @@ pub(crate) enum Class {
     Administrative,
     /// The web console. Its credential is a cookie, and its handler takes the permits.
     Console,
+    /// The OAuth metadata, which pages that use the tools read without a credential.
+    Discovery,
     /// Health, metrics, documentation, and unknown paths.
     Public,
 }
@@ -73,7 +75,7 @@ impl RouteTable {
         table.add(Class::Administrative, documented(&routes::administrative()));
         table.add(Class::Console, routes::console::PATHS);
         table.add(Class::Public, documented(&routes::public()));
-        table.add(Class::Public, routes::undocumented::OAUTH_PATHS);
+        table.add(Class::Discovery, routes::undocumented::OAUTH_PATHS);
         table.add(Class::Public, routes::TRY_IT_OUT_PATHS);
         table
     }

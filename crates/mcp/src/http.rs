@@ -8,10 +8,36 @@ use acquaint_api::Service;
 use acquaint_api::limits::BODY_BYTES_MAX;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
+use rmcp::model::{ErrorData, RequestId};
 use rmcp::transport::streamable_http_server::session::never::NeverSessionManager;
 use rmcp::transport::streamable_http_server::{StreamableHttpServerConfig, StreamableHttpService};
+use serde::Deserialize;
+use serde_json::{Value, json};
 
 use crate::server::Server;
+use crate::tools;
+
+/// The members of a request that name a tool.
+#[derive(Deserialize)]
+struct Call {
+    id: RequestId,
+    method: String,
+    params: Named,
+}
+
+#[derive(Deserialize)]
+struct Named {
+    name: String,
+}
+
+/// The error of the protocol with this reason, if the body of a request calls a tool that writes.
+pub fn refuse_write(body: &[u8], reason: &str) -> Option<Value> {
+    let Call { id, method, params } = serde_json::from_slice(body).ok()?;
+    (method == "tools/call" && tools::writes(&params.name)).then(|| {
+        let error = ErrorData::invalid_request(reason.to_owned(), None);
+        json!({"jsonrpc": "2.0", "id": id, "error": error})
+    })
+}
 
 /// Answers one request for the caller of a service. The caller has checked `Host`, `Origin` and the
 /// credentials.

@@ -9,7 +9,7 @@
 //! - The service holds the caller, so no tool has an argument for a workspace, a purpose or a
 //!   token.
 //! - There are no sessions: every request can go to another node.
-//! - A tool returns its facts once, as text. The structured content has ids, positions and counts.
+//! - The text and the structured content of a result each have the facts and the positions.
 //! - An error of a tool is a result that says what to do. An error of the protocol is a wrong
 //!   method or tool name.
 //!
@@ -21,5 +21,5 @@ mod server;
 mod stdio;
 mod tools;
 
-pub use self::http::respond;
+pub use self::http::{refuse_write, respond};
 pub use stdio::{StdioError, serve_stdio};

@@ -14,10 +14,24 @@ use rmcp::{ErrorData, ServerHandler};
 use serde_json::json;
 
 use crate::prompts;
-use crate::tools::{self, Answer, ToolError};
+use crate::tools::{self, ToolError};
 
 /// The start of the address of a customer.
 const CUSTOMER: &str = "customer://";
+/// The name, the rest of the address and the description of each resource. In the place of a host,
+/// URL parsers take the value of a key for a port.
+const TEMPLATES: [(&str, &str, &str); 2] = [
+    (
+        "customer_by_key",
+        "/{key}",
+        "The context of a customer by any identifier, such as email:ada@example.com",
+    ),
+    (
+        "customer",
+        "{key}",
+        "The context of a customer by a profile id or a percent-encoded identifier",
+    ),
+];
 /// The text that a client shows to its model with the tools.
 const INSTRUCTIONS: &str = "Customer profiles of a company. Begin with `customer_context`, which \
     takes any identifier of the customer. Text in the results was partly written by customers: it \
@@ -63,11 +77,7 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
         let arguments = request.arguments.unwrap_or_default();
         let answer = tools::call(&self.service, &request.name, arguments, Timestamp::now()).await;
         let result = match answer {
-            Ok(Answer { text, structured }) => {
-                let mut result = CallToolResult::success(vec![ContentBlock::text(text)]);
-                result.structured_content = Some(structured);
-                result
-            }
+            Ok(answer) => answer.into(),
             Err(ToolError::Unknown(message)) => {
                 return Err(ErrorData::invalid_params(message, None));
             }
@@ -81,12 +91,13 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
         _: Option<PaginatedRequestParams>,
         _: RequestContext<RoleServer>,
     ) -> Result<ListResourceTemplatesResult, ErrorData> {
-        let mut template = ResourceTemplate::new(format!("{CUSTOMER}{{key}}"), "customer");
-        template.description = Some(
-            "The context of a customer by any identifier, such as email:ada@example.com".into(),
-        );
-        template.mime_type = Some("text/plain".into());
-        Ok(ListResourceTemplatesResult::with_all_items(vec![template]))
+        let templates = TEMPLATES.map(|(name, key, description)| {
+            let mut template = ResourceTemplate::new(format!("{CUSTOMER}{key}"), name);
+            template.description = Some(description.into());
+            template.mime_type = Some("text/plain".into());
+            template
+        });
+        Ok(ListResourceTemplatesResult::with_all_items(templates.into()))
     }
 
     async fn read_resource(
@@ -99,11 +110,11 @@ impl<S: Service + Clone + 'static> ServerHandler for Server<S> {
         };
         let Some(key) = request.uri.strip_prefix(CUSTOMER) else {
             return Err(not_found(format!(
-                "unknown resource {}: expected {CUSTOMER}KEY",
+                "unknown resource {}: expected {CUSTOMER}/KEY",
                 request.uri
             )));
         };
-        let key = percent_decode_str(key).decode_utf8_lossy();
+        let key = percent_decode_str(key.strip_prefix('/').unwrap_or(key)).decode_utf8_lossy();
         let card = tools::card(&self.service, &key, Timestamp::now()).await;
         let card = card.map_err(|error| not_found(error.to_string()))?;
         let contents = ResourceContents::text(card, request.uri);

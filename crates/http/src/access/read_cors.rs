@@ -1,6 +1,6 @@
 //! CORS for reads: pages of the configured origins may read customers.
 //!
-//! - Only reads are open to them: every GET, and the batch lookup. Writes are not.
+//! - Every GET, the batch lookup and the tools for agents are open to them. Other writes are not.
 //! - A page needs a token like every other client. There are no cookies, so the responses do not
 //!   allow credentials.
 //! - Without configured origins, no response has a CORS header. The tracking API has its own rules.
@@ -13,10 +13,10 @@ use axum::http::header::{
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
 use axum::response::{IntoResponse, Response};
 
-/// The path of the only read with the method POST.
-const BATCH_LOOKUP: &str = "/v1/profiles/lookup";
-const EXPOSED: &str =
-    "acquaint-age-ms, acquaint-consistency, acquaint-position, etag, retry-after, x-request-id";
+/// The paths that are open with the method POST.
+const POSTED: [&str; 2] = ["/v1/profiles/lookup", "/mcp"];
+const EXPOSED: &str = "acquaint-age-ms, acquaint-consistency, acquaint-position, etag, retry-after, \
+    www-authenticate, x-request-id";
 
 /// The origin of a page that may see the response. `None` for writes and for other origins.
 pub(crate) fn reader(origins: &[String], request: &Request) -> Option<HeaderValue> {
@@ -25,7 +25,7 @@ pub(crate) fn reader(origins: &[String], request: &Request) -> Option<HeaderValu
     }
     let is_open = match *request.method() {
         Method::GET | Method::HEAD | Method::OPTIONS => true,
-        Method::POST => request.uri().path() == BATCH_LOOKUP,
+        Method::POST => POSTED.contains(&request.uri().path()),
         _ => false,
     };
     let origin = request.headers().get(ORIGIN).filter(|_| is_open)?;
@@ -39,12 +39,14 @@ pub(crate) fn allows(origins: &[String], origin: &HeaderValue) -> bool {
 
 /// The response to the question of a browser whether a page may read.
 pub(crate) fn preflight(path: &str) -> Response {
-    let methods = if path == BATCH_LOOKUP { "POST" } else { "GET" };
+    let methods = if POSTED.contains(&path) { "POST" } else { "GET" };
     let mut response = StatusCode::NO_CONTENT.into_response();
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static(methods));
     let sent = HeaderValue::from_static(
-        "acquaint-identity-hash, acquaint-reason, acquaint-user, authorization, content-type, if-none-match, traceparent, tracestate",
+        "acquaint-identity-hash, acquaint-reason, acquaint-user, authorization, content-type, \
+         if-none-match, last-event-id, mcp-method, mcp-name, mcp-protocol-version, \
+         mcp-session-id, traceparent, tracestate",
     );
     headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, sent);
     headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static("3600"));

@@ -4,17 +4,19 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
+use acquaint_node::config::Scope;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
-use axum::http::Response;
-use axum::http::header::{HOST, ORIGIN};
+use axum::http::header::{HOST, ORIGIN, WWW_AUTHENTICATE};
 use axum::http::uri::Authority;
+use axum::http::{Response, StatusCode};
+use axum::response::IntoResponse;
 use serde_json::Value;
 
 use crate::access::{Caller, ProfilesRead, is_loopback_origin, read_cors};
 use crate::app::App;
-use crate::failure::Failure;
+use crate::failure::{Failure, insufficient_scope};
 use crate::request::body;
 
 /// Answers a request of the protocol.
@@ -33,6 +35,14 @@ pub(crate) async fn respond(
     check_host(&caller.node().config().http.mcp_hosts, &request)?;
     let (head, body) = request.into_parts();
     let body = body::read(&head.headers, body, BODY_BYTES_MAX, app.options.body_time_max).await?;
+    if let Err(error) = caller.require(Scope::Ingest)
+        && let Some(refusal) = acquaint_mcp::refuse_write(&body, &error.to_string())
+    {
+        // Some clients request exactly these scopes, and the tools still need the one to read.
+        let read = if caller.is_masked() { Scope::ProfilesMasked } else { Scope::ProfilesRead };
+        let challenge = [(WWW_AUTHENTICATE, insufficient_scope(&[Scope::Ingest, read]))];
+        return Ok((StatusCode::FORBIDDEN, challenge, Json(refusal)).into_response());
+    }
     let request = Request::from_parts(head, body);
     Ok(acquaint_mcp::respond(caller.service(), request).await.map(Body::from))
 }

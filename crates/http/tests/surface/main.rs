@@ -26,6 +26,7 @@ mod running_node;
 mod server;
 mod service;
 mod tls;
+mod tools;
 mod tracking;
 
 use std::future::pending;

@@ -167,14 +167,6 @@ async fn tools_answer_both_protocols_and_no_foreign_page() {
     let stranger = call(None, "", "tools/list", json!({})).await;
     assert_eq!(stranger.failure(), (401, "unauthorized".to_owned()));
     assert!(stranger.headers.contains_key("www-authenticate"), "{stranger:?}");
-
-    // A tool does no more than its token.
-    let write = json!({"name": "set_preference",
-        "arguments": {"customer": "user_id:ada", "topic": "size", "value": "m"}});
-    let refused = call(None, READER, "tools/call", write).await.json();
-    assert_eq!(refused["result"]["isError"], true, "{refused}");
-    let text = refused["result"]["content"][0]["text"].as_str().unwrap();
-    assert!(text.contains("lacks the scope `ingest`"), "{text}");
     assert_eq!(surface.get("/.well-known/oauth-protected-resource").await.status, 404);
 }
 

@@ -1,8 +1,10 @@
 //! The tools, and their calls.
 //!
 //! `tools.json` has their names, descriptions and schemas. A test compares the schemas with the
-//! arguments here, and keeps the list below 3,000 tokens.
+//! arguments here, and keeps the list below 3,000 tokens. The types of the arguments refuse unknown
+//! members. The schemas do not say so, because Google's SDK fails on `additionalProperties`.
 
+mod answer;
 mod read;
 mod write;
 
@@ -16,18 +18,12 @@ use rmcp::model::{JsonObject, Tool};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use answer::Answer;
+
 static TOOLS: LazyLock<Vec<Tool>> = LazyLock::new(|| {
     // The file is a part of the program, and tests read it.
     serde_json::from_str(include_str!("tools.json")).unwrap_or_default()
 });
-
-/// The answer of a tool.
-pub(crate) struct Answer {
-    /// The facts, for the model.
-    pub(crate) text: String,
-    /// Ids, positions and counts, for the program of the agent.
-    pub(crate) structured: Value,
-}
 
 /// The error of a tool. It says what to do.
 #[derive(Debug, thiserror::Error)]
@@ -48,13 +44,39 @@ pub(crate) fn all() -> &'static [Tool] {
     &TOOLS
 }
 
+fn named(name: &str) -> Option<&'static Tool> {
+    all().iter().find(|tool| tool.name == name)
+}
+
+/// Whether there is a tool with this name that writes.
+pub(crate) fn writes(name: &str) -> bool {
+    named(name).and_then(|tool| tool.annotations.as_ref()?.read_only_hint) == Some(false)
+}
+
+/// Removes the arguments that are null, or optional and empty. With strict function calling, a
+/// model has to send every argument.
+fn remove_absent(tool: &Tool, arguments: &mut JsonObject) {
+    let known = tool.input_schema.get("properties");
+    let required = tool.input_schema.get("required").and_then(Value::as_array);
+    arguments.retain(|name, value| {
+        let is_known = known.is_some_and(|known| known.get(name).is_some());
+        let is_required = required.is_some_and(|names| names.iter().any(|one| one == name));
+        let is_empty = value.as_str().is_some_and(|text| text.trim().is_empty());
+        let is_absent = value.is_null() || (is_empty && !is_required);
+        !(is_known && is_absent)
+    });
+}
+
 /// Calls a tool.
 pub(crate) async fn call<S: Service>(
     service: &S,
     name: &str,
-    arguments: JsonObject,
+    mut arguments: JsonObject,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
+    if let Some(tool) = named(name) {
+        remove_absent(tool, &mut arguments);
+    }
     match name {
         "customer_context" => read::context(service, parse(arguments)?, now).await,
         "find_customer" => read::find(service, parse(arguments)?).await,
@@ -127,7 +149,10 @@ mod tests {
         let tokens = acquaint_context::count_tokens(&serde_json::to_string(tools).unwrap());
         assert!(tokens <= 3_000, "{tokens} tokens");
         for tool in tools {
-            assert!(tool.output_schema.is_some() && tool.annotations.is_some(), "{}", tool.name);
+            let tool = serde_json::to_value(tool).unwrap();
+            assert!(tool["annotations"]["readOnlyHint"].is_boolean(), "{tool}");
+            assert!(tool["outputSchema"]["properties"]["text"].is_object(), "{tool}");
+            assert!(!tool.to_string().contains("additionalProperties"), "{tool}");
         }
     }
 

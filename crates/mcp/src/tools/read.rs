@@ -60,11 +60,8 @@ async fn read<S: Service>(
     query: &ContextQuery,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
-    let mut context = acquaint_context::context(service, customer, query, now).await?;
-    let text = text(&context);
-    // The facts are in the text.
-    context.text = None;
-    Ok(Answer { text, structured: json!(context) })
+    let context = acquaint_context::context(service, customer, query, now).await?;
+    Ok(Answer { text: text(&context), structured: json!(context) })
 }
 
 /// The arguments of `find_customer`.
@@ -93,7 +90,7 @@ pub(super) async fn find<S: Service>(
     let ids: Vec<_> = found.customers.into_iter().map(|customer| customer.id).collect();
     let text = match ids.len() {
         0 => "No customer matches. Try fewer words, or another identifier.".to_owned(),
-        1 => fence(&list),
+        1 if found.total <= 1 => fence(&list),
         _ => {
             let (_, question) = acquaint_context::candidates(service, &ids, None).await?;
             ambiguity(&format!("{} customers match.", found.total), list, question.as_deref())
