@@ -227,6 +227,12 @@ released: tools
 record-release: released ## Record the data and answers of RELEASE=commit, which `make test` then replays (Linux; RELEASED=its program)
 	@python3 -B tests/releases/record.py "$(RELEASED)" "$(RELEASE)"
 
+.PHONY: upgrade
+upgrade: released ## Replace three nodes of the latest release one by one under writes (builds it; RELEASED=its program)
+	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
+	ACQUAINT_TEST_RELEASED_BIN="$(abspath $(RELEASED))" \
+		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test upgrade -- --ignored --nocapture
+
 .PHONY: tuned
 tuned: ## Build a faster program with profile-guided optimization (two full builds; installs Clang)
 	@sh deploy/install-tools.sh build && sh deploy/install-tools.sh tune
