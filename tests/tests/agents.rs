@@ -92,12 +92,13 @@ async fn official_clients_call_every_tool_on_a_cluster() {
                 "record_interaction",
                 with(json!({"event": "Call Ended", "channel": "phone", "text": "All is well"})),
             ),
+            ("record_opt_out", with(json!({"purpose": "calls"}))),
             ("explain_identity", json!({"a": "user_id:ada", "b": "email:ada@example.com"})),
             ("customer_context", json!({"customer": "email:unknown@example.com"})),
         ];
         for server in [vec![url.as_str()], vec![&program, "mcp", "--url", &base]] {
             let (names, results) = client.call(&server, &calls).await;
-            assert_eq!(names.len(), 7, "{client:?}: {names:?}");
+            assert_eq!(names.len(), 8, "{client:?}: {names:?}");
             assert_eq!(results.len(), calls.len(), "{client:?}: {results:?}");
             let (unknown, known) = results.split_last().unwrap();
             for ((name, _), result) in calls.iter().zip(known) {
@@ -111,6 +112,38 @@ async fn official_clients_call_every_tool_on_a_cluster() {
     }
     let (_, preferences) = nodes[1].get("/v1/profiles/user_id:ada/preferences").await;
     assert_eq!(preferences["preferences"][0]["value"], "m", "{preferences}");
+}
+
+#[tokio::test]
+async fn an_official_client_records_the_opt_out_of_a_guest_on_three_nodes() {
+    let Some(client) = AgentClient::ALL.into_iter().find(|client| client.is_installed()) else {
+        return skip("mcp-opt-out", "not installed; run `make sdk`");
+    };
+    let mut nodes = [(); 3].map(|()| Server::prepare_at(Host::loopback_with_peers(), &OPTIONS));
+    form_cluster(&mut nodes.each_mut()).await.unwrap();
+    for (name, day) in [("Greta", 1), ("Greta", 2), ("Hugo", 8), ("Hugo", 9)] {
+        let visit = json!({"type": "identify", "anonymousId": "laptop",
+            "timestamp": format!("2026-01-0{day}T12:00:00Z"),
+            "traits": {"firstName": name, "email": format!("{name}@example.com")},
+            "context": {"consent": {"categoryPreferences": {"news": true}}}});
+        track(&nodes[0], &visit).await;
+    }
+    let call = async |node: &Server, name, arguments| {
+        // The tools read what their node has applied.
+        assert_eq!(node.get("/v1/search?q=greta&consistency=strong").await.0, 200);
+        let (_, results) = client.call(&[&node.url("/mcp")], &[(name, arguments)]).await;
+        assert_eq!(results[0]["error"], false, "{name}: {results:?}");
+        results[0]["text"].as_str().unwrap().to_owned()
+    };
+    let found = call(&nodes[0], "find_customer", json!({"query": "Greta"})).await;
+    let id = &found[found.find("pf_").unwrap()..][..29];
+    call(&nodes[1], "record_opt_out", json!({"customer": id, "purpose": "news"})).await;
+    for node in &nodes {
+        let context = call(node, "customer_context", json!({"customer": id})).await;
+        assert!(context.contains("news: refused"), "{context}");
+        let (_, hugo) = node.get("/v1/profiles/email:hugo@example.com").await;
+        assert_eq!(hugo["consents"][0]["granted"], true, "{hugo}");
+    }
 }
 
 #[tokio::test]

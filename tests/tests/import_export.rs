@@ -159,3 +159,27 @@ async fn only_the_scope_restore_sets_source_and_trust() {
     let (status, profile) = server.get("/v1/profiles/user_id:u").await;
     assert_eq!(status, 409, "the fact blocks the identifier: {profile}");
 }
+
+#[tokio::test]
+async fn an_undated_list_subscribes_nobody_again() {
+    let (server, directory) = (start().await, tempfile::tempdir().unwrap());
+    let key = "email:ines@example.com";
+    let granted_after = async |name: &str, text: &str| {
+        let path = directory.path().join(name);
+        std::fs::write(&path, text).unwrap();
+        let summary = succeeds(&server, &["import", path.to_str().unwrap()]);
+        let (_, profile) = server.get(&format!("/v1/profiles/{key}")).await;
+        (profile["consents"][0]["granted"] == true, summary.contains("lifts no refusal"))
+    };
+    let list = |word: &str| format!("traits.email,consent.news\nines@example.com,{word}\n");
+    assert_eq!(granted_after("stop.csv", &list("no")).await, (false, false));
+    assert_eq!(granted_after("fair.csv", &list("yes")).await, (false, true));
+    let mut event = json!({"type": "track", "messageId": "own", "event": "Consent Updated",
+        "anonymousId": "form", "context": {"traits": {"email": "ines@example.com"}},
+        "properties": {"purpose": "news", "granted": true}});
+    assert_eq!(granted_after("events.ndjson", &event.to_string()).await, (false, true));
+    event["messageId"] = "live".into();
+    send(&server, WRITE_KEY_SERVER, &[event]).await;
+    assert!(granted_after("fair.csv", &list("yes")).await.0);
+    assert_eq!(granted_after("later.csv", &list("no")).await, (false, false));
+}

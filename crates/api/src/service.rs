@@ -17,8 +17,8 @@ use crate::privacy::{PolicyBody, PolicyRequest};
 use crate::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
     GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage,
-    TimelineQuery,
+    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, TimelinePage, TimelineQuery,
 };
 use crate::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use crate::search::{SearchBody, SearchRequest};
@@ -45,6 +45,13 @@ pub trait Service: Send + Sync {
     /// Stores messages, each the text of one JSON object. The report has their verdicts in the same
     /// order.
     fn ingest(&self, messages: &[&str]) -> impl Reply<Report>;
+
+    /// Stores a statement about the customer with this key, and about no other. An error stores
+    /// nothing.
+    fn state(&self, _key: &str, _statement: &StatementRequest) -> impl Reply<StatedBody> {
+        let message = "cannot store a statement: the service does not support it";
+        std::future::ready(Err(ServiceError::refused(crate::ErrorCode::NotFound, message)))
+    }
 
     /// Returns the sources with their messages by verdict, reason and note.
     fn sources(&self) -> impl Reply<SourcesBody>;

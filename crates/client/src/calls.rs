@@ -14,7 +14,8 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
     HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage, TimelineQuery,
+    RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody, StatementRequest,
+    TimelinePage, TimelineQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::tracking::{Report, SourcesBody};
@@ -34,6 +35,16 @@ impl Client {
         let body = format!("{{\"batch\":[{}]}}", messages.join(","));
         let request = self.tracking(&["v1", "batch"]);
         self.read(request.header("content-type", "application/json").body(body)).await
+    }
+
+    /// Stores a statement about the customer with this key.
+    pub async fn state(
+        &self,
+        key: &str,
+        statement: &StatementRequest,
+    ) -> Result<StatedBody, ClientError> {
+        let request = self.authorized(Method::POST, &["v1", "profiles", key, "statements"]);
+        self.read(request.json(statement)).await
     }
 
     /// Returns the sources with their messages by verdict, reason and note.

@@ -12,8 +12,8 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
     GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage,
-    TimelineQuery,
+    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, TimelinePage, TimelineQuery,
 };
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
@@ -57,6 +57,7 @@ macro_rules! service {
 }
 
 service! {
+    fn state(key: &str, statement: &StatementRequest) -> StatedBody;
     fn sources() -> SourcesBody;
     fn profile(key: &str, query: &ProfileQuery) -> ProfileBody;
     fn profiles(request: &LookupRequest) -> LookupBody;

@@ -1,38 +1,44 @@
 //! The preferences in force in a situation.
 
+use std::cmp::Reverse;
+use std::mem;
+
 use acquaint_api::profiles::PreferenceBody;
+use acquaint_profile::rollup::folded_name;
+
+/// Whether two texts are spellings of one topic, scope or purpose.
+pub fn is_same_name(a: &str, b: &str) -> bool {
+    folded_name(a) == folded_name(b)
+}
 
 /// The preferences that apply in the given scopes, narrowest scope first, with the best one of each
 /// topic.
 ///
 /// - A stated preference comes before an inferred one, then that of the narrower scope, then the
 ///   newer one. A preference without a scope applies everywhere, and is the widest.
-/// - All values of a topic with several values apply, if they have the same scope and origin as the
-///   best one.
+/// - All values of a topic with several values apply, if they have the scope of the best one.
 /// - Without any scopes, only preferences without one apply.
 pub fn effective(preferences: &[PreferenceBody], scopes: &[&str]) -> Vec<PreferenceBody> {
     let width = |preference: &PreferenceBody| match &preference.scope {
         None => Some(scopes.len()),
-        Some(own) => scopes.iter().position(|scope| scope == own),
+        Some(own) => scopes.iter().position(|scope| is_same_name(scope, own)),
     };
     let applying = preferences.iter().filter_map(|preference| {
         let rank = (!preference.stated, width(preference)?);
         Some((rank, preference))
     });
     let mut applying: Vec<_> = applying.collect();
-    applying.sort_by(|(a, one), (b, other)| {
-        (&one.topic, a).cmp(&(&other.topic, b)).then_with(|| other.time.cmp(&one.time))
-    });
-    let mut effective: Vec<((bool, usize), &PreferenceBody)> = Vec::new();
-    for (rank, preference) in applying {
-        let is_first = effective.last().is_none_or(|(_, last)| last.topic != preference.topic);
-        let is_another = preference.several
-            && effective.last().is_some_and(|(best, last)| *best == rank && last.several);
-        if is_first || is_another {
-            effective.push((rank, preference));
+    applying.sort_by_key(|&(rank, one)| (folded_name(&one.topic), rank, Reverse(&one.time)));
+    let mut effective = Vec::new();
+    for topic in applying.chunk_by(|(_, a), (_, b)| is_same_name(&a.topic, &b.topic)) {
+        let mut has_single = false;
+        for (_, preference) in topic.iter().filter(|((_, width), _)| *width == topic[0].0.1) {
+            if preference.several || !mem::replace(&mut has_single, true) {
+                effective.push((*preference).clone());
+            }
         }
     }
-    effective.into_iter().map(|(_, preference)| preference.clone()).collect()
+    effective
 }
 
 #[cfg(test)]
@@ -74,6 +80,6 @@ mod tests {
         check("size=m size/shoes=42?", &["shoes"], "m");
         check("size=m? size=l?", &[], "l");
         check("hobby=camping+ hobby=hiking+ size=m", &[], "hiking camping m");
-        check("hobby=camping+ hobby=hiking?+", &[], "camping");
+        check("hobby=camping+ hobby=hiking?+", &[], "camping hiking");
     }
 }

@@ -54,7 +54,7 @@ pub struct Node {
     config: ArcSwap<Config>,
     pub(crate) reloads: Mutex<Reloads>,
     row: NodeRow,
-    replica: Replica<TokioRuntime>,
+    replica: Arc<Replica<TokioRuntime>>,
     /// The queues of messages, one for each anchors group.
     pub(crate) gathers: Vec<Gather>,
     /// The single messages that wait to be proposed together.
@@ -126,7 +126,7 @@ impl Node {
             reloads: Mutex::new(Reloads::new(&config)),
             config: ArcSwap::from_pointee(config),
             row,
-            replica,
+            replica: Arc::new(replica),
             transport,
             ready: AtomicBool::new(false),
             stopping: AtomicBool::new(false),
@@ -191,15 +191,19 @@ impl Node {
         let records = tokio::time::timeout(LAST_WRITES_TIMEOUT, self.audit.buffer.flush());
         // Either may fail, as after a crash.
         let _ = tokio::join!(counts, records);
-        let workers = std::mem::take(&mut *self.workers.lock());
-        for worker in workers {
-            worker.stop().await;
-        }
+        self.stop_workers().await;
         self.background.close();
         self.background.wait().await;
         self.replica.shutdown().await;
         if let Some(transport) = &self.transport {
             transport.shutdown().await;
+        }
+    }
+
+    pub(crate) async fn stop_workers(&self) {
+        let workers = std::mem::take(&mut *self.workers.lock());
+        for worker in workers {
+            worker.stop().await;
         }
     }
 
@@ -315,7 +319,7 @@ impl Node {
         self.transport.as_deref()
     }
 
-    pub(crate) fn replica(&self) -> &Replica<TokioRuntime> {
+    pub(crate) fn replica(&self) -> &Arc<Replica<TokioRuntime>> {
         &self.replica
     }
 

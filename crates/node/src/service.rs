@@ -22,8 +22,8 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
     GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, TimelinePage,
-    TimelineQuery,
+    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, TimelinePage, TimelineQuery,
 };
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
@@ -102,6 +102,15 @@ impl Service for NodeService {
         }
         let messages: Vec<_> = messages.iter().map(|text| Message::from_text(text)).collect();
         Ok(self.node.ingest(caller, messages, &IngestOptions::default()).await?)
+    }
+
+    async fn state(
+        &self,
+        key: &str,
+        statement: &StatementRequest,
+    ) -> Result<StatedBody, ServiceError> {
+        let caller = self.caller(Scope::Ingest)?;
+        Ok(self.node.state(caller, profile_key(key)?, statement).await?)
     }
 
     async fn sources(&self) -> Result<SourcesBody, ServiceError> {

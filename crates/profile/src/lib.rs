@@ -32,6 +32,7 @@ mod identifier;
 mod identity_secret;
 mod interaction;
 mod monoid;
+mod preferences_in_force;
 mod profile;
 pub mod rollup;
 mod value;

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::rollup::{
-    Consent, Entry, InForce, Origin, Preference, PreferenceKey, Purchases, Rollup,
-};
+use crate::rollup::{Consent, Entry, InForce, Purchases, Rollup};
 use crate::{Currency, Monoid, Timestamp, Value};
 
 /// Everything known about one person.
@@ -86,36 +84,6 @@ impl Profile {
     /// The groups by id, with their traits.
     pub fn groups(&self) -> impl Iterator<Item = (&str, &Entry<BTreeMap<String, Value>>)> {
         self.rollup.groups.in_force().map(|held| (held.subject.as_str(), held.entry))
-    }
-
-    /// The preferences in force at a time, one for each topic and scope. Removed and expired
-    /// preferences are left out.
-    ///
-    /// A stated preference overrides an inferred one. Of the same origin, a trusted one overrides
-    /// that of a public key until it expires.
-    pub fn preferences(&self, at: Timestamp) -> Vec<InForce<'_, PreferenceKey, Preference>> {
-        let holds =
-            |entry: &&Entry<Preference>| entry.value.expires.is_none_or(|expires| expires > at);
-        let mut held: Vec<InForce<'_, PreferenceKey, Preference>> = Vec::new();
-        for InForce { subject, entry, claimed } in self.rollup.preferences.in_force() {
-            // In key order, a stated preference comes directly before the inferred one with the
-            // same topic and scope.
-            let overruled = held.last().is_some_and(|last| {
-                let last = last.subject;
-                subject.origin == Origin::Inferred
-                    && last.topic == subject.topic
-                    && last.scope == subject.scope
-            });
-            let mut valid = [Some(entry), claimed].into_iter().flatten().filter(holds);
-            let Some(entry) = valid.next() else {
-                continue;
-            };
-            if entry.value.value != Value::Null && !overruled {
-                let claimed = valid.next().filter(|claim| claim.value.value != entry.value.value);
-                held.push(InForce { subject, entry, claimed });
-            }
-        }
-        held
     }
 
     /// The next time after `at` at which a preference or a consent expires. Until then both stay

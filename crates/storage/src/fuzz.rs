@@ -17,8 +17,9 @@ use crate::row::{
     AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow, EntryRow,
     FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition, IdentityRow, InteractionRow, MemberRow,
     MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow,
-    QuotasRow, RollupRow, SeenRow, SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow,
-    StrandRow, VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
+    QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow,
+    StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow, WatermarkRow, WebhookRow,
+    WorkspaceNameRow, WorkspaceRow,
 };
 use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
 
@@ -78,6 +79,8 @@ const TYPES: &[NamedType] = types![
     SettingRow,
     SlotMap,
     SourceRow,
+    RefoldsRow,
+    RefoldSumsRow,
     StoredBytesRow,
     StrandInteractionRow,
     StrandRow,

@@ -97,14 +97,33 @@ impl RollupUpdate {
         Ok(Self { id, row, overflow: None })
     }
 
+    /// Replaces a rollup, if it is stored.
+    pub fn replace(id: RollupId, row: RollupRow, batch: &mut Batch<'_>) -> Result<(), Error> {
+        if batch.contains(&id.key())? {
+            let overflow = batch.get_bytes(&id.overflow_key(), |bytes| Ok(bytes.to_vec()))?;
+            Self { id, row, overflow }.write(batch);
+        }
+        Ok(())
+    }
+
     /// Adds the rollup of an interaction. Returns whether the earlier sum
     /// [overrules](Rollup::overrules) it. An absent overflow row is [`Error::MissingRow`].
     pub fn add(&mut self, added: &RollupRow, batch: &Batch<'_>) -> Result<bool, Error> {
+        self.add_by(added, Rollup::merge, batch)
+    }
+
+    /// The same with another rule of merging.
+    pub fn add_by(
+        &mut self,
+        added: &RollupRow,
+        merge: fn(&mut Rollup, &Rollup),
+        batch: &Batch<'_>,
+    ) -> Result<bool, Error> {
         if self.row.has_overflow && can_change_overflow(&added.rollup) {
             self.overflow = self.id.join(batch, &mut self.row, <[u8]>::to_vec)?;
         }
         let is_overruled = self.row.rollup.overrules(&added.rollup);
-        self.row.rollup.merge(&added.rollup);
+        merge(&mut self.row.rollup, &added.rollup);
         self.row.has_texts |= added.has_texts;
         Ok(is_overruled)
     }

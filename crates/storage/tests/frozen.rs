@@ -15,19 +15,22 @@ use std::{
 };
 
 use acquaint_identity as identity;
-use acquaint_profile::{IdentifierId, WorkspaceId};
+use acquaint_profile::{IdentifierId, WorkspaceId, rollup::Consent};
 use acquaint_storage::{
     GroupId, InteractionId, Key, KeyDigest, Manifest, MessageHash, NameHash, Slot, SlotMap,
     SnapshotFile,
     codec::{self, Stored},
-    command::{AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal},
+    command::{
+        AnchorsCommand, AnchorsOutcome, IdentityCommand, IdentityOutcome, ObserveRow,
+        RevokeStatements, RulesRefusal,
+    },
     row::{
         AccessKeyRow, Added, AddedInteractions, AllChanged, AuditExtentRow, AuditedCustomerRow,
         ChangeRow, EntryRow, FactSections, FeedChange, FeedChangeRow, FeedCursor, FeedEntryRow,
         IdentityRow, InteractionRow, MembersRow, MembershipRow, NodeRow, OutboxRow, PayloadRow,
-        PeerProofRow, PositionRow, PrivacyPolicyRow, ProfileChangeRow, RollupRow, SeenRow,
-        SettingRow, StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow, WatermarkRow,
-        WorkspaceNameRow,
+        PeerProofRow, PositionRow, PrivacyPolicyRow, ProfileChangeRow, RefoldSumsRow, RefoldsRow,
+        Revocation, RollupRow, SeenRow, Selection, SettingRow, StoredBytesRow,
+        StrandInteractionRow, StrandRow, Sweep, VoteRow, WatermarkRow, WorkspaceNameRow,
     },
 };
 use data_encoding::HEXLOWER;
@@ -362,4 +365,52 @@ fn commands_of_the_registry_are_frozen() {
             files: vec![file],
         },
     )]);
+}
+
+#[test]
+fn refolds_are_frozen() {
+    let (group, fact) = (GroupId::Anchors(2), identity::FactId([0xFA; 16]));
+    for (key, bytes) in
+        [(Key::Refolds { group }, b"\x20\x02f"), (Key::RefoldSums { group }, b"\x20\x02n")]
+    {
+        assert_eq!(key.encode(), bytes);
+        assert_eq!(Key::decode(bytes).unwrap(), key);
+    }
+    let source = || "bot".to_owned();
+    let sweep = |selection| Sweep {
+        workspace: WORKSPACE,
+        selection,
+        slot: 300,
+        after: Some(vec![1, 2]),
+        anchor: Some(IdentifierId([0xA1; 16])),
+    };
+    let revocation = Revocation { facts: [fact].into(), interactions: 300, refusals: 2 };
+    let revoked = [(WORKSPACE, [(source(), revocation)].into())].into();
+    let sweeps = [Selection::DoubtfulGrants, Selection::Source(source())].map(sweep).into();
+    check(&[("refolds", RefoldsRow { revoked, sweeps })]);
+    let mut day = samples::rollup();
+    day.consents.entries.first_entry().unwrap().get_mut().value = Consent::Doubtful(Some(TIME));
+    let (last, total) = (Some((TIME, ROW, STRAND)), (samples::rollup(), true));
+    check(&[("sums", RefoldSumsRow { last, total, day: (day, false) })]);
+    let revoke = RevokeStatements { workspace: WORKSPACE, source: source(), fact, revoked: true };
+    check_file(
+        "AnchorsCommand.v1.refold.txt",
+        &[("step", AnchorsCommand::Refold(None)), ("revoke", AnchorsCommand::Refold(Some(revoke)))],
+    );
+    check_file(
+        "AnchorsOutcome.v1.refold.txt",
+        &[("refolded", AnchorsOutcome::Refolded), ("too-many", AnchorsOutcome::TooManyRevocations)],
+    );
+    let statement = identity::Statement::RevokeStatements(identity::Source(source()));
+    let fact = identity::Fact {
+        id: fact,
+        statement,
+        author: "ops".into(),
+        reason: "wrong".into(),
+        at_ms: TIME.0,
+    };
+    check_file(
+        "IdentityCommand.v1.statements.txt",
+        &[("revoke-statements", IdentityCommand::State { workspace: WORKSPACE, fact })],
+    );
 }

@@ -44,6 +44,27 @@ pub enum FactStatement {
         /// The message id.
         message: String,
     },
+    /// All interactions of a source are taken back, with their preferences, grants and notes. Its
+    /// refusals and its identity evidence remain.
+    RevokeStatements {
+        /// The name of the key, such as that of an agent.
+        source: String,
+        /// The effect. Only responses have it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        effect: Option<RevocationBody>,
+    },
+}
+
+/// The effect of revoking the statements of a source on the interactions that were stored then.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RevocationBody {
+    /// The number of interactions that were taken back.
+    pub interactions: u64,
+    /// The number of refusals of the source. They still count.
+    pub refusals_kept: u64,
+    /// Whether the work is incomplete. The list of facts shows its progress.
+    pub pending: bool,
 }
 
 /// A new fact.

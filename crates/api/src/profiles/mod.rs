@@ -22,12 +22,14 @@ pub use doctor::{DoctorBody, FindingBody, FindingCode};
 pub use evidence::{EvidenceLine, PartitionBody};
 pub use explanation::{ExplanationBody, ExplanationVerdict, LinkBody, RefusalBody};
 pub use export::{ExportLine, ExportedLine};
-pub use fact::{FactBody, FactRequest, FactStatement, FactsBody};
+pub use fact::{FactBody, FactRequest, FactStatement, FactsBody, RevocationBody};
 pub use graph::{GraphBody, GraphNodeBody, OmittedBody, Share};
 pub use health::{DiskBody, GroupBody, HealthBody};
 pub use interaction::{InteractionBody, TimelinePage};
 pub use lookup::{LookupAnswer, LookupBody, LookupRequest};
-pub use preferences::{ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody};
+pub use preferences::{
+    ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
+};
 pub use profile::{
     ClaimedConsent, ClaimedPreference, ConsentBody, IdentifierBody, IdentifiersBody,
     PreferenceBody, ProfileBody, Section, SourcedTrait, TraitBody,

@@ -8,6 +8,7 @@ use utoipa::ToSchema;
 
 use super::{ConsentBody, PreferenceBody};
 use crate::Position;
+use crate::tracking::Note;
 
 /// The preferences and consents in force.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -64,13 +65,52 @@ pub struct ConsentRequest {
     pub expires_at: Option<String>,
 }
 
+/// A statement about a customer: a note, a preference or a consent. It is never an order.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct StatementRequest {
+    /// The name of the event, such as `Promise Made` or `Consent Updated`.
+    pub event: String,
+    /// The properties of the event, as in a tracking message.
+    #[serde(default)]
+    pub properties: BTreeMap<String, Value>,
+    /// The channel; by default `server`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub channel: Option<String>,
+    /// Whether an unknown identifier becomes a new customer. By default it is an error.
+    #[serde(default)]
+    pub create: bool,
+}
+
 /// A statement about a customer that was stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StatedBody {
-    /// The id of the interaction that has the statement. A fact `revoke` takes it back.
+    /// The id of the interaction that has the statement.
     pub message_id: String,
     /// The position that a read must include to see the statement.
     #[schema(value_type = String)]
     pub position: Position,
+    /// Whether the statement is in force. If not, `detail` has the reason.
+    #[serde(default = "yes")]
+    pub effective: bool,
+    /// The reason why the statement has no effect, or the change that the node made to it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub detail: Option<String>,
+    /// `kept_apart` if a server's statement takes precedence, `revoked` if the source is revoked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<Note>,
+    /// Whether the identifier was unknown. A public key is not told.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub created: bool,
+    /// The number of customers that a refusal by a shared address has reached.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customers: Option<u32>,
+    /// The preferences that the statement has replaced or removed, if the caller may read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replaced: Vec<PreferenceBody>,
+}
+
+fn yes() -> bool {
+    true
 }

@@ -79,11 +79,11 @@ fn exported(text: &[u8]) -> Result<Message, Rejection> {
         timestamp: Some(body.time),
         original_timestamp: None,
         sent_at: None,
-        // The node finds these two again.
+        // The node finds these again.
         notes: body
             .notes
             .into_iter()
-            .filter(|note| !matches!(note, Note::FactNotTaken | Note::IdReused))
+            .filter(|note| !matches!(note, Note::FactNotTaken | Note::IdReused | Note::Revoked))
             .collect(),
         recorded: Some(Box::new(Recorded {
             identifiers: body.identifiers,

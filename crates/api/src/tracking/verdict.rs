@@ -115,8 +115,15 @@ pub enum Note {
     /// The message is an alias from an id to itself, which has no effect.
     NoOp,
     /// A trait, preference, consent or order of the message has no effect, because the statement of
-    /// a server takes precedence.
+    /// a server takes precedence, or because the statements of the source are revoked.
     KeptApart,
+    /// `sentAt` showed a wrong clock, and the time was moved by the difference.
+    /// `context.originalTimestamp` has the time of the sender.
+    TimeCorrected,
+    /// The message grants a consent, and may be older than its time. The grant lifts no refusal.
+    TimeDoubtful,
+    /// The statements of the source are revoked. Only the refusals of the message count.
+    Revoked,
 }
 
 impl Note {
@@ -133,6 +140,9 @@ impl Note {
             Self::IdentityUnverified => "identity_unverified",
             Self::NoOp => "no_op",
             Self::KeptApart => "kept_apart",
+            Self::TimeCorrected => "time_corrected",
+            Self::TimeDoubtful => "time_doubtful",
+            Self::Revoked => "revoked",
         }
     }
 }

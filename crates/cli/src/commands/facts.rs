@@ -1,11 +1,11 @@
 //! `acquaint facts`: the facts about identity that operators add.
 
-use acquaint_api::profiles::{FactBody, FactRequest, FactStatement};
+use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
 use clap::{Args, Subcommand};
 
 use crate::connect::Connection;
 use crate::exit::Exit;
-use crate::terminal::{self, printable};
+use crate::terminal::{self, counted, printable};
 
 /// The reason of a fact without another one.
 const REASON: &str = "added on the command line";
@@ -80,6 +80,9 @@ enum Statement {
     Revoke {
         /// Name of the write key or import, as `acquaint explain` prints it
         source: String,
+        /// Take back its interactions instead, with preferences, grants and notes; refusals stay
+        #[arg(long)]
+        statements: bool,
     },
     /// Ignore the identity evidence of one message; the interaction stays
     RevokeMessage {
@@ -105,7 +108,10 @@ impl From<Statement> for FactStatement {
             Statement::NeverLink { a, b } => Self::NeverLink { a, b },
             Statement::Block { key } => Self::Block { key },
             Statement::Split { key } => Self::Split { key },
-            Statement::Revoke { source } => Self::Revoke { source },
+            Statement::Revoke { source, statements: false } => Self::Revoke { source },
+            Statement::Revoke { source, statements: true } => {
+                Self::RevokeStatements { source, effect: None }
+            }
             Statement::RevokeMessage { key, message } => Self::RevokeMessage { key, message },
         }
     }
@@ -155,6 +161,9 @@ fn line(fact: &FactBody) -> String {
         FactStatement::Block { key } => format!("block {key}"),
         FactStatement::Split { key } => format!("split {key}"),
         FactStatement::Revoke { source } => format!("revoke {source}"),
+        FactStatement::RevokeStatements { source, effect } => {
+            format!("revoke {source} --statements{}", effect.map(effect_text).unwrap_or_default())
+        }
         FactStatement::RevokeMessage { key, message } => {
             format!("revoke-message {key} {message}")
         }
@@ -162,6 +171,15 @@ fn line(fact: &FactBody) -> String {
     let line =
         format!("{}  {}  {statement}  ({}: {})", fact.id, fact.time, fact.author, fact.reason);
     format!("{}\n", printable(&line))
+}
+
+fn effect_text(effect: RevocationBody) -> String {
+    format!(
+        ": {} taken back, {} kept{}",
+        counted(effect.interactions, "interaction"),
+        counted(effect.refusals_kept, "refusal"),
+        if effect.pending { ", in progress" } else { "" }
+    )
 }
 
 #[cfg(test)]

@@ -88,6 +88,9 @@ pub(super) fn words(statement: &FactStatement) -> Markup {
             FactStatement::Revoke { source } => {
                 "The source " (text(source)) " links no identifiers"
             }
+            FactStatement::RevokeStatements { source, .. } => {
+                "The statements of the source " (text(source)) " do not count, except for refusals"
+            }
             FactStatement::RevokeMessage { key, message } => {
                 "The message " (text(message)) " of " (identifier(key)) " links no identifiers"
             }

@@ -29,6 +29,7 @@ fn parameter(path: &str, name: &str) -> Option<Value> {
         ("/v1/profiles/{key}/preferences/{topic}", "topic") => "size".into(),
         ("/v1/profiles/{key}/consents/{purpose}", "key") => STATED.into(),
         ("/v1/profiles/{key}/consents/{purpose}", "purpose") => "email_marketing".into(),
+        ("/v1/profiles/{key}/statements", "key") => STATED.into(),
         (_, "key") => EMAIL.into(),
         ("/v1/explain", "a") => EMAIL.into(),
         ("/v1/explain", "b") => PHONE.into(),
@@ -64,6 +65,9 @@ fn body(method: &str, path: &str) -> Option<Value> {
         ("post", "/v1/profiles/lookup") => json!({"keys": [EMAIL, PHONE], "interactions": 3}),
         ("put", "/v1/profiles/{key}/preferences/{topic}") => json!({"value": "m"}),
         ("put", "/v1/profiles/{key}/consents/{purpose}") => json!({"granted": true}),
+        ("post", "/v1/profiles/{key}/statements") => {
+            json!({"event": "Promise Made", "properties": {"text": "a call"}, "create": true})
+        }
         ("post", "/v1/search") => json!({"query": "fanoven", "facets": ["channel"]}),
         ("post", "/v1/facts") => statement,
         ("put", "/v1/facts/{id}") => {

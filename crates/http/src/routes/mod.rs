@@ -47,6 +47,7 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(preferences::read))
         .routes(routes!(preferences::state, preferences::remove))
         .routes(routes!(preferences::consent))
+        .routes(routes!(preferences::event))
         .routes(routes!(context::read))
         .routes(routes!(lookup::lookup))
         .routes(routes!(timeline::timeline))

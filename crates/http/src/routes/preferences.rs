@@ -1,8 +1,12 @@
 //! The preferences and consents of a customer, one by one.
 
-use acquaint_api::profiles::{ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody};
-use acquaint_api::{ErrorBody, ErrorCode};
-use acquaint_context::{effective, remove_preference, state_consent, state_preference};
+use acquaint_api::profiles::{
+    ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
+};
+use acquaint_api::{ErrorBody, ErrorCode, Service};
+use acquaint_context::{
+    consent_statement, effective, is_same_name, preference_statement, removal_statement,
+};
 use acquaint_node::LookupOptions;
 use axum::Json;
 use axum::extract::{FromRequestParts, Path};
@@ -11,7 +15,6 @@ use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use serde::Deserialize;
-use serde_json::Value;
 use utoipa::IntoParams;
 
 use crate::access::{Caller, Ingest, ProfilesRead};
@@ -36,6 +39,17 @@ impl FromRequestParts<App> for Sender {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
         app.access.sender(&parts.headers, None).map(Self)
+    }
+}
+
+impl Sender {
+    async fn state(
+        self,
+        key: &str,
+        statement: &StatementRequest,
+    ) -> Result<Json<StatedBody>, Failure> {
+        extract::key(key)?;
+        Ok(Json(self.0.service().state(key, statement).await?))
     }
 }
 
@@ -102,13 +116,13 @@ pub(crate) async fn read(
             body.preferences = effective(&body.preferences, &scopes.collect::<Vec<_>>());
         }
         if let Some(topic) = &parameters.topic {
-            body.preferences.retain(|preference| preference.topic == *topic);
+            body.preferences.retain(|preference| is_same_name(&preference.topic, topic));
         }
         let stated = body.preferences.iter().map(|preference| preference.topic.as_str());
         let stated: Vec<&str> = stated.collect();
         let is_wanted = |name: &String| {
-            !stated.contains(&name.as_str())
-                && parameters.topic.as_ref().is_none_or(|own| own == name)
+            !stated.iter().any(|topic| is_same_name(topic, name))
+                && parameters.topic.as_ref().is_none_or(|own| is_same_name(own, name))
         };
         body.defaults = defaults.into_iter().filter(|(name, _)| is_wanted(name)).collect();
         Ok(known.json(&body))
@@ -130,15 +144,16 @@ pub(crate) async fn read(
     responses(
         (status = 200, description = "The preference is stored. A read with `after` and the position sees it on every node.", body = StatedBody),
         (status = 400, description = "The key or the preference is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key, and the request creates none.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by several customers, or blocked. Nothing is stored.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn state(
-    Sender(caller): Sender,
+    sender: Sender,
     Path((key, topic)): Path<(String, String)>,
     JsonBody(preference): JsonBody<PreferenceRequest>,
 ) -> Result<Json<StatedBody>, Failure> {
-    extract::key(&key)?;
-    Ok(Json(state_preference(&caller.service(), &key, &topic, &preference).await?))
+    sender.state(&key, &preference_statement(&topic, &preference)).await
 }
 
 /// The preference to remove.
@@ -148,7 +163,7 @@ pub(crate) async fn state(
 pub(crate) struct RemovalParameters {
     /// The scope of the preference. Without one, that which applies everywhere is removed.
     scope: Option<String>,
-    /// The value to remove, if the topic has several.
+    /// The value to remove, if the topic has several. Without one, all are removed.
     value: Option<String>,
 }
 
@@ -166,18 +181,16 @@ pub(crate) struct RemovalParameters {
     responses(
         (status = 200, description = "The preference is removed, or was not there.", body = StatedBody),
         (status = 400, description = "The key is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key, and the request creates none.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by several customers, or blocked. Nothing is stored.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn remove(
-    Sender(caller): Sender,
+    sender: Sender,
     Path((key, topic)): Path<(String, String)>,
     Parameters(RemovalParameters { scope, value }): Parameters<RemovalParameters>,
 ) -> Result<Json<StatedBody>, Failure> {
-    extract::key(&key)?;
-    let value = value.map(Value::from);
-    let service = caller.service();
-    let removed = remove_preference(&service, &key, &topic, scope.as_deref(), value.as_ref()).await;
-    Ok(Json(removed?))
+    sender.state(&key, &removal_statement(&topic, scope.as_deref(), value.as_deref())).await
 }
 
 /// State the decision of a customer on a purpose.
@@ -194,15 +207,41 @@ pub(crate) async fn remove(
     responses(
         (status = 200, description = "The decision is stored.", body = StatedBody),
         (status = 400, description = "The key is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key, and the request creates none.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by several customers, or blocked. Nothing is stored.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn consent(
-    Sender(caller): Sender,
+    sender: Sender,
     Path((key, purpose)): Path<(String, String)>,
     JsonBody(consent): JsonBody<ConsentRequest>,
 ) -> Result<Json<StatedBody>, Failure> {
-    extract::key(&key)?;
-    Ok(Json(state_consent(&caller.service(), &key, &purpose, &consent).await?))
+    sender.state(&key, &consent_statement(&purpose, &consent)).await
+}
+
+/// State something about a customer, such as a note or a promise.
+#[utoipa::path(
+    post,
+    path = "/v1/profiles/{key}/statements",
+    operation_id = "state_event",
+    tag = "profiles",
+    params(
+        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
+    ),
+    request_body = StatementRequest,
+    responses(
+        (status = 200, description = "The statement is stored.", body = StatedBody),
+        (status = 400, description = "The key or the statement is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key, and the request creates none.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by several customers, or blocked. Nothing is stored.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn event(
+    sender: Sender,
+    Segment(key): Segment,
+    JsonBody(statement): JsonBody<StatementRequest>,
+) -> Result<Json<StatedBody>, Failure> {
+    sender.state(&key, &statement).await
 }
 
 /// The preferences and consents of the customer who asks: see `docs/preferences.md`. It needs the

@@ -81,6 +81,7 @@ const ROUTES: &[&str] = &[
     "POST /v1/profiles/lookup",
     "POST /v1/s",
     "POST /v1/screen",
+    "POST /v1/profiles/{key}/statements",
     "POST /v1/search",
     "POST /v1/t",
     "POST /v1/track",

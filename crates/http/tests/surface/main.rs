@@ -25,6 +25,7 @@ mod review;
 mod running_node;
 mod server;
 mod service;
+mod statements;
 mod tls;
 mod tools;
 mod tracking;

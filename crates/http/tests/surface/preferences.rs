@@ -160,7 +160,7 @@ async fn tools_answer_both_protocols_and_no_foreign_page() {
     assert_eq!(begun.json()["result"]["protocolVersion"], "2025-06-18", "{begun:?}");
     assert!(begun.headers.get("mcp-session-id").is_none(), "{begun:?}");
     let listed = call(None, TOKEN, "tools/list", json!({})).await;
-    assert_eq!(listed.json()["result"]["tools"].as_array().unwrap().len(), 7, "{listed:?}");
+    assert_eq!(listed.json()["result"]["tools"].as_array().unwrap().len(), 8, "{listed:?}");
 
     let foreign = call(Some("https://evil.example"), TOKEN, "tools/list", json!({})).await;
     assert_eq!(foreign.failure(), (403, "forbidden".to_owned()));

@@ -120,7 +120,7 @@ fn count_fact<R: Reader>(
         Statement::MustLink(..) | Statement::NeverLink(..) => {
             row.facts.remove(&fact.id);
         }
-        Statement::Revoke(_) | Statement::RevokeMessage(_) => {}
+        Statement::Revoke(_) | Statement::RevokeMessage(_) | Statement::RevokeStatements(_) => {}
     }
     let is_person = rules.is_person(row);
     let is_placed = matches!(row.placement, Placement::Profile { .. });

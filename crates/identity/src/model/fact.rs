@@ -29,6 +29,9 @@ pub enum Statement {
     Split(EvidenceIdentifier),
     /// No evidence of the source counts: a write key, or an import.
     Revoke(Source),
+    /// No interaction of the source counts, except for its refusals. The anchors groups take them
+    /// back; this is the record.
+    RevokeStatements(Source),
 }
 
 /// A revoked message.
@@ -49,7 +52,7 @@ impl Statement {
         match self {
             Self::MustLink(a, b) | Self::NeverLink(a, b) => vec![a, b],
             Self::Block(a) | Self::Split(a) => vec![a],
-            Self::Revoke(_) | Self::RevokeMessage(_) => Vec::new(),
+            Self::Revoke(_) | Self::RevokeMessage(_) | Self::RevokeStatements(_) => Vec::new(),
         }
     }
 }

@@ -343,7 +343,7 @@ impl Rules {
     }
 
     /// Whether the rules block the matching key.
-    pub(crate) fn is_blocked(&self, rank: Rank, key: &str) -> bool {
+    pub fn is_blocked(&self, rank: Rank, key: &str) -> bool {
         let rule = self.namespace(rank);
         rule.blocked.contains(key)
             || rule.blocked_patterns.iter().any(|pattern| pattern.matches(key))

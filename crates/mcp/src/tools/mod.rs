@@ -85,6 +85,7 @@ pub(crate) async fn call<S: Service>(
         "explain_identity" => read::explain(service, parse(arguments)?).await,
         "set_preference" => write::preference(service, parse(arguments)?).await,
         "record_interaction" => write::interaction(service, parse(arguments)?).await,
+        "record_opt_out" => write::opt_out(service, parse(arguments)?).await,
         _ => {
             let names: Vec<&str> = all().iter().map(|tool| tool.name.as_ref()).collect();
             let message = format!("unknown tool `{name}`: expected {}", names.join(", "));
@@ -145,7 +146,7 @@ mod tests {
     #[test]
     fn the_list_is_small_and_complete() {
         let tools = all();
-        assert_eq!(tools.len(), 7);
+        assert_eq!(tools.len(), 8);
         let tokens = acquaint_context::count_tokens(&serde_json::to_string(tools).unwrap());
         assert!(tokens <= 3_000, "{tokens} tokens");
         for tool in tools {
@@ -179,6 +180,7 @@ mod tests {
                 "explain_identity" => parse::<read::Explain>(unknown).map(drop),
                 "set_preference" => parse::<write::Preference>(unknown).map(drop),
                 "record_interaction" => parse::<write::Interaction>(unknown).map(drop),
+                "record_opt_out" => parse::<write::OptOut>(unknown).map(drop),
                 name => panic!("{name}"),
             };
             let error = error.unwrap_err().to_string();

@@ -1,12 +1,22 @@
 //! The tools that write. The source of the interactions is the access key of the agent.
+//!
+//! An unknown customer is an error, unless the agent says that it is a new one: most are typing
+//! errors.
 
-use acquaint_api::Service;
-use acquaint_api::profiles::{PreferenceRequest, StatedBody};
-use acquaint_context::{state, state_preference};
+use acquaint_api::profiles::{
+    ConsentRequest, PreferenceRequest, ProfileQuery, StatedBody, StatementRequest,
+};
+use acquaint_api::{ReadOptions, Service};
+use acquaint_context::{
+    clean, consent_statement, fence, is_same_name, preference_statement, statement,
+};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{Answer, ToolError};
+
+/// The length of a line with data of a customer.
+const LINE_CHARS_MAX: usize = 300;
 
 /// The arguments of `set_preference`.
 #[derive(Deserialize)]
@@ -20,19 +30,20 @@ pub(super) struct Preference {
     several: bool,
     #[serde(default)]
     stated: bool,
+    #[serde(default)]
+    create: bool,
 }
 
 pub(super) async fn preference<S: Service>(
     service: &S,
-    Preference { customer, topic, value, scope, several, stated }: Preference,
+    Preference { customer, topic, value, scope, several, stated, create }: Preference,
 ) -> Result<Answer, ToolError> {
-    if value.is_null() {
-        return Err(ToolError::Arguments("`value` must be a text, number or boolean".to_owned()));
-    }
     let request =
         PreferenceRequest { value, scope, inferred: !stated, several, ..Default::default() };
-    let stored = state_preference(service, &customer, &topic, &request).await?;
-    Ok(answer("The preference is stored.", &stored))
+    let request = StatementRequest { create, ..preference_statement(&topic, &request) };
+    let stored = service.state(&customer, &request).await?;
+    let replaced = stored.replaced.iter().map(|one| format!("replaced: {}", one.value));
+    Ok(answer("preference", &stored, replaced))
 }
 
 /// The arguments of `record_interaction`.
@@ -46,30 +57,70 @@ pub(super) struct Interaction {
     id: Option<String>,
     due: Option<String>,
     sentiment: Option<f64>,
+    #[serde(default)]
+    create: bool,
 }
 
 pub(super) async fn interaction<S: Service>(
     service: &S,
-    Interaction { customer, event, channel, text, id, due, sentiment }: Interaction,
+    Interaction { customer, event, channel, text, id, due, sentiment, create }: Interaction,
 ) -> Result<Answer, ToolError> {
-    let mut properties = json!({"text": text});
-    let optional = [
-        ("id", id.map(Value::from)),
-        ("due_at", due.map(Value::from)),
-        ("sentiment", sentiment.map(Value::from)),
-    ];
-    for (name, value) in optional {
-        if let Some(value) = value {
-            properties[name] = value;
-        }
+    if is_same_name(&event, "Consent Updated") {
+        return Err(ToolError::Arguments("a note changes no consent: use record_opt_out".into()));
     }
-    let message = json!({
-        "type": "track", "event": event, "properties": properties, "context": {"channel": channel},
-    });
-    let stored = state(service, &customer, message).await?;
-    Ok(answer("The interaction is stored.", &stored))
+    let properties = json!({"text": text, "id": id, "due_at": due, "sentiment": sentiment});
+    let request =
+        StatementRequest { channel: Some(channel), create, ..statement(&event, properties) };
+    Ok(answer("interaction", &service.state(&customer, &request).await?, []))
 }
 
-fn answer(text: &str, stored: &StatedBody) -> Answer {
-    Answer { text: text.to_owned(), structured: json!({"messageId": stored.message_id}) }
+/// The arguments of `record_opt_out`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct OptOut {
+    customer: String,
+    purpose: String,
+    #[serde(default)]
+    create: bool,
+}
+
+pub(super) async fn opt_out<S: Service>(
+    service: &S,
+    OptOut { customer, purpose, create }: OptOut,
+) -> Result<Answer, ToolError> {
+    let refusal = consent_statement(&purpose, &ConsentRequest { granted: false, expires_at: None });
+    let stored = service.state(&customer, &StatementRequest { create, ..refusal }).await?;
+    // The agent may have guessed the name of the purpose. Not every key can be read, though.
+    let at = ReadOptions { after: Some(stored.position.clone()), ..ReadOptions::default() };
+    let query = ProfileQuery { fields: vec!["consents".to_owned()], at, ..Default::default() };
+    let consents = service.profile(&customer, &query).await.ok().and_then(|one| one.consents);
+    let granted = consents.into_iter().flatten().filter(|consent| consent.granted);
+    Ok(answer("refusal", &stored, granted.map(|one| format!("still granted: {}", one.purpose))))
+}
+
+/// The outcome of a statement, with lines of the customer's data.
+fn answer(noun: &str, stored: &StatedBody, facts: impl IntoIterator<Item = String>) -> Answer {
+    let mut text = match (&stored.detail, stored.effective) {
+        (Some(reason), false) => format!("The {noun} has no effect: {reason}.\n"),
+        (Some(change), true) => format!("The {noun} is stored; {change}.\n"),
+        (None, _) => format!("The {noun} is stored.\n"),
+    };
+    if stored.created {
+        text.push_str("The identifier was unknown, and is a new customer now.\n");
+    }
+    if let Some(customers) = stored.customers {
+        text.push_str(&format!(
+            "The address is shared. Customers with the refusal: {customers}.\n"
+        ));
+    }
+    let facts: String =
+        facts.into_iter().map(|line| format!("- {}\n", clean(&line, LINE_CHARS_MAX))).collect();
+    if !facts.is_empty() {
+        text.push_str(&fence(&facts));
+    }
+    let StatedBody { message_id, position, effective, .. } = stored;
+    Answer {
+        text,
+        structured: json!({"messageId": message_id, "position": position, "effective": effective}),
+    }
 }

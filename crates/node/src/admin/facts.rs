@@ -1,9 +1,13 @@
 //! Operator facts. The identity group decides on them, as on every change of its state.
 
+use std::sync::Arc;
+
 use acquaint_api::limits::FACT_TEXT_BYTES_MAX;
-use acquaint_api::profiles::{FactBody, FactRequest, FactStatement};
+use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
 use acquaint_api::{ErrorCode, ProfileKey};
-use acquaint_identity::{EvidenceIdentifier, Fact, FactId, Rank, Reader, RowKey, RowValue};
+use acquaint_identity::{
+    EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, RowKey, RowValue,
+};
 use acquaint_identity::{Refusal, RevokedMessage, Source, Statement, Undo};
 use acquaint_profile::{Identifier, IdentifierId, Timestamp};
 use acquaint_storage::Graph;
@@ -12,6 +16,7 @@ use acquaint_storage::row::ALL_CUSTOMERS;
 use rand::Rng;
 
 use crate::clock::now;
+use crate::ingest::stored_source;
 use crate::replica::workspaces::Workspace;
 use crate::{Action, Caller, Error, Node, Operation};
 
@@ -60,7 +65,7 @@ impl Node {
             FactStatement::Block { key }
             | FactStatement::Split { key }
             | FactStatement::RevokeMessage { key, .. } => vec![key],
-            FactStatement::Revoke { .. } => {
+            FactStatement::Revoke { .. } | FactStatement::RevokeStatements { .. } => {
                 return Ok(action.on(&id.to_string()).about([ALL_CUSTOMERS]));
             }
         };
@@ -98,9 +103,13 @@ impl Node {
         if let Statement::RevokeMessage(message) = &fact.statement {
             self.exclude_message(&workspace, &fact, message).await?;
         }
+        let mut statement = request.statement.clone();
+        if let FactStatement::RevokeStatements { source, effect } = &mut statement {
+            *effect = self.take_back(&workspace, &fact, stored_source(source)).await?;
+        }
         Ok(FactBody {
             id: fact.id.to_string(),
-            statement: request.statement.clone(),
+            statement,
             author: fact.author,
             reason: fact.reason,
             time: Timestamp(fact.at_ms).to_string(),
@@ -116,15 +125,15 @@ impl Node {
             return Err(unknown_fact());
         };
         self.barrier().await?;
-        let known = {
-            let (view, serving) = self.serving(&workspace)?;
-            Graph::new(&view, serving.rules.partition).get(&RowKey::Fact { fact })?
-        };
-        let Some(RowValue::Fact(known)) = known else {
-            return Err(unknown_fact());
-        };
+        let known = self.stored_fact(&workspace, fact)?;
         let statement = &known.fact.statement;
         let undo = async {
+            if let Statement::RevokeStatements(source) = statement
+                && self.revoke_statements(workspace.id, &source.0, fact, false).await?.pending
+            {
+                let message = "the statements are still being restored: repeat the request";
+                return Err(Error::Unavailable { message: message.to_owned() });
+            }
             self.withdraw(&workspace, fact, &caller.source, "undone through the API").await?;
             match statement {
                 Statement::RevokeMessage(message) => {
@@ -135,6 +144,33 @@ impl Node {
         };
         let operation = Action::UndoFact.on(&fact.to_string()).about(customers(statement));
         self.audited_change(caller, operation, undo).await
+    }
+
+    fn stored_fact(&self, workspace: &Workspace, fact: FactId) -> Result<Arc<FactRow>, Error> {
+        let (view, serving) = self.serving(workspace)?;
+        match Graph::new(&view, serving.rules.partition).get(&RowKey::Fact { fact })? {
+            Some(RowValue::Fact(known)) => Ok(known),
+            _ => Err(unknown_fact()),
+        }
+    }
+
+    /// Takes back the statements of a source, unless the fact has been undone since its export. If
+    /// the groups refuse, the fact is withdrawn.
+    async fn take_back(
+        &self,
+        workspace: &Workspace,
+        fact: &Fact,
+        source: &str,
+    ) -> Result<Option<RevocationBody>, Error> {
+        if self.stored_fact(workspace, fact.id)?.undone.is_some() {
+            return Ok(None);
+        }
+        let done = self.revoke_statements(workspace.id, source, fact.id, true).await;
+        if let Err(Error::Refused { message, .. }) = &done {
+            self.revoke_statements(workspace.id, source, fact.id, false).await?;
+            self.withdraw(workspace, fact.id, &fact.author, message).await?;
+        }
+        done.map(Some)
     }
 
     async fn withdraw(
@@ -210,6 +246,10 @@ impl Node {
                 }))
             }
             FactStatement::Split { key } => Ok(Statement::Split(identifier(workspace, key)?)),
+            FactStatement::RevokeStatements { source, .. } => {
+                bounded("source", source)?;
+                Ok(Statement::RevokeStatements(Source(stored_source(source).to_owned())))
+            }
             FactStatement::Revoke { source } => {
                 bounded("source", source)?;
                 Ok(Statement::Revoke(Source(source.clone())))
@@ -234,7 +274,7 @@ impl Node {
 fn customers(statement: &Statement) -> Vec<IdentifierId> {
     let id = |identifier: &EvidenceIdentifier| IdentifierId(identifier.id.0);
     match statement {
-        Statement::Revoke(_) => vec![ALL_CUSTOMERS],
+        Statement::Revoke(_) | Statement::RevokeStatements(_) => vec![ALL_CUSTOMERS],
         Statement::RevokeMessage(message) => vec![id(&message.identifier)],
         other => other.ends().into_iter().map(id).collect(),
     }

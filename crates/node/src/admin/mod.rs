@@ -9,6 +9,7 @@ mod propose;
 mod rebuild;
 mod reload;
 mod revoke;
+mod revoke_statements;
 mod rules;
 mod webhooks;
 mod workspaces;

@@ -5,11 +5,13 @@
 //! - First names and birth dates come from the traits of a person, never from those of a group.
 //! - Names are stored in the spelling in which they are compared. Stand-ins and default dates are
 //!   left out.
+//! - A statement about a known customer has the least authority. With that of a server, it would
+//!   end the links that only public keys have made.
 
 use std::collections::BTreeMap;
 
 use acquaint_identity::{Contribution, Day, NameFields, NameRules, PersonName, Trust};
-use acquaint_profile::{Interaction, Kind, Value};
+use acquaint_profile::{Interaction, Kind, MessageId, Value};
 
 /// Traits with a first name.
 pub(crate) const FIRST_NAME_TRAITS: [&str; 4] =
@@ -31,8 +33,10 @@ pub(super) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
         Trust::Server => interaction.time.day(),
     };
     let traits = traits(interaction);
+    let is_statement = interaction.message_id.is(MessageId::STATEMENT)
+        && interaction.identifiers.iter().count() == 1;
     Contribution {
-        trust,
+        trust: if is_statement { Trust::Public } else { trust },
         alias: interaction.kind == Kind::Alias,
         from_mail: interaction.is_from_mail(),
         day: Day(day.0),

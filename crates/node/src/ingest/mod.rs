@@ -18,6 +18,7 @@
 
 mod candidates;
 mod cohorts;
+mod consents;
 pub(crate) mod contribution;
 mod entries;
 #[cfg(test)]
@@ -36,6 +37,7 @@ mod rows;
 mod server_orders;
 mod shares;
 mod source_counts;
+mod statements;
 mod time;
 mod waiting_evidence;
 
@@ -56,6 +58,7 @@ use crate::replica::{IDENTITY, rollups};
 use crate::{Action, Caller, Error, Node};
 pub(crate) use cohorts::Cohorts;
 use cohorts::Member;
+use consents::Consents;
 use entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
 pub(crate) use gather::{Gather, Held, ingest};
 use message_id::Delivery;
@@ -66,6 +69,7 @@ pub(crate) use rates::Rates;
 use shares::InProgress;
 pub(crate) use shares::Shares;
 pub(crate) use source_counts::{SOURCES_MAX, SourceCounts};
+use statements::Refusal;
 
 /// The approximate size of the messages that are normalized without a pause: 64 at most.
 const STEP_BYTES: usize = 32 << 10;
@@ -106,6 +110,8 @@ struct NormalizedRequest {
     verdicts: Vec<Verdict>,
     /// Whether one of the messages comes from an export.
     has_recorded: bool,
+    /// The refusals that may have to be stated again.
+    refusals: Vec<Refusal>,
 }
 
 /// An applied entry.
@@ -156,21 +162,27 @@ impl Node {
         let delivery = Delivery::new(options.idempotency_key.as_deref());
         let normalizer = Normalizer {
             workspace: &workspace,
-            source: bounded(source, Interaction::SOURCE_BYTES_MAX),
+            source: stored_source(source),
             trust: caller.trust,
             may_restore: caller.may(Scope::Restore),
             received: now(),
             delivery: &delivery,
             rollup_version: rollups::version_of_new(self.store())?,
         };
-        let request = self.normalize_all(&normalizer, messages, &mut in_progress).await?;
-        if normalizer.may_restore && request.has_recorded {
+        let mut request = self.normalize_all(&normalizer, messages, &mut in_progress).await?;
+        let refusals = std::mem::take(&mut request.refusals);
+        let mut report = if normalizer.may_restore && request.has_recorded {
             // It is boxed to keep the future of other requests small.
             let restored =
                 Box::pin(self.commit(caller, &normalizer, request, in_progress, options));
-            return self.audited_change(caller, Action::RestoreMessages, restored).await;
+            self.audited_change(caller, Action::RestoreMessages, restored).await?
+        } else {
+            self.commit(caller, &normalizer, request, in_progress, options).await?
+        };
+        if !refusals.is_empty() {
+            Box::pin(self.pass_on(caller, &normalizer, refusals, &mut report)).await?;
         }
-        self.commit(caller, &normalizer, request, in_progress, options).await
+        Ok(report)
     }
 
     /// Stores the entries of a request, and completes its verdicts.
@@ -234,7 +246,7 @@ impl Node {
         let bytes_max = entry_bytes_max(self.workspaces());
         let mut entries = Entries::new(workspace, slot_map, messages_max, bytes_max);
         let mut verdicts = Vec::with_capacity(messages.len());
-        let (mut step_bytes, mut has_recorded) = (0, false);
+        let (mut step_bytes, mut has_recorded, mut refusals) = (0, false, Vec::new());
         for (index, message) in messages.enumerate() {
             if step_bytes >= STEP_BYTES {
                 step_bytes = 0;
@@ -244,12 +256,12 @@ impl Node {
             }
             has_recorded |= message.as_ref().is_ok_and(|message| message.recorded.is_some());
             let before = entries.bytes();
-            verdicts.push(normalize(normalizer, message, index, &mut entries));
+            verdicts.push(normalize(normalizer, message, index, &mut entries, &mut refusals));
             // A message without an entry takes time as well.
             step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
         }
         in_progress.grow_to(entries.bytes())?;
-        Ok(NormalizedRequest { entries: entries.finish(), verdicts, has_recorded })
+        Ok(NormalizedRequest { entries: entries.finish(), verdicts, has_recorded, refusals })
     }
 
     /// Rejects messages of a group whose outbox is full, because the identity group cannot keep up.
@@ -392,6 +404,7 @@ fn normalize(
     message: Result<Message, Rejection>,
     index: usize,
     entries: &mut Entries,
+    refusals: &mut Vec<Refusal>,
 ) -> Verdict {
     let message = match message {
         Ok(message) => message,
@@ -406,8 +419,13 @@ fn normalize(
         verdict.notes.push(Note::NoOp);
         return verdict;
     }
+    // An export has the copies of its refusals.
+    let has_refusal = message.recorded.is_none() && Consents::of(&message).has_refusal;
     match normalizer.normalize(message, index) {
         Ok(normalized) => {
+            if has_refusal {
+                refusals.extend(Refusal::of(index, &normalized.message.interaction));
+            }
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);
             verdict.notes = normalized.notes;
@@ -431,6 +449,11 @@ fn conclude(verdict: &mut Verdict, outcome: MessageOutcome) {
     if outcome.kept_apart && !verdict.notes.contains(&Note::KeptApart) {
         verdict.notes.push(Note::KeptApart);
     }
+}
+
+/// The name of a source in its interactions.
+pub(crate) fn stored_source(name: &str) -> &str {
+    bounded(name, Interaction::SOURCE_BYTES_MAX)
 }
 
 /// The text, truncated to a limit at a character boundary.

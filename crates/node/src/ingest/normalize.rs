@@ -61,7 +61,11 @@ impl Normalizer<'_> {
             .map_err(|(reason, detail)| Rejection { message_id: given_id, reason, detail })
     }
 
-    fn interaction(&self, message: Message, index: usize) -> Result<(Interaction, Trust), Refused> {
+    pub(super) fn interaction(
+        &self,
+        message: Message,
+        index: usize,
+    ) -> Result<(Interaction, Trust), Refused> {
         let mut flags = notes::flags(&message.notes);
         let message_id = match &message.message_id {
             Some(given) => given.parse().map_err(invalid(RejectReason::InvalidMessageId))?,
@@ -97,6 +101,14 @@ impl Normalizer<'_> {
             trust: of_interaction(receipt.trust),
             flags: flags.with_rollup_version(self.rollup_version),
         };
+        if let Some(original) = message.timestamp.or(message.original_timestamp)
+            && receipt.flags.contains(Flags::TIME_CORRECTED)
+        {
+            interaction
+                .context
+                .entry("originalTimestamp".to_owned())
+                .or_insert(Value::String(original));
+        }
         if !is_recorded {
             interaction.flags |= order_sources::flags(&self.workspace.order_sources, &interaction);
         }
@@ -156,7 +168,7 @@ impl Normalizer<'_> {
         })
     }
 
-    fn command(&self, mut interaction: Interaction, trust: Trust) -> Normalized {
+    pub(super) fn command(&self, mut interaction: Interaction, trust: Trust) -> Normalized {
         let facts_not_taken = rollup::facts_not_taken(&interaction);
         if !facts_not_taken.is_empty() {
             interaction.flags |= Flags::FACT_NOT_TAKEN;

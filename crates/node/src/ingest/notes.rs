@@ -4,7 +4,7 @@ use acquaint_api::tracking::Note;
 use acquaint_profile::Flags;
 
 /// The notes that the flags of an interaction keep.
-const NOTES: [(Flags, Note); 8] = [
+const NOTES: [(Flags, Note); 11] = [
     (Flags::TIME_CLAMPED, Note::TimeClamped),
     (Flags::TIME_DROPPED, Note::TimeDropped),
     (Flags::VALUE_DROPPED, Note::ValueDropped),
@@ -13,6 +13,9 @@ const NOTES: [(Flags, Note); 8] = [
     (Flags::ID_REUSED, Note::IdReused),
     (Flags::PLACEHOLDER_DROPPED, Note::PlaceholderDropped),
     (Flags::IDENTITY_UNVERIFIED, Note::IdentityUnverified),
+    (Flags::TIME_CORRECTED, Note::TimeCorrected),
+    (Flags::TIME_DOUBTFUL, Note::TimeDoubtful),
+    (Flags::REVOKED, Note::Revoked),
 ];
 
 /// The flags of an interaction as the notes of the API.

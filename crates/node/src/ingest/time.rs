@@ -2,7 +2,8 @@
 //!
 //! - `timestamp` is used unchanged, unless `sentAt` shows that the sender's clock is wrong. A
 //!   difference to our clock of up to [`CLOCK_TOLERANCE_MS`] is latency and changes nothing, so a
-//!   retry gets the same time. A larger difference is added to the time.
+//!   retry gets the same time. A larger difference is added to the time, with a flag.
+//! - The [`QUEUEING_LIBRARIES`] write `sentAt` once. For them an earlier one is a delay.
 //! - `originalTimestamp` is the uncorrected time in Segment's format. If a message has both,
 //!   `timestamp` is already corrected.
 //! - A time later than receipt by more than [`FUTURE_TOLERANCE_MS`] is replaced by the time of
@@ -10,14 +11,23 @@
 //! - A time in another format is ignored, with a flag. So is one before [`TIME_MIN`]: zero times of
 //!   other systems, and seconds that were read as milliseconds. It is never read as another time.
 //! - Without any of them, the time is that of receipt.
+//! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
+//!   future gets a flag, and lifts no refusal.
 
 use acquaint_api::tracking::Message;
 use acquaint_profile::{Flags, Timestamp};
+
+use super::consents::Consents;
 
 /// The difference between the clocks of sender and receiver that is ignored.
 const CLOCK_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
 /// The maximum distance of a time in the future.
 const FUTURE_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
+/// The distance in the future up to which a grant is certain: synchronized clocks differ by less.
+const CONSENT_TOLERANCE_MS: i64 = 2_000;
+
+/// The libraries that write `sentAt` when they close a batch, and keep it while they are offline.
+const QUEUEING_LIBRARIES: [&str; 3] = ["analytics-swift", "analytics-kotlin", "analytics-csharp"];
 
 /// The earliest time of an interaction, 1970-02-01. Until the year 2054, seconds since 1970 that
 /// were read as milliseconds are earlier.
@@ -44,31 +54,37 @@ pub(super) fn resolve(message: &Message, received: Timestamp) -> Resolved {
     let sent = read(&message.sent_at);
     let given = read(&message.timestamp);
     let original = read(&message.original_timestamp);
-    let time = match given {
-        // Even an original time that cannot be read shows that this one is corrected.
-        Some(corrected) if message.original_timestamp.is_some() => corrected,
-        _ => given.or(original).map_or(received, |time| correct(time, sent, received)),
+    let stated = given.or(original);
+    // Even an original time that cannot be read shows that the other one is corrected.
+    let is_final = given.is_some() && message.original_timestamp.is_some();
+    let delay = sent.map_or(0, |sent| received.0.saturating_sub(sent.0));
+    let is_prompt = delay.saturating_abs() <= CLOCK_TOLERANCE_MS;
+    let mut time = stated.unwrap_or(received);
+    if stated.is_some() && !is_final && !is_prompt && (delay < 0 || !is_queued(message)) {
+        time = Timestamp(time.0.saturating_add(delay));
+        flags |= Flags::TIME_CORRECTED;
+    }
+    let consents = Consents::of(message);
+    let tolerance = if consents.has_any() { CONSENT_TOLERANCE_MS } else { FUTURE_TOLERANCE_MS };
+    if time.0 > received.0.saturating_add(tolerance) {
+        (time, flags) = (received, flags | Flags::TIME_CLAMPED);
+    } else if time < TIME_MIN {
+        (time, flags) = (received, flags | Flags::TIME_DROPPED);
+    }
+    let is_certain = match stated {
+        Some(stated) => {
+            let moved = original.map_or(0, |original| stated.0 - original.0);
+            time == stated && moved <= CLOCK_TOLERANCE_MS && delay >= -CONSENT_TOLERANCE_MS
+        }
+        None => consents.are_live && is_prompt && flags == Flags::NONE,
     };
-    if time.0 > received.0.saturating_add(FUTURE_TOLERANCE_MS) {
-        return Resolved { time: received, flags: flags | Flags::TIME_CLAMPED };
-    }
-    if time < TIME_MIN {
-        return Resolved { time: received, flags: flags | Flags::TIME_DROPPED };
-    }
-    Resolved { time, flags }
+    flags.set(Flags::TIME_DOUBTFUL, consents.has_grant && !is_certain);
+    Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
 }
 
-/// `receivedAt − (sentAt − originalTimestamp)`, if the clocks differ.
-fn correct(time: Timestamp, sent: Option<Timestamp>, received: Timestamp) -> Timestamp {
-    let Some(sent) = sent else {
-        return time;
-    };
-    let difference = received.0.saturating_sub(sent.0);
-    if difference.saturating_abs() <= CLOCK_TOLERANCE_MS {
-        time
-    } else {
-        Timestamp(time.0.saturating_add(difference))
-    }
+fn is_queued(message: &Message) -> bool {
+    let name = message.context.get("library").and_then(|library| library["name"].as_str());
+    name.is_some_and(|name| QUEUEING_LIBRARIES.iter().any(|one| one.eq_ignore_ascii_case(name)))
 }
 
 #[cfg(test)]
@@ -90,43 +106,50 @@ mod tests {
         resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap())
     }
 
-    fn check(members: Value, expected: &str, clamped: bool) {
+    fn check(members: Value, expected: &str, flags: Flags) {
         let resolved = resolved(&members);
         assert_eq!(resolved.time.to_string(), expected, "{members}");
-        let flags = if clamped { Flags::TIME_CLAMPED } else { Flags::NONE };
         assert_eq!(resolved.flags, flags, "{members}");
     }
 
     #[test]
     fn times() {
-        check(json!({}), RECEIVED, false);
-        check(json!({"timestamp": "2025-06-01T10:00:00+02:00"}), "2025-06-01T08:00:00.000Z", false);
+        check(json!({}), RECEIVED, Flags::NONE);
+        check(
+            json!({"timestamp": "2025-06-01T10:00:00+02:00"}),
+            "2025-06-01T08:00:00.000Z",
+            Flags::NONE,
+        );
         // A retry a minute later has the same time.
         check(
             json!({"timestamp": "2026-01-31T11:58:00Z", "sentAt": "2026-01-31T11:59:00Z"}),
             "2026-01-31T11:58:00.000Z",
-            false,
+            Flags::NONE,
         );
         // A clock that is one day slow.
         check(
             json!({"timestamp": "2026-01-30T11:59:50Z", "sentAt": "2026-01-30T12:00:00Z"}),
             "2026-01-31T11:59:50.000Z",
-            false,
+            Flags::TIME_CORRECTED,
         );
         check(
             json!({"originalTimestamp": "2026-02-01T11:59:50Z", "sentAt": "2026-02-01T12:00:00Z"}),
             "2026-01-31T11:59:50.000Z",
-            false,
+            Flags::TIME_CORRECTED,
         );
         // Both: the time is already corrected.
         check(
             json!({"timestamp": "2026-01-31T11:00:00Z", "originalTimestamp": "2026-01-30T11:00:00Z",
                 "sentAt": "2026-01-30T11:00:01Z"}),
             "2026-01-31T11:00:00.000Z",
-            false,
+            Flags::NONE,
         );
-        check(json!({"timestamp": "2026-01-31T12:05:00Z"}), "2026-01-31T12:05:00.000Z", false);
-        check(json!({"timestamp": "2026-01-31T12:05:01Z"}), RECEIVED, true);
+        check(
+            json!({"timestamp": "2026-01-31T12:05:00Z"}),
+            "2026-01-31T12:05:00.000Z",
+            Flags::NONE,
+        );
+        check(json!({"timestamp": "2026-01-31T12:05:01Z"}), RECEIVED, Flags::TIME_CLAMPED);
     }
 
     #[test]

@@ -14,6 +14,7 @@ use tokio::sync::watch;
 
 use super::ingest::{Ingest, Ingested};
 use super::reemit::reemit;
+use super::refold;
 use super::revoke::revoke;
 use super::slots::Slots;
 use crate::conversations::Conversations;
@@ -96,6 +97,7 @@ impl Machine for AnchorsMachine {
             // Nothing writes the rows of this feed any more.
             AnchorsCommand::TrimChanges { .. } => AnchorsOutcome::Trimmed,
             AnchorsCommand::Revoke(message) => revoke(at, &message, &mut rows, batch)?,
+            AnchorsCommand::Refold(change) => refold::apply(at, change, &self.feed, batch)?,
             AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
         };
         self.written(at, rows);

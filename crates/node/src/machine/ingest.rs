@@ -22,19 +22,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
 use acquaint_profile::{
-    Day, Flags, IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId,
+    Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
 use acquaint_storage::row::{
     AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, OutboxRow,
-    RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
 };
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
 };
 
-use super::outbox;
 use super::seen::{MessageAt, Seen};
+use super::{outbox, refold};
 use crate::replica::rollups::rollup_of;
 
 /// The number of messages from which on rows are fetched together.
@@ -66,6 +66,8 @@ pub(super) struct Ingest {
     outbox: BTreeMap<(Key, String), u32>,
     /// The size of the new interaction rows.
     stored_bytes: usize,
+    /// `None` while the group ranks consents by the first rule.
+    refolds: Option<RefoldsRow>,
 }
 
 /// The location of an interaction.
@@ -88,6 +90,7 @@ impl Ingest {
             strands: BTreeMap::new(),
             outbox: BTreeMap::new(),
             stored_bytes: 0,
+            refolds: None,
         }
     }
 
@@ -97,6 +100,7 @@ impl Ingest {
         command: IngestBatch,
         batch: &mut Batch<'_>,
     ) -> Result<Ingested, Error> {
+        self.refolds = batch.get(&Key::Refolds { group: self.at.group })?;
         let locations: Vec<InteractionLocation> =
             command.messages.iter().map(InteractionLocation::of).collect();
         if locations.len() >= FETCHED_MESSAGES_MIN {
@@ -174,7 +178,9 @@ impl Ingest {
         if id_reused {
             interaction.flags |= Flags::ID_REUSED;
         }
-        let kept_apart = self.roll_up(&location, &interaction, by_day, batch)?;
+        self.follow_refolds(&location, &mut interaction, batch)?;
+        let kept_apart =
+            self.roll_up(&location, &interaction, by_day, batch)? || interaction.is_taken_back();
         self.observe(&location, &interaction, identifiers, &contribution);
         self.stored_bytes += batch.put_measured(
             &self.interaction_key(&location, time),
@@ -187,6 +193,25 @@ impl Ingest {
         );
         batch.put(&self.strand_interaction_key(&location, time), &StrandInteractionRow);
         Ok(MessageOutcome { duplicate: false, id_reused, kept_apart, outbox: None })
+    }
+
+    /// Flags an interaction of a revoked source, and adds it to a refold of its anchor.
+    fn follow_refolds(
+        &self,
+        location: &InteractionLocation,
+        interaction: &mut Interaction,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
+        let Some(refolds) = &self.refolds else {
+            return Ok(());
+        };
+        let is_revoked = refolds.revocation(self.workspace, &interaction.source).is_some();
+        interaction.flags.set(Flags::REVOKED, is_revoked);
+        let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
+        if refolding == Some((self.workspace, Some(location.anchor))) {
+            refold::add_late(interaction, location.row, batch)?;
+        }
+        Ok(())
     }
 
     /// Marks a message as seen. Returns whether the anchor has the same id under other identifiers.
@@ -234,6 +259,8 @@ impl Ingest {
         let facts = self.added.entry(place).or_default();
         *facts = facts.with(sections(&own));
         let own = RollupRow::new(own, interaction.has_texts());
+        let merge =
+            if self.refolds.is_some() { Rollup::merge } else { Rollup::merge_by_first_rule };
         let mut kept_apart = false;
         for id in self.rollup_ids(location, interaction, by_day) {
             let rollup = match self.rollups.entry(id) {
@@ -241,7 +268,7 @@ impl Ingest {
                 Entry::Vacant(empty) => empty.insert(RollupUpdate::begin(id, batch)?),
             };
             // The rollup of a day is a part of that of the anchor.
-            kept_apart |= rollup.add(&own, batch)?;
+            kept_apart |= rollup.add_by(&own, merge, batch)?;
         }
         Ok(kept_apart)
     }

@@ -16,6 +16,7 @@ pub(crate) mod members;
 mod outbox;
 pub(crate) mod peer_proof;
 mod reemit;
+mod refold;
 mod registry;
 mod revoke;
 mod rules;

@@ -41,7 +41,7 @@ pub(crate) const FOLD_ROWS_MAX: usize = 20_000;
 
 /// The share of a read's budget for the rows of one fold, and for the interactions of one page. The
 /// rest is for identity and the response.
-const PART_OF_BUDGET: u64 = 4;
+pub(super) const PART_OF_BUDGET: u64 = 4;
 
 /// The budget of a read on a thread of a runtime. Such a read takes less than a millisecond.
 const INLINE_BYTES_MAX: u64 = 128 << 10;

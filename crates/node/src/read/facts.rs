@@ -50,6 +50,9 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> FactBody {
             Statement::Block(a) => FactStatement::Block { key: key(a) },
             Statement::Split(a) => FactStatement::Split { key: key(a) },
             Statement::Revoke(source) => FactStatement::Revoke { source: source.0.clone() },
+            Statement::RevokeStatements(source) => {
+                FactStatement::RevokeStatements { source: source.0.clone(), effect: None }
+            }
             Statement::RevokeMessage(revoked) => FactStatement::RevokeMessage {
                 key: key(&revoked.identifier),
                 message: disclosed.message_id(&revoked.message_id).into_owned(),

@@ -15,6 +15,7 @@
 //! - Every query names its action in the audit log.
 //! - Every query has a [`Disclosure`]: what its caller may see.
 
+pub(crate) mod addressee;
 pub(crate) mod answer_cache;
 mod audit;
 pub(crate) mod changes;
@@ -46,7 +47,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_api::profiles::{
-    DoctorBody, ExplanationBody, FactsBody, GraphBody, IdentifiersBody, Section, TimelinePage,
+    DoctorBody, ExplanationBody, FactStatement, FactsBody, GraphBody, IdentifiersBody, Section,
+    TimelinePage,
 };
 use acquaint_api::tracking::SourcesBody;
 use acquaint_api::{ErrorCode, ProfileKey};
@@ -282,8 +284,16 @@ impl Node {
 
     /// The facts of the workspace, in the order in which they were added.
     pub async fn list_facts(self: &Arc<Self>, caller: &Caller) -> Result<FactsBody, Error> {
-        self.read(caller, Action::ListFacts, |_, context| context.count_json(facts::list(context)?))
-            .await
+        self.read(caller, Action::ListFacts, |node, context| {
+            let mut list = facts::list(context)?;
+            for fact in &mut list.facts {
+                if let FactStatement::RevokeStatements { source, effect } = &mut fact.statement {
+                    *effect = Some(node.replica().revocation(context.workspace.id, source)?);
+                }
+            }
+            context.count_json(list)
+        })
+        .await
     }
 
     /// The problems of senders and identifiers that keep customers apart.

@@ -155,6 +155,7 @@ fn matches(
     let event = options.event.as_deref();
     channel.is_none_or(|channel| interaction.channel.as_str() == channel)
         && event.is_none_or(|event| disclosed.event(interaction) == Some(event))
+        && !interaction.is_taken_back()
         && disclosed.shows(interaction)
 }
 

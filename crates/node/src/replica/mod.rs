@@ -16,6 +16,7 @@
 mod driver;
 pub(crate) mod matching;
 pub(crate) mod proposals;
+mod refolds;
 pub(crate) mod rollups;
 pub(crate) mod serving_rules;
 pub(crate) mod visibility;

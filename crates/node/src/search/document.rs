@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use acquaint_identity::ProfileView;
-use acquaint_profile::rollup::{Consent, Tally};
+use acquaint_profile::rollup::Tally;
 use acquaint_profile::{IdentifierId, Interaction, Profile, ProfileId, Timestamp};
 use acquaint_search::{Named, ProfileDocument, VALUES_MAX};
 
@@ -81,7 +81,7 @@ fn add_traits(document: &mut ProfileDocument, profile: &Profile, at: Timestamp) 
     for held in profile.preferences(at) {
         document.add_preference(held.subject.name(), &held.entry.value.value);
     }
-    let granted = profile.consents().filter(|held| held.entry.value == Consent::Granted);
+    let granted = profile.consents().filter(|held| held.entry.value.is_unlimited());
     document.consents = granted.map(|held| held.subject.clone()).collect();
     let expiring = profile
         .consents()

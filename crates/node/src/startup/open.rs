@@ -16,10 +16,10 @@ use crate::admin::admission::RegistryAdmission;
 use crate::replica::Replica;
 use crate::version::PROGRAM;
 use crate::worker::issuer_keys::IssuerKeys;
-use crate::worker::membership::announce;
+use crate::worker::membership::{allow_commands, announce};
 use crate::worker::{
     AnswerRefresher, AuditPruner, AuditWriter, Comparison, FeedTrimmer, LoadMonitor,
-    MembershipReconciler, SearchIndexer, SourceWriter, Startup, WebhookSender,
+    MembershipReconciler, Refolder, SearchIndexer, SourceWriter, Startup, WebhookSender,
 };
 use crate::{Config, Error, Node};
 
@@ -31,6 +31,9 @@ const ALONE_LOG_KEEP_BYTES_MAX: u64 = 32 << 20;
 
 /// The timeout of one attempt to write the configuration to the registry.
 const PROVISION_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The pages of refolds that each group completes before a single node is ready.
+const START_REFOLD_PAGES_MAX: usize = 16;
 
 impl Node {
     /// Starts a node. A single node is ready when this returns. A member of a cluster becomes ready
@@ -78,6 +81,7 @@ impl Node {
         } else {
             node.start_worker(Startup::new(node));
         }
+        node.start_worker(Refolder::new(node.replica()));
         node.start_worker(SourceWriter::new(node));
         node.start_worker(AnswerRefresher::new(node));
         node.start_worker(AuditWriter::new(node));
@@ -122,7 +126,24 @@ impl Node {
             // connections.
             announce(self).await?;
         }
+        if self.is_only_voter() {
+            self.begin_current_rules().await?;
+        }
         self.set_ready();
+        Ok(())
+    }
+
+    /// Lets a node without peers use the rules of this program from its first request on. The
+    /// refolds of a large store continue in the background.
+    async fn begin_current_rules(&self) -> Result<(), Error> {
+        allow_commands(self).await?;
+        for group in self.replica().anchors_groups() {
+            for _ in 0..START_REFOLD_PAGES_MAX {
+                if self.replica().has_refolds(group)? {
+                    self.replica().refold(group, None, PROVISION_TIMEOUT).await?;
+                }
+            }
+        }
         Ok(())
     }
 }

@@ -31,6 +31,7 @@ mod purposes;
 mod quotas;
 mod reads;
 mod rebuild;
+mod refold;
 mod refusals;
 mod rendering;
 mod replacing;

@@ -79,6 +79,7 @@ fn facts() -> Vec<FactStatement> {
         FactStatement::Block { key: key("phone:+12055228041") },
         FactStatement::Split { key: key("email:p4@example.com") },
         FactStatement::Revoke { source: key("app") },
+        FactStatement::RevokeStatements { source: key("app"), effect: None },
         FactStatement::RevokeMessage { key: key("user_id:u5"), message: key("u5-known") },
     ]
 }

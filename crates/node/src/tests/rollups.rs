@@ -17,7 +17,7 @@ use crate::machine::members::COMMANDS;
 use crate::replica::rollups::rollup_of;
 
 /// A later version of the function, which only exists in these tests.
-pub(crate) const LATER: u16 = 2;
+pub(crate) const LATER: u16 = 3;
 
 /// It writes the names of events in capital letters.
 pub(crate) fn later(interaction: &Interaction) -> Rollup {

@@ -143,6 +143,7 @@ pub(super) fn comparable(key: &Key, value: &[u8]) -> Option<String> {
         | Key::Setting { .. }
         | Key::Source { .. }
         | Key::Slots { .. }
+        | Key::Refolds { .. }
         | Key::StoredBytes { .. }
         | Key::AuditRecord { .. }
         | Key::AuditedCustomer { .. }

@@ -100,7 +100,7 @@ impl MembershipReconciler {
         if !node.group(GroupId::Registry)?.is_leader() {
             return Ok(());
         }
-        allow_commands(node, &known).await?;
+        allow_commands(node).await?;
         if self.started.elapsed() > REBALANCE_DELAY {
             balance(node, &draining).await?;
         }
@@ -146,8 +146,12 @@ pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
 }
 
 /// Lets newer commands be proposed once every node that has started can apply them.
-async fn allow_commands(node: &Node, known: &BTreeMap<NodeId, MemberRow>) -> Result<(), Error> {
-    match known_by_all(known) {
+pub(crate) async fn allow_commands(node: &Node) -> Result<(), Error> {
+    let version = match node.transport() {
+        Some(_) => known_by_all(&members(&node.store().view())?.into_iter().collect()),
+        None => Some(known_commands(node)),
+    };
+    match version {
         Some(version) if version > proposals::allowed(node.store())? => {
             node.register(RegistryCommand::AllowCommands(version)).await?;
             Ok(())

@@ -21,7 +21,7 @@ const VERSION_SHIFT: u32 = 16;
 impl Flags {
     /// No flag.
     pub const NONE: Flags = Flags(0);
-    /// The time was more than five minutes after receipt and was replaced by the time of receipt.
+    /// The time was after receipt and was replaced by the time of receipt.
     pub const TIME_CLAMPED: Flags = Flags(1);
     /// The message had no id. Its id is a hash of the message.
     pub const ID_DERIVED: Flags = Flags(2);
@@ -43,8 +43,14 @@ impl Flags {
     pub const VALUE_DROPPED: Flags = Flags(256);
     /// A fact of the message is invalid and is not in the profile.
     pub const FACT_NOT_TAKEN: Flags = Flags(512);
+    /// The time was moved by the difference between the clocks of sender and node.
+    pub const TIME_CORRECTED: Flags = Flags(1024);
+    /// The message may be older than its time, so its grants lift no refusal.
+    pub const TIME_DOUBTFUL: Flags = Flags(2048);
+    /// The statements of the source are revoked. Only the refusals of the message count.
+    pub const REVOKED: Flags = Flags(4096);
 
-    const NAMES: [(Flags, &str); 10] = [
+    const NAMES: [(Flags, &str); 13] = [
         (Flags::TIME_CLAMPED, "time_clamped"),
         (Flags::ID_DERIVED, "id_derived"),
         (Flags::ID_REUSED, "id_reused"),
@@ -55,6 +61,9 @@ impl Flags {
         (Flags::TIME_DROPPED, "time_dropped"),
         (Flags::VALUE_DROPPED, "value_dropped"),
         (Flags::FACT_NOT_TAKEN, "fact_not_taken"),
+        (Flags::TIME_CORRECTED, "time_corrected"),
+        (Flags::TIME_DOUBTFUL, "time_doubtful"),
+        (Flags::REVOKED, "revoked"),
     ];
 
     /// The version of the function from the interaction to its rollup, from 1.
@@ -73,6 +82,11 @@ impl Flags {
     /// Whether all flags of `other` are set.
     pub fn contains(self, other: Flags) -> bool {
         self.0 & other.0 == other.0
+    }
+
+    /// Sets or clears the flags of `other`.
+    pub fn set(&mut self, other: Flags, is_set: bool) {
+        self.0 = if is_set { self.0 | other.0 } else { self.0 & !other.0 };
     }
 
     /// The names of the flags that are set.

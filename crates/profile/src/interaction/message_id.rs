@@ -13,11 +13,27 @@ pub struct MessageId(String);
 impl MessageId {
     /// The maximum length of an id, in characters.
     pub const CHARACTERS_MAX: usize = 100;
+    /// The prefix of a statement about a known customer. It says nothing on who the customer is.
+    pub const STATEMENT: &str = "statement-";
+    /// The prefix of a further copy of a refusal, under another identifier.
+    pub const COPY: &str = "statement-copy-";
+    /// The prefix of an id that an import has derived from the content of a line.
+    pub const LINE: &str = "line-";
+
+    /// Whether the id has one of these prefixes.
+    pub fn is(&self, prefix: &str) -> bool {
+        self.0.starts_with(prefix)
+    }
 
     /// Derives the id of a message without one, by hashing the bytes that identify it.
     pub fn derived(bytes: &[u8]) -> Self {
+        Self::derived_as("derived-", bytes)
+    }
+
+    /// The same with another prefix.
+    pub fn derived_as(prefix: &'static str, bytes: &[u8]) -> Self {
         let hash = digest::plain(b"acquaint message 1", bytes);
-        MessageId(format!("derived-{}", data_encoding::HEXLOWER.encode(&hash)))
+        MessageId(format!("{prefix}{}", data_encoding::HEXLOWER.encode(&hash)))
     }
 
     /// The id as text.

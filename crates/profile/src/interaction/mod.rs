@@ -86,6 +86,17 @@ impl Interaction {
             || is_server && !self.flags.contains(Flags::NO_ORDER_SOURCE)
     }
 
+    /// Whether it is revoked, and no record of a refusal. No timeline shows it.
+    pub fn is_taken_back(&self) -> bool {
+        self.flags.contains(Flags::REVOKED) && !self.is_refusal()
+    }
+
+    /// Whether it is the event `Consent Updated` with a refusal.
+    pub fn is_refusal(&self) -> bool {
+        self.fact_event() == Some(FactEvent::ConsentUpdated)
+            && self.properties.get("granted") == Some(&Value::Bool(false))
+    }
+
     /// The event, if its properties state a fact.
     pub fn fact_event(&self) -> Option<FactEvent> {
         let event = self.event.as_deref().filter(|_| self.kind == Kind::Track);

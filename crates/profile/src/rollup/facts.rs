@@ -13,7 +13,9 @@ use super::{
 };
 use crate::interaction::FactEvent;
 use crate::value::{Amount, map_size_bytes};
-use crate::{Currency, Interaction, Kind, Money, Monoid, Thousandths, Timestamp, Trust, Value};
+use crate::{
+    Currency, Flags, Interaction, Kind, Money, Monoid, Thousandths, Timestamp, Trust, Value,
+};
 
 /// The confidence of an inferred preference that does not state one.
 const INFERRED_CONFIDENCE: Thousandths = Thousandths(500);
@@ -208,6 +210,9 @@ impl<'a> Facts<'a> {
             self.rollup.consents.truncated = true;
             return self.refuse("purpose", NAME);
         }
+        let is_doubtful =
+            consent != Consent::Refused && self.interaction.flags.contains(Flags::TIME_DOUBTFUL);
+        let consent = if is_doubtful { Consent::Doubtful(consent.expires()) } else { consent };
         // The event and the context of one message may disagree. The greater entry wins, which is
         // the refusal.
         let entry = self.entry(consent);

@@ -1,11 +1,12 @@
 //! Last-writer maps: the newest value of each key, for a bounded number of keys.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{MessageId, Monoid, Semilattice, Timestamp};
+use crate::{MessageId, Monoid, Semilattice, Timestamp, Value};
 
 /// A value with its origin.
 ///
@@ -23,6 +24,24 @@ pub struct Entry<V> {
     /// The name of the write key or import that the message came through.
     pub source: String,
 }
+
+impl<V> Entry<V> {
+    /// The order by time, then by message id.
+    pub(super) fn by_time(&self, other: &Self) -> Ordering {
+        (self.time, &self.message_id).cmp(&(other.time, &other.message_id))
+    }
+}
+
+/// A value with a rule for which of two statements holds.
+pub trait Ranked: Ord + Clone {
+    /// The order of statements. The greater one holds, and is the last to be dropped.
+    fn rank(entry: &Entry<Self>, other: &Entry<Self>) -> Ordering {
+        entry.by_time(other)
+    }
+}
+
+impl Ranked for Value {}
+impl Ranked for BTreeMap<String, Value> {}
 
 /// The key of an entry: its subject, and whether a public key sent it.
 ///
@@ -66,7 +85,35 @@ impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Latest<K, V, MAX> {
         if self.entries.get(&key).is_none_or(|held| *held < entry) {
             self.entries.insert(key, entry);
         }
-        self.bound();
+        self.bound(Entry::by_time);
+    }
+
+    /// Adds the entries of another map that are greater in this order.
+    pub(super) fn merge_by(
+        &mut self,
+        other: &Self,
+        rank: impl Fn(&Entry<V>, &Entry<V>) -> Ordering,
+    ) {
+        self.truncated |= other.truncated;
+        for (key, entry) in &other.entries {
+            // Compared before it is cloned: most merged entries are older than the existing ones.
+            if self.yields(key, entry, &rank) {
+                self.entries.insert(key.clone(), entry.clone());
+            }
+        }
+        self.bound(rank);
+    }
+
+    /// Whether an entry takes the place of the one with its key.
+    fn yields(
+        &self,
+        key: &StatementKey<K>,
+        entry: &Entry<V>,
+        rank: impl Fn(&Entry<V>, &Entry<V>) -> Ordering,
+    ) -> bool {
+        self.entries
+            .get(key)
+            .is_none_or(|held| rank(held, entry).then_with(|| held.cmp(entry)).is_lt())
     }
 
     /// The statement in force on each subject, in order of the subjects.
@@ -90,35 +137,28 @@ impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Latest<K, V, MAX> {
         })
     }
 
-    fn bound(&mut self) {
+    fn bound(&mut self, rank: impl Fn(&Entry<V>, &Entry<V>) -> Ordering) {
         if self.entries.len() <= MAX {
             return;
         }
         self.truncated = true;
-        let mut ranked: Vec<_> = (self.entries.iter())
-            .map(|(key, entry)| (!key.public, entry.time, &entry.message_id, key))
-            .collect();
-        ranked.sort_unstable_by(|a, b| b.cmp(a));
+        let mut ranked: Vec<_> = self.entries.iter().collect();
+        ranked.sort_unstable_by(|(a, one), (b, other)| {
+            a.public.cmp(&b.public).then_with(|| rank(other, one)).then_with(|| b.cmp(a))
+        });
         let dropped: BTreeSet<StatementKey<K>> =
-            ranked[MAX..].iter().map(|(.., key)| (*key).clone()).collect();
+            ranked[MAX..].iter().map(|(key, _)| (*key).clone()).collect();
         self.entries.retain(|key, _| !dropped.contains(key));
     }
 }
 
-impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Monoid for Latest<K, V, MAX> {
+impl<K: Ord + Clone, V: Ranked, const MAX: usize> Monoid for Latest<K, V, MAX> {
     fn empty() -> Self {
         Latest { entries: BTreeMap::new(), truncated: false }
     }
 
     fn merge(&mut self, other: &Self) {
-        self.truncated |= other.truncated;
-        for (key, entry) in &other.entries {
-            // Compared before it is cloned: most merged entries are older than the existing ones.
-            if self.entries.get(key).is_none_or(|held| held < entry) {
-                self.entries.insert(key.clone(), entry.clone());
-            }
-        }
-        self.bound();
+        self.merge_by(other, V::rank);
     }
 
     fn absorb(&mut self, other: Self) {
@@ -128,12 +168,12 @@ impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Monoid for Latest<K, V, M
             return;
         }
         for (key, entry) in other.entries {
-            if self.entries.get(&key).is_none_or(|held| *held < entry) {
+            if self.yields(&key, &entry, V::rank) {
                 self.entries.insert(key, entry);
             }
         }
-        self.bound();
+        self.bound(V::rank);
     }
 }
 
-impl<K: Ord + Clone, V: Ord + Clone, const MAX: usize> Semilattice for Latest<K, V, MAX> {}
+impl<K: Ord + Clone, V: Ranked, const MAX: usize> Semilattice for Latest<K, V, MAX> {}

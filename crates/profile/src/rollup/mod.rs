@@ -12,6 +12,7 @@
 //! - All numbers are integers. Sums are wide enough never to overflow or saturate.
 //! - Every part is bounded by a named constant and records whether data was dropped (`truncated`).
 
+mod consent;
 mod days;
 mod facts;
 mod increment;
@@ -27,16 +28,17 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+pub use consent::Consent;
 pub use days::Days;
-pub use latest::{Entry, InForce, Latest, StatementKey};
+pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
 pub use not_taken::{FactNotTaken, facts_not_taken};
-pub use preference::{Consent, Origin, Preference, PreferenceKey};
+pub use preference::{Origin, Preference, PreferenceKey, folded_name};
 pub use purchases::Purchases;
 pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, Survey};
 pub use tally::Tally;
 
-use crate::{Channel, Currency, Interaction, Kind, Monoid, Value};
+use crate::{Channel, Currency, Flags, Interaction, Kind, Monoid, Value};
 
 /// The maximum number of traits.
 pub const TRAITS_MAX: usize = 256;
@@ -95,9 +97,32 @@ pub struct Rollup {
 }
 
 impl Rollup {
-    /// The rollup of one interaction.
+    /// The rollup of one interaction. That of a revoked one has only its refusals.
     pub fn of(interaction: &Interaction) -> Self {
-        facts::of(interaction).0
+        let rollup = facts::of(interaction).0;
+        if !interaction.flags.contains(Flags::REVOKED) {
+            return rollup;
+        }
+        let mut consents = rollup.consents;
+        consents.entries.retain(|_, entry| entry.value == Consent::Refused);
+        Self { consents, ..Self::empty() }
+    }
+
+    /// The purposes that it has a refusal for.
+    pub fn refused(&self) -> impl Iterator<Item = &str> {
+        let entries = self.consents.entries.iter();
+        let refusals = entries.filter(|(_, entry)| entry.value == Consent::Refused);
+        refusals.map(|(key, _)| key.subject.as_str())
+    }
+
+    /// Merges as programs with command version 1 do: every grant is certain, and the message id
+    /// decides a tie. Replicas use it while such a program can be among them.
+    pub fn merge_by_first_rule(&mut self, other: &Self) {
+        let (mut consents, mut added) = (self.consents.clone(), other.consents.clone());
+        added.entries.values_mut().for_each(|entry| entry.value = entry.value.certain());
+        consents.merge_by(&added, Entry::by_time);
+        self.merge(other);
+        self.consents = consents;
     }
 
     /// Whether a trusted statement of this rollup keeps a statement in `other` from taking effect.

@@ -1,9 +1,10 @@
-//! Preferences and consents of a customer.
+//! Preferences of a customer.
 
-use std::cmp::{Ordering, Reverse};
+use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
+use super::Ranked;
 use crate::{Thousandths, Timestamp, Value};
 
 /// The origin of a preference.
@@ -45,9 +46,23 @@ impl PreferenceKey {
     /// The stored topic of one of several values. Each value has a key of its own, so that a new
     /// one does not replace the others.
     pub(super) fn topic_of(topic: &str, value: &Value) -> String {
+        format!("{topic}{SEPARATOR}{}", Self::text_of(value))
+    }
+
+    /// The text by which the values of one topic are compared.
+    pub(crate) fn text_of(value: &Value) -> String {
         let value = value.to_json();
-        let value = value.as_str().map_or_else(|| value.to_string(), str::to_lowercase);
-        format!("{topic}{SEPARATOR}{value}")
+        value.as_str().map_or_else(|| value.to_string(), str::to_lowercase)
+    }
+
+    /// The text of the value, if it is one of several.
+    pub(crate) fn value_text(&self) -> Option<&str> {
+        self.topic.split_once(SEPARATOR).map(|(_, value)| value)
+    }
+
+    /// The topic and the scope, in the form in which their spellings are equal.
+    pub fn folded(&self) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
+        (folded_name(self.name()), self.scope.as_deref().map(folded_name))
     }
 
     /// The topic alone.
@@ -72,42 +87,16 @@ pub struct Preference {
     pub expires: Option<Timestamp>,
 }
 
-/// The consent for a purpose. If two messages have the same time, the one that allows less wins;
-/// the order implements this.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Consent {
-    /// The customer agreed.
-    Granted,
-    /// The customer refused.
-    Refused,
-    /// The customer agreed for a period that ends at this time.
-    GrantedUntil(Timestamp),
-}
+impl Ranked for Preference {}
 
-impl Consent {
-    /// Whether the purpose is allowed at a time.
-    pub fn is_granted(self, at: Timestamp) -> bool {
-        self != Self::Refused && self.expires().is_none_or(|expires| at < expires)
+/// A topic, scope or purpose in the form in which its spellings are equal: in lower case, with one
+/// `_` between its words.
+pub fn folded_name(name: &str) -> Cow<'_, str> {
+    let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+    if name.split('_').all(|word| !word.is_empty() && word.bytes().all(is_plain)) {
+        return Cow::Borrowed(name);
     }
-
-    /// The time at which a grant ends.
-    pub fn expires(self) -> Option<Timestamp> {
-        match self {
-            Self::GrantedUntil(expires) => Some(expires),
-            Self::Granted | Self::Refused => None,
-        }
-    }
-}
-
-impl Ord for Consent {
-    fn cmp(&self, other: &Self) -> Ordering {
-        let strictness = |one: &Self| (*one == Self::Refused, one.expires().map(Reverse));
-        strictness(self).cmp(&strictness(other))
-    }
-}
-
-impl PartialOrd for Consent {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
+    let words = name.split(|letter: char| letter.is_whitespace() || matches!(letter, '_' | '-'));
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    Cow::Owned(words.join("_").to_lowercase())
 }

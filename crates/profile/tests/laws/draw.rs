@@ -232,3 +232,9 @@ fn value(number: i16, at: u8) -> Value {
 fn text(text: impl Into<String>) -> Value {
     Value::String(text.into())
 }
+
+/// The same interactions, every third one with a doubtful time.
+pub(crate) fn doubted(mut interactions: Vec<Interaction>) -> Vec<Interaction> {
+    interactions.iter_mut().step_by(3).for_each(|one| one.flags |= Flags::TIME_DOUBTFUL);
+    interactions
+}

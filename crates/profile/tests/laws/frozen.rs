@@ -3,7 +3,7 @@
 //! Replicas of different programs store both. When a test here fails, the function needs another
 //! version, beside the one that gave these digests: see `docs/decisions`, number 0027.
 
-use acquaint_profile::Rollup;
+use acquaint_profile::{Monoid, Rollup};
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::{draw, sum};
@@ -22,5 +22,19 @@ fn the_rollup_of_an_interaction_is_frozen() {
 #[test]
 fn the_sum_of_rollups_is_frozen() {
     let interactions = draw::fixed(2 * draw::PAST_BOUNDS);
-    assert_eq!(digest(&[sum(&interactions)]), "163e8dacaa4e6648975b76f6ffd64c23");
+    let mut first = Rollup::empty();
+    interactions.iter().for_each(|one| first.merge_by_first_rule(&Rollup::of(one)));
+    assert_eq!(digest(&[first]), "163e8dacaa4e6648975b76f6ffd64c23");
+    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "TODO");
+}
+
+#[test]
+fn the_first_rule_knows_no_doubt() {
+    let interactions = draw::fixed(draw::PAST_BOUNDS);
+    let sums = [interactions.clone(), draw::doubted(interactions)].map(|interactions| {
+        let mut sum = Rollup::empty();
+        interactions.iter().for_each(|one| sum.merge_by_first_rule(&Rollup::of(one)));
+        sum
+    });
+    assert_eq!(sums[0], sums[1]);
 }

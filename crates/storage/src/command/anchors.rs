@@ -32,7 +32,26 @@ pub enum AnchorsCommand {
     Reemit(ReemitStrands),
     /// Sets the slot map of the group. An older version than the current one is ignored.
     SetSlots(SlotMap),
+    /// Computes the next page of rollups again, after an optional change of the revoked sources.
+    /// With the first one, the group begins to rank consents by their certainty.
+    Refold(Option<RevokeStatements>),
 }
+
+/// A change of the operator facts that revoke the statements of a source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RevokeStatements {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The source.
+    pub source: String,
+    /// The operator fact that is stated or undone.
+    pub fact: FactId,
+    /// Whether the fact is stated. The statements count again when all such facts are undone.
+    pub revoked: bool,
+}
+
+/// The maximum number of facts of a workspace that revoke statements.
+pub const REVOCATIONS_MAX: usize = 256;
 
 /// Interactions of one workspace, for anchors of one group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -133,6 +152,10 @@ pub enum AnchorsOutcome {
         /// The version of the group's slot map. 0 if it has none.
         version: u64,
     },
+    /// A page of rollups was computed again, if there was one.
+    Refolded,
+    /// The workspace has [`REVOCATIONS_MAX`] facts that revoke statements.
+    TooManyRevocations,
 }
 
 /// The reason why a message cannot be revoked.
@@ -164,7 +187,7 @@ pub struct MessageOutcome {
     /// The anchor already had the message id with other identifiers.
     pub id_reused: bool,
     /// A fact of the message has no effect, because a server's statement in the rollup of the
-    /// anchor takes precedence.
+    /// anchor takes precedence, or because the statements of its source are revoked.
     pub kept_apart: bool,
     /// The last outbox row with evidence of the strand. The reply waits until the identity group
     /// has applied it.
@@ -197,6 +220,7 @@ impl Command for AnchorsCommand {
             | Self::Revoke(_)
             | Self::Reemit(_)
             | Self::SetSlots(_) => 1,
+            Self::Refold(_) => 2,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The commands of an identity group, and their outcomes.
 
-use acquaint_identity::{Evidence, Fact, FactId, Refusal, RulesRow, Undo};
+use acquaint_identity::{Evidence, Fact, FactId, Refusal, RulesRow, Statement, Undo};
 use acquaint_profile::WorkspaceId;
 use serde::{Deserialize, Serialize};
 
@@ -183,6 +183,9 @@ impl Command for IdentityCommand {
             Self::DefineWorkspace { rules, .. } | Self::BuildRules { rules, .. } => {
                 since_algorithm(rules.matching.version)
             }
+            Self::State {
+                fact: Fact { statement: Statement::RevokeStatements(_), .. }, ..
+            } => 2,
             Self::Observe { .. }
             | Self::Overtake { .. }
             | Self::State { .. }

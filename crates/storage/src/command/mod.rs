@@ -12,8 +12,8 @@ mod registry;
 
 pub use anchors::{
     AnchorsCommand, AnchorsOutcome, IngestBatch, IngestMessage, MessageOutcome, NotRevoked,
-    REEMIT_STRANDS_MAX, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, ReemitStrands, RevokeMessage,
-    StrandPlace,
+    REEMIT_STRANDS_MAX, REVOCATIONS_MAX, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, ReemitStrands,
+    RevokeMessage, RevokeStatements, StrandPlace,
 };
 pub use identity::{IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal};
 pub use registry::{

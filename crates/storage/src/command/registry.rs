@@ -233,7 +233,7 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 1;
+pub const COMMANDS: u16 = 2;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 

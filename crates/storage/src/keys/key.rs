@@ -14,7 +14,9 @@
 //!                                     w watermark         group
 //! 0x2000 | k       anchors-k          b stored bytes      workspace
 //!                                     c change            index seq
+//!                                     f refolds
 //!                                     l slots
+//!                                     n refold sums
 //!                                     o outbox            index seq
 //! 0x3000           registry           a audit record      workspace class time id
 //!                                     d node              id
@@ -121,6 +123,10 @@ pub enum Key {
     Quotas { workspace: WorkspaceId },
     /// The size of a workspace's interactions in an anchors group.
     StoredBytes { group: GroupId, workspace: WorkspaceId },
+    /// The revoked sources and the remaining refolds of an anchors group.
+    Refolds { group: GroupId },
+    /// The sums of the anchor that a group is refolding.
+    RefoldSums { group: GroupId },
     /// A log entry that changed something, in the local feed of this node.
     FeedEntry { group: GroupId, index: u64 },
     /// The changes of a log entry in one workspace.
@@ -169,6 +175,8 @@ pub(crate) mod kind {
     pub(crate) const PROFILE_CHANGES: u8 = b'e';
     pub(crate) const QUOTAS: u8 = b'q';
     pub(crate) const STORED_BYTES: u8 = b'b';
+    pub(crate) const REFOLDS: u8 = b'f';
+    pub(crate) const REFOLD_SUMS: u8 = b'n';
     pub(crate) const FEED_ENTRY: u8 = b'a';
     pub(crate) const FEED_CHANGE: u8 = b'h';
     pub(crate) const FEED_MARK: u8 = b'v';
@@ -258,6 +266,8 @@ impl Key {
                     .bytes(&source.0)
                     .u64(*node)
             }
+            Self::Refolds { group } => KeyWriter::group(*group, kind::REFOLDS),
+            Self::RefoldSums { group } => KeyWriter::group(*group, kind::REFOLD_SUMS),
             Self::Slots { group } => KeyWriter::group(*group, kind::SLOTS),
             Self::ProfileChanges { group, workspace } => {
                 KeyWriter::group(*group, kind::PROFILE_CHANGES).u32(workspace.0)
@@ -413,6 +423,8 @@ impl Key {
                 source: SourceId(reader.array()?),
                 node: reader.u64()?,
             }),
+            (GroupId::Anchors(_), kind::REFOLDS) => Ok(Self::Refolds { group }),
+            (GroupId::Anchors(_), kind::REFOLD_SUMS) => Ok(Self::RefoldSums { group }),
             (GroupId::Anchors(_), kind::SLOTS) => Ok(Self::Slots { group }),
             (GroupId::Registry, kind::QUOTAS) => {
                 Ok(Self::Quotas { workspace: WorkspaceId(reader.u32()?) })

@@ -67,6 +67,11 @@ impl KeyRange {
         Self { from: of_day(from), to: successor(of_day(through)) }
     }
 
+    /// The main rows of the rollups of a workspace in a slot.
+    pub fn workspace_rollups(slot: Slot, workspace: WorkspaceId) -> Self {
+        Self::prefix(KeyWriter::section(slot.number(), kind::ROLLUP).u32(workspace.0))
+    }
+
     /// Whether all keys in the range share their first `bytes` bytes.
     pub(crate) fn is_within(&self, bytes: usize) -> bool {
         let Some(prefix) = self.from.get(..bytes) else {

@@ -54,6 +54,8 @@ impl fmt::Display for Key {
             Self::Source { workspace, source, node } => {
                 write!(f, "registry source workspace={workspace} source={source} node={node}")
             }
+            Self::Refolds { group } => write!(f, "{group} refolds"),
+            Self::RefoldSums { group } => write!(f, "{group} refold sums"),
             Self::Slots { group } => write!(f, "{group} slots"),
             Self::ProfileChanges { group, workspace } => {
                 write!(f, "{group} profile changes workspace={workspace}")

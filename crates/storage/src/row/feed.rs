@@ -93,6 +93,8 @@ impl FactSections {
     pub const SURVEYS: Self = Self(1 << 6);
     /// Sentiment.
     pub const SENTIMENT: Self = Self(1 << 7);
+    /// All of them.
+    pub const ALL: Self = Self((1 << 8) - 1);
 
     /// The sections of both sets.
     #[must_use]

@@ -9,6 +9,7 @@ mod audit;
 mod consensus;
 mod feed;
 mod identity;
+mod refold;
 mod registry;
 mod source;
 mod webhook;
@@ -24,6 +25,7 @@ pub use feed::{
     FeedCursor, FeedEntryRow,
 };
 pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
+pub use refold::{RefoldSumsRow, RefoldsRow, Revocation, Selection, Sweep};
 pub use registry::{
     AccessKeyRow, AccessRight, FirstAccessKeyRow, MemberRow, NodeRow, OrderSources, PeerProofRow,
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,

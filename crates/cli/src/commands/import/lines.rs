@@ -199,8 +199,25 @@ fn entry_of_row(row: Row, columns: &Columns) -> Result<Entry, Reject> {
     }
 }
 
+/// Tells the node that an event on a consent has no time. It would count as a decision of today.
+fn mark_undated_consent(message: &mut Map<String, Value>) {
+    let text = |member: &str| message.get(member).and_then(Value::as_str).unwrap_or_default();
+    let is_undated = text("timestamp").is_empty() && text("originalTimestamp").is_empty();
+    if is_undated && text("event").to_lowercase().contains("consent") {
+        let context = message.entry("context").or_insert(Value::Null);
+        // PHP writes an empty list for an empty map.
+        if context.as_array().is_some_and(Vec::is_empty) {
+            *context = Value::Null;
+        }
+        if context.is_null() || context.is_object() {
+            context["undated"] = true.into();
+        }
+    }
+}
+
 fn finish(line: u64, mut message: Map<String, Value>, content: &str) -> Result<Entry, Reject> {
     message_id::ensure(&mut message, content);
+    mark_undated_consent(&mut message);
     // The node corrects clocks by `sentAt`. The time at which the line was first sent would move
     // the timestamps to the day of the import.
     message.remove("sentAt");

@@ -4,6 +4,7 @@
 //!   equal lines. Equal events at different times need an id or a timestamp.
 //! - The form is frozen: with another one, a repeated import would add all messages again.
 
+use acquaint_profile::MessageId;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
@@ -27,7 +28,7 @@ fn derive(content: &str) -> String {
     let digest = Sha256::digest(content.as_bytes());
     let mut digits = data_encoding::HEXLOWER.encode(&digest);
     digits.truncate(DIGITS);
-    format!("line-{digits}")
+    format!("{}{digits}", MessageId::LINE)
 }
 
 #[cfg(test)]

@@ -37,6 +37,7 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
         let meaning = match note {
             Note::PlaceholderDropped => ": an identifier was left out",
             Note::TimeClamped => ": the time was replaced by the time of receipt",
+            Note::TimeDoubtful => ": a consent without a certain time lifts no refusal",
             Note::KeptApart => ": a fact has no effect",
             // The documentation of the API explains every note.
             _ => "",

@@ -214,6 +214,7 @@ fn said(statement: &Statement) -> String {
         Statement::NeverLink(a, b) => format!("never {} {}", a.canonical, b.canonical),
         Statement::Block(a) => format!("block {}", a.canonical),
         Statement::Split(a) => format!("split {}", a.canonical),
+        Statement::RevokeStatements(source) => format!("revoke-statements {}", source.0),
         Statement::Revoke(source) => format!("revoke {}", source.0),
         Statement::RevokeMessage(_) => unreachable!("it is for the anchors, not for the graph"),
     }

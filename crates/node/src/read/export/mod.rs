@@ -145,6 +145,10 @@ fn interaction(
     };
     let row: InteractionRow = codec::decode(row)?;
     let interaction = &row.interaction;
+    // Only a complete export has the fact that revokes it.
+    if interaction.is_taken_back() && context.disclosure.restriction().is_some() {
+        return Ok(None);
+    }
     let owner = owners.of(context, anchor, row.strand, time.day())?;
     let profile_id = owner.map(render::profile_id);
     let has_consent = consents.has_consent(context, profile_id.as_deref())?;

@@ -1,0 +1,51 @@
+//! Takes back the statements of a source, and restores them.
+//!
+//! ```text
+//! fact stored ─► every anchors group notes the source ─► refolds, in the background
+//! ```
+//!
+//! - The fact is listed for as long as a group may have it, so that it can be undone after a crash.
+//! - A request waits for the refolds as long as a write waits.
+
+use std::time::{Duration, Instant};
+
+use acquaint_api::ErrorCode;
+use acquaint_api::profiles::RevocationBody;
+use acquaint_identity::FactId;
+use acquaint_profile::WorkspaceId;
+use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
+use futures::future::try_join_all;
+
+use crate::{Error, Node};
+
+/// The pause between two reads of the progress.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+impl Node {
+    /// Revokes the statements of a source on behalf of a fact, or ends the revocation by this fact.
+    pub(super) async fn revoke_statements(
+        &self,
+        workspace: WorkspaceId,
+        source: &str,
+        fact: FactId,
+        revoked: bool,
+    ) -> Result<RevocationBody, Error> {
+        let (replica, begun, wait_max) = (self.replica(), Instant::now(), self.wait_max());
+        let change = RevokeStatements { workspace, source: source.to_owned(), fact, revoked };
+        let propose = |group| replica.refold(group, Some(change.clone()), wait_max);
+        let outcomes = try_join_all(replica.anchors_groups().map(propose)).await?;
+        if outcomes.contains(&AnchorsOutcome::TooManyRevocations) {
+            let message = format!(
+                "number of facts that revoke statements exceeds limit {REVOCATIONS_MAX}: undo some first"
+            );
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        loop {
+            let progress = replica.revocation(workspace, source)?;
+            if !progress.pending || begun.elapsed() >= wait_max {
+                return Ok(progress);
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The search for the anchors of a workspace that need a refold, in the order of their keys.
+
+use acquaint_profile::rollup::Consent;
+use acquaint_profile::{Day, Flags, IdentifierId, StrandId, Timestamp, WorkspaceId};
+use acquaint_storage::row::{InteractionRow, RollupRow, Selection, StrandRow, Sweep};
+use acquaint_storage::{Batch, Error, Key, KeyRange, RollupId, Slot, codec};
+
+use super::page::Page;
+
+/// Examines the next rows of a slot. The sweep then has an anchor to refold, or has advanced.
+pub(super) fn search(
+    sweep: &mut Sweep,
+    slot: Slot,
+    page: &mut Page,
+    batch: &Batch<'_>,
+) -> Result<(), Error> {
+    let workspace = sweep.workspace;
+    let mut range = match sweep.selection {
+        Selection::DoubtfulGrants => KeyRange::workspace_rollups(slot, workspace),
+        Selection::Source(_) => KeyRange::workspace_strands(slot, workspace),
+    };
+    if let Some(after) = sweep.after.take() {
+        range = range.after(&Key::decode(&after)?);
+    }
+    let rows = page.scan(&range, batch)?;
+    if rows.is_empty() {
+        sweep.slot += 1;
+    }
+    for (key, row) in rows {
+        // A selected anchor has the last key that it can have, so it is refolded once.
+        let selected = match (&key, &sweep.selection) {
+            (&Key::Strand { anchor, .. }, Selection::Source(source)) => {
+                let last = Key::Strand { slot, workspace, anchor, strand: StrandId([u8::MAX; 16]) };
+                let row: StrandRow = codec::decode(&row)?;
+                row.sources.contains_key(source).then_some((anchor, last))
+            }
+            (&Key::Rollup { anchor, .. }, _) => {
+                let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();
+                let row: RollupRow = codec::decode(&row)?;
+                has_doubtful_grant(workspace, anchor, &row, page, batch)?.then_some((anchor, last))
+            }
+            _ => None,
+        };
+        sweep.anchor = selected.as_ref().map(|(anchor, _)| *anchor);
+        sweep.after = Some(selected.map_or(key, |(_, last)| last).encode());
+        if sweep.anchor.is_some() || page.is_full() {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Whether a grant has a doubtful time, or the same time as another interaction.
+fn has_doubtful_grant(
+    workspace: WorkspaceId,
+    anchor: IdentifierId,
+    row: &RollupRow,
+    page: &mut Page,
+    batch: &Batch<'_>,
+) -> Result<bool, Error> {
+    let consents = row.rollup.consents.entries.values();
+    for grant in consents.filter(|entry| entry.value != Consent::Refused) {
+        let (from, to) = (grant.time, Timestamp(grant.time.0.saturating_add(1)));
+        let range = KeyRange::interactions_between(workspace, &anchor, Some(from), Some(to));
+        let [(_, only)] = &page.scan(&range, batch)?[..] else {
+            return Ok(true);
+        };
+        if codec::decode::<InteractionRow>(only)?.interaction.flags.contains(Flags::TIME_DOUBTFUL) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
