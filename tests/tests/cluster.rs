@@ -8,7 +8,7 @@
 #![allow(clippy::unwrap_used)]
 
 use std::net::{SocketAddr, TcpListener};
-use std::process::Output;
+use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
 use acquaint_testing::{
@@ -325,4 +325,42 @@ async fn a_rolling_restart_fails_no_request() {
     for server in &servers {
         server.assert_no_panic();
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_with_an_older_disk_stops_and_can_be_replaced() {
+    let [first, second, mut third] = three_nodes().await;
+    let write = async |server: &Server, users: std::ops::Range<u32>| {
+        let batch = users.map(|user| json!({"type": "identify", "userId": format!("u-{user}")}));
+        let request = server.http().post(server.url("/v1/batch")).bearer_auth(TOKEN);
+        let request = request.json(&json!({"batch": batch.collect::<Vec<_>>()}));
+        assert_eq!(request.send().await.unwrap().status(), 200);
+    };
+    let (id, data, backup) =
+        (status(&third)["node"].to_string(), third.data_dir(), third.dir().join("backup"));
+    third.stop().await;
+    assert!(Command::new("cp").arg("-R").args([&data, &backup]).status().unwrap().success());
+    third.restart().await;
+    write(&third, 0..20).await;
+    third.stop().await;
+    std::fs::remove_dir_all(&data).unwrap();
+    std::fs::rename(backup, &data).unwrap();
+
+    third.spawn();
+    assert_eq!(third.wait_for_exit().await.code(), Some(6));
+    let (advice, log) = (format!("acquaint cluster remove {id}"), third.log());
+    assert!(log.contains(&advice), "{log}");
+    write(&second, 20..40).await;
+    // No peer talks to it any more, and it still refuses to start.
+    output_of(&first, &["cluster", "remove", &id]);
+    third.spawn();
+    assert_eq!(third.wait_for_exit().await.code(), Some(6));
+    assert!(third.log()[log.len()..].contains(&advice));
+
+    std::fs::remove_dir_all(&data).unwrap();
+    third.spawn();
+    until("the start", async || is_started(&third).await).await;
+    output_of(&third, &["cluster", "join", "--member", &first.url("")]);
+    assert_eq!(third.get("/v1/profiles/user_id:u-7?consistency=strong").await.0, 200);
+    [first, second, third].iter().for_each(Server::assert_no_panic);
 }

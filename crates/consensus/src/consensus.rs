@@ -16,12 +16,13 @@ use crate::counters::Counters;
 use crate::error::Error;
 use crate::failure::{Failure, Report};
 use crate::group::read_barrier::{Barriers, ReadPoint};
-use crate::group::{Group, Limits, Shared};
+use crate::group::{Group, Limits, Shared, lost_entries};
 use crate::log::store::{LogStore, Replication};
 use crate::log::watchdog::{DiskState, StallLimits, Watchdog};
 use crate::log::writer::LogWriter;
 use crate::machine::Machine;
 use crate::options::{Options, Threading};
+use crate::rpc::confirmations::Confirmations;
 use crate::rpc::gate::Gate;
 use crate::rpc::raft_network::NetworkFactory;
 use crate::rpc::server::Server;
@@ -61,6 +62,7 @@ impl<R: Runtime> Consensus<R> {
     /// returns. In a larger cluster this returns as soon as the groups run; see
     /// [`Group::recovered`].
     pub async fn start(mut options: Options) -> Result<Self, Error> {
+        lost_entries::check_marker(&options.store, options.node_id)?;
         let failure = Failure::new();
         let disk = Arc::<DiskState>::default();
         options.transport = Arc::new(Gate::new(options.transport, disk.clone()));
@@ -262,6 +264,7 @@ impl<R: Runtime> Consensus<R> {
             options.apply_batch_bytes_max,
             self.failure.report(),
         );
+        let confirmations = Arc::new(Confirmations::new(id, options.transport.clone()));
         let raft = Raft::new(
             options.node_id,
             config.clone(),
@@ -270,6 +273,7 @@ impl<R: Runtime> Consensus<R> {
                 options.transport.clone(),
                 options.append_timeout,
                 self.sender.clone(),
+                confirmations.clone(),
             ),
             log.clone(),
             state_machine,
@@ -285,7 +289,7 @@ impl<R: Runtime> Consensus<R> {
             leadership_refusal: self.leadership_refusal.clone(),
             disk: self.disk.clone(),
         };
-        Ok(Group::new(raft, state, log, applied, shared))
+        Ok(Group::new(raft, state, log, applied, confirmations, shared))
     }
 }
 

@@ -133,6 +133,17 @@ pub enum Error {
         reason: String,
     },
 
+    /// The store lacks entries that this node has confirmed to a peer.
+    #[error(
+        "the data directory of node {node} is older than its last run, as after a restore from a \
+         backup; replace this node: run `acquaint cluster remove {node}` at another member, and \
+         join again with an empty data directory"
+    )]
+    Outdated {
+        /// This node.
+        node: NodeId,
+    },
+
     /// A snapshot does not match the group that should send or install it.
     #[error("unusable snapshot of {group}: {reason}")]
     Snapshot {

@@ -58,7 +58,7 @@ pub enum Error {
     },
     /// Files of the store are damaged.
     #[error(
-        "the store in {} is damaged: {message}; restore the directory from a backup, or replace this node", path.display()
+        "the store in {} is damaged: {message}; replace a member of a cluster; for a single node, restore the directory from a backup", path.display()
     )]
     Corrupt {
         /// The data directory.

@@ -1,6 +1,7 @@
 //! [`Group`]: a handle to one replicated group on this node.
 
 pub(crate) mod comparison;
+pub(crate) mod lost_entries;
 pub(crate) mod membership;
 pub(crate) mod propose;
 pub(crate) mod read_barrier;
@@ -30,6 +31,7 @@ use crate::group::status::{Follower, Role, Status};
 use crate::log::store::LogStore;
 use crate::log::watchdog::DiskState;
 use crate::options::{Options, Threading};
+use crate::rpc::confirmations::Confirmations;
 use crate::runtime::{Instant, Runtime, WatchReceiver, WatchReceiverOf};
 use crate::state::{State, StateMachine};
 use crate::type_config::Types;
@@ -53,6 +55,7 @@ struct Inner<R: Runtime> {
     log: LogStore,
     applied: WatchReceiverOf<R, u64>,
     in_flight: Arc<InFlight>,
+    confirmations: Arc<Confirmations>,
     limits: Limits,
     transport: Arc<dyn Transport>,
     counters: Arc<Counters>,
@@ -123,6 +126,7 @@ impl<R: Runtime> Group<R> {
         state: Arc<State>,
         log: LogStore,
         applied: WatchReceiverOf<R, u64>,
+        confirmations: Arc<Confirmations>,
         shared: Shared,
     ) -> Self {
         let inner = Inner {
@@ -133,6 +137,7 @@ impl<R: Runtime> Group<R> {
             log,
             applied,
             in_flight: Arc::default(),
+            confirmations,
             limits: shared.limits,
             transport: shared.transport,
             counters: shared.counters,
@@ -251,7 +256,7 @@ impl<R: Runtime> Group<R> {
             snapshot: metrics.snapshot.map(|id| id.index),
             purged: metrics.purged.map(|id| id.index),
             in_flight_bytes: self.inner.in_flight.bytes(),
-            followers: followers(&metrics),
+            followers: followers(&metrics, self.confirmations()),
             digest: self.inner.state.digests.last(),
         }
     }
@@ -317,6 +322,10 @@ impl<R: Runtime> Group<R> {
 
     pub(crate) fn state(&self) -> &State {
         &self.inner.state
+    }
+
+    pub(crate) fn confirmations(&self) -> &Confirmations {
+        &self.inner.confirmations
     }
 
     pub(crate) fn limits(&self) -> &Limits {
@@ -408,7 +417,10 @@ impl<R: Runtime> Group<R> {
 }
 
 /// The progress of the followers. Only the leader knows it.
-fn followers<R: Runtime>(metrics: &RaftMetrics<Types<R>>) -> Vec<Follower> {
+fn followers<R: Runtime>(
+    metrics: &RaftMetrics<Types<R>>,
+    confirmations: &Confirmations,
+) -> Vec<Follower> {
     let Some(replication) = &metrics.replication else {
         return Vec::new();
     };
@@ -416,7 +428,7 @@ fn followers<R: Runtime>(metrics: &RaftMetrics<Types<R>>) -> Vec<Follower> {
     let last = metrics.last_log_index.unwrap_or(0);
     let followers = replication.iter().filter(|(node, _)| **node != metrics.id);
     let follower = |(&node, matched): (&NodeId, &Option<crate::type_config::LogId>)| {
-        let matched = matched.map(|id| id.index);
+        let matched = matched.filter(|_| !confirmations.has_lost(node)).map(|id| id.index);
         let heard = heartbeats.and_then(|heartbeats| heartbeats.get(&node).copied().flatten());
         Follower {
             node,

@@ -9,12 +9,14 @@
 //!   longer than a transfer takes. Nothing is changed then.
 //! - A node that is draining or about to stop refuses to become a leader. It is asked before each
 //!   transfer.
+//! - A transfer that does not end in time leads to an election.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use acquaint_transport::NodeId;
 use openraft::errors::{ClientWriteError, RaftError};
+use openraft::raft::VoteRequest;
 
 use crate::error::Error;
 use crate::group::Group;
@@ -23,6 +25,7 @@ use crate::group::propose::RetryPolicy;
 use crate::group::status::{CAUGHT_UP_ENTRIES, SILENCE_MAX, Status};
 use crate::rpc::protocol::{Answer, Refusal, Request};
 use crate::runtime::{Runtime, WatchReceiver};
+use crate::type_config::{Types, Vote};
 
 /// The time limit for the answer of the new leader.
 const WOULD_LEAD_TIMEOUT: Duration = Duration::from_secs(2);
@@ -198,6 +201,14 @@ impl<R: Runtime> Group<R> {
         // The group accepts no writes during a transfer, so check the new leader first.
         self.check_caught_up(to).await?;
         self.check_would_lead(to).await?;
+        // In a task of its own: it must come to an end even if the caller stops waiting.
+        let group = self.clone();
+        let handed = R::spawn(async move { group.hand_over(to).await }).await;
+        handed.unwrap_or_else(|gone| Err(self.stopped_because(gone.to_string())))
+    }
+
+    async fn hand_over(&self, to: NodeId) -> Result<u64, Error> {
+        let (me, term) = (self.node_id(), self.status().term);
         let trigger = self.raft().trigger();
         let triggered = trigger.transfer_leader(to).await;
         triggered.map_err(|fatal| self.stopped(&fatal))?;
@@ -212,9 +223,31 @@ impl<R: Runtime> Group<R> {
                 }
             }
             Err(_elapsed) => {
+                self.end_transfer(term, to)
+                    .await
+                    .map_err(|error| self.stopped_because(error.to_string()))?;
                 Err(self.rejected(format!("node {to} did not become the leader in time")))
             }
         }
+    }
+
+    /// Ends the term of a failed transfer. openraft refuses writes until then, and a leader can
+    /// neither cancel a transfer nor start an election. So this node first grants the vote that
+    /// the new leader would have asked for.
+    async fn end_transfer(&self, term: u64, to: NodeId) -> Result<(), RaftError<Types<R>>> {
+        let raft = self.raft();
+        let (vote, last) = raft
+            .with_raft_state(|state| (*state.vote_ref(), state.log_ids.last().copied()))
+            .await?;
+        if vote != Vote::new_committed(term, self.node_id()) {
+            return Ok(());
+        }
+        let mut request = VoteRequest::new(Vote::new(term + 1, to), last);
+        request.leadership_transfer = true;
+        if raft.vote(request).await?.vote_granted {
+            raft.trigger().elect(false).await?;
+        }
+        Ok(())
     }
 
     async fn check_would_lead(&self, to: NodeId) -> Result<(), Error> {

@@ -39,6 +39,8 @@ pub(crate) struct LogStore {
     store: Store,
     writer: Arc<LogWriter>,
     replication: Replication,
+    /// It can be ahead of the stored commit position, which is written lazily.
+    applied_at_open: Option<LogId>,
     tail: Arc<Mutex<LogTail>>,
 }
 
@@ -80,7 +82,15 @@ impl LogStore {
         let vote = vote.transpose()?;
         tail.vote = led.filter(|led| vote.is_none_or(|vote| vote < *led)).or(vote);
         tail.committed = committed;
-        Ok(LogStore { group, store, writer, replication, tail: Arc::new(Mutex::new(tail)) })
+        let tail = Arc::new(Mutex::new(tail));
+        Ok(LogStore { group, store, writer, replication, applied_at_open: applied, tail })
+    }
+
+    /// The last committed entry, which a leader with this vote must have. `None` for an earlier
+    /// vote than that of this node.
+    pub(crate) fn committed_for(&self, vote: Vote) -> Option<LogId> {
+        let tail = self.tail.lock();
+        tail.committed.max(self.applied_at_open).filter(|_| Some(vote) >= tail.vote)
     }
 
     /// Whether this is the only clone.

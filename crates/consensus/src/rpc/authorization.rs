@@ -4,6 +4,7 @@
 //! |---|---|
 //! | append, vote, transfer, install | the candidate or leader that the vote names |
 //! | diverged | the leader of the group |
+//! | confirmed | the leader or a voter of the group |
 //! | propose, change, compare | a member of the group |
 //! | reads of indexes and digests, snapshot parts | every node of the cluster |
 //!
@@ -34,6 +35,9 @@ pub(crate) fn refusal_of<R: Runtime>(
         Request::Diverged { .. } => {
             let reason = || format!("node {from} does not lead {id}");
             return (group.leader() != Some(from)).then(reason);
+        }
+        Request::Confirmed { .. } => {
+            group.leader() == Some(from) || group.members().voters.contains(&from)
         }
         // Only the leader is sure to know every member. Other nodes redirect the request.
         Request::Propose { .. } | Request::Change { .. } | Request::Compare { .. } => {

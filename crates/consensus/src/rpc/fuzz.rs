@@ -71,6 +71,7 @@ fn requests() -> Vec<Request> {
         Request::Piece(Piece { group, manifest_digest: 9, file: 0, offset: 0, crc32: 7, bytes }),
         Request::Install { group, vote, manifest_digest: 9 },
         Request::WouldLead { group },
+        Request::Confirmed { group, entry: PositionRow { term: 2, node: 1, index: 7 } },
     ]
 }
 

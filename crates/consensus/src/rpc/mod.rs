@@ -3,6 +3,7 @@
 
 mod authorization;
 pub(crate) mod client;
+pub(crate) mod confirmations;
 #[cfg(test)]
 mod elections;
 #[cfg(test)]

@@ -57,6 +57,8 @@ pub(crate) enum Request {
     Install { group: GroupId, vote: VoteRow, manifest_digest: u64 },
     /// Asks whether the node would accept the leadership.
     WouldLead { group: GroupId },
+    /// Names a committed entry that the receiver has confirmed. It stops if it lacks the entry.
+    Confirmed { group: GroupId, entry: PositionRow },
 }
 
 /// A part of a snapshot file.

@@ -33,6 +33,7 @@ use openraft::{BasicNode, OptionalSend};
 
 use crate::log::encoding;
 use crate::rpc::client::ask;
+use crate::rpc::confirmations::Confirmations;
 use crate::rpc::protocol::{Answer, NotTransferred, Refusal, Request};
 use crate::runtime::Runtime;
 use crate::state::snapshot::{Sender, Snapshot, SnapshotData};
@@ -48,6 +49,7 @@ pub(crate) struct NetworkFactory {
     transport: Arc<dyn Transport>,
     append_timeout: Duration,
     snapshots: Sender,
+    confirmations: Arc<Confirmations>,
 }
 
 /// The network client of one group for one peer.
@@ -63,8 +65,9 @@ impl NetworkFactory {
         transport: Arc<dyn Transport>,
         append_timeout: Duration,
         snapshots: Sender,
+        confirmations: Arc<Confirmations>,
     ) -> Self {
-        NetworkFactory { group, transport, append_timeout, snapshots }
+        NetworkFactory { group, transport, append_timeout, snapshots, confirmations }
     }
 }
 
@@ -96,6 +99,9 @@ impl PeerNetwork {
     {
         let previous = request.prev_log_id;
         let last = request.entries.last().map_or(previous, |entry| Some(entry.log_id));
+        let (confirmations, target, vote) =
+            (self.peers.confirmations.clone(), self.target, request.vote);
+        let expected = confirmations.expect(target, vote, request.leader_commit);
         let request = Request::Append {
             group: self.peers.group,
             vote: encoding::vote_row(&request.vote),
@@ -104,7 +110,19 @@ impl PeerNetwork {
             committed: request.leader_commit.map(encoding::position),
         };
         let answer = self.ask(lane, &request, self.peers.append_timeout);
-        async move { appended(answer.await.map_err(failed)?, previous, last) }
+        async move {
+            let answer = answer.await.map_err(failed)?;
+            match answer {
+                Answer::Appended => confirmations.confirm(target, vote, last),
+                Answer::Conflict if previous <= expected => {
+                    confirmations.note_loss::<R>(target);
+                    let reason = "the peer has lost entries that it had confirmed";
+                    return Err(RPCError::Unreachable(Unreachable::from_string(reason)));
+                }
+                _ => {}
+            }
+            appended(answer, previous, last)
+        }
     }
 
     async fn request_vote<R: Runtime>(
@@ -233,6 +251,7 @@ impl<R: Runtime> RaftNetworkV2<Types<R>> for PeerNetwork {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         option: RPCOption,
     ) -> Result<SnapshotResponse<Types<R>>, StreamingError<Types<R>>> {
+        let last = snapshot.meta.last_log_id;
         let sent = self.peers.snapshots.send::<R>(
             &self.peers.transport,
             self.target,
@@ -242,7 +261,13 @@ impl<R: Runtime> RaftNetworkV2<Types<R>> for PeerNetwork {
         );
         match futures::future::select(std::pin::pin!(cancel), std::pin::pin!(sent)).await {
             futures::future::Either::Left((closed, _)) => Err(closed.into()),
-            futures::future::Either::Right((sent, _)) => sent.map(SnapshotResponse::new),
+            futures::future::Either::Right((sent, _)) => {
+                let theirs = sent?;
+                if theirs == vote {
+                    self.peers.confirmations.confirm(self.target, vote, last);
+                }
+                Ok(SnapshotResponse::new(theirs))
+            }
         }
     }
 

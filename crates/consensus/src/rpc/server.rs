@@ -95,6 +95,7 @@ impl<R: Runtime> Inner<R> {
             | Request::Digest { group, .. }
             | Request::Diverged { group, .. }
             | Request::WouldLead { group }
+            | Request::Confirmed { group, .. }
             | Request::Install { group, .. } => match self.group(group) {
                 Some(group) => self.answer_of(&group, from, request).await,
                 None => Answer::Refused(Refusal::NoGroup),
@@ -121,6 +122,7 @@ impl<R: Runtime> Inner<R> {
                 append(group, vote, previous, entries, committed).await
             }
             Request::Vote { vote, last, is_transfer, is_pre_vote, .. } => {
+                group.confirmations().check_candidate::<R>(from, last.map(encoding::log_id));
                 request_vote(group, vote, last, is_transfer, is_pre_vote).await
             }
             Request::TransferLeader { from, to, last, .. } => transfer(group, from, to, last).await,
@@ -140,6 +142,10 @@ impl<R: Runtime> Inner<R> {
             },
             Request::Diverged { index, .. } => {
                 group.report_diverged(from, index);
+                Answer::Done
+            }
+            Request::Confirmed { entry, .. } => {
+                group.check_confirmed(from, encoding::log_id(entry)).await;
                 Answer::Done
             }
             Request::Install { vote, manifest_digest, .. } => {
@@ -230,6 +236,9 @@ async fn append<R: Runtime>(
         entries,
         leader_commit: committed.map(encoding::log_id),
     };
+    if let Err(error) = group.check_leader(&request) {
+        return stopped(&error);
+    }
     match group.raft().append_entries(request).await {
         Ok(AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)) => {
             Answer::Appended

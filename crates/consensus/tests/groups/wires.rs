@@ -18,6 +18,8 @@ use crate::ledger::{AfterLog, open, options};
 struct Plugs {
     handlers: BTreeMap<NodeId, Arc<dyn Handler>>,
     unplugged: BTreeSet<NodeId>,
+    /// The nodes that answer requests, and whose own are lost.
+    muted: BTreeSet<NodeId>,
 }
 
 /// The network of a cluster.
@@ -37,6 +39,10 @@ impl Wires {
         self.plugs.lock().unwrap().unplugged.insert(node);
     }
 
+    pub(crate) fn mute(&self, node: NodeId) {
+        self.plugs.lock().unwrap().muted.insert(node);
+    }
+
     pub(crate) fn plug_in(&self, node: NodeId) {
         self.plugs.lock().unwrap().unplugged.remove(&node);
     }
@@ -50,7 +56,7 @@ impl Wires {
     fn handler(&self, from: NodeId, to: NodeId) -> Option<Arc<dyn Handler>> {
         let plugs = self.plugs.lock().unwrap();
         let cut = plugs.unplugged.contains(&from) || plugs.unplugged.contains(&to);
-        plugs.handlers.get(&to).filter(|_| !cut).cloned()
+        plugs.handlers.get(&to).filter(|_| !cut && !plugs.muted.contains(&from)).cloned()
     }
 }
 
@@ -149,6 +155,31 @@ impl Cluster {
         let consensus = self.nodes.remove(&node).unwrap();
         self.stores.remove(&node);
         consensus.shutdown().await;
+    }
+
+    /// Stops a node, copies its directory, and starts it again.
+    pub(crate) async fn back_up(&mut self, node: NodeId) -> TempDir {
+        self.stop(node).await;
+        let (from, to) = (self.directories[&node].path().join("."), tempfile::tempdir().unwrap());
+        let copied = std::process::Command::new("cp").arg("-R").arg(from).arg(to.path()).status();
+        assert!(copied.unwrap().success());
+        self.start(node, None).await;
+        to
+    }
+
+    /// Starts a stopped node on another directory.
+    pub(crate) async fn restore(&mut self, node: NodeId, backup: TempDir) {
+        self.directories.insert(node, backup);
+        self.start(node, None).await;
+    }
+
+    /// Forms a cluster of three nodes with one group. The first of the returned ids leads it.
+    pub(crate) async fn of_three() -> (Self, [NodeId; 3]) {
+        let mut nodes = [1, 2, 3].map(NodeId);
+        let cluster = Self::form(&nodes, 1).await;
+        let leader = cluster.leader(nodes[0], 0).await;
+        nodes.sort_by_key(|node| *node != leader);
+        (cluster, nodes)
     }
 
     pub(crate) fn group(&self, node: NodeId, k: u16) -> acquaint_consensus::Group<TokioRuntime> {
