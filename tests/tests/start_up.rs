@@ -4,6 +4,7 @@
 //!   Writes continue once there is space again.
 //! - A node never serves a damaged store as if it were complete: it exits with an error that names
 //!   the store, or its responses are the same as before the damage.
+//! - Connections never take the open files that the store needs.
 //! - SIGTERM ends a node with exit code 0 at any moment of its start, and afterwards. A running
 //!   node closes its store first.
 
@@ -14,7 +15,9 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use acquaint_testing::{ImportOptions, Server, ServerOptions, WRITE_KEY_SERVER, import};
+use acquaint_testing::{
+    ImportOptions, Server, ServerOptions, WRITE_KEY_SERVER, binary, import, write_script,
+};
 use serde_json::{Value, json};
 
 const MESSAGES: usize = 600;
@@ -212,4 +215,41 @@ async fn a_node_closes_its_store_before_it_exits() {
         assert!(server.has_closed_its_store(), "round {round}: {}", server.log());
     }
     assert!(server.log().contains("requests are still in progress"), "{}", server.log());
+}
+
+/// A server whose process begins after these commands of the shell.
+fn limited(commands: &str) -> Server {
+    let mut server = Server::prepare(&ServerOptions::default());
+    let script = server.dir().join("limited");
+    write_script(&script, &format!("#!/bin/sh\n{commands}\nexec {:?} \"$@\"\n", binary()));
+    server.set_program(script);
+    server
+}
+
+#[tokio::test]
+async fn a_node_keeps_within_its_limit_of_open_files() {
+    let mut refused = limited("ulimit -n 100");
+    refused.spawn();
+    assert_eq!(refused.wait_for_exit().await.code(), Some(6));
+    assert!(refused.log().contains("100 open files is below 256"), "{}", refused.log());
+
+    // Less than the usual 1,024, which this test may have itself.
+    let mut server = limited("ulimit -Sn 100; ulimit -Hn 512");
+    server.restart().await;
+    assert!(server.log().contains("the limit of 512 open files allows"), "{}", server.log());
+    let connect = |start: &&str| {
+        let mut stream = TcpStream::connect(server.address()).unwrap();
+        // The node may have closed it already.
+        let _ = stream.write_all(start.as_bytes());
+        stream
+    };
+    let starts = ["", "GET /v1/", "GET /health/"];
+    let _idle: Vec<_> = starts.iter().cycle().take(700).map(connect).collect();
+    server.wait_until_ok("/health/live").await.unwrap();
+    let request =
+        server.http().post(server.url("/v1/batch")).json(&json!({"batch": messages()[..100]}));
+    assert_eq!(request.basic_auth(WRITE_KEY_SERVER, Some("")).send().await.unwrap().status(), 200);
+    // The index needs new files.
+    assert_eq!(server.get("/v1/search?q=a&consistency=strong").await.0, 200);
+    assert!(!server.log().contains("Too many open files"), "{}", server.log());
 }

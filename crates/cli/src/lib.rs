@@ -21,6 +21,7 @@ pub use exit::Exit;
 
 /// Runs one command to its end.
 pub async fn run(arguments: Arguments) -> Exit {
+    acquaint_node::OpenFiles::raise();
     match arguments.command.run().await {
         Ok(exit) => exit,
         Err(error) => {

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use acquaint_http::{Options, Server};
 use acquaint_node::config::{LogFormat, Override, listen_address};
-use acquaint_node::{Config, Node, UnjoinedNode};
+use acquaint_node::{Config, Node, OpenFiles, UnjoinedNode};
 use acquaint_telemetry::{log, spans};
 use clap::Args;
 use tokio::net::{TcpListener, TcpSocket};
@@ -68,6 +68,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     for warning in config.warnings() {
         tracing::warn!("{warning}");
     }
+    check_open_files(&config)?;
     let listener = bind(config.listen)?;
     let tls = config.server_tls().map_err(acquaint_node::Error::from)?;
     let scheme = if tls.is_some() { "https" } else { "http" };
@@ -97,6 +98,23 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     }
     terminal::print(&format!("serving {url} (documentation and test page: {url}/docs)\n"))?;
     until_it_ends(&node, running).await
+}
+
+/// Reports a limit of open files that restricts the node.
+fn check_open_files(config: &Config) -> Result<(), StartError> {
+    const ADVICE: &str = "raise the hard limit (`ulimit -Hn`, `LimitNOFILE`)";
+    let (OpenFiles(limit), min) = (OpenFiles::of_process(), OpenFiles::MIN);
+    if limit < min {
+        let message = format!("the limit of {limit} open files is below {min}: {ADVICE}");
+        return Err(StartError(message));
+    }
+    let connections = Options::of(config).connections_max;
+    if connections < Options::default().connections_max {
+        tracing::warn!(
+            "the limit of {limit} open files allows {connections} connections: {ADVICE}"
+        );
+    }
+    Ok(())
 }
 
 /// Reads the configuration again at each signal.

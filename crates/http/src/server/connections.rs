@@ -32,12 +32,13 @@ use hyper_util::server::conn::auto::Builder;
 use hyper_util::server::graceful::GracefulShutdown;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::{self, Handle, Runtime};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::task::JoinHandle;
 
 use super::Options;
 use super::clients::{Client, Clients, Place, lock};
 use super::idle_timer::IdleTimer;
+use super::places::Places;
 use super::router_switch::RouterSwitch;
 use super::tls::encrypt;
 
@@ -45,10 +46,6 @@ use super::tls::encrypt;
 const ACCEPT_PAUSE: Duration = Duration::from_secs(1);
 /// The start of a health check.
 const HEALTH_CHECK: &[u8] = b"GET /health/";
-/// Connections with health checks.
-const HEALTH_CONNECTIONS_MAX: usize = 64;
-/// Connections without a first byte, as a share of all.
-const SILENT_SHARE: usize = 4;
 /// Concurrent requests on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 64;
 /// The length of the timer in [`tick`], which is below the time limits of a request.
@@ -68,6 +65,8 @@ struct Shared {
     silent: Arc<Clients>,
     health: Arc<Clients>,
     open: Arc<Clients>,
+    /// A connection that loses its place keeps its socket until its task has run.
+    sockets: Arc<Semaphore>,
     head_time_max: Duration,
     idle_time_max: Duration,
     tls: Option<ServerTls>,
@@ -132,12 +131,14 @@ impl Connections {
             .max_concurrent_streams(STREAMS_MAX)
             .keep_alive_interval(options.idle_time_max)
             .keep_alive_timeout(options.head_time_max);
+        let places = Places { open: options.connections_max };
         let shared = Shared {
             router,
             builder,
-            silent: Clients::new(options.connections_max.div_ceil(SILENT_SHARE)),
-            health: Clients::new(HEALTH_CONNECTIONS_MAX),
-            open: Clients::new(options.connections_max),
+            silent: Clients::new(places.silent()),
+            health: Clients::new(places.health()),
+            open: Clients::new(places.open),
+            sockets: Arc::new(Semaphore::new(places.sockets())),
             head_time_max: options.head_time_max,
             idle_time_max: options.idle_time_max,
             tls: options.tls.clone(),
@@ -173,14 +174,14 @@ impl Connections {
 
 impl Shared {
     async fn accept(self: Arc<Self>, listener: &TcpListener) {
-        loop {
+        while let Ok(socket) = Arc::clone(&self.sockets).acquire_owned().await {
             match listener.accept().await {
                 Ok((stream, _)) => {
                     let client = Arc::new(Client::new());
                     let place = self.silent.admit(&client).await;
                     let shared = Arc::clone(&self);
                     tokio::spawn(async move {
-                        shared.direct(stream, &client).await;
+                        shared.direct(stream, socket, &client).await;
                         drop(place);
                     });
                 }
@@ -216,13 +217,18 @@ impl Shared {
     }
 
     /// Serves a connection on the threads for its first request.
-    async fn direct(self: Arc<Self>, stream: TcpStream, silent: &Client) {
+    async fn direct(
+        self: Arc<Self>,
+        stream: TcpStream,
+        socket: OwnedSemaphorePermit,
+        silent: &Client,
+    ) {
         let admitted = self.admit(&stream, silent).await;
         let Some(Admitted { place, client, is_health_check }) = admitted else { return };
         if is_health_check {
             tokio::spawn(async move {
                 self.serve(stream, client, true).await;
-                drop(place);
+                drop((place, socket));
             });
             return;
         }
@@ -233,7 +239,7 @@ impl Shared {
                 Ok(stream) => self.serve(stream, client, false).await,
                 Err(error) => tracing::error!(%error, "cannot serve a connection"),
             }
-            drop(place);
+            drop((place, socket));
         });
     }
 

@@ -11,6 +11,7 @@ pub(crate) mod clients;
 mod connections;
 mod idle_timer;
 mod options;
+mod places;
 mod router_switch;
 mod tls;
 
@@ -115,7 +116,8 @@ impl Server {
 
     /// Answers health checks on another address, without TLS, until the result is dropped.
     pub fn answer_health(&self, listener: TcpListener) -> Result<HealthChecks, Error> {
-        let options = Options { tls: None, ..self.options.clone() };
+        let places = places::Places { open: self.options.connections_max }.of_health_address();
+        let options = Options { tls: None, connections_max: places.open, ..self.options.clone() };
         let connections = Connections::for_health_checks(self.router.health_only(), &options)?;
         let accepting = AbortOnDrop(connections.accept(listener)?);
         Ok(HealthChecks { _accepting: accepting, _connections: connections })

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use acquaint_node::Config;
+use acquaint_node::{Config, OpenFiles};
 use acquaint_tls::ServerTls;
 
+use super::places::Places;
 use crate::access::BootstrapAuth;
 
 /// The limits of the server. Those of the API are in `acquaint_api::limits`.
@@ -41,16 +42,23 @@ pub struct Options {
 }
 
 impl Options {
-    /// Reads the options of a configuration. The caller opens the certificate.
+    /// Reads the options of a configuration, within the limit of open files. The caller opens the
+    /// certificate.
     pub fn of(config: &Config) -> Self {
+        let default = Self::default();
+        let files = OpenFiles::of_process().for_clients();
+        let connections_max = Places { open: default.connections_max }.within(files).open;
         Self {
+            connections_max,
+            // A connection that waits is not closed to make room.
+            waits_in_flight_max: default.waits_in_flight_max.min(connections_max / 2),
             requests_in_flight_max: config.http.requests_in_flight_max,
             body_bytes_in_flight_max: usize::try_from(config.ingest.in_flight_bytes_max)
                 .unwrap_or(usize::MAX),
             shutdown_time_max: Duration::from_millis(config.http.shutdown_ms_max),
             cors_origins: config.http.cors_origins.clone(),
             bootstrap_auth: BootstrapAuth::of(config),
-            ..Self::default()
+            ..default
         }
     }
 }

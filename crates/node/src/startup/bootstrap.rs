@@ -24,7 +24,7 @@ use crate::admin::admission::AdmittedNode;
 use crate::config::ClusterConfig;
 use crate::machine::members::{FIRST_NODE, members};
 use crate::version::PROGRAM;
-use crate::{Config, Error};
+use crate::{Config, Error, OpenFiles};
 
 /// A node that is configured for a cluster, with a data directory that belongs to none yet.
 pub struct UnjoinedNode {
@@ -153,6 +153,7 @@ pub(super) fn open_store(config: &Config) -> Result<Store, Error> {
     let store = Store::open(&StoreOptions {
         cache_bytes: usize::try_from(config.cache_bytes).unwrap_or(usize::MAX),
         free_bytes_min: config.disk_free_bytes_min,
+        open_files_max: OpenFiles::of_process().for_store(),
         ..StoreOptions::new(&config.data_dir)
     });
     Ok(store?)

@@ -21,6 +21,9 @@ use crate::{
     },
 };
 
+/// The files that a checkpoint keeps open: the minimum of RocksDB. It is read in the order of keys.
+const OPEN_FILES_MAX: i32 = 20;
+
 /// The file size at which an export starts a new file.
 const FILE_BYTES: u64 = 64 << 20;
 
@@ -143,7 +146,9 @@ impl Store {
         let open = OpenDatabase::count();
         let cache = self.cache().clone();
         let mut options = Options::default();
-        options.set_max_open_files(engine::OPEN_FILES_MAX);
+        options.set_max_open_files(OPEN_FILES_MAX);
+        // Each shard would keep a file open.
+        options.set_table_cache_num_shard_bits(0);
         let db = DB::open_cf_descriptors_read_only(&options, &dir, engine::families(&cache), false)
             .map_err(Error::engine("open a checkpoint"))?;
         Ok(Checkpoint { db, dir, cache, sync: self.is_synced(), _open: open })

@@ -42,8 +42,6 @@ const BLOCK_BYTES: usize = 8 << 10;
 const WRITE_BUFFERS_BYTES: usize = 256 << 20;
 /// The maximum size of the write-ahead log, which recovery has to read.
 const WAL_BYTES_MAX: u64 = 512 << 20;
-/// The maximum number of open files.
-pub(crate) const OPEN_FILES_MAX: i32 = 2048;
 /// The maximum number of RocksDB's own message files.
 const INFO_LOGS_MAX: usize = 4;
 /// The number of threads for flushes and compactions.
@@ -59,7 +57,6 @@ pub(crate) fn database_options() -> Options {
     // prefix that lacks synced writes.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     options.set_max_background_jobs(BACKGROUND_JOBS_MAX);
-    options.set_max_open_files(OPEN_FILES_MAX);
     options.set_db_write_buffer_size(WRITE_BUFFERS_BYTES);
     options.set_max_total_wal_size(WAL_BYTES_MAX);
     options.set_bytes_per_sync(1 << 20);

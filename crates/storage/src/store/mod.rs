@@ -123,6 +123,7 @@ impl Store {
         // A hit takes no lock. With 0, the cache adapts its table to the size of the blocks.
         let cache = Cache::new_hyper_clock_cache(options.cache_bytes - rows_bytes, 0);
         let mut database = engine::database_options();
+        database.set_max_open_files(i32::try_from(options.open_files_max).unwrap_or(i32::MAX));
         database.enable_statistics();
         database.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
         let db = open_db(options, &database, &cache)?;
