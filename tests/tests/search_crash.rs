@@ -86,6 +86,39 @@ async fn an_index_survives_kills() {
     assert_equals_new_index(&mut server, seed).await;
 }
 
+/// Changes every file of the index that has this extension.
+fn damage(server: &Server, extension: &str, how: fn(&mut Vec<u8>)) {
+    let list = |folder| std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let files = list(server.data_dir().join("search")).flat_map(list);
+    for file in files.filter(|file| file.extension().is_some_and(|own| own == extension)) {
+        let mut bytes = std::fs::read(&file).unwrap();
+        how(&mut bytes);
+        std::fs::write(file, bytes).unwrap();
+    }
+}
+
+#[tokio::test]
+async fn a_damaged_index_is_built_again() {
+    let mut server = Server::start(&ServerOptions::default()).await;
+    send_batch(&server, &mut 0, &mut ChaCha8Rng::seed_from_u64(1)).await;
+    let expected = all(&server).await;
+    let zero: fn(&mut Vec<u8>) = |bytes| {
+        let edge = bytes.len() / 7;
+        bytes[edge..6 * edge].fill(0);
+    };
+    for (extension, how) in [("idx", zero), ("store", zero), ("term", Vec::clear)] {
+        server.stop().await;
+        damage(&server, extension, how);
+        server.restart().await;
+        assert_eq!(all(&server).await, expected, "{extension} at the start");
+        damage(&server, extension, how);
+        // Searches within 5 ms share a look at the files.
+        tokio::time::sleep(Duration::from_millis(20)).await;
+        assert_eq!(all(&server).await, expected, "{extension} while running");
+    }
+    assert_eq!(server.log().matches("the new search index serves").count(), 7);
+}
+
 #[cfg(target_os = "linux")]
 mod power_cuts {
     use acquaint_power_loss::DiskOptions;

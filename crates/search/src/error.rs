@@ -26,6 +26,18 @@ pub enum Error {
     #[error("the search index is being built")]
     Building,
 
+    /// The index is damaged, and its writer has to build another one.
+    #[error("the search index is damaged, and is being built again")]
+    Damaged,
+
+    /// A file of the index differs from what was written.
+    #[error("the content of {0} differs from what was written")]
+    Checksum(std::path::PathBuf),
+
+    /// A read or a write of the index has panicked. The log has the message.
+    #[error("the search index has aborted an operation")]
+    Panicked,
+
     /// The index failed.
     #[error("the search index failed")]
     Index(#[from] tantivy::TantivyError),
@@ -45,6 +57,16 @@ pub enum Error {
 }
 
 impl Error {
+    /// Does work on an index. Tantivy panics at some kinds of damage.
+    pub(crate) fn catch<T>(work: impl FnOnce() -> Result<T, Self>) -> Result<T, Self> {
+        std::panic::catch_unwind(std::panic::AssertUnwindSafe(work)).unwrap_or(Err(Self::Panicked))
+    }
+
+    /// Whether the request has caused the error.
+    pub(crate) fn is_of_request(&self) -> bool {
+        matches!(self, Self::Query(_) | Self::Invalid(_) | Self::Page(_) | Self::OtherPage)
+    }
+
     /// Converts an error of the file system in this directory.
     pub(crate) fn directory(path: &std::path::Path) -> impl Fn(std::io::Error) -> Self {
         |source| Self::Directory { path: path.to_owned(), source }

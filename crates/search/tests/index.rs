@@ -176,6 +176,99 @@ fn a_damaged_index_is_built_again() {
     assert_eq!(names(&index, "anna"), ["Anna"]);
 }
 
+/// Builds an index that has every kind of file.
+fn build_with_every_file(index: &SearchIndex) {
+    index.begin_build(Vec::new()).unwrap();
+    index.finish_build(update((0..9).map(|one| document(one, "Anna")).collect(), b"")).unwrap();
+    let later = ProfileDocument { last_seen: Some(Timestamp(1 << 33)), ..document(3, "Anna") };
+    let removed = vec![(WORKSPACE, id(1))];
+    index.update(Update { removed, ..update(vec![later], b"cursor") }).unwrap();
+}
+
+fn file_with(directory: &Path, end: &str) -> std::path::PathBuf {
+    let mut files =
+        std::fs::read_dir(directory.join("1")).unwrap().map(|file| file.unwrap().path());
+    files.find(|path| path.to_str().unwrap().ends_with(end)).unwrap()
+}
+
+fn damage(path: &Path, how: fn(&mut Vec<u8>)) {
+    // Longer than a tick of the clock of the file system, and than a look at the files holds.
+    std::thread::sleep(std::time::Duration::from_millis(15));
+    let mut bytes = std::fs::read(path).unwrap();
+    how(&mut bytes);
+    std::fs::write(path, bytes).unwrap();
+}
+
+fn count(index: &SearchIndex) -> Result<u64, Error> {
+    let request = SearchRequest { query: "anna".to_owned(), ..SearchRequest::default() };
+    let (all, names) = (Visibility::everything(), NameRules::standard());
+    Ok(index.search(WORKSPACE, all, names, &request, Timestamp(0))?.total)
+}
+
+const SEGMENT_FILES: [&str; 7] = [".idx", ".pos", ".term", ".store", ".fast", ".fieldnorm", ".del"];
+const DAMAGES: [fn(&mut Vec<u8>); 3] =
+    [|bytes| bytes[0] ^= 1, |bytes| bytes.truncate(5), Vec::clear];
+
+#[test]
+fn damage_of_any_file_is_found_at_the_start() {
+    let check = |end: &str, damage: &dyn Fn(&Path)| {
+        let directory = tempfile::tempdir().unwrap();
+        build_with_every_file(&open(directory.path()));
+        damage(&file_with(directory.path(), end));
+        assert_eq!(open(directory.path()).cursor(), None, "{end}");
+    };
+    for end in SEGMENT_FILES.into_iter().chain(["meta.json", ".ndjson"]) {
+        DAMAGES.iter().for_each(|how| check(end, &|path| damage(path, *how)));
+        check(end, &|path| std::fs::remove_file(path).unwrap());
+    }
+    check(".managed.json", &|path| damage(path, Vec::clear));
+    // The JSON stays valid. The first is the cursor in base64.
+    for (old, new) in [("Y3Vyc29y", "Y3Vyc29z"), (r#""max_doc": 9"#, r#""max_doc": 8"#)] {
+        check("meta.json", &|path| {
+            std::fs::write(path, std::fs::read_to_string(path).unwrap().replace(old, new)).unwrap();
+        });
+    }
+}
+
+#[test]
+fn damage_of_an_open_index_is_found_before_a_read() {
+    for (end, how) in SEGMENT_FILES.into_iter().flat_map(|end| DAMAGES.map(|how| (end, how))) {
+        let directory = tempfile::tempdir().unwrap();
+        let index = open(directory.path());
+        build_with_every_file(&index);
+        damage(&file_with(directory.path(), end), |_| ());
+        assert_eq!(count(&index).unwrap(), 8, "a new time alone is no damage");
+        damage(&file_with(directory.path(), end), how);
+        assert!(matches!(count(&index), Err(Error::Damaged)), "{end}");
+        assert!(index.discard_damaged() && index.is_outdated());
+        build_with_every_file(&index);
+        assert_eq!(count(&index).unwrap(), 8);
+    }
+}
+
+#[test]
+fn damage_that_keeps_size_and_time_is_found_after_a_failure() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    build_with_every_file(&index);
+    let path = file_with(directory.path(), ".store");
+    let written = path.metadata().unwrap().modified().unwrap();
+    damage(&path, |bytes| bytes.fill(0));
+    std::fs::File::open(path).unwrap().set_modified(written).unwrap();
+    assert!(matches!(count(&index), Err(Error::Damaged)));
+}
+
+#[test]
+fn a_damaged_build_is_discarded() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = open(directory.path());
+    index.begin_build(Vec::new()).unwrap();
+    index.update_build(update(vec![document(1, "Anna")], b"")).unwrap();
+    std::fs::remove_file(file_with(directory.path(), ".term")).unwrap();
+    assert!(matches!(index.finish_build(Update::default()), Err(Error::Damaged)));
+    assert!(index.discard_damaged() && index.build_cursor().is_none());
+}
+
 #[test]
 fn a_build_exists_only_with_its_first_cursor() {
     let directory = tempfile::tempdir().unwrap();

@@ -10,6 +10,7 @@
 //! - During a build, both indexes receive the changes. The old one serves, although changes from
 //!   before the build can be missing in it.
 //! - A step can be repeated. After a crash it begins with the progress of the last commit.
+//! - A damaged index is deleted and built again.
 //! - An index whose updates keep failing is built again, if the disk accepts a new one.
 //! - A profile is read from a view that is newer than its change, so the index never goes back.
 
@@ -88,6 +89,11 @@ impl Indexing {
 
     /// Reads a part of the feed and a part of a workspace, and commits them. It blocks.
     pub(crate) fn step(&mut self, node: &Node) -> Result<Step, Error> {
+        if node.search_index().discard_damaged()
+            && let Some(progress) = &mut self.progress
+        {
+            progress.has_gap = true;
+        }
         let before = self.progress.clone();
         let done = self.try_step(node);
         if done.is_err() {

@@ -50,8 +50,11 @@ impl Node {
             let position = node.indexed_position();
             let (_, serving) = node.serving(&searched)?;
             let names = &serving.rules.rules.names;
-            let searcher = node.search_index().searcher(searched.id, visibility, names)?;
-            let found = searcher.search(&request, now())?;
+            let found = node.search_index().search(searched.id, visibility, names, &request, now());
+            if matches!(found, Err(acquaint_search::Error::Damaged)) {
+                node.wake_followers();
+            }
+            let found = found?;
             if let Some(trail) = trail {
                 let ids = found.customers.iter().map(|customer| customer.id.clone());
                 ids.for_each(|id| trail.note_key(&searched, &ProfileKey::Profile(id)));
@@ -113,7 +116,7 @@ impl From<acquaint_search::Error> for Error {
             Search::Page(_) | Search::OtherPage => {
                 Self::refused(ErrorCode::InvalidToken, error.to_string())
             }
-            Search::Building => Self::Unavailable { message: error.to_string() },
+            Search::Building | Search::Damaged => Self::Unavailable { message: error.to_string() },
             error => Self::Search(error),
         }
     }

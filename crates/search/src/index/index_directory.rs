@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use arc_swap::ArcSwap;
 use data_encoding::BASE64;
@@ -12,6 +14,7 @@ use tantivy::{Executor, Index, IndexReader, IndexWriter, ReloadPolicy};
 
 use super::amendments::Amendments;
 use super::changes::Changes;
+use super::checked_files::CheckedFiles;
 use super::journal::Journal;
 use super::schema::{READABLE_VERSION_MIN, Schema, VERSION};
 use super::{IndexSize, Options, Snapshot, Update};
@@ -33,6 +36,8 @@ const LEVEL_SIZE_LOG2: f64 = 2.0;
 /// The bytes of `memory_bytes_max` for each amendment. One takes 72 bytes, in up to three states of
 /// the index at a time.
 const BYTES_PER_AMENDMENT: usize = 512;
+/// The shortest time between two verifications of all files. A full disk fails every update.
+const VERIFY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The state that a commit holds beside its documents.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -42,6 +47,8 @@ struct Mark {
     complete: bool,
     /// The cursor of the writer, in base64.
     cursor: String,
+    /// The CRC-32 of the cursor, since `meta.json` has none. Earlier programs did not write it.
+    cursor_checksum: Option<u32>,
     /// The amendments of this commit.
     journal: Journal,
 }
@@ -62,6 +69,10 @@ pub(super) struct IndexDirectory {
     options: IndexWriterOptions,
     amendments_max: usize,
     last: ArcSwap<Commit>,
+    files: CheckedFiles,
+    /// The last verification after a failure.
+    verified: Mutex<Option<Instant>>,
+    is_damaged: AtomicBool,
 }
 
 /// The writer of an index.
@@ -90,6 +101,15 @@ impl Commit {
             amendments: Amendments::default(),
             cursor: BASE64.decode(mark.cursor.as_bytes()).unwrap_or_default(),
         };
+        let mut is_intact =
+            mark.cursor_checksum.is_none_or(|sum| sum == crc32fast::hash(&snapshot.cursor));
+        for segment in snapshot.searcher.segment_readers() {
+            is_intact &=
+                segment.fast_fields().u64(schema.tie_column())?.num_docs() == segment.max_doc();
+        }
+        if !is_intact {
+            return Err(Error::Checksum(path.join("meta.json")));
+        }
         let amendments = Amendments::default().place(mark.journal.read(path)?, &snapshot)?;
         Ok(Self { mark, snapshot: Snapshot { amendments, ..snapshot } })
     }
@@ -136,6 +156,7 @@ impl IndexDirectory {
     ) -> Result<Self, Error> {
         schema.register(&index);
         index.set_executor(searching.clone());
+        let files = CheckedFiles::of(path, &index)?;
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
         Ok(Self {
             last: ArcSwap::from_pointee(Commit::read(path, schema, &reader, mark)?),
@@ -145,6 +166,9 @@ impl IndexDirectory {
             writer: Mutex::default(),
             options: writer_options(options),
             amendments_max: options.memory_bytes_max / BYTES_PER_AMENDMENT,
+            files,
+            verified: Mutex::default(),
+            is_damaged: AtomicBool::new(false),
         })
     }
 
@@ -180,8 +204,56 @@ impl IndexDirectory {
         }
     }
 
+    /// Whether a read or a write has found damage.
+    pub(super) fn is_damaged(&self) -> bool {
+        self.is_damaged.load(Ordering::Relaxed)
+    }
+
+    /// Reads or writes the index, unless it is damaged. A failure alone does not prove damage, so
+    /// that no query can cause a build.
+    pub(super) fn guarded<T>(&self, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
+        self.require(|| self.files.verify_changed())?;
+        let done = Error::catch(work);
+        if done.as_ref().is_err_and(|error| !error.is_of_request()) {
+            self.require(|| self.verify_all())?;
+        }
+        done
+    }
+
+    /// Marks the index as damaged if a check fails.
+    fn require(&self, check: impl FnOnce() -> Result<(), Error>) -> Result<(), Error> {
+        if self.is_damaged() {
+            return Err(Error::Damaged);
+        }
+        Error::catch(check).map_err(|error| {
+            log_damage(&self.path, &error);
+            self.is_damaged.store(true, Ordering::Relaxed);
+            Error::Damaged
+        })
+    }
+
+    fn verify_all(&self) -> Result<(), Error> {
+        let mut verified = self.verified.lock();
+        if verified.is_some_and(|verified| verified.elapsed() < VERIFY_INTERVAL) {
+            return Ok(());
+        }
+        CheckedFiles::of(&self.path, &self.index)?;
+        // An update in progress can replace the journal.
+        if let Some(_no_update) = self.writer.try_lock()
+            && let Some(mark) = Mark::read(&self.index)?
+        {
+            mark.journal.read(&self.path)?;
+        }
+        *verified = Some(Instant::now());
+        Ok(())
+    }
+
     /// Applies an update in one commit. After an error, the index has all of it or nothing.
     pub(super) fn update(&self, update: Update, complete: bool) -> Result<(), Error> {
+        self.guarded(|| self.write(update, complete))
+    }
+
+    fn write(&self, update: Update, complete: bool) -> Result<(), Error> {
         let mut writer = self.writer.lock();
         let mut own = match std::mem::replace(&mut *writer, Writer::Failed) {
             Writer::Open(own) => own,
@@ -240,6 +312,7 @@ impl IndexDirectory {
             version: last.mark.version,
             complete,
             cursor: BASE64.encode(&cursor),
+            cursor_checksum: Some(crc32fast::hash(&cursor)),
             journal: last.mark.journal.write(&self.path, &records, &amendments)?,
         };
         let mut commit = writer.prepare_commit()?;
@@ -247,6 +320,7 @@ impl IndexDirectory {
         commit.commit()?;
         last.mark.journal.delete_if_replaced(&self.path, &mark.journal)?;
 
+        self.files.follow(&self.index)?;
         self.reader.reload()?;
         let searcher = self.reader.searcher();
         let mut snapshot = Snapshot { searcher, schema: schema.clone(), amendments, cursor };
@@ -261,9 +335,16 @@ impl IndexDirectory {
     }
 }
 
+pub(super) fn log_damage(path: &Path, error: &Error) {
+    let cause = std::error::Error::source(error).map(tracing::field::display);
+    tracing::warn!(path = %path.display(), %error, cause, "the search index is damaged");
+}
+
 /// Deletes a directory. If this fails, the next start tries again.
 pub(super) fn delete(path: &Path) {
-    if let Err(error) = std::fs::remove_dir_all(path) {
+    if let Err(error) = std::fs::remove_dir_all(path)
+        && error.kind() != std::io::ErrorKind::NotFound
+    {
         tracing::warn!(path = %path.display(), %error, "cannot delete an old search index");
     }
 }

@@ -10,11 +10,11 @@
 //! - A document whose measures alone have changed is not written again. It gets an amendment.
 //! - The last commit of a build marks the index as complete. This is the switch: a crash before it
 //!   leaves the old one, and a crash after it the new one.
-//! - A directory that cannot be opened is deleted. Its content is derived, so this only costs a
-//!   build.
+//! - A directory that is damaged is deleted. Its content is derived, so this only costs a build.
 
 mod amendments;
 mod changes;
+mod checked_files;
 mod index_directory;
 mod journal;
 mod locator;

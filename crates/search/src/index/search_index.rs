@@ -2,9 +2,11 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
+use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_identity::NameRules;
-use acquaint_profile::{ProfileId, WorkspaceId};
+use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
 use arc_swap::ArcSwapOption;
 use parking_lot::Mutex;
 use tantivy::Executor;
@@ -64,6 +66,8 @@ pub struct SearchIndex {
     schema: Schema,
     serving: ArcSwapOption<IndexDirectory>,
     building: Mutex<Option<Arc<IndexDirectory>>>,
+    /// The number of the last directory. None is used twice, since a merge can outlive its index.
+    last_number: AtomicU64,
 }
 
 impl SearchIndex {
@@ -73,13 +77,15 @@ impl SearchIndex {
         let schema = Schema::new();
         let searching = Executor::multi_thread(options.search_threads, "search ")?;
         let (mut serving, mut building) = (None, None);
+        let numbers = numbers(&options)?;
+        let last_number = AtomicU64::new(numbers.last().copied().unwrap_or(0));
         // Latest first: it replaces all others.
-        for number in numbers(&options)?.into_iter().rev() {
+        for number in numbers.into_iter().rev() {
             let path = options.directory.join(number.to_string());
             let opened = match serving {
-                None => IndexDirectory::open(&path, &schema, &options, &searching)
+                None => Error::catch(|| IndexDirectory::open(&path, &schema, &options, &searching))
                     .unwrap_or_else(|error| {
-                        tracing::warn!(path = %path.display(), %error, "the search index is damaged");
+                        index_directory::log_damage(&path, &error);
                         None
                     }),
                 Some(_) => None,
@@ -91,7 +97,7 @@ impl SearchIndex {
             }
         }
         let (serving, building) = (serving.into(), Mutex::new(building));
-        Ok(Self { options, searching, schema, serving, building })
+        Ok(Self { options, searching, schema, serving, building, last_number })
     }
 
     /// The cursor of the last update. None if no index serves, and one must be built.
@@ -117,7 +123,7 @@ impl SearchIndex {
         if let Some(unfinished) = building.take() {
             unfinished.delete();
         }
-        let number = numbers(&self.options)?.last().map_or(1, |last| last + 1);
+        let number = self.last_number.fetch_add(1, Ordering::Relaxed) + 1;
         let path = self.options.directory.join(number.to_string());
         let index = IndexDirectory::create(&path, &self.schema, &self.options, &self.searching);
         let first = Update { cursor, ..Update::default() };
@@ -153,6 +159,32 @@ impl SearchIndex {
             old.delete();
         }
         Ok(())
+    }
+
+    /// Deletes the indexes in which a search or an update has found damage, and returns whether
+    /// there were any. The writer calls it between its updates.
+    pub fn discard_damaged(&self) -> bool {
+        let building = self.building.lock().take_if(|building| building.is_damaged());
+        let serving = self.serving.load_full().filter(|serving| serving.is_damaged());
+        if serving.is_some() {
+            self.serving.store(None);
+        }
+        building.iter().chain(&serving).for_each(|damaged| damaged.delete());
+        building.is_some() || serving.is_some()
+    }
+
+    /// Searches once, as a [`searcher`](Self::searcher) does, and looks for damage.
+    pub fn search(
+        &self,
+        workspace: WorkspaceId,
+        visibility: Visibility,
+        names: &NameRules,
+        request: &SearchRequest,
+        now: Timestamp,
+    ) -> Result<SearchBody, Error> {
+        let serving = self.serving.load_full().ok_or(Error::Building)?;
+        let searcher = Searcher::new(serving.snapshot(), workspace, visibility, names);
+        serving.guarded(|| searcher.search(request, now))
     }
 
     /// The size of the index that serves.
