@@ -146,3 +146,18 @@ async fn other_machines_need_tls() {
     assert_eq!(server.wait_for_exit().await.code(), Some(5), "{}", server.log());
     assert!(server.log().contains("tls.insecure = true"), "{}", server.log());
 }
+
+#[tokio::test]
+async fn a_join_without_a_certificate_names_the_cause_and_leaves_no_node() {
+    let options = ServerOptions::default();
+    let mut member = Server::prepare_at(with_tls(Host::loopback_with_peers()), &options);
+    let mut new = Server::prepare_at(Host::loopback_with_peers(), &options);
+    new.spawn();
+    form_cluster(&mut [&mut member]).await.unwrap();
+    new.wait_until_ok("/health/startup").await.unwrap();
+    let join = ["cluster", "join", "--url", &new.url(""), "--member", &member.url("")];
+    let joined = output(member.command().args(join));
+    assert!(!joined.status.success());
+    assert!(text(&joined).contains("the cluster needs TLS"), "{}", text(&joined));
+    assert_eq!(member.get("/v1/cluster").await.1["nodes"].as_array().unwrap().len(), 1);
+}

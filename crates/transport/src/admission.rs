@@ -14,6 +14,7 @@ use std::time::Duration;
 
 use acquaint_tls::PeerTls;
 use futures::future::BoxFuture;
+use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
@@ -29,6 +30,9 @@ pub(crate) const CLAIM_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The time limit for the connection of a claim.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The first byte of the alert with which a TLS server answers anything else than TLS.
+const TLS_ALERT: u8 = 21;
 
 /// Decides about the claims of new nodes. A member implements it with its registry.
 pub trait Admission: Send + Sync + 'static {
@@ -69,6 +73,15 @@ pub enum ClaimError {
     /// The other end does not know the token.
     #[error("the node at this address does not belong to the cluster that issued the token")]
     OtherCluster,
+    /// The member has answered with TLS, and this node has no certificate.
+    #[error(
+        "the cluster needs TLS, and this node has no certificate for it: set \
+         tls.certificate_file, tls.key_file and tls.ca_file, and restart this node"
+    )]
+    NeedsTls,
+    /// This node has a certificate, and the member did not answer with TLS.
+    #[error("the member ended the TLS handshake: either all nodes use TLS (tls.ca_file), or none")]
+    NoTls,
     /// No answer came in time.
     #[error("no answer within {0:?}")]
     TimedOut(Duration),
@@ -100,11 +113,21 @@ impl AdmissionClaim {
     async fn exchange(&self, address: &str, tls: Option<&PeerTls>) -> Result<(), ClaimError> {
         let connected = timeout(CONNECT_TIMEOUT, self.connect(address, tls)).await;
         let connected = connected.map_err(|_| ClaimError::TimedOut(CONNECT_TIMEOUT))?;
-        let Connected { mut stream, channel, .. } = connected.map_err(HandshakeError::Io)?;
+        let Connected { mut stream, channel, .. } =
+            connected.map_err(|error| match error.kind() {
+                io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset if tls.is_some() => {
+                    ClaimError::NoTls
+                }
+                _ => HandshakeError::Io(error).into(),
+            })?;
         let proven = Proven { cluster: self.cluster, node: self.node, channel: &channel };
         let proof = proven.prove(&self.key, Role::NewNode);
         Claim { cluster: self.cluster, node: self.node, proof }.write(&mut stream).await?;
-        match read_verdict(&mut stream).await? {
+        let first = [stream.read_u8().await.map_err(HandshakeError::Io)?];
+        if tls.is_none() && first == [TLS_ALERT] {
+            return Err(ClaimError::NeedsTls);
+        }
+        match read_verdict(&mut first.as_slice().chain(stream)).await? {
             None => Err(ClaimError::Refused),
             Some(proof) if proven.is_proven(&self.key, Role::Member, &proof) => Ok(()),
             Some(_) => Err(ClaimError::OtherCluster),

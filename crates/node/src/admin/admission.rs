@@ -146,7 +146,9 @@ impl AdmittedNode {
         for (member, address) in &row.peers {
             match claim.present(address, tls.as_ref()).await {
                 Ok(()) => return Ok(Self(row)),
-                Err(error @ ClaimError::Refused) => return Err(Error::conflict(error.to_string())),
+                Err(error @ (ClaimError::Refused | ClaimError::NeedsTls)) => {
+                    return Err(Error::conflict(error.to_string()));
+                }
                 Err(error) => problems.push(format!("node {member} at {address}: {error}")),
             }
         }

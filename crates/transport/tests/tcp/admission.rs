@@ -92,3 +92,14 @@ async fn a_new_node_recognizes_the_cluster() {
     let claimed = claim().present(&address, None).await;
     assert!(matches!(claimed, Err(ClaimError::OtherCluster)), "{claimed:?}");
 }
+
+#[tokio::test]
+async fn tls_at_only_one_end_is_named() {
+    let cluster = Cluster::new("shop");
+    let ((encrypted, _), (plain, _)) = (member(Some(&cluster)).await, member(None).await);
+    let claimed = claim().present(&encrypted.local_addr().to_string(), None).await;
+    assert!(matches!(claimed, Err(ClaimError::NeedsTls)), "{claimed:?}");
+    let tls = cluster.node("five");
+    let claimed = claim().present(&plain.local_addr().to_string(), Some(&tls)).await;
+    assert!(matches!(claimed, Err(ClaimError::NoTls)), "{claimed:?}");
+}

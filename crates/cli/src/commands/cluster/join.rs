@@ -10,6 +10,7 @@
 //! ```
 //!
 //! - An interrupted command can be repeated; it continues at the step that was reached.
+//! - A node that refuses its admission is removed again.
 
 use std::fmt;
 use std::time::{Duration, Instant};
@@ -93,8 +94,23 @@ impl Joining {
         let admission = self.member.admit_node(&address).await?;
         let number = admission.node;
         eprintln!("admitted as node {number} of cluster {}", admission.cluster);
-        self.new.join_cluster(&admission).await?;
+        if let Err(error) = self.new.join_cluster(&admission).await {
+            if error.code() == Some(ErrorCode::ClusterConflict) {
+                self.withdraw(number).await;
+            }
+            return Err(error.into());
+        }
         Ok(number)
+    }
+
+    /// Takes an admission back, unless the node has joined after all.
+    async fn withdraw(&self, number: u64) {
+        if self.new.cluster().await.is_ok_and(|new| !new.formed) {
+            match self.member.remove_node(number).await {
+                Ok(()) => eprintln!("the admission of node {number} is withdrawn"),
+                Err(error) => eprintln!("cannot remove node {number} again: {error}"),
+            }
+        }
     }
 
     fn number_of_member(&self, new: &ClusterBody, cluster: &ClusterBody) -> anyhow::Result<u64> {
