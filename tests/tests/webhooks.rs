@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use acquaint_api::Position;
 use acquaint_testing::{
     Host, ProxyFault, RecordedRequest, RecordingProxy, Sdk, Server, ServerOptions, TOKEN,
-    WRITE_KEY_SERVER, form_cluster, skip,
+    WRITE_KEY_SERVER, form_cluster, run_command, skip,
 };
 use serde_json::{Value, json};
 
@@ -151,4 +151,107 @@ async fn a_new_leader_continues_the_delivery() {
     }
     expected.insert(until_delivered(&nodes[2], &receiver).await);
     assert_eq!(changed(&accepted(&receiver)), expected);
+}
+
+/// Waits for the request with this index.
+async fn request(receiver: &RecordingProxy, index: usize) -> RecordedRequest {
+    let begun = Instant::now();
+    loop {
+        if let Some(request) = receiver.recorded().into_iter().nth(index) {
+            return request;
+        }
+        assert!(begun.elapsed() < WITHIN, "request {index} did not arrive");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+}
+
+/// Kills each node in turn while the receiver refuses a message and further changes wait.
+async fn assert_same_message_after_kills(nodes: &mut [Server]) {
+    let receiver = RecordingProxy::start(None, &[ProxyFault::LoseResponse; 1_000]).await;
+    create(&nodes[0], &receiver).await;
+    change(&nodes[0], 10).await;
+    let first = request(&receiver, 0).await;
+    assert_eq!(first.headers["user-agent"], concat!("acquaint/", env!("CARGO_PKG_VERSION")));
+    for (number, node) in nodes.iter_mut().enumerate() {
+        change(node, number).await;
+        node.kill_nine();
+        node.restart().await;
+        request(&receiver, receiver.recorded().len()).await;
+    }
+    for repeated in receiver.recorded() {
+        assert_eq!(repeated.headers["webhook-id"], first.headers["webhook-id"]);
+        assert_eq!(repeated.body, first.body);
+    }
+}
+
+#[tokio::test]
+async fn a_restart_repeats_the_same_message() {
+    assert_same_message_after_kills(&mut [Server::start(&OPTIONS).await]).await;
+}
+
+#[tokio::test]
+async fn another_node_repeats_the_same_message() {
+    let mut nodes = [(); 3].map(|()| Server::prepare_at(Host::loopback_with_peers(), &OPTIONS));
+    form_cluster(&mut nodes.each_mut()).await.unwrap();
+    assert_same_message_after_kills(&mut nodes).await;
+}
+
+async fn listed(server: &Server) -> Value {
+    server.get("/v1/webhooks").await.1["webhooks"][0].take()
+}
+
+#[tokio::test]
+async fn the_status_410_disables_a_webhook_until_a_replay() {
+    let mut server = Server::start(&OPTIONS).await;
+    let receiver = RecordingProxy::start(None, &[ProxyFault::Gone]).await;
+    create(&server, &receiver).await;
+    let (first, begun) = (change(&server, 0).await, Instant::now());
+    while listed(&server).await["disabled"] != true {
+        assert!(begun.elapsed() < WITHIN, "it is not disabled");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    server.kill_nine();
+    server.restart().await;
+    let second = change(&server, 1).await;
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    assert_eq!(receiver.recorded().len(), 1);
+    let webhook = listed(&server).await;
+    run_command(&server, &["webhook", "replay", webhook["id"].as_str().unwrap()]).unwrap();
+    let last = until_delivered(&server, &receiver).await;
+    assert_eq!(changed(&accepted(&receiver)), [first, second, last].into());
+}
+
+#[tokio::test]
+async fn earlier_secrets_sign_during_their_overlap() {
+    let (server, receiver) =
+        (Server::start(&OPTIONS).await, RecordingProxy::start(None, &[]).await);
+    let mut secrets = vec![create(&server, &receiver).await];
+    let webhook = listed(&server).await;
+    let rotate = |overlap| {
+        let arguments =
+            ["webhook", "rotate", webhook["id"].as_str().unwrap(), "--overlap", overlap];
+        let output = server.command().args(arguments).output().unwrap();
+        output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
+    };
+    let assert_signed = async |number, secrets: &[String]| {
+        let id = change(&server, number).await;
+        let mut index = 0;
+        while !changed(&[request(&receiver, index).await]).contains(&id) {
+            index += 1;
+        }
+        let sent = [request(&receiver, index).await];
+        let signatures = sent[0].headers["webhook-signature"].to_str().unwrap();
+        assert_eq!(signatures.split(' ').count(), secrets.len());
+        // The first test of this file reports a missing library.
+        for secret in secrets.iter().filter(|_| Sdk::PythonNewest.has_webhooks()) {
+            Sdk::PythonNewest.verify_webhooks(secret, &sent).await;
+        }
+    };
+    secrets.extend((0..3).map(|_| rotate("1h").unwrap()));
+    assert_eq!(rotate("1h"), None, "a fifth secret");
+    assert_signed(0, &secrets).await;
+    assert_signed(1, &[rotate("0s").unwrap()]).await;
+    let last = rotate("1s").unwrap();
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    assert_signed(2, &[last]).await;
 }

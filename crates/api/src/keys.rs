@@ -127,7 +127,7 @@ pub struct NewKeyBody {
     pub secret: Option<String>,
 }
 
-/// The replacement of the secret of an access key.
+/// The replacement of the secret of an access key or a webhook.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RotateKeyBody {

@@ -48,6 +48,8 @@ pub const CHANGES_WAIT_SECONDS_MAX: u64 = 30;
 pub const WEBHOOKS_MAX: usize = 20;
 /// The maximum size of the address of a webhook.
 pub const WEBHOOK_URL_BYTES_MAX: usize = 2_048;
+/// The maximum number of secrets that sign a message of a webhook.
+pub const WEBHOOK_SECRETS_MAX: usize = 4;
 /// The maximum number of dead letters of a webhook.
 pub const WEBHOOK_DEAD_LETTERS_MAX: usize = 100;
 /// The maximum number of facts in a response.

@@ -113,6 +113,16 @@ pub trait Service: Send + Sync {
     /// Returns the messages that a webhook did not deliver in time.
     fn dead_letters(&self, id: &str) -> impl Reply<DeadLettersBody>;
 
+    /// Gives a webhook a new secret. The earlier ones sign too for a time.
+    fn rotate_webhook(
+        &self,
+        _id: &str,
+        _rotation: &RotateKeyBody,
+    ) -> impl Reply<WebhookSecretBody> {
+        let message = "this service cannot rotate the secret of a webhook";
+        std::future::ready(Err(ServiceError::refused(crate::ErrorCode::NotFound, message)))
+    }
+
     /// Sends the dead letters of a webhook again.
     fn replay_webhook(&self, id: &str) -> impl Reply<()>;
 

@@ -183,6 +183,15 @@ impl Client {
         self.read(self.authorized(Method::GET, &["v1", "webhooks", id, "dead-letters"])).await
     }
 
+    /// Gives a webhook a new secret. The earlier ones sign too for a time.
+    pub async fn rotate_webhook(
+        &self,
+        id: &str,
+        rotation: &RotateKeyBody,
+    ) -> Result<WebhookSecretBody, ClientError> {
+        self.read(self.authorized(Method::POST, &["v1", "webhooks", id]).json(rotation)).await
+    }
+
     /// Sends the dead letters of a webhook again.
     pub async fn replay_webhook(&self, id: &str) -> Result<(), ClientError> {
         self.command(self.authorized(Method::POST, &["v1", "webhooks", id, "replay"])).await

@@ -58,6 +58,7 @@ impl Client {
         }
         install_provider();
         let http = reqwest::Client::builder()
+            .user_agent(concat!("acquaint/", env!("CARGO_PKG_VERSION")))
             .connect_timeout(CONNECT_TIME_MAX)
             .read_timeout(READ_TIME_MAX);
         // A machine without any authority can still use plain HTTP.

@@ -78,6 +78,7 @@ service! {
     fn create_webhook(webhook: &NewWebhookBody) -> WebhookSecretBody;
     fn delete_webhook(id: &str) -> ();
     fn dead_letters(id: &str) -> DeadLettersBody;
+    fn rotate_webhook(id: &str, rotation: &RotateKeyBody) -> WebhookSecretBody;
     fn replay_webhook(id: &str) -> ();
     fn doctor() -> DoctorBody;
     fn rules() -> RulesBody;

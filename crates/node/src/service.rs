@@ -259,6 +259,14 @@ impl Service for NodeService {
         Ok(self.node.dead_letters(self.caller(Scope::Admin)?, id).await?)
     }
 
+    async fn rotate_webhook(
+        &self,
+        id: &str,
+        rotation: &RotateKeyBody,
+    ) -> Result<WebhookSecretBody, ServiceError> {
+        Ok(self.node.rotate_webhook(self.caller(Scope::Admin)?, id, rotation).await?)
+    }
+
     async fn replay_webhook(&self, id: &str) -> Result<(), ServiceError> {
         Ok(self.node.replay_webhook(self.caller(Scope::Admin)?, id).await?)
     }

@@ -80,7 +80,10 @@ async fn document<T: DeserializeOwned>(address: &str) -> Result<T, Error> {
 
 async fn download<T: DeserializeOwned>(url: Url) -> Result<T, Box<dyn std::error::Error>> {
     acquaint_tls::install_default_provider();
-    let client = Client::builder().timeout(REQUEST_TIME_MAX).redirect(Policy::none());
+    let client = Client::builder()
+        .user_agent(concat!("acquaint/", env!("CARGO_PKG_VERSION")))
+        .timeout(REQUEST_TIME_MAX)
+        .redirect(Policy::none());
     // A machine without any authority can still use plain HTTP.
     let client = if url.scheme() == "http" { client.tls_certs_only([]) } else { client };
     let mut response = client.build()?.get(url).send().await?.error_for_status()?;

@@ -14,12 +14,12 @@ use crate::command::{
 };
 use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
 use crate::row::{
-    AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow, EntryRow,
-    FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition, IdentityRow, InteractionRow, MemberRow,
-    MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow,
-    QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow,
-    StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow, WatermarkRow, WebhookRow,
-    WorkspaceNameRow, WorkspaceRow,
+    AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
+    DeliveryRow, EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition, IdentityRow,
+    InteractionRow, MemberRow, MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow,
+    ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow,
+    SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow, WatermarkRow,
+    WebhookRow, WorkspaceNameRow, WorkspaceRow,
 };
 use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
 
@@ -54,6 +54,7 @@ const TYPES: &[NamedType] = types![
     AuditedCustomerRow,
     ChangeRow,
     DeadLetterRow,
+    DeliveryRow,
     EntryRow,
     FeedChangeRow,
     FeedCursor,

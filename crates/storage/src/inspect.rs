@@ -16,11 +16,11 @@ use crate::{
     keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, hex, parse_log_key},
     row::{
         AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
-        EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, IdentityRow, InteractionRow, MemberRow,
-        MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow, ProfileChangeRow,
-        ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow,
-        SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow, WatermarkRow,
-        WebhookRow, WorkspaceNameRow, WorkspaceRow,
+        DeliveryRow, EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, IdentityRow,
+        InteractionRow, MemberRow, MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow,
+        ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow,
+        SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow,
+        WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
     },
     snapshot::InstallRow,
     store::{
@@ -157,6 +157,7 @@ fn describe_row(key: &Key, value: &[u8]) -> String {
         Key::AuditedCustomer { .. } => show::<AuditedCustomerRow>(value),
         Key::AuditExtent { .. } => show::<AuditExtentRow>(value),
         Key::Webhook { .. } => show::<WebhookRow>(value),
+        Key::Delivery { .. } => show::<DeliveryRow>(value),
         Key::DeadLetter { .. } => show::<DeadLetterRow>(value),
     }
 }

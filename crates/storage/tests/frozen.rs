@@ -84,6 +84,29 @@ fn keys_are_frozen() {
 }
 
 #[test]
+fn deliveries_of_webhooks_are_frozen() {
+    use acquaint_storage::command::{DeliveryChange, RegistryCommand};
+    use acquaint_storage::row::{DeliveryRow, PendingMessage, WebhookRow};
+
+    let key = Key::Delivery { workspace: WORKSPACE, webhook: 300 };
+    let bytes = &frozen("keys.delivery.txt", &[("delivery", key.encode())])["delivery"];
+    assert_eq!((&key.encode(), &Key::decode(bytes).unwrap()), (bytes, &key));
+    let WebhookRow { secret, sent, failure, .. } = samples::registry::webhook();
+    let message =
+        PendingMessage { id: "msg_1".to_owned(), body: "{}".to_owned(), end: sent.clone() };
+    let (pending, earlier_secrets) = (Some(message.clone()), vec![(secret.clone(), TIME)]);
+    check(&[("delivery", DeliveryRow { pending, earlier_secrets, is_disabled: true })]);
+    let command =
+        |change| RegistryCommand::ChangeDelivery { workspace: WORKSPACE, id: 300, change };
+    let commands = [
+        ("prepare", command(DeliveryChange::Prepare { after: sent, message })),
+        ("disable", command(DeliveryChange::Disable(failure.unwrap()))),
+        ("rotate", command(DeliveryChange::Rotate { secret, at: TIME, until: TIME })),
+    ];
+    check_file("RegistryCommand.v1.delivery.txt", &commands);
+}
+
+#[test]
 fn slots_groups_and_hashes_are_frozen() {
     let slot = |byte| Slot::of(&IdentifierId([byte; 16])).number();
     assert_eq!([slot(0), slot(1), slot(0xFF)], [3338, 2676, 1826]);

@@ -31,6 +31,8 @@ pub enum ProxyFault {
     GarbleBody,
     /// Forwards the request, and responds 503 to the SDK.
     LoseResponse,
+    /// Forwards the request, and responds 410.
+    Gone,
 }
 
 /// A request and its response.
@@ -151,6 +153,7 @@ async fn pass(
     let response = shared.forward(&method, &uri, &headers, sent).await;
     let seen = match fault {
         Some(ProxyFault::LoseResponse) => 503,
+        Some(ProxyFault::Gone) => 410,
         _ => response.status,
     };
     let path = uri.path_and_query().map_or_else(String::new, ToString::to_string);

@@ -20,4 +20,12 @@ pub struct Refused {
     pub reason: String,
     /// The pause that the receiver asks for.
     pub retry_after: Option<Duration>,
+    /// Whether the receiver asks for no further messages, with the status 410.
+    pub is_gone: bool,
+}
+
+impl Refused {
+    pub(crate) fn without_response(reason: String) -> Self {
+        Self { reason, retry_after: None, is_gone: false }
+    }
 }

@@ -30,7 +30,11 @@ impl Sender {
     pub fn new(allow_private: bool) -> Result<Self, Error> {
         acquaint_tls::install_default_provider();
         let build = |builder: ClientBuilder| {
-            let builder = builder.timeout(TIME_MAX).redirect(Policy::none()).no_proxy();
+            let builder = builder
+                .user_agent(concat!("acquaint/", env!("CARGO_PKG_VERSION")))
+                .timeout(TIME_MAX)
+                .redirect(Policy::none())
+                .no_proxy();
             match allow_private {
                 true => builder.build(),
                 false => builder.dns_resolver(Arc::new(PublicHosts)).build(),
@@ -53,7 +57,7 @@ impl Sender {
         address::check(&url, self.allow_private)
     }
 
-    /// Sends a message once.
+    /// Sends a message once, with a signature for each secret.
     ///
     /// # Errors
     ///
@@ -61,24 +65,24 @@ impl Sender {
     pub async fn send(
         &self,
         address: &str,
-        secret: &Secret,
+        secrets: &[Secret],
         message: &Message,
     ) -> Result<(), Refused> {
         // The configuration can have changed since the webhook was created.
-        self.check(address)
-            .map_err(|error| Refused { reason: error.to_string(), retry_after: None })?;
+        self.check(address).map_err(|error| Refused::without_response(error.to_string()))?;
         let time = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+        let sign = |secret: &Secret| secret.sign(&message.id, time, &message.body);
+        let signatures: Vec<String> = secrets.iter().map(sign).collect();
         let request = self
             .client
             .post(address)
             .header("content-type", "application/json")
             .header("webhook-id", &message.id)
             .header("webhook-timestamp", time)
-            .header("webhook-signature", secret.sign(&message.id, time, &message.body))
+            .header("webhook-signature", signatures.join(" "))
             .body(message.body.clone());
-        let response = request.send().await.map_err(|error| Refused {
-            reason: format!("no response: {}", cause(&error)),
-            retry_after: None,
+        let response = request.send().await.map_err(|error| {
+            Refused::without_response(format!("no response: {}", cause(&error)))
         })?;
         if response.status().is_success() {
             return Ok(());
@@ -88,6 +92,7 @@ impl Sender {
         Err(Refused {
             reason: format!("the response has the status {}", response.status().as_u16()),
             retry_after: retry_after.map(Duration::from_secs),
+            is_gone: response.status() == reqwest::StatusCode::GONE,
         })
     }
 }
@@ -134,7 +139,7 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_status_of_success_accepts_a_message() {
-        let (receiver, secret) = (receiver().await, Secret::new([7; Secret::BYTES]));
+        let (receiver, secret) = (receiver().await, [Secret::new([7; Secret::BYTES])]);
         let message = Message { id: "msg_1".to_owned(), body: "{}".to_owned() };
         let sender = Sender::new(true).unwrap();
         let send =
@@ -151,7 +156,7 @@ mod tests {
     /// A host name can point to another address after its check, so each connection is checked.
     #[tokio::test]
     async fn a_host_name_cannot_lead_into_a_private_network() {
-        let secret = Secret::new([7; Secret::BYTES]);
+        let secret = [Secret::new([7; Secret::BYTES])];
         let message = Message { id: "msg_1".to_owned(), body: "{}".to_owned() };
         let sender = Sender::new(false).unwrap();
         let refused = sender.send("https://localhost:1/", &secret, &message).await.unwrap_err();

@@ -29,6 +29,9 @@ pub struct WebhookBody {
     pub last_error: Option<String>,
     /// The number of messages that the address did not accept in time. They can be sent again.
     pub dead_letters: usize,
+    /// Whether the address has responded with 410. It receives nothing until a replay.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub disabled: bool,
 }
 
 /// A new webhook.

@@ -2,9 +2,13 @@
 //!
 //! A new secret is the only output on standard output, so that a script can store it.
 
-use acquaint_api::changes::{DeadLetterBody, NewWebhookBody, WebhookBody, WebhooksBody};
+use acquaint_api::changes::{
+    DeadLetterBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
+};
+use acquaint_api::keys::RotateKeyBody;
 use clap::{Args, Subcommand};
 
+use super::key::seconds;
 use crate::connect::Connection;
 use crate::exit::Exit;
 use crate::terminal::{self, minute, printable, table};
@@ -34,6 +38,14 @@ enum Command {
         #[command(flatten)]
         connection: Connection,
     },
+    /// Give a webhook a new secret
+    Rotate {
+        #[command(flatten)]
+        webhook: Webhook,
+        /// Time for which the earlier secret signs too, such as 24h; 0s ends it at once
+        #[arg(long, value_name = "TIME", default_value = "24h", value_parser = seconds)]
+        overlap: u32,
+    },
     /// Delete a webhook
     Delete(Webhook),
     /// List the messages that a webhook did not deliver in time
@@ -44,7 +56,7 @@ enum Command {
         #[arg(long)]
         json: bool,
     },
-    /// Send the dead letters of a webhook again
+    /// Send the dead letters of a webhook again, and enable a disabled one
     Replay(Webhook),
 }
 
@@ -60,10 +72,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
         Command::Create { address, connection } => {
             let webhook = NewWebhookBody { url: address };
-            let created = connection.client()?.create_webhook(&webhook).await?;
-            let id = printable(&created.webhook.id);
-            eprintln!("created {id}; store its secret now, since it is not shown again:");
-            terminal::print(&format!("{}\n", created.secret))?;
+            print_secret(&connection.client()?.create_webhook(&webhook).await?, "created")?;
+        }
+        Command::Rotate { webhook: Webhook { id, connection }, overlap } => {
+            let rotation = RotateKeyBody { overlap_seconds: overlap };
+            print_secret(&connection.client()?.rotate_webhook(&id, &rotation).await?, "rotated")?;
         }
         Command::List { json, connection } => {
             let webhooks = connection.client()?.webhooks().await?;
@@ -95,6 +108,13 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
+fn print_secret(body: &WebhookSecretBody, what: &str) -> anyhow::Result<()> {
+    let id = printable(&body.webhook.id);
+    eprintln!("{what} {id}; store its secret now, since it is not shown again:");
+    terminal::print(&format!("{}\n", body.secret))?;
+    Ok(())
+}
+
 fn letter(letter: &DeadLetterBody) -> [String; 3] {
     [printable(&letter.id), minute(&letter.time), printable(&letter.error)]
 }
@@ -108,11 +128,12 @@ fn text(body: &WebhooksBody) -> String {
 }
 
 fn row(webhook: &WebhookBody) -> [String; 5] {
+    let state = if webhook.disabled { "disabled until a replay: " } else { "" };
     [
         printable(&webhook.id),
         printable(&webhook.url),
         webhook.failing_since.as_deref().map_or_else(|| "-".to_owned(), minute),
-        printable(webhook.last_error.as_deref().unwrap_or("-")),
+        format!("{state}{}", printable(webhook.last_error.as_deref().unwrap_or("-"))),
         webhook.dead_letters.to_string(),
     ]
 }
@@ -130,6 +151,7 @@ mod tests {
             failing_since: failing.then(|| "2027-01-02T03:04:05.000Z".to_owned()),
             last_error: failing.then(|| "no response: it took too long".to_owned()),
             dead_letters: 0,
+            disabled: false,
         };
         let expected = "\
 id    address             failing since         last error                     dead letters

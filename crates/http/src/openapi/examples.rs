@@ -78,7 +78,7 @@ fn body(method: &str, path: &str) -> Option<Value> {
         }
         ("post", "/v1/webhooks") => json!({"url": "https://shop.example.com/hooks/customers"}),
         ("post", "/v1/keys") => json!({"kind": "write", "name": "Web shop"}),
-        ("post", "/v1/keys/{id}") => json!({"overlapSeconds": 86_400}),
+        ("post", "/v1/keys/{id}" | "/v1/webhooks/{id}") => json!({"overlapSeconds": 86_400}),
         ("put", "/v1/privacy") => {
             json!({"policy": "[purpose.support]\nfields = [\"traits\", \"interactions\"]\n"})
         }

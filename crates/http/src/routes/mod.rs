@@ -79,7 +79,7 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(privacy::policy, privacy::replace))
         .routes(routes!(changes::read))
         .routes(routes!(webhooks::list, webhooks::create))
-        .routes(routes!(webhooks::delete))
+        .routes(routes!(webhooks::rotate, webhooks::delete))
         .routes(routes!(webhooks::dead_letters))
         .routes(routes!(webhooks::replay))
         .routes(routes!(node::report))

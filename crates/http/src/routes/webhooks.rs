@@ -2,6 +2,7 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::changes::{DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody};
+use acquaint_api::keys::RotateKeyBody;
 use axum::Json;
 use axum::http::StatusCode;
 
@@ -43,6 +44,29 @@ pub(crate) async fn create(
     Ok((StatusCode::CREATED, Json(created)))
 }
 
+/// Give a webhook a new secret. The earlier ones sign its messages too for the given time, so that
+/// the receiver can change to the new one.
+#[utoipa::path(
+    post,
+    path = "/v1/webhooks/{id}",
+    operation_id = "rotate_webhook",
+    tag = "changes",
+    params(("id" = String, Path, description = "The id of the webhook.")),
+    request_body = RotateKeyBody,
+    responses(
+        (status = 200, description = "The webhook with its new secret.", body = WebhookSecretBody),
+        (status = 404, description = "The workspace has no such webhook.", body = ErrorBody),
+        (status = 409, description = "The webhook has too many secrets, or a node needs an upgrade.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn rotate(
+    caller: Caller<Admin>,
+    Segment(id): Segment,
+    JsonBody(rotation): JsonBody<RotateKeyBody>,
+) -> Result<Json<WebhookSecretBody>, Failure> {
+    Ok(Json(caller.node().rotate_webhook(&caller, &id, &rotation).await?))
+}
+
 /// Delete a webhook with its dead letters.
 #[utoipa::path(
     delete,
@@ -82,7 +106,8 @@ pub(crate) async fn dead_letters(
     Ok(Json(caller.node().dead_letters(&caller, &id).await?))
 }
 
-/// Send the dead letters of a webhook again. After a failure, the rest waits for another request.
+/// Send the dead letters of a webhook again, and enable a disabled one. After a failure, the rest
+/// waits for another request.
 #[utoipa::path(
     post,
     path = "/v1/webhooks/{id}/replay",

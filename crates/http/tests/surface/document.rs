@@ -86,6 +86,7 @@ const ROUTES: &[&str] = &[
     "POST /v1/t",
     "POST /v1/track",
     "POST /v1/webhooks",
+    "POST /v1/webhooks/{id}",
     "POST /v1/webhooks/{id}/replay",
     "PUT /v1/cluster/workspaces/{workspace}/quotas",
     "PUT /v1/facts/{id}",

@@ -13,7 +13,7 @@ use crate::Surface;
 
 /// The operations that change the members of a cluster. The demo is a single node, so it rejects
 /// them, with these codes.
-pub(crate) const REJECTED: [(&str, &str); 11] = [
+pub(crate) const REJECTED: [(&str, &str); 12] = [
     ("delete /v1/cluster/nodes/{node}", "node_not_found"),
     ("post /v1/cluster/groups/{group}/transfer-leader", "node_not_found"),
     ("post /v1/cluster/init", "cluster_conflict"),
@@ -25,6 +25,7 @@ pub(crate) const REJECTED: [(&str, &str); 11] = [
     // The id of a webhook is random.
     ("delete /v1/webhooks/{id}", "webhook_not_found"),
     ("get /v1/webhooks/{id}/dead-letters", "webhook_not_found"),
+    ("post /v1/webhooks/{id}", "webhook_not_found"),
     ("post /v1/webhooks/{id}/replay", "webhook_not_found"),
 ];
 

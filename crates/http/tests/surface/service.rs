@@ -5,6 +5,7 @@ use std::sync::Arc;
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{ChangesQuery, NewWebhookBody};
 use acquaint_api::cluster::{AdmitBody, QuotasBody};
+use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::privacy::PolicyRequest;
 use acquaint_api::profiles::{
     FactRequest, FactStatement, LookupRequest, ProfileQuery, RebuildRequest, TimelineQuery,
@@ -94,6 +95,7 @@ async fn answers(service: &impl Service) -> Vec<String> {
         text(service.changes(&ChangesQuery { limit: Some(0), ..ChangesQuery::default() }).await),
         text(service.webhooks().await),
         text(service.create_webhook(&NewWebhookBody { url: "shop".to_owned() }).await),
+        text(service.rotate_webhook("x", &RotateKeyBody { overlap_seconds: 0 }).await),
         text(service.replay_webhook("x").await),
         text(service.doctor().await),
         text(service.rules().await),

@@ -4,8 +4,9 @@ use acquaint_api::ErrorCode;
 use acquaint_api::changes::{
     DeadLetterBody, DeadLettersBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
 };
+use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::limits::{WEBHOOK_DEAD_LETTERS_MAX, WEBHOOK_URL_BYTES_MAX, WEBHOOKS_MAX};
-use acquaint_storage::command::RegistryCommand;
+use acquaint_storage::command::{DeliveryChange, RegistryCommand};
 use acquaint_storage::row::{DeadLetterRow, WebhookRow, WebhookSecret};
 use acquaint_storage::{Key, KeyRange, Order, Read};
 use acquaint_webhook::Secret;
@@ -13,7 +14,8 @@ use rand::Rng;
 
 use super::cluster::accepted;
 use crate::clock::now;
-use crate::{Action, Caller, Error, Node};
+use crate::machine::webhooks::delivery_of;
+use crate::{Action, Caller, Error, Node, Timestamp};
 
 const ID_PREFIX: &str = "wh_";
 
@@ -72,7 +74,26 @@ impl Node {
         self.change_webhook(caller, Action::DeleteWebhook, id, delete).await
     }
 
-    /// Sends the dead letters of a webhook again.
+    /// Gives a webhook a new secret. The earlier ones sign too for a time.
+    pub async fn rotate_webhook(
+        &self,
+        caller: &Caller,
+        id: &str,
+        rotation: &RotateKeyBody,
+    ) -> Result<WebhookSecretBody, Error> {
+        let (workspace, secret, at) = (caller.workspace, rand::rng().random(), now());
+        let until = Timestamp(at.0 + i64::from(rotation.overlap_seconds) * 1_000);
+        let change = DeliveryChange::Rotate { secret: WebhookSecret(secret), at, until };
+        let rotate = |id| RegistryCommand::ChangeDelivery { workspace, id, change };
+        self.change_webhook(caller, Action::RotateWebhook, id, rotate).await?;
+        let id = self.webhook_id(caller, id)?;
+        let row = self.store().view().get(&Key::Webhook { workspace, id })?;
+        let row = row.ok_or_else(|| Error::conflict("the webhook was deleted"))?;
+        let webhook = self.webhook_body(caller, id, &row)?;
+        Ok(WebhookSecretBody { webhook, secret: Secret::new(secret).text() })
+    }
+
+    /// Sends the dead letters of a webhook again, and enables a disabled one.
     pub async fn replay_webhook(&self, caller: &Caller, id: &str) -> Result<(), Error> {
         let workspace = caller.workspace;
         let replay = |id| RegistryCommand::ReplayWebhook { workspace, id };
@@ -136,6 +157,7 @@ impl Node {
             failing_since: row.failure.as_ref().map(|failure| failure.since.to_string()),
             last_error: row.failure.as_ref().map(|failure| failure.error.clone()),
             dead_letters: letters.len(),
+            disabled: delivery_of(caller.workspace, id, &view)?.is_disabled,
         })
     }
 }

@@ -70,6 +70,7 @@ actions! {
     CreateWebhook = "create_webhook",
     DeleteWebhook = "delete_webhook",
     ReplayWebhook = "replay_webhook",
+    RotateWebhook = "rotate_webhook",
     AdmitNode = "admit_node",
     AddLearner = "add_learner",
     PromoteNode = "promote_node",

@@ -22,7 +22,7 @@ mod revoke;
 mod rules;
 mod seen;
 mod slots;
-mod webhooks;
+pub(crate) mod webhooks;
 mod writing;
 
 pub(crate) use anchors::AnchorsMachine;

@@ -67,6 +67,7 @@ impl Machine for RegistryMachine {
                 | RegistryCommand::DeleteWebhook { .. }
                 | RegistryCommand::ReplayWebhook { .. }
                 | RegistryCommand::ReportWebhook { .. }
+                | RegistryCommand::ChangeDelivery { .. }
         ) {
             self.is_stale.store(true, Ordering::Release);
         }
@@ -142,6 +143,9 @@ impl Machine for RegistryMachine {
             RegistryCommand::ReplayWebhook { workspace, id } => {
                 self.feed.wake(workspace);
                 webhooks::replay(workspace, id, batch)?
+            }
+            RegistryCommand::ChangeDelivery { workspace, id, change } => {
+                webhooks::change_delivery(workspace, id, change, batch)?
             }
             RegistryCommand::ReportWebhook { workspace, id, report } => {
                 webhooks::report(workspace, id, report, batch)?

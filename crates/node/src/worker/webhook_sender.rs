@@ -10,8 +10,9 @@
 //!
 //! - The leader of a workspace's identity group sends its messages, one after the other. Changes of
 //!   a customer therefore arrive in order.
-//! - A new leader continues after the last recorded progress, so it can repeat one message. The id
-//!   of a message depends on its content only, and receivers recognize it.
+//! - A message is in the registry before it is sent, so a new leader repeats it with the same id and
+//!   body. While a node of the cluster does not know this command, it is only in memory.
+//! - The status 410 disables a webhook. It keeps its message and its progress.
 //! - If the changes after the progress are deleted, the webhook receives one change of everything.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,8 +23,12 @@ use acquaint_api::changes::{ChangeBody, ChangeCause, ChangesBody};
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, WEBHOOK_DEAD_LETTERS_MAX, WEBHOOKS_MAX};
 use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{RegistryCommand, RegistryOutcome, WebhookReport};
-use acquaint_storage::row::{DeadLetterRow, WebhookFailure, WebhookRow};
+use acquaint_storage::command::{
+    Command, DeliveryChange, RegistryCommand, RegistryOutcome, WebhookReport,
+};
+use acquaint_storage::row::{
+    DeadLetterRow, DeliveryRow, PendingMessage, WebhookFailure, WebhookRow,
+};
 use acquaint_storage::{Key, KeyRange, MessageHash, Order, Read};
 use acquaint_webhook::{Message, Refused, Secret, pause};
 use serde::Serialize;
@@ -33,9 +38,11 @@ use tokio::time::Instant;
 
 use super::{Progress, Worker};
 use crate::clock::now;
+use crate::machine::webhooks::delivery_of;
 use crate::privacy::Disclosure;
 use crate::read::ReadContext;
 use crate::read::changes::{self, ChangesPage};
+use crate::replica::proposals;
 use crate::replica::workspaces::WORKSPACES_MAX;
 use crate::{Error, Node};
 
@@ -121,8 +128,8 @@ struct Delivery {
     id: u64,
     /// The failed attempts since the last success.
     attempts: u32,
-    /// The message that the webhook has not accepted yet, with the end of its changes.
-    pending: Option<(Message, FeedCursor)>,
+    /// The message that is not in the registry yet, with the progress at which it begins.
+    unrecorded: Option<(FeedCursor, PendingMessage)>,
     /// The time of the last recorded progress.
     recorded: Instant,
 }
@@ -151,7 +158,7 @@ struct Event<'a> {
 impl Delivery {
     fn new(node: &Arc<Node>, (workspace, id): WebhookId) -> Self {
         let node = Arc::downgrade(node);
-        Self { node, workspace, id, attempts: 0, pending: None, recorded: Instant::now() }
+        Self { node, workspace, id, attempts: 0, unrecorded: None, recorded: Instant::now() }
     }
 
     async fn run(mut self) {
@@ -177,36 +184,91 @@ impl Delivery {
 
     async fn step(&mut self, node: &Arc<Node>) -> Result<Next, Error> {
         let key = Key::Webhook { workspace: self.workspace, id: self.id };
-        let Some(webhook) = node.store().view().get::<WebhookRow>(&key)? else {
-            return Ok(Next::End);
+        let (webhook, mut state) = {
+            let view = node.store().view();
+            (view.get::<WebhookRow>(&key)?, delivery_of(self.workspace, self.id, &view)?)
         };
+        let Some(webhook) = webhook else { return Ok(Next::End) };
+        if state.is_disabled {
+            self.attempts = 0;
+            return Ok(Next::After(INTERVAL));
+        }
         if let Some((number, letter)) = self.next_replay(node, &webhook)? {
-            return self.replay(node, &webhook, number, letter).await;
+            return self.replay(node, &webhook, &state, number, letter).await;
         }
-        if self.pending.is_none() {
-            // Before the rows are read: later news end the wait.
-            let news = node.replica().feed_news.subscribe_to(self.workspace);
-            let page = self.read(node, webhook.sent.clone()).await?;
-            let end = page.cursor.clone();
-            if page.changes.is_empty() {
-                if end != webhook.sent && self.recorded.elapsed() > PROGRESS_INTERVAL {
-                    let failure = webhook.failure.clone();
-                    let report = WebhookReport { sent: end, failure, ..WebhookReport::default() };
-                    return self.report(node, report, Next::News(news)).await;
+        self.unrecorded.take_if(|(after, _)| *after != webhook.sent);
+        let PendingMessage { id, body, end } = match (state.pending.take(), self.unrecorded.clone())
+        {
+            (Some(message), _) => message,
+            (None, Some((after, message))) => {
+                let prepare = DeliveryChange::Prepare { after, message: message.clone() };
+                if self.try_change(node, prepare).await? {
+                    // The message of another leader can have come first.
+                    self.unrecorded = None;
+                    return Ok(Next::Now);
                 }
-                return Ok(if page.more { Next::Now } else { Next::News(news) });
+                message
             }
-            self.pending = Some((self.message(&node.changes_body(page))?, end));
-        }
-        let Some((message, end)) = &self.pending else { return Ok(Next::Now) };
-        match send(node, &webhook, message).await {
+            (None, None) => return self.find_message(node, webhook).await,
+        };
+        let message = Message { id, body };
+        match send(node, &webhook, &state, &message).await {
             Ok(()) => {
-                let report = WebhookReport { sent: end.clone(), ..WebhookReport::default() };
-                (self.attempts, self.pending) = (0, None);
+                (self.attempts, self.unrecorded) = (0, None);
+                let report = WebhookReport { sent: end, ..WebhookReport::default() };
                 self.report(node, report, Next::Now).await
             }
-            Err(refused) => self.refused(node, &webhook, refused).await,
+            Err(refused) if self.disables(node, &webhook, &refused).await? => Ok(Next::Now),
+            Err(refused) => self.refused(node, &webhook, message, end, refused).await,
         }
+    }
+
+    /// Makes a message of the next changes, if there are any.
+    async fn find_message(&mut self, node: &Arc<Node>, webhook: WebhookRow) -> Result<Next, Error> {
+        // Before the rows are read: later news end the wait.
+        let news = node.replica().feed_news.subscribe_to(self.workspace);
+        let page = self.read(node, webhook.sent.clone()).await?;
+        let end = page.cursor.clone();
+        if page.changes.is_empty() {
+            if end != webhook.sent && self.recorded.elapsed() > PROGRESS_INTERVAL {
+                let failure = webhook.failure;
+                let report = WebhookReport { sent: end, failure, ..WebhookReport::default() };
+                return self.report(node, report, Next::News(news)).await;
+            }
+            return Ok(if page.more { Next::Now } else { Next::News(news) });
+        }
+        let Message { id, body } = self.message(&node.changes_body(page))?;
+        self.unrecorded = Some((webhook.sent, PendingMessage { id, body, end }));
+        Ok(Next::Now)
+    }
+
+    /// Disables the webhook if its receiver is gone, and returns whether it did.
+    async fn disables(
+        &self,
+        node: &Node,
+        webhook: &WebhookRow,
+        refused: &Refused,
+    ) -> Result<bool, Error> {
+        let disable = DeliveryChange::Disable(failure(webhook, refused));
+        let is_disabled = refused.is_gone && self.try_change(node, disable).await?;
+        if is_disabled {
+            tracing::warn!(
+                webhook = self.id,
+                "a webhook is disabled: its address responds with 410"
+            );
+        }
+        Ok(is_disabled)
+    }
+
+    /// Proposes a change. Returns false while a node of the cluster could not apply it.
+    async fn try_change(&self, node: &Node, change: DeliveryChange) -> Result<bool, Error> {
+        let (workspace, id) = (self.workspace, self.id);
+        let command = RegistryCommand::ChangeDelivery { workspace, id, change };
+        let is_allowed = command.since() <= proposals::allowed(node.store())?;
+        if is_allowed {
+            node.register(command).await?;
+        }
+        Ok(is_allowed)
     }
 
     /// Repeats the message after a pause, or gives it up.
@@ -214,16 +276,15 @@ impl Delivery {
         &mut self,
         node: &Node,
         webhook: &WebhookRow,
+        message: Message,
+        end: FeedCursor,
         refused: Refused,
     ) -> Result<Next, Error> {
         self.attempts += 1;
-        let next = Next::After(pause(self.attempts, refused.retry_after));
+        let next = Next::After(pause(self.attempts, refused.retry_after, rand::random()));
         let failure = failure(webhook, &refused);
         let mut report = WebhookReport::default();
-        if now().0.saturating_sub(failure.since.0) > GIVE_UP_MS
-            && self.has_room(node)?
-            && let Some((message, end)) = self.pending.take()
-        {
+        if now().0.saturating_sub(failure.since.0) > GIVE_UP_MS && self.has_room(node)? {
             count(node, "given_up");
             let Message { id, body } = message;
             let letter = DeadLetterRow { id, time: now(), error: refused.reason, body };
@@ -263,11 +324,17 @@ impl Delivery {
         &mut self,
         node: &Node,
         webhook: &WebhookRow,
+        state: &DeliveryRow,
         number: u64,
         letter: DeadLetterRow,
     ) -> Result<Next, Error> {
         let message = Message { id: letter.id, body: letter.body };
-        let failure = send(node, webhook, &message).await.err();
+        let failure = send(node, webhook, state, &message).await.err();
+        if let Some(refused) = &failure
+            && self.disables(node, webhook, refused).await?
+        {
+            return Ok(Next::Now);
+        }
         let failure = failure.map(|refused| self::failure(webhook, &refused));
         let report = WebhookReport { failure, replayed: Some(number), ..WebhookReport::default() };
         self.report(node, report, Next::Now).await
@@ -322,9 +389,16 @@ impl Delivery {
 }
 
 /// Sends a message once.
-async fn send(node: &Node, webhook: &WebhookRow, message: &Message) -> Result<(), Refused> {
-    let secret = Secret::new(webhook.secret.0);
-    let sent = node.webhooks().send(&webhook.url, &secret, message).await;
+async fn send(
+    node: &Node,
+    webhook: &WebhookRow,
+    state: &DeliveryRow,
+    message: &Message,
+) -> Result<(), Refused> {
+    let mut secrets = vec![Secret::new(webhook.secret.0)];
+    let earlier = state.earlier_secrets.iter().filter(|(_, until)| now() < *until);
+    secrets.extend(earlier.map(|(secret, _)| Secret::new(secret.0)));
+    let sent = node.webhooks().send(&webhook.url, &secrets, message).await;
     count(node, if sent.is_ok() { "accepted" } else { "refused" });
     sent
 }

@@ -17,7 +17,8 @@ pub use anchors::{
 };
 pub use identity::{IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal};
 pub use registry::{
-    AuditLimits, AuditRecord, COMMANDS, NODES_MAX, RegistryCommand, RegistryOutcome, WebhookReport,
+    AuditLimits, AuditRecord, COMMANDS, DeliveryChange, NODES_MAX, RegistryCommand,
+    RegistryOutcome, WebhookReport,
 };
 
 use crate::codec::Stored;

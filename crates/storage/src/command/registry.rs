@@ -9,8 +9,9 @@ use super::Command;
 use crate::{
     AuditClass, KeyDigest, SlotMap,
     row::{
-        AccessKeyRow, AuditRow, DeadLetterRow, FeedCursor, FirstAccessKeyRow, MemberRow, QuotasRow,
-        SourceRow, WebhookFailure, WebhookRow, WorkspaceRow, stored,
+        AccessKeyRow, AuditRow, DeadLetterRow, FeedCursor, FirstAccessKeyRow, MemberRow,
+        PendingMessage, QuotasRow, SourceRow, WebhookFailure, WebhookRow, WebhookSecret,
+        WorkspaceRow, stored,
     },
 };
 
@@ -175,7 +176,7 @@ pub enum RegistryCommand {
         /// The id.
         id: u64,
     },
-    /// Marks the dead letters of a webhook to be sent again.
+    /// Marks the dead letters of a webhook to be sent again, and enables a disabled one.
     ReplayWebhook {
         /// The workspace.
         workspace: WorkspaceId,
@@ -190,6 +191,38 @@ pub enum RegistryCommand {
         id: u64,
         /// The progress.
         report: WebhookReport,
+    },
+    /// Changes the state of the deliveries to a webhook. A repeated command changes nothing.
+    ChangeDelivery {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The id of the webhook.
+        id: u64,
+        /// The change.
+        change: DeliveryChange,
+    },
+}
+
+/// A change of the deliveries to a webhook.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DeliveryChange {
+    /// Sets the next message, unless there is one or the progress has changed.
+    Prepare {
+        /// The progress at which its changes begin.
+        after: FeedCursor,
+        /// The message.
+        message: PendingMessage,
+    },
+    /// Stops the deliveries until [`RegistryCommand::ReplayWebhook`].
+    Disable(WebhookFailure),
+    /// Replaces the secret.
+    Rotate {
+        /// The new secret.
+        secret: WebhookSecret,
+        /// The time of the command.
+        at: Timestamp,
+        /// The time from which the other secrets sign no message.
+        until: Timestamp,
     },
 }
 
@@ -289,6 +322,7 @@ impl Command for RegistryCommand {
             | Self::DeleteWebhook { .. }
             | Self::ReplayWebhook { .. }
             | Self::ReportWebhook { .. } => 1,
+            Self::ChangeDelivery { .. } => 2,
         }
     }
 }

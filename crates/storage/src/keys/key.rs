@@ -27,6 +27,7 @@
 //!                                     q quotas            workspace
 //!                                     t setting           name
 //!                                     u source            workspace source node
+//!                                     v delivery          workspace webhook
 //!                                     w webhook           workspace id
 //!                                     x dead letter       workspace webhook number
 //!                                     y workspace         id
@@ -147,6 +148,8 @@ pub enum Key {
     AuditExtent { workspace: WorkspaceId, class: AuditClass },
     /// A webhook. The id is random.
     Webhook { workspace: WorkspaceId, id: u64 },
+    /// The state of the deliveries to a webhook.
+    Delivery { workspace: WorkspaceId, webhook: u64 },
     /// A message that a webhook did not deliver in time.
     DeadLetter { workspace: WorkspaceId, webhook: u64, number: u64 },
 }
@@ -183,6 +186,7 @@ pub(crate) mod kind {
     pub(crate) const AUDIT_RECORD: u8 = b'a';
     pub(crate) const AUDITED_CUSTOMER: u8 = b'j';
     pub(crate) const AUDIT_EXTENT: u8 = b'h';
+    pub(crate) const DELIVERY: u8 = b'v';
     pub(crate) const WEBHOOK: u8 = b'w';
     pub(crate) const DEAD_LETTER: u8 = b'x';
 }
@@ -307,6 +311,9 @@ impl Key {
             }
             Self::Webhook { workspace, id } => {
                 KeyWriter::group(GroupId::Registry, kind::WEBHOOK).u32(workspace.0).u64(*id)
+            }
+            Self::Delivery { workspace, webhook } => {
+                KeyWriter::group(GroupId::Registry, kind::DELIVERY).u32(workspace.0).u64(*webhook)
             }
             Self::DeadLetter { workspace, webhook, number } => {
                 let of_webhook = KeyWriter::group(GroupId::Registry, kind::DEAD_LETTER)
@@ -450,6 +457,9 @@ impl Key {
             }
             (GroupId::Registry, kind::WEBHOOK) => {
                 Ok(Self::Webhook { workspace: WorkspaceId(reader.u32()?), id: reader.u64()? })
+            }
+            (GroupId::Registry, kind::DELIVERY) => {
+                Ok(Self::Delivery { workspace: WorkspaceId(reader.u32()?), webhook: reader.u64()? })
             }
             (GroupId::Registry, kind::DEAD_LETTER) => Ok(Self::DeadLetter {
                 workspace: WorkspaceId(reader.u32()?),

@@ -83,6 +83,9 @@ impl fmt::Display for Key {
             Self::Webhook { workspace, id } => {
                 write!(f, "registry webhook workspace={workspace} id={id:016x}")
             }
+            Self::Delivery { workspace, webhook } => {
+                write!(f, "registry delivery workspace={workspace} webhook={webhook:016x}")
+            }
             Self::DeadLetter { workspace, webhook, number } => {
                 write!(f, "registry dead letter workspace={workspace} webhook={webhook:016x} ")?;
                 write!(f, "{number}")

@@ -31,7 +31,9 @@ pub use registry::{
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
-pub use webhook::{DeadLetterRow, WebhookFailure, WebhookRow, WebhookSecret};
+pub use webhook::{
+    DeadLetterRow, DeliveryRow, PendingMessage, WebhookFailure, WebhookRow, WebhookSecret,
+};
 
 /// Implements [`crate::codec::Stored`] with version 1.
 macro_rules! stored {

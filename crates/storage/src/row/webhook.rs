@@ -58,4 +58,27 @@ pub struct DeadLetterRow {
     pub body: String,
 }
 
-stored!(WebhookRow, DeadLetterRow);
+/// The state of the deliveries to a webhook. It is a row of its own, because programs with the
+/// first version of commands must be able to read a [`WebhookRow`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeliveryRow {
+    /// The message that is being sent.
+    pub pending: Option<PendingMessage>,
+    /// The secrets from before a rotation, each with the time until which it signs too.
+    pub earlier_secrets: Vec<(WebhookSecret, Timestamp)>,
+    /// Whether the receiver has asked for no further messages.
+    pub is_disabled: bool,
+}
+
+/// A message that its receiver has not accepted yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PendingMessage {
+    /// The id.
+    pub id: String,
+    /// The body, which is JSON.
+    pub body: String,
+    /// The end of its changes.
+    pub end: FeedCursor,
+}
+
+stored!(WebhookRow, DeadLetterRow, DeliveryRow);

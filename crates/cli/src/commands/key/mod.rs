@@ -152,7 +152,7 @@ fn print_secret(created: &KeySecretBody, what: &str) -> anyhow::Result<()> {
 }
 
 /// Parses a time of whole seconds, minutes, hours or days.
-fn seconds(text: &str) -> Result<u32, String> {
+pub(super) fn seconds(text: &str) -> Result<u32, String> {
     let expected =
         || format!("invalid time `{text}`: expected a number with s, m, h or d, such as 90d");
     let unit = text.chars().last().ok_or_else(expected)?;
