@@ -12,8 +12,8 @@ pub const BATCH_BYTES_MAX: usize = 512_000;
 /// The maximum size of the shared `context` of a batch, multiplied by the number of its messages.
 /// With 2,500 messages, the context can have 3,355 bytes.
 pub const BATCH_CONTEXT_BYTES_MAX: usize = 8_388_608;
-/// The maximum size of the messages of a batch after parsing, each with the shared `context`. A
-/// nested object counts as 160 bytes. A batch without a shared `context` cannot reach the limit.
+/// The maximum memory of the messages of a batch after parsing, each with the shared `context`. A
+/// batch without a shared `context` cannot reach the limit.
 pub const BATCH_PARSED_BYTES_MAX: usize = 33_554_432;
 /// The maximum number of messages in a batch.
 pub const BATCH_MESSAGES_MAX: usize = 2_500;
@@ -32,6 +32,8 @@ pub const LOOKUP_INTERACTIONS_MAX: usize = 5_000;
 pub const KEY_BYTES_MAX: usize = 600;
 /// The maximum size of a body that is not a tracking body.
 pub const BODY_BYTES_MAX: usize = 1_048_576;
+/// The maximum memory of such a body after parsing. An object counts as about 640 bytes.
+pub const BODY_PARSED_BYTES_MAX: usize = 8_388_608;
 /// The maximum page size of a timeline.
 pub const TIMELINE_PAGE_MAX: usize = 1_000;
 /// The default page size of a timeline.

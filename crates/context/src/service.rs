@@ -5,6 +5,7 @@ use acquaint_api::limits::{
     CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN, PROFILE_INTERACTIONS_MAX,
 };
 use acquaint_api::profiles::{LookupRequest, ProfileBody};
+use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
 use jiff::Timestamp;
 
@@ -18,6 +19,8 @@ use crate::tokens;
 const CANDIDATES_MAX: usize = 16;
 /// The sections that tell candidates apart.
 const CANDIDATE_SECTIONS: [&str; 2] = ["traits", "seen"];
+/// The memory of the older interactions that are read for open matters.
+const OLDER_BYTES_MAX: usize = 4 << 20;
 
 /// The context of a customer, as of `now`.
 ///
@@ -111,6 +114,7 @@ async fn read<S: Service>(
     let Some(mut interactions) = profile.interactions.take() else {
         return Ok(profile);
     };
+    let mut bytes_left = OLDER_BYTES_MAX;
     let events = profile.events.iter().flatten();
     for (event, count) in events.filter(|(event, _)| is_open_event(event)) {
         let known = interactions.iter().filter(|one| one.event.as_ref() == Some(event)).count();
@@ -123,8 +127,15 @@ async fn read<S: Service>(
             at: ReadOptions { purpose: at.purpose.clone(), ..ReadOptions::default() },
             ..TimelineQuery::default()
         };
-        for older in service.timeline(&profile.id, &query).await?.interactions {
-            if !interactions.contains(&older) {
+        for mut older in service.timeline(&profile.id, &query).await?.interactions {
+            if interactions.contains(&older) {
+                continue;
+            }
+            // No fact comes from it.
+            older.context.clear();
+            let bytes = parsed_bytes(&serde_json::to_vec(&older).unwrap_or_default());
+            if let Some(left) = bytes_left.checked_sub(bytes) {
+                bytes_left = left;
                 interactions.push(older);
             }
         }

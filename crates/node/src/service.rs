@@ -30,11 +30,11 @@ use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
 use acquaint_api::{ErrorCode, ErrorDetail, NdjsonStream, ReadOptions, Service, ServiceError};
 use bytes::Bytes;
-use serde::de::DeserializeOwned;
 use tokio::sync::mpsc::Receiver;
 
 use crate::config::Scope;
 use crate::read::options::profile_key;
+use crate::read::parsed;
 use crate::{
     Action, AuditFilters, Caller, Error, IngestOptions, LookupOptions, Node, NodeId, Operation,
     ReadGuarantee, TimelineOptions,
@@ -124,7 +124,8 @@ impl Service for NodeService {
         let fields = fields.map(|names| names.iter().map(String::as_str));
         let options = LookupOptions::new(fields, query.verbose, query.interactions)?;
         self.wait_for(&query.at).await?;
-        Ok(read(&self.node.lookup(&caller, &key, &options).await?)?)
+        let json = self.node.lookup(&caller, &key, &options).await?;
+        Ok(parsed::body(&self.node.reduce_for_parsing(json)?)?)
     }
 
     async fn profiles(&self, request: &LookupRequest) -> Result<LookupBody, ServiceError> {
@@ -133,7 +134,8 @@ impl Service for NodeService {
         let after = request.after.as_deref().map(str::parse).transpose();
         let after = after.map_err(Error::from)?;
         self.wait_for(&ReadOptions { after, ..ReadOptions::default() }).await?;
-        Ok(read(&self.node.lookup_many(&caller, request.keys.clone(), options).await?)?)
+        let json = self.node.lookup_many(&caller, request.keys.clone(), options).await?;
+        Ok(parsed::profiles(&json, self.node.config().read.bytes_max)?)
     }
 
     async fn timeline(
@@ -417,12 +419,6 @@ impl From<Error> for ServiceError {
         let ErrorDetail { code, message, successors, .. } = error.detail();
         Self::Refused { code, message, retry_after, successors }
     }
-}
-
-/// Reads a body that the node has written as JSON.
-fn read<T: DeserializeOwned>(json: &[u8]) -> Result<T, Error> {
-    serde_json::from_slice(json)
-        .map_err(|error| Error::Inconsistent(format!("cannot read a written response: {error}")))
 }
 
 fn stream(chunks: Receiver<Result<Bytes, Error>>) -> NdjsonStream {

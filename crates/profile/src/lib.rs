@@ -49,5 +49,5 @@ pub use interaction::{Channel, FactEvent, Flags, Interaction, Kind, MessageId, T
 pub use monoid::{Monoid, Semilattice};
 pub use profile::{Orders, Profile, fold};
 pub use rollup::Rollup;
-pub use value::{AsJson, Currency, Day, Money, Thousandths, Timestamp, Value};
+pub use value::{AsJson, Currency, Day, List, Map, Money, Thousandths, Timestamp, Value};
 pub use workspace::{Region, WorkspaceId, WorkspaceSecret};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::rollup::{Consent, Entry, InForce, Purchases, Rollup};
-use crate::{Currency, Monoid, Timestamp, Value};
+use crate::{Currency, Map, Monoid, Timestamp, Value};
 
 /// Everything known about one person.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,7 +82,7 @@ impl Profile {
     }
 
     /// The groups by id, with their traits.
-    pub fn groups(&self) -> impl Iterator<Item = (&str, &Entry<BTreeMap<String, Value>>)> {
+    pub fn groups(&self) -> impl Iterator<Item = (&str, &Entry<Map>)> {
         self.rollup.groups.in_force().map(|held| (held.subject.as_str(), held.entry))
     }
 

@@ -1,10 +1,13 @@
 //! The searchable content of a profile.
 
+use std::collections::BTreeMap;
+
 use acquaint_profile::{ProfileId, Timestamp, Value, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
+use crate::field::root_path;
 use crate::measure::Measures;
-use crate::{Field, Measure};
+use crate::{Field, Measure, Period};
 
 /// The limit of the values of one kind: names, identifiers, traits, texts and so on. The first ones
 /// count.
@@ -14,6 +17,10 @@ pub const VALUES_MAX: usize = 100;
 pub const TEXT_BYTES_MAX: usize = 4_096;
 /// The limit of any other value. The rest of a longer one does not count.
 pub const VALUE_BYTES_MAX: usize = 512;
+/// The limit of the terms of one kind of values, in bytes. Each word has a term with its path.
+const TERMS_BYTES_MAX: usize = 2 << 20;
+/// The size of a term without its word and its path.
+const TERM_BYTES: usize = 16;
 
 /// A value with its name: an identifier with its namespace, a trait with its path, a text with the
 /// event that it belongs to.
@@ -29,6 +36,10 @@ impl Named {
     /// A named value.
     pub fn new(name: impl Into<String>, value: impl Into<String>) -> Self {
         Self { name: name.into(), value: value.into() }
+    }
+
+    fn terms_bytes(&self) -> usize {
+        terms_bytes(&self.name, &self.value)
     }
 }
 
@@ -57,6 +68,9 @@ pub struct ProfileDocument {
     /// The preferences with their topics.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub preferences: Vec<Named>,
+    /// The periods of the preferences, by their index. The others are always in force.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub periods: BTreeMap<usize, Period>,
     /// The consents that the customer has granted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub consents: Vec<String>,
@@ -107,6 +121,7 @@ impl ProfileDocument {
             identifiers: Vec::new(),
             traits: Vec::new(),
             preferences: Vec::new(),
+            periods: BTreeMap::new(),
             consents: Vec::new(),
             expiring_consents: Vec::new(),
             notes: Vec::new(),
@@ -123,18 +138,31 @@ impl ProfileDocument {
 
     /// Adds a trait. A map gives one entry for each member, with a path such as `address.city`, and
     /// a list one for each item.
-    pub fn add_trait(&mut self, path: &str, value: &Value) {
-        add_value(&mut self.traits, path, value);
+    pub fn add_trait(&mut self, name: &str, value: &Value) {
+        add_value(&mut self.traits, &root_path(name), value);
     }
 
     /// Adds a preference. It has one entry for each text or number in its value.
-    pub fn add_preference(&mut self, topic: &str, value: &Value) {
-        add_value(&mut self.preferences, topic, value);
+    pub fn add_preference(&mut self, topic: &str, value: &Value, period: Period) {
+        let first = self.preferences.len();
+        add_value(&mut self.preferences, &root_path(topic), value);
+        if period != Period::ALWAYS {
+            self.periods.extend((first..self.preferences.len()).map(|index| (index, period)));
+        }
+    }
+
+    /// The approximate memory of the document and its terms, until it is written.
+    pub fn memory_bytes(&self) -> usize {
+        let named = [&self.identifiers, &self.traits, &self.preferences, &self.notes, &self.texts];
+        let named = named.into_iter().flatten().map(Named::terms_bytes);
+        let plain = [&self.names, &self.consents, &self.events, &self.channels];
+        let plain = plain.into_iter().flatten().map(|value| terms_bytes(value, value));
+        size_of::<Self>() + named.chain(plain).sum::<usize>()
     }
 
     /// Cuts lists and values to their limits. Events and channels are then sorted, so that a
     /// repeated event changes only the measures.
-    pub(crate) fn bound(&mut self) {
+    pub fn bound(&mut self) {
         for values in [&mut self.names, &mut self.consents, &mut self.events, &mut self.channels] {
             values.truncate(VALUES_MAX);
             values.iter_mut().for_each(|value| cut(value, VALUE_BYTES_MAX));
@@ -143,7 +171,12 @@ impl ProfileDocument {
         self.channels.sort_unstable();
         for values in [&mut self.identifiers, &mut self.traits, &mut self.preferences] {
             values.truncate(VALUES_MAX);
-            values.iter_mut().for_each(|named| cut(&mut named.value, VALUE_BYTES_MAX));
+            let mut bytes = 0;
+            values.retain_mut(|named| {
+                cut(&mut named.value, VALUE_BYTES_MAX);
+                bytes += named.terms_bytes();
+                bytes <= TERMS_BYTES_MAX
+            });
         }
         let mut bytes_left = TEXT_BYTES_MAX;
         for texts in [&mut self.notes, &mut self.texts] {
@@ -168,11 +201,15 @@ impl ProfileDocument {
         let names = self.names.iter().map(|name| (Field::Name, name.as_str()));
         let events = self.events.iter().map(|event| (Field::Event(event), event.as_str()));
         let channels = self.channels.iter().map(|channel| (Field::Channel, channel.as_str()));
+        let preferences = self.preferences.iter().enumerate().map(|(index, named)| {
+            let period = self.periods.get(&index).copied().unwrap_or(Period::ALWAYS);
+            (Field::Preference(&named.name, period), named.value.as_str())
+        });
         names
             .chain([(Field::Id, id)])
             .chain(all(&self.identifiers, Field::Identifier))
             .chain(all(&self.traits, Field::Trait))
-            .chain(all(&self.preferences, Field::Preference))
+            .chain(preferences)
             .chain(all(&self.notes, Field::Note))
             .chain(all(&self.texts, Field::Text))
             .chain(events)
@@ -213,13 +250,19 @@ fn add_value(values: &mut Vec<Named>, path: &str, value: &Value) {
         Value::Bool(yes) => values.push(Named::new(path, if *yes { "true" } else { "false" })),
         Value::Int(number) => values.push(Named::new(path, number.to_string())),
         Value::Decimal(text) | Value::String(text) => values.push(Named::new(path, text.as_str())),
-        Value::List(items) => items.iter().for_each(|item| add_value(values, path, item)),
+        Value::List(items) => items.iter().for_each(|item| add_value(values, path, &item)),
         Value::Map(members) => {
-            for (name, member) in members {
-                add_value(values, &format!("{path}.{name}"), member);
+            for (name, member) in members.iter() {
+                add_value(values, &format!("{path}.{name}"), &member);
             }
         }
     }
+}
+
+/// The approximate size of a value and its terms. Each byte that is no letter can begin a word.
+fn terms_bytes(path: &str, value: &str) -> usize {
+    let terms = 3 + value.bytes().filter(|byte| !byte.is_ascii_alphanumeric()).count();
+    3 * value.len() + terms * (path.len() + TERM_BYTES)
 }
 
 fn cut(text: &mut String, bytes_max: usize) {
@@ -228,6 +271,7 @@ fn cut(text: &mut String, bytes_max: usize) {
         end -= 1;
     }
     text.truncate(end);
+    text.shrink_to_fit();
 }
 
 /// The stored form of a profile id: its text.

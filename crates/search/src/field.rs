@@ -10,10 +10,17 @@
 //! | channels, events | `channel`, `event` | 20 |
 //! | texts of interactions | `text` | 20 |
 
+use std::borrow::Cow;
 use std::fmt;
+
+use crate::Period;
 
 /// The separator of a word and its field in a term of the index.
 pub(crate) const SEPARATOR: char = '\u{1f}';
+
+/// The character in a path for a dot within the name of a trait or a topic. The trait `plan.note`
+/// is no part of the trait `plan`.
+const NAME_DOT: char = '\u{2024}';
 
 /// The namespaces that have a letter of their own in terms. Their values are mostly unique, so the
 /// dictionary handles the end of the term once for each of them. The letters are stored.
@@ -31,15 +38,15 @@ pub enum Field<'a> {
     Identifier(&'a str),
     /// The trait with this path, such as `address.city`.
     Trait(&'a str),
-    /// A preference on this topic.
-    Preference(&'a str),
-    /// A note in an interaction with this event name.
+    /// A preference with this path, which is in force for a period.
+    Preference(&'a str, Period),
+    /// A note in an interaction of this type and event.
     Note(&'a str),
     /// The name of an event.
     Event(&'a str),
     /// A channel.
     Channel,
-    /// A text in an interaction with this event name.
+    /// A text in an interaction of this type and event.
     Text(&'a str),
 }
 
@@ -50,7 +57,7 @@ impl<'a> Field<'a> {
             Self::Name => 100,
             Self::Id | Self::Identifier(_) => 90,
             Self::Trait(_) => 50,
-            Self::Preference(_) | Self::Note(_) => 30,
+            Self::Preference(..) | Self::Note(_) => 30,
             Self::Event(_) | Self::Channel | Self::Text(_) => 20,
         }
     }
@@ -72,14 +79,18 @@ impl<'a> Field<'a> {
                 short.map_or(('i', namespace), |(letter, _)| (*letter, ""))
             }
             Self::Trait(path) => ('t', path),
-            Self::Preference(topic) => ('p', topic),
+            Self::Preference(topic, Period::ALWAYS) => ('p', topic),
+            Self::Preference(topic, _) => ('P', topic),
             Self::Note(event) => ('o', event),
             Self::Event(event) => ('e', event),
             Self::Channel => ('c', ""),
             Self::Text(event) => ('x', event),
         };
         term.push(letter);
-        term.extend(detail.chars().filter(|c| !c.is_control()));
+        if let ('P', Self::Preference(_, period)) = (letter, self) {
+            term.push_str(&period.encode());
+        }
+        term.extend(printable(detail));
     }
 
     /// The field of a term in the index.
@@ -92,7 +103,8 @@ impl<'a> Field<'a> {
             'n' => Self::Name,
             'i' => Self::Identifier(detail),
             't' => Self::Trait(detail),
-            'p' => Self::Preference(detail),
+            'p' => Self::Preference(detail, Period::ALWAYS),
+            'P' => Period::decode(detail).map(|(period, path)| Self::Preference(path, period))?,
             'o' => Self::Note(detail),
             'e' => Self::Event(detail),
             'c' => Self::Channel,
@@ -109,14 +121,34 @@ impl fmt::Display for Field<'_> {
             Self::Id => f.write_str("id"),
             Self::Name => f.write_str("name"),
             Self::Identifier(namespace) => f.write_str(namespace),
-            Self::Trait(path) => write!(f, "traits.{path}"),
-            Self::Preference(topic) => write!(f, "preference.{topic}"),
+            Self::Trait(path) => write!(f, "traits.{}", with_dots(path)),
+            Self::Preference(path, _) => write!(f, "preference.{}", with_dots(path)),
             Self::Note(_) => f.write_str("note"),
             Self::Event(_) => f.write_str("event"),
             Self::Channel => f.write_str("channel"),
             Self::Text(_) => f.write_str("text"),
         }
     }
+}
+
+/// The path of a trait or a topic.
+pub(crate) fn root_path(name: &str) -> String {
+    name.chars().map(|c| if c == '.' { NAME_DOT } else { c }).collect()
+}
+
+/// The name of the trait or the topic that a path belongs to.
+pub fn path_root(path: &str) -> Cow<'_, str> {
+    with_dots(path.split('.').next().unwrap_or_default())
+}
+
+fn with_dots(path: &str) -> Cow<'_, str> {
+    if path.contains(NAME_DOT) { path.replace(NAME_DOT, ".").into() } else { path.into() }
+}
+
+/// The characters of a name in a term. Control characters separate terms. They are replaced, since
+/// a hidden name without them could be a visible one.
+pub(crate) fn printable(name: &str) -> impl Iterator<Item = char> {
+    name.chars().map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c })
 }
 
 /// The fields that a part of a query selects.
@@ -142,7 +174,9 @@ impl Selector {
         match field {
             Field::Identifier(namespace) => plain(namespace) == *name,
             Field::Trait(path) => is_path(path, "traits.", name),
-            Field::Preference(topic) => name == "preference" || is_path(topic, "preference.", name),
+            Field::Preference(topic, _) => {
+                name == "preference" || is_path(topic, "preference.", name)
+            }
             field => field.to_string() == *name,
         }
     }
@@ -158,6 +192,7 @@ fn is_path(path: &str, section: &str, name: &str) -> bool {
 /// The name in lower case without underscores, hyphens and spaces, which senders use differently:
 /// `postalCode` is `postal_code`.
 pub(crate) fn plain(name: &str) -> String {
+    let name = with_dots(name);
     let letters = name.chars().filter(|c| c.is_alphanumeric() || *c == '.');
     letters.flat_map(char::to_lowercase).collect()
 }
@@ -171,7 +206,7 @@ mod tests {
         Field::Name,
         Field::Identifier("user_id"),
         Field::Trait("address.postalCode"),
-        Field::Preference("diet"),
+        Field::Preference("diet", Period::ALWAYS),
         Field::Note("Note Added"),
         Field::Event("Order Completed"),
         Field::Channel,
@@ -197,8 +232,8 @@ mod tests {
             ("postal_code", Some(Field::Trait("address.postalCode"))),
             ("address.postalcode", Some(Field::Trait("address.postalCode"))),
             ("traits.address.postalcode", Some(Field::Trait("address.postalCode"))),
-            ("preference", Some(Field::Preference("diet"))),
-            ("diet", Some(Field::Preference("diet"))),
+            ("preference", Some(Field::Preference("diet", Period::ALWAYS))),
+            ("diet", Some(Field::Preference("diet", Period::ALWAYS))),
             ("event", Some(Field::Event("Order Completed"))),
             ("text", Some(Field::Text("Chat Message"))),
             ("note", Some(Field::Note("Note Added"))),

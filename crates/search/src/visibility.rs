@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use acquaint_profile::Timestamp;
 
-use crate::{Field, Measure};
+use crate::{Field, Measure, Period};
 
 /// A function that tells whether a field is visible.
 type Sees = dyn Fn(Field<'_>) -> bool + Send + Sync;
@@ -20,6 +20,7 @@ pub struct Visibility {
     sees: Arc<Sees>,
     measures: BTreeSet<Measure>,
     consent: Option<(String, Timestamp)>,
+    at: Timestamp,
 }
 
 impl Visibility {
@@ -33,7 +34,18 @@ impl Visibility {
         sees: impl Fn(Field<'_>) -> bool + Send + Sync + 'static,
         measures: impl IntoIterator<Item = Measure>,
     ) -> Self {
-        Self { sees: Arc::new(sees), measures: measures.into_iter().collect(), consent: None }
+        Self {
+            sees: Arc::new(sees),
+            measures: measures.into_iter().collect(),
+            consent: None,
+            at: Period::ALWAYS.from,
+        }
+    }
+
+    /// Shows the preferences that are in force at a time. Without one, none has expired.
+    #[must_use]
+    pub fn at(self, at: Timestamp) -> Self {
+        Self { at, ..self }
     }
 
     /// Shows only customers who have granted this consent, unless it has expired at `now`.
@@ -44,7 +56,10 @@ impl Visibility {
     }
 
     pub(crate) fn sees(&self, field: Field<'_>) -> bool {
-        (self.sees)(field)
+        match field {
+            Field::Preference(_, period) if !period.contains(self.at) => false,
+            field => (self.sees)(field),
+        }
     }
 
     pub(crate) fn sees_measure(&self, measure: Measure) -> bool {
@@ -58,10 +73,11 @@ impl Visibility {
 
 impl fmt::Debug for Visibility {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { sees: _, measures, consent } = self;
+        let Self { sees: _, measures, consent, at } = self;
         f.debug_struct("Visibility")
             .field("measures", measures)
             .field("consent", consent)
+            .field("at", at)
             .finish_non_exhaustive()
     }
 }

@@ -6,6 +6,7 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod memory;
 mod rest;
 mod row;
 mod tracking;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
-use super::{ConsentBody, PreferenceBody};
+use super::{ConsentBody, PreferenceBody, WithheldBody};
 use crate::Position;
 use crate::tracking::Note;
 
@@ -18,12 +18,22 @@ pub struct PreferencesBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     /// The preferences by topic and scope.
+    #[serde(default)]
+    #[schema(required = true)]
     pub preferences: Vec<PreferenceBody>,
     /// The granted and refused purposes.
+    #[serde(default)]
+    #[schema(required = true)]
     pub consents: Vec<ConsentBody>,
     /// The values of the workspace for topics without a preference.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub defaults: BTreeMap<String, Value>,
+    /// The names of the sections of the profile that are incomplete because they reached a limit.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub truncated: Vec<String>,
+    /// The fields that the caller may not see, or sees in part.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub withheld: Vec<WithheldBody>,
     /// Whether identity work on the customer is pending.
     pub pending: bool,
 }

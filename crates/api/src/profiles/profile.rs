@@ -152,6 +152,10 @@ pub struct ProfileBody {
     /// The fields that the caller may not see, or sees in part.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withheld: Vec<WithheldBody>,
+    /// The end of the consent that the purpose needs, RFC 3339. Only for a purpose that does not
+    /// see this consent in `consents`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<String>,
     /// Whether identity work on the customer is pending.
     pub pending: bool,
 }

@@ -12,7 +12,7 @@ use std::fmt;
 
 use serde_json::{Map, Value};
 
-use super::json::{ReadJson, read_json};
+use super::json::{self, ReadJson, read_json};
 use super::{Note, Recorded, RejectReason, Rejection};
 use crate::limits::{MESSAGE_BYTES_MAX, MESSAGE_ID_CHARS_MAX};
 
@@ -111,9 +111,11 @@ pub struct Message {
 ///
 /// Rejects text that is too large or not valid JSON.
 pub fn parse_message(text: &[u8]) -> Result<ReadJson, Rejection> {
-    let read = read_json(text);
     if text.len() > MESSAGE_BYTES_MAX {
-        let id = read.ok().and_then(|read| Some(read.value.get("messageId")?.as_str()?.to_owned()));
+        // Only the id is parsed: the whole message can take a hundred times its size.
+        let members = json::members(text).unwrap_or_default();
+        let id = members.iter().rfind(|(name, id)| name == "messageId" && id.starts_with(b"\""));
+        let id = id.and_then(|(_, id)| Some(read_json(id).ok()?.value.as_str()?.to_owned()));
         let id = id.filter(|id| id.chars().count() <= MESSAGE_ID_CHARS_MAX);
         let detail = format!(
             "message of {} bytes exceeds the limit of {MESSAGE_BYTES_MAX} bytes",
@@ -121,7 +123,7 @@ pub fn parse_message(text: &[u8]) -> Result<ReadJson, Rejection> {
         );
         return Err(reject(id, RejectReason::TooLarge, detail));
     }
-    read.map_err(|error| {
+    read_json(text).map_err(|error| {
         reject(None, RejectReason::InvalidJson, format!("invalid JSON in the message: {error}"))
     })
 }

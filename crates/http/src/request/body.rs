@@ -12,6 +12,8 @@ use std::io::Read;
 use std::time::Duration;
 
 use acquaint_api::ErrorCode;
+use acquaint_api::limits::BODY_PARSED_BYTES_MAX;
+use acquaint_api::tracking::json::parsed_bytes;
 use axum::body::{Body, HttpBody};
 use axum::http::{HeaderMap, header};
 use bytes::{Bytes, BytesMut};
@@ -145,6 +147,7 @@ fn too_large(bytes_max: usize) -> Failure {
 
 /// Parses a JSON body.
 pub(crate) fn json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Failure> {
+    check_parsed_size(bytes)?;
     serde_json::from_slice(bytes).map_err(|error| {
         if error.is_data() {
             return Failure::new(
@@ -154,6 +157,18 @@ pub(crate) fn json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Failure> {
         }
         Failure::new(ErrorCode::InvalidJson, format!("invalid JSON in the request body: {error}"))
     })
+}
+
+/// Fails if a JSON body would take too much memory when parsed.
+pub(crate) fn check_parsed_size(bytes: &[u8]) -> Result<(), Failure> {
+    if parsed_bytes(bytes) <= BODY_PARSED_BYTES_MAX {
+        return Ok(());
+    }
+    let message = format!(
+        "size of the parsed body exceeds the limit of {BODY_PARSED_BYTES_MAX} bytes: send fewer \
+         objects and lists"
+    );
+    Err(Failure::new(ErrorCode::TooLarge, message))
 }
 
 #[cfg(test)]

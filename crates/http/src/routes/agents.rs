@@ -35,6 +35,7 @@ pub(crate) async fn respond(
     check_host(&caller.node().config().http.mcp_hosts, &request)?;
     let (head, body) = request.into_parts();
     let body = body::read(&head.headers, body, BODY_BYTES_MAX, app.options.body_time_max).await?;
+    body::check_parsed_size(&body)?;
     if let Err(error) = caller.require(Scope::Ingest)
         && let Some(refusal) = acquaint_mcp::refuse_write(&body, &error.to_string())
     {

@@ -107,6 +107,7 @@ pub(crate) async fn read(
         if is_plain {
             return Ok(known.json_text(json));
         }
+        let json = caller.node().reduce_for_parsing(json)?;
         let mut body: PreferencesBody = serde_json::from_slice(&json).map_err(|error| {
             tracing::error!(%error, "cannot read a written profile");
             Failure::new(ErrorCode::Internal, "cannot read the preferences")

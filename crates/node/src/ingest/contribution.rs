@@ -32,7 +32,9 @@ pub(super) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
         Trust::Public | Trust::Verified => interaction.received.day(),
         Trust::Server => interaction.time.day(),
     };
-    let traits = traits(interaction);
+    let own = (interaction.kind != Kind::Group).then_some(&interaction.traits);
+    let of_context = context_traits(interaction);
+    let traits: Vec<&Traits> = own.into_iter().chain(&of_context).collect();
     let is_statement = interaction.message_id.is(MessageId::STATEMENT)
         && interaction.identifiers.iter().count() == 1;
     Contribution {
@@ -45,14 +47,12 @@ pub(super) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
     }
 }
 
-/// The traits of the person: first those of the message, then those of its context.
-fn traits(interaction: &Interaction) -> Vec<&Traits> {
-    let own = (interaction.kind != Kind::Group).then_some(&interaction.traits);
-    let of_context = match interaction.context.get("traits") {
-        Some(Value::Map(traits)) => Some(traits),
+/// The traits in the context. Those of the message take precedence.
+fn context_traits(interaction: &Interaction) -> Option<Traits> {
+    match interaction.context.get("traits") {
+        Some(Value::Map(traits)) => Some(traits.unpack()),
         _ => None,
-    };
-    own.into_iter().chain(of_context).collect()
+    }
 }
 
 fn text<'a>(traits: &[&'a Traits], names: &[&str]) -> Option<&'a str> {

@@ -17,13 +17,12 @@ const ENTRY_BYTES_MAX: usize = 1 << 20;
 const SHARED_ENTRY_BYTES_MAX: usize = 128 << 10;
 /// The size of a message without its values: ids, hashes and evidence.
 pub(super) const MESSAGE_BYTES: usize = 512;
-/// The additional size of a map in memory. Like the next two, it is about a quarter of the
-/// allocated bytes.
-const MAP_BYTES: usize = 160;
-/// The additional size of a list.
-const LIST_BYTES: usize = 32;
-/// The additional size of a value within a map or a list.
-const ITEM_BYTES: usize = 8;
+/// The size of a trait, a property or a member of the context, without its name and its content.
+const MEMBER_BYTES: usize = 8;
+/// The additional size of such a member in memory. The nodes of a map are half full.
+const MEMBER_MEMORY_BYTES: usize = 112;
+/// The members whose memory even the smallest map allocates.
+const MEMBERS_MIN: usize = 6;
 
 /// The approximate size of an entry in a cluster with these workspaces.
 pub(super) fn entry_bytes_max(workspaces: &Workspaces) -> usize {
@@ -49,6 +48,7 @@ pub(super) struct Entries {
     open: BTreeMap<GroupId, Gathered>,
     full: Vec<Entry>,
     bytes: usize,
+    memory_bytes: usize,
 }
 
 #[derive(Default)]
@@ -66,20 +66,25 @@ impl Entries {
         bytes_max: usize,
     ) -> Self {
         let (open, full) = (BTreeMap::new(), Vec::new());
-        Self { workspace, slot_map, messages_max, bytes_max, open, full, bytes: 0 }
+        Self { workspace, slot_map, messages_max, bytes_max, open, full, bytes: 0, memory_bytes: 0 }
     }
 
-    /// The approximate size of all messages, including their maps and lists.
+    /// The approximate size of all messages in the log.
     pub(super) fn bytes(&self) -> usize {
         self.bytes
+    }
+
+    /// The approximate size of all messages in memory.
+    pub(super) fn memory_bytes(&self) -> usize {
+        self.memory_bytes
     }
 
     /// Adds the message with this index in the request.
     pub(super) fn push(&mut self, index: usize, message: IngestMessage) {
         let group = self.slot_map.group_of(Slot::of(&message.anchor));
         let bytes = weight(&message.interaction);
-        self.bytes +=
-            bytes + structure_bytes(members(&message.interaction).map(|(_, value)| value));
+        self.bytes += bytes;
+        self.memory_bytes += bytes + structure_bytes(&message.interaction);
         let gathered = self.open.entry(group).or_default();
         let full = gathered.messages.len() >= self.messages_max
             || gathered.bytes.saturating_add(bytes) > self.bytes_max;
@@ -119,26 +124,19 @@ fn entry(workspace: WorkspaceId, group: GroupId, gathered: Gathered) -> Entry {
     }
 }
 
-fn members(interaction: &Interaction) -> impl Iterator<Item = (&String, &Value)> {
-    [&interaction.traits, &interaction.properties, &interaction.context].into_iter().flatten()
+fn maps(interaction: &Interaction) -> impl Iterator<Item = &BTreeMap<String, Value>> {
+    [&interaction.traits, &interaction.properties, &interaction.context].into_iter()
 }
 
 fn weight(interaction: &Interaction) -> usize {
-    members(interaction)
-        .map(|(name, value)| name.len() + Value::size_bytes(value))
+    maps(interaction)
+        .flatten()
+        .map(|(name, value)| MEMBER_BYTES + name.len() + value.heap_bytes())
         .fold(MESSAGE_BYTES, usize::saturating_add)
 }
 
-/// The size of values in memory beyond their encoding. A map of seven bytes of JSON allocates
-/// hundreds.
-fn structure_bytes<'a>(values: impl Iterator<Item = &'a Value>) -> usize {
-    values.map(|value| ITEM_BYTES + container_bytes(value)).sum()
-}
-
-fn container_bytes(value: &Value) -> usize {
-    match value {
-        Value::List(items) => LIST_BYTES + structure_bytes(items.iter()),
-        Value::Map(members) => MAP_BYTES + structure_bytes(members.values()),
-        _ => 0,
-    }
+/// The size of an interaction in memory beyond its weight. Nested values are packed, and add none.
+fn structure_bytes(interaction: &Interaction) -> usize {
+    let allocated = maps(interaction).filter(|map| !map.is_empty());
+    allocated.map(|map| map.len().max(MEMBERS_MIN) * MEMBER_MEMORY_BYTES).sum()
 }

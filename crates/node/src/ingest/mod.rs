@@ -99,7 +99,7 @@ pub struct IngestOptions {
     /// A text that the sender repeats when it retries the request. Without it, messages without an
     /// id count again in a retry.
     pub idempotency_key: Option<String>,
-    /// The size of the text that the iterator of the messages keeps in memory. It counts against
+    /// The size of the JSON that the iterator of the messages keeps in memory. It counts against
     /// the share of the workspace.
     pub text_bytes: usize,
 }
@@ -251,7 +251,7 @@ impl Node {
             if step_bytes >= STEP_BYTES {
                 step_bytes = 0;
                 // Any number of requests can be between two steps, so their memory needs a limit.
-                in_progress.grow_to(entries.bytes())?;
+                in_progress.grow_to(entries.memory_bytes())?;
                 tokio::task::yield_now().await;
             }
             has_recorded |= message.as_ref().is_ok_and(|message| message.recorded.is_some());
@@ -260,7 +260,7 @@ impl Node {
             // A message without an entry takes time as well.
             step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
         }
-        in_progress.grow_to(entries.bytes())?;
+        in_progress.grow_to(entries.memory_bytes())?;
         Ok(NormalizedRequest { entries: entries.finish(), verdicts, has_recorded, refusals })
     }
 

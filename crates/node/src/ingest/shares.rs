@@ -79,7 +79,7 @@ impl InProgress<'_> {
         if bytes > BATCH_PARSED_BYTES_MAX {
             let message = format!(
                 "size of the parsed batch exceeds the limit of {BATCH_PARSED_BYTES_MAX} bytes: \
-                 send fewer messages, or fewer nested objects in the `context`"
+                 send fewer messages, or fewer members in the `context`"
             );
             return Err(Error::refused(ErrorCode::TooLarge, message));
         }

@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 
 use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
-use acquaint_profile::{AsJson, FactEvent, Form, Interaction, Kind, Value};
+use acquaint_profile::{AsJson, Form, Interaction, Kind, Profile, Timestamp, Value};
 use serde::{Serialize, Serializer};
 
-use super::policy::Purpose;
+use super::purpose::Purpose;
 use super::redactor::Redactor;
 use super::{Names, mask};
 use crate::replica::workspaces::Workspace;
@@ -53,6 +53,21 @@ impl<'a> Disclosed<'a> {
         new
     }
 
+    /// The same within an interaction, which can have identifiers that the profile does not list.
+    pub(crate) fn within(&self, interaction: &Interaction) -> Self {
+        let identifiers = interaction.identifiers.iter().map(|one| one.value.as_str());
+        Self { redactor: self.redactor.as_ref().map(|known| known.with(identifiers)), ..*self }
+    }
+
+    /// The end of the consent that the purpose needs, if its consents do not list it. A copy of the
+    /// profile must not outlast it.
+    pub(crate) fn unlisted_expiry(&self, profile: &Profile) -> Option<Timestamp> {
+        let purpose = self.purpose.filter(|_| self.has_consent)?;
+        let is_unlisted = |consent: &&String| !purpose.shows_entry(Section::Consents, consent);
+        let consent = purpose.consent.as_ref().filter(is_unlisted)?;
+        profile.consents().find(|held| held.subject == consent)?.entry.value.expires()
+    }
+
     /// Whether the customer has granted the consent that the purpose needs.
     pub(crate) fn has_consent(&self) -> bool {
         self.has_consent
@@ -94,19 +109,13 @@ impl<'a> Disclosed<'a> {
         let Some(purpose) = self.purpose else {
             return true;
         };
-        let event = interaction.event.as_deref().filter(|_| interaction.kind == Kind::Track);
         self.has_consent
-            && purpose.interactions.as_ref().is_some_and(|names| {
-                names.include(interaction.kind.as_str())
-                    || event.is_some_and(|event| names.include(event))
-            })
+            && purpose.shows_interaction(interaction.kind, interaction.event.as_deref())
     }
 
     /// Whether the number of these events is visible.
     pub(crate) fn shows_event(&self, event: &str) -> bool {
-        self.purpose.is_none_or(|purpose| {
-            purpose.events.include(event) || purpose.events.include(Kind::Track.as_str())
-        })
+        self.purpose.is_none_or(|purpose| purpose.shows_event(event))
     }
 
     /// The event of an interaction. Of a group message, it is the group.
@@ -115,17 +124,9 @@ impl<'a> Disclosed<'a> {
         event.filter(|_| interaction.kind != Kind::Group || self.shows_all(Section::Groups))
     }
 
-    /// Whether the properties of an interaction are visible. Those of an order are a part of the
-    /// orders, and so on.
+    /// Whether the properties of a visible interaction are visible.
     pub(crate) fn shows_properties(&self, interaction: &Interaction) -> bool {
-        interaction.fact_event().is_none_or(|event| {
-            self.shows_all(match event {
-                FactEvent::OrderCompleted | FactEvent::OrderRefunded => Section::Orders,
-                FactEvent::SurveyAnswered => Section::Surveys,
-                FactEvent::PreferenceStated | FactEvent::PreferenceInferred => Section::Preferences,
-                FactEvent::ConsentUpdated => Section::Consents,
-            })
-        })
+        self.purpose.is_none_or(|purpose| purpose.shows_properties(interaction.fact_event()))
     }
 
     /// Whether the context of interactions is visible. It can have every identifier, trait and
@@ -245,9 +246,9 @@ impl<'a> Disclosed<'a> {
 pub(crate) struct DisclosedValue<'v>(Cow<'v, Value>);
 
 impl DisclosedValue<'_> {
-    /// The value as a JSON value.
-    pub(crate) fn to_json(&self) -> serde_json::Value {
-        self.0.to_json()
+    /// The same without a borrow.
+    pub(crate) fn into_owned(self) -> DisclosedValue<'static> {
+        DisclosedValue(Cow::Owned(self.0.into_owned()))
     }
 }
 

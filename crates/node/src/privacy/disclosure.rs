@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{Section, WithheldReason};
-use acquaint_profile::Profile;
+use acquaint_profile::{Kind, Profile};
 
-use super::policy::Purpose;
-use super::{Disclosed, Names};
+use super::Disclosed;
+use super::purpose::Purpose;
 use crate::clock::now;
 use crate::replica::workspaces::Workspace;
 use crate::{Caller, Error};
@@ -51,6 +51,22 @@ impl Disclosure {
         self.purpose.as_ref().is_none_or(|purpose| purpose.sections.contains_key(&section))
     }
 
+    /// Whether new interactions can be visible, of which only one fact is known: whether a track
+    /// message is among them.
+    pub(crate) fn may_show_interactions(&self, has_events: bool) -> bool {
+        let others = [Kind::Identify, Kind::Page, Kind::Screen, Kind::Group, Kind::Alias];
+        self.purpose.as_ref().is_none_or(|purpose| {
+            has_events && purpose.interactions.is_some()
+                || others.into_iter().any(|kind| purpose.shows_interaction(kind, None))
+        })
+    }
+
+    /// Whether some identifiers are masked or withheld.
+    pub(crate) fn hides_identifiers(&self) -> bool {
+        let purpose = self.purpose.as_ref();
+        self.is_masked || purpose.is_some_and(|purpose| !purpose.shows_all(Section::Identifiers))
+    }
+
     /// A number that distinguishes it from all others in the workspace. 0 is everything.
     pub(crate) fn id(&self) -> u64 {
         let purpose = self.purpose.as_ref().map_or(0, |purpose| purpose.id);
@@ -91,7 +107,7 @@ impl Disclosure {
     /// first names and birth dates, also of other customers.
     pub(crate) fn shows_links(&self) -> bool {
         self.purpose.as_ref().is_none_or(|purpose| {
-            let is_whole = |section| purpose.sections.get(&section) == Some(&Names::All);
+            let is_whole = |section| purpose.shows_all(section);
             purpose.consent.is_none() && is_whole(Section::Identifiers) && is_whole(Section::Traits)
         })
     }

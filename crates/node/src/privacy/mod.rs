@@ -9,18 +9,22 @@
 //!
 //! - A read context needs a [`Disclosure`], and a renderer a [`Disclosed`]. So no response can be
 //!   written without them.
+//! - Renderers, the search and the feed ask the same [`Purpose`](purpose::Purpose).
 //! - Identifiers also occur in texts, such as a page address or the reason of a fact. A
 //!   [`Redactor`](redactor::Redactor) finds them there.
 
 mod disclosed;
 mod disclosure;
+mod known;
 mod mask;
 mod names;
 mod policy;
+mod purpose;
 mod redactor;
 mod searchable;
 
-pub(crate) use disclosed::Disclosed;
+pub(crate) use disclosed::{Disclosed, DisclosedValue};
 pub(crate) use disclosure::Disclosure;
 pub(crate) use names::Names;
 pub(crate) use policy::{POLICY_BYTES_MAX, PrivacyPolicy};
+pub(crate) use searchable::text_origin;

@@ -14,6 +14,7 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use super::Names;
+use super::purpose::Purpose;
 use crate::config::line_of;
 
 /// The maximum size of a policy file.
@@ -33,23 +34,6 @@ pub(crate) struct PrivacyPolicy {
     /// The number of the policy in the registry.
     version: u32,
     purposes: BTreeMap<String, Arc<Purpose>>,
-}
-
-/// The data that a purpose includes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Purpose {
-    /// The name.
-    pub(super) name: String,
-    /// A number above zero, which no other purpose of the workspace has or had.
-    pub(super) id: u64,
-    /// The consent that a customer must have granted.
-    pub(super) consent: Option<String>,
-    /// The sections of a profile, each with the names of its visible entries.
-    pub(super) sections: BTreeMap<Section, Names>,
-    /// The visible interactions by event name or type. None if the purpose sees none.
-    pub(super) interactions: Option<Names>,
-    /// The same names for the counts of events.
-    pub(super) events: Names,
 }
 
 #[derive(Deserialize)]

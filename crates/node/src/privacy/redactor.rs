@@ -4,17 +4,18 @@
 //!   text, and every value whose name is that of a contact.
 //! - It replaces too much rather than too little: a long order number looks like a phone number.
 //!   Dates stay.
+//! - The time is linear in the size of the text: each kind of identifier takes one pass.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::rc::Rc;
 
 use acquaint_profile::Value;
 
+use super::known::{KnownIdentifiers, decoded_signs};
 use super::mask;
 
-/// The fewest characters of an identifier that is searched for. Shorter ones are parts of many
-/// texts.
-const KNOWN_CHARACTERS_MIN: usize = 3;
 /// The fewest digits of a phone number in a text.
 const TEXT_DIGITS_MIN: usize = 7;
 /// The fewest digits of a number that can be a phone number. Smaller ones are amounts.
@@ -23,12 +24,16 @@ const NUMBER_MIN: u64 = 100_000_000;
 const CONTACTS: [&str; 5] = ["email", "phone", "mobile", "msisdn", "whatsapp"];
 /// The replacement of an identifier that the purpose of a read does not include.
 const REMOVED: &str = "***";
+/// Punctuation around an address.
+const PUNCTUATION: [char; 3] = ['.', '!', '\''];
 
 /// Replaces identifiers in texts.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Redactor {
-    /// The identifiers of the customer, in lower case.
-    known: BTreeSet<String>,
+    /// The identifiers of the customer.
+    known: Rc<KnownIdentifiers>,
+    /// Further identifiers, of one interaction.
+    further: KnownIdentifiers,
     /// Whether identifiers are masked. Otherwise nothing of them is visible.
     masks: bool,
 }
@@ -36,116 +41,144 @@ pub(super) struct Redactor {
 impl Redactor {
     /// Creates a redactor that also finds these identifiers.
     pub(super) fn new<'a>(known: impl IntoIterator<Item = &'a str>, masks: bool) -> Self {
-        let known = known.into_iter().map(str::to_lowercase);
-        let known = known.filter(|value| value.chars().count() >= KNOWN_CHARACTERS_MIN).collect();
-        Self { known, masks }
+        let known = Rc::new(KnownIdentifiers::new(known));
+        Self { known, further: KnownIdentifiers::new([]), masks }
+    }
+
+    /// A redactor for the same customer that finds these identifiers, too.
+    pub(super) fn with<'a>(&self, further: impl Iterator<Item = &'a str>) -> Self {
+        let further = KnownIdentifiers::new(further.filter(|one| !self.known.contains(one)));
+        Self { known: Rc::clone(&self.known), further, masks: self.masks }
     }
 
     /// The text without its identifiers.
     pub(super) fn text(&self, text: &str) -> String {
-        if self.is_known(text) {
-            return self.replacement(masked(text));
-        }
-        // The encoding of addresses in URLs.
         let text = match text.contains('%') {
-            true => Cow::Owned(text.replace("%40", "@").replace("%2B", "+").replace("%2b", "+")),
+            true => Cow::Owned(decoded_signs(text)),
             false => Cow::Borrowed(text),
         };
-        let mut words = String::with_capacity(text.len());
-        for part in text.split_inclusive(is_boundary) {
-            let word = part.trim_end_matches(is_boundary);
-            match self.word(word) {
-                Some(replacement) => words.push_str(&replacement),
-                None => words.push_str(word),
-            }
-            words.push_str(&part[word.len()..]);
+        let mut places = self.find_known(&text);
+        find_addresses(&text, &mut places);
+        find_numbers(&text, &mut places);
+        // Each pass gives a sorted run, which this sort merges in linear time.
+        places.sort_by_key(|place| place.end);
+        let mut result = String::with_capacity(text.len());
+        let mut copied = 0;
+        for place in joined(places) {
+            result.push_str(&text[copied..place.start]);
+            copied = place.end;
+            result.push_str(&self.replacement(text[place].trim_matches(PUNCTUATION)));
         }
-        self.without_numbers(&words)
+        result + &text[copied..]
     }
 
     /// The value without its identifiers. `name` is that of the member with the value.
     pub(super) fn value(&self, name: &str, value: &Value) -> Value {
+        self.nested(value, is_contact(name))
+    }
+
+    fn nested(&self, value: &Value, in_contact: bool) -> Value {
+        let number = |text: &str, is_long| match is_long
+            || in_contact
+            || !self.find_known(text).is_empty()
+        {
+            true => Value::String(self.replacement(text)),
+            false => value.clone(),
+        };
         match value {
             Value::Null | Value::Bool(_) => value.clone(),
-            Value::Int(number) => {
-                let text = number.to_string();
-                let is_long = number.unsigned_abs() >= NUMBER_MIN;
-                self.number(name, text, is_long).unwrap_or_else(|| value.clone())
-            }
-            Value::Decimal(text) => {
-                self.number(name, text.clone(), false).unwrap_or_else(|| value.clone())
-            }
-            Value::String(text) if !text.is_empty() && is_contact(name) => {
-                Value::String(self.replacement(masked(text)))
+            Value::Int(whole) => number(&whole.to_string(), whole.unsigned_abs() >= NUMBER_MIN),
+            Value::Decimal(text) => number(text, false),
+            Value::String(text) if in_contact && !text.is_empty() => {
+                Value::String(self.replacement(text))
             }
             Value::String(text) => Value::String(self.text(text)),
             Value::List(items) => {
-                Value::List(items.iter().map(|item| self.value(name, item)).collect())
+                Value::List(items.iter().map(|item| self.nested(&item, in_contact)).collect())
             }
             Value::Map(members) => {
-                let members = members.iter().map(|(member, value)| {
-                    let name = if is_contact(name) { name } else { member };
-                    (self.text(member), self.value(name, value))
+                let members = members.iter().map(|(name, value)| {
+                    (self.text(name), self.nested(&value, in_contact || is_contact(name)))
                 });
-                Value::Map(members.collect())
+                Value::Map(members.collect::<BTreeMap<_, _>>().into())
             }
         }
     }
 
-    /// The replacement of a number that can be an identifier.
-    fn number(&self, name: &str, text: String, is_long: bool) -> Option<Value> {
-        let is_identifier = is_long || is_contact(name) || self.is_known(&text);
-        is_identifier.then(|| Value::String(self.replacement(mask::phone(&text))))
+    fn find_known(&self, text: &str) -> Vec<Range<usize>> {
+        let mut places = Vec::new();
+        self.known.find(text, &mut places);
+        self.further.find(text, &mut places);
+        places
     }
 
-    /// The replacement of a word that is an identifier.
-    fn word(&self, word: &str) -> Option<String> {
-        let word = word.trim_matches(['.', '!', '\'']);
-        let is_identifier = mask::is_address(word) || self.is_known(word);
-        is_identifier.then(|| self.replacement(masked(word)))
-    }
-
-    /// The text without its phone numbers.
-    fn without_numbers(&self, text: &str) -> String {
-        let mut result = String::with_capacity(text.len());
-        let mut rest = text;
-        while let Some(start) = rest.find(|c: char| c == '+' || c.is_ascii_digit()) {
-            let (before, from) = rest.split_at(start);
-            result.push_str(before);
-            let end = from.find(|c: char| !is_number_part(c)).unwrap_or(from.len());
-            let run = from[..end].trim_end_matches(|c: char| !c.is_ascii_digit());
-            let first = run.split(' ').next().unwrap_or_default();
-            let length = if is_date(first) { first.len() } else { run.len() };
-            // A plus sign alone is no number.
-            let (number, after) = from.split_at(length.max(1));
-            let digits = number.chars().filter(char::is_ascii_digit).count();
-            match digits >= TEXT_DIGITS_MIN && !is_date(number) {
-                true => result.push_str(&self.replacement(mask::phone(number))),
-                false => result.push_str(number),
-            }
-            rest = after;
+    /// The replacement of an identifier of unknown kind.
+    fn replacement(&self, text: &str) -> String {
+        if !self.masks {
+            REMOVED.to_owned()
+        } else if mask::is_address(text) && self.has_plain_domain(text) {
+            mask::email(text)
+        } else if text.chars().all(is_number_part) {
+            mask::phone(text)
+        } else {
+            mask::other(text)
         }
-        result.push_str(rest);
-        result
     }
 
-    fn is_known(&self, text: &str) -> bool {
-        !self.known.is_empty() && self.known.contains(&text.to_lowercase())
-    }
-
-    fn replacement(&self, mask: String) -> String {
-        if self.masks { mask } else { REMOVED.to_owned() }
+    /// Whether the part of an address that its mask shows has no other identifier.
+    fn has_plain_domain(&self, address: &str) -> bool {
+        let domain = address.rsplit('@').next().unwrap_or_default();
+        let mut places = self.find_known(domain);
+        find_numbers(domain, &mut places);
+        places.is_empty()
     }
 }
 
-/// The mask of an identifier of unknown kind.
-fn masked(text: &str) -> String {
-    if mask::is_address(text) {
-        mask::email(text)
-    } else if text.chars().all(is_number_part) {
-        mask::phone(text)
-    } else {
-        mask::other(text)
+/// Joins overlapping places, which are sorted by their ends.
+fn joined(places: Vec<Range<usize>>) -> Vec<Range<usize>> {
+    let mut joined: Vec<Range<usize>> = Vec::new();
+    for mut place in places {
+        while let Some(earlier) = joined.pop_if(|earlier| earlier.end > place.start) {
+            place.start = place.start.min(earlier.start);
+        }
+        joined.push(place);
+    }
+    joined
+}
+
+/// Adds the places of the words that are email addresses.
+fn find_addresses(text: &str, places: &mut Vec<Range<usize>>) {
+    if !text.contains('@') {
+        return;
+    }
+    let mut start = 0;
+    for part in text.split_inclusive(is_boundary) {
+        let word = part.trim_end_matches(is_boundary);
+        if mask::is_address(word.trim_matches(PUNCTUATION)) {
+            places.push(start..start + word.len());
+        }
+        start += part.len();
+    }
+}
+
+/// Adds the places of phone numbers: runs of digits and punctuation, after their leading dates.
+fn find_numbers(text: &str, places: &mut Vec<Range<usize>>) {
+    let mut start = 0;
+    for part in text.split_inclusive(|c| !is_number_part(c)) {
+        let mut run = part.trim_end_matches(|c: char| !c.is_ascii_digit());
+        let end = start + run.len();
+        start += part.len();
+        loop {
+            run = run.trim_start_matches(|c: char| c != '+' && !c.is_ascii_digit());
+            let (first, rest) = run.split_once(' ').unwrap_or((run, ""));
+            if !is_date(first) {
+                break;
+            }
+            run = rest;
+        }
+        if run.bytes().filter(u8::is_ascii_digit).count() >= TEXT_DIGITS_MIN {
+            places.push(end - run.len()..end);
+        }
     }
 }
 
@@ -180,12 +213,13 @@ fn is_contact(name: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use super::*;
 
     fn redactor() -> Redactor {
-        Redactor::new(["Customer-17", "+15550109999", "7"], true)
+        Redactor::new(
+            ["Customer-17", "+15550109999", "7", "auth0|5f7c", "ann", "123", "İpek K"],
+            true,
+        )
     }
 
     #[test]
@@ -193,7 +227,14 @@ mod tests {
         for (text, expected) in [
             ("Customer-17", "C******"),
             ("a call of customer-17, twice", "a call of c******, twice"),
-            ("customer-170", "customer-170"),
+            ("ref_customer-17x", "ref_c******x"),
+            ("account auth0|5f7c is locked", "account a****** is locked"),
+            ("/users/AUTH0%7C5F7C/edit", "/users/A******/edit"),
+            ("ann_1 planned 1234, id123", "***_1 planned 1234, id***"),
+            ("for İPEK K.", "for İ***."),
+            ("ann.lee@example.com", "a***@example.com"),
+            ("b@example.com_customer-17", "b*********"),
+            ("2026-01-31 555 010 1234", "2026-01-31 *** 1234"),
             ("mail ada@example.com.", "mail a***@example.com"),
             (
                 "https://shop.example/?email=ada%40example.com&tab=7",
@@ -212,14 +253,29 @@ mod tests {
         assert_eq!(removes.text("customer-17 ada@example.com 555 010 1234"), "*** *** ***");
     }
 
+    /// In quadratic time, these texts would take hours.
+    #[test]
+    fn long_texts_take_one_pass() {
+        for unit in ["+", "+ ", "1.1.2026 ", "@", "customer-1"] {
+            let text = unit.repeat(500_000 / unit.len());
+            assert!(redactor().text(&text) == text, "{unit}");
+        }
+        let long = "a".repeat(500_000);
+        let nested = Redactor::new((3..256).map(|length| &long[..length]), false);
+        assert_eq!(nested.text(&long), REMOVED);
+        let list = Value::List(vec![Value::Int(1); 100_000].into());
+        assert!(redactor().value(&long, &list) == list);
+    }
+
     #[test]
     fn contacts_are_masked_in_every_form() {
         let text = |text: &str| Value::String(text.to_owned());
-        let map = |name: &str, value| Value::Map(BTreeMap::from([(name.to_owned(), value)]));
+        let map = |name: &str, value| Value::Map(BTreeMap::from([(name.to_owned(), value)]).into());
         for (name, value, expected) in [
             ("plan", text("gold"), text("gold")),
             ("E-Mail", text("ada at home"), text("a******")),
             ("email_hash", text("6f1ed002ab5595859014ebf0951522d9"), text("6*********")),
+            ("email", text("b@example.com, 555 010 1234"), text("b*********")),
             ("workPhone", Value::Int(5550101), text("***")),
             ("callback", Value::Int(15_550_109_999), text("*** 9999")),
             ("revenue", Value::Int(99_999_999), Value::Int(99_999_999)),
@@ -227,8 +283,8 @@ mod tests {
             ("seen", map("ada@example.com", Value::Int(1)), map("a***@example.com", Value::Int(1))),
             (
                 "list",
-                Value::List(vec![text("a@b.example")]),
-                Value::List(vec![text("a***@b.example")]),
+                Value::List(vec![text("a@b.example")].into()),
+                Value::List(vec![text("a***@b.example")].into()),
             ),
         ] {
             assert_eq!(redactor().value(name, &value), expected, "{name}");

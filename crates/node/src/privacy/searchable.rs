@@ -1,11 +1,11 @@
 //! The fields by which a caller may find customers.
 
 use acquaint_api::profiles::Section;
-use acquaint_profile::FactEvent;
-use acquaint_search::{Field, Measure, Visibility};
+use acquaint_profile::{FactEvent, Interaction, Kind};
+use acquaint_search::{Field, Measure, Visibility, path_root};
 
-use super::policy::Purpose;
-use super::{Disclosure, Names};
+use super::Disclosure;
+use super::purpose::Purpose;
 use crate::Error;
 use crate::clock::now;
 
@@ -15,9 +15,9 @@ impl Disclosure {
     pub(crate) fn visibility(&self) -> Result<Visibility, Error> {
         let Some(purpose) = &self.purpose else {
             self.require_everything("the search")?;
-            return Ok(Visibility::everything());
+            return Ok(Visibility::everything().at(now()));
         };
-        if self.is_masked || purpose.sections.get(&Section::Identifiers) != Some(&Names::All) {
+        if self.hides_identifiers() {
             return Err(self.forbidden("the search, which needs all identifiers"));
         }
         let measures = Measure::ALL.into_iter().filter(|measure| {
@@ -30,7 +30,7 @@ impl Disclosure {
         let measures: Vec<Measure> = measures.collect();
         let consent = purpose.consent.clone();
         let purpose = purpose.clone();
-        let visibility = Visibility::new(move |field| purpose.finds_by(field), measures);
+        let visibility = Visibility::new(move |field| purpose.finds_by(field), measures).at(now());
         Ok(match consent {
             Some(consent) => visibility.with_consent(consent, now()),
             None => visibility,
@@ -38,26 +38,30 @@ impl Disclosure {
     }
 }
 
+/// The name under which the index has the texts of an interaction: `page`, or `track:Chat Message`.
+/// It has all that decides whether they are visible.
+pub(crate) fn text_origin(interaction: &Interaction) -> String {
+    match (interaction.kind, &interaction.event) {
+        (Kind::Track, Some(event)) => format!("{}:{event}", Kind::Track),
+        (kind, _) => kind.to_string(),
+    }
+}
+
 impl Purpose {
     fn finds_by(&self, field: Field<'_>) -> bool {
-        let names = |section| self.sections.get(&section);
         match field {
             Field::Id | Field::Identifier(_) => true,
             // A name consists of several traits.
-            Field::Name => names(Section::Traits) == Some(&Names::All),
-            Field::Trait(path) => {
-                let name = path.split('.').next().unwrap_or_default();
-                names(Section::Traits).is_some_and(|names| names.include(name))
-            }
-            Field::Preference(topic) => {
-                names(Section::Preferences).is_some_and(|names| names.include(topic))
-            }
-            Field::Event(event) => names(Section::Events).is_some() && self.events.include(event),
-            Field::Channel => names(Section::Channels).is_some(),
-            // Texts about orders are a part of the orders, and so on.
-            Field::Note(event) | Field::Text(event) => {
-                FactEvent::of(event).is_none()
-                    && self.interactions.as_ref().is_some_and(|names| names.include(event))
+            Field::Name => self.shows_all(Section::Traits),
+            Field::Trait(path) => self.shows_entry(Section::Traits, &path_root(path)),
+            Field::Preference(path, _) => self.shows_entry(Section::Preferences, &path_root(path)),
+            Field::Event(event) => self.shows_event(event),
+            Field::Channel => self.shows_all(Section::Channels),
+            Field::Note(origin) | Field::Text(origin) => {
+                let mut parts = origin.splitn(2, ':');
+                let (kind, event) = (parts.next().unwrap_or_default(), parts.next());
+                kind.parse().is_ok_and(|kind| self.shows_interaction(kind, event))
+                    && self.shows_properties(event.and_then(FactEvent::of))
             }
         }
     }

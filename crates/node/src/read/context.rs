@@ -189,8 +189,7 @@ impl<'a> ReadContext<'a> {
             return Ok(body);
         }
         let mut bytes = ByteCount(0);
-        serde_json::to_writer(&mut bytes, &body)
-            .map_err(|error| Error::Inconsistent(format!("cannot write a response: {error}")))?;
+        serde_json::to_writer(&mut bytes, &body).map_err(render::unwritten)?;
         self.view.spend(bytes.0)?;
         Ok(body)
     }
@@ -295,6 +294,11 @@ impl<'a> ReadContext<'a> {
             Lookup::Profile(profile) if profile.canonical == id => Some(profile),
             _ => None,
         })
+    }
+
+    /// Whether a listed profile is a customer. A shared or blocked identifier has a profile, too.
+    pub(crate) fn is_customer(&self, profile: &ProfileView) -> Result<bool, Error> {
+        Ok(profile.members.len() > 1 || self.customer(profile.canonical)?.is_some())
     }
 
     /// The reason why a shared identifier names no customer.

@@ -1,6 +1,8 @@
 //! The visible data of a read: that of each customer, and the names of identifiers.
 
-use acquaint_identity::{KeyId, ProfileView, Rank, Reader, RowKey, RowValue};
+use acquaint_identity::{
+    Fact, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowValue, Statement,
+};
 
 use super::context::ReadContext;
 use super::fold::Folded;
@@ -51,12 +53,13 @@ impl ReadContext<'_> {
     /// Whether a customer has granted the consent that the purpose needs.
     pub(crate) fn has_consent(&self, profile: &ProfileView) -> Result<bool, Error> {
         let folded = self.fold(profile)?;
-        Ok(self.disclosure.has_consent(&folded.profile, !folded.truncated))
+        Ok(self.disclosure.has_consent(&folded.profile, is_complete(profile, &folded)))
     }
 
     /// The same, for a profile that is folded.
     pub(crate) fn disclosed_of(&self, profile: &ProfileView, folded: &Folded) -> Disclosed<'_> {
-        let has_consent = self.disclosure.has_consent(&folded.profile, !folded.truncated);
+        let has_consent =
+            self.disclosure.has_consent(&folded.profile, is_complete(profile, folded));
         self.disclosed_with(profile, has_consent)
     }
 
@@ -66,12 +69,43 @@ impl ReadContext<'_> {
         self.disclosure.of_customer(self.workspace, [], true)
     }
 
-    fn disclosed_with(&self, profile: &ProfileView, has_consent: bool) -> Disclosed<'_> {
-        let members = profile.members.iter();
-        let identifiers = members.flat_map(|member| {
-            let values = member.identifiers.iter().map(|one| one.canonical.as_str());
-            values.chain([member.key.as_str()])
-        });
-        self.disclosure.of_customer(self.workspace, identifiers, has_consent)
+    /// The same for an operator fact. Its reason can name any identifier of its customers.
+    pub(crate) fn disclosed_fact(&self, fact: &Fact) -> Result<Disclosed<'_>, Error> {
+        if !self.disclosure.hides_identifiers() {
+            return Ok(self.disclosed_apart());
+        }
+        let ends = match &fact.statement {
+            Statement::RevokeMessage(revoked) => vec![&revoked.identifier],
+            statement => statement.ends(),
+        };
+        let mut profiles = Vec::new();
+        for end in &ends {
+            let key = self.serving_rules().rules.matching.key_of(end.rank, &end.canonical);
+            if let Lookup::Profile(profile) =
+                self.resolve(|resolver| resolver.lookup(key.vertex))?
+            {
+                profiles.push(profile);
+            }
+        }
+        let named = ends.iter().map(|end| end.canonical.as_str());
+        let known = named.chain(profiles.iter().flat_map(identifiers));
+        Ok(self.disclosure.of_customer(self.workspace, known, true))
     }
+
+    fn disclosed_with(&self, profile: &ProfileView, has_consent: bool) -> Disclosed<'_> {
+        self.disclosure.of_customer(self.workspace, identifiers(profile), has_consent)
+    }
+}
+
+/// Whether a fold has all data of its customer. Otherwise a refusal can be missing.
+pub(crate) fn is_complete(profile: &ProfileView, folded: &Folded) -> bool {
+    !profile.truncated && !folded.truncated
+}
+
+/// The identifiers of a profile, with their matching keys.
+pub(super) fn identifiers(profile: &ProfileView) -> impl Iterator<Item = &str> {
+    profile.members.iter().flat_map(|member| {
+        let values = member.identifiers.iter().map(|one| one.canonical.as_str());
+        values.chain([member.key.as_str()])
+    })
 }

@@ -25,7 +25,7 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
             if list.facts.len() == FACTS_MAX || context.is_half_spent() {
                 return Ok(FactsBody { truncated: true, ..list });
             }
-            list.facts.push(body(context, row));
+            list.facts.push(body(context, row)?);
         }
         match rows.last() {
             Some(last) if rows.len() == PAGE_ROWS => after = Some(last.fact.id),
@@ -36,13 +36,13 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
 }
 
 /// The response body of a fact.
-pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> FactBody {
-    let disclosed = context.disclosed_apart();
+pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody, Error> {
+    let disclosed = context.disclosed_fact(&row.fact)?;
     let key = |identifier: &EvidenceIdentifier| {
         let namespace = context.namespace(identifier.rank.0);
         format!("{namespace}:{}", disclosed.identifier(namespace, &identifier.canonical))
     };
-    FactBody {
+    Ok(FactBody {
         id: row.fact.id.to_string(),
         statement: match &row.fact.statement {
             Statement::MustLink(a, b) => FactStatement::MustLink { a: key(a), b: key(b) },
@@ -61,5 +61,5 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> FactBody {
         author: disclosed.text(&row.fact.author).into_owned(),
         reason: disclosed.text(&row.fact.reason).into_owned(),
         time: Timestamp(row.fact.at_ms).to_string(),
-    }
+    })
 }

@@ -234,7 +234,7 @@ fn stated(context: &ReadContext<'_>, id: FactId, what: &str) -> Result<String, E
     let Some(RowValue::Fact(row)) = context.rows().get(&RowKey::Fact { fact: id })? else {
         return Err(Error::Inconsistent("a refusal refers to a missing fact".into()));
     };
-    let disclosed = context.disclosed_apart();
+    let disclosed = context.disclosed_fact(&row.fact)?;
     let (author, reason) = (disclosed.text(&row.fact.author), disclosed.text(&row.fact.reason));
     let day = render::date(Timestamp(row.fact.at_ms).day());
     Ok(format!("{author} stated on {day} {what}: {reason}"))

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use acquaint_api::profiles::InteractionBody;
 use acquaint_api::{ErrorCode, ErrorDetail, ProfileKey};
 use acquaint_identity::ProfileView;
 use bytes::Bytes;
 use serde::Serialize;
+use serde_json::value::RawValue;
 
 use super::answer_cache::{Answer, AnswerCache};
 use super::context::ReadContext;
@@ -14,7 +14,7 @@ use super::fold::Folded;
 use super::fold::extent::extent;
 use super::fold::running_sum::{Facts, RunningSum};
 use super::head::{Head, Unchanged};
-use super::render::{self, ProfileJson};
+use super::render::{self, ProfileJson, unwritten};
 use super::{LookupOptions, timeline};
 use crate::Error;
 use crate::clock::now;
@@ -22,6 +22,9 @@ use crate::privacy::Disclosed;
 
 /// The initial capacity, sufficient for the JSON of most profiles.
 const JSON_BYTES: usize = 2_048;
+
+/// The JSON of interactions.
+type Interactions = Vec<Box<RawValue>>;
 
 /// A response without a profile, among those of many keys: see
 /// [`LookupAnswer`](acquaint_api::profiles::LookupAnswer).
@@ -141,14 +144,19 @@ fn latest(
     view: &ProfileView,
     folded: &Folded,
     options: &LookupOptions,
-) -> Result<(Option<Vec<InteractionBody>>, bool), Error> {
+) -> Result<(Option<Interactions>, bool), Error> {
     if options.interactions == 0 || !disclosed.shows_interactions() {
         return Ok((None, true));
     }
-    let page = timeline::latest(context, disclosed, view, folded, options.interactions)?;
-    let is_complete = page.next.is_none() || page.interactions.len() == options.interactions;
-    let bodies = page.interactions.iter().map(|one| render::interaction(disclosed, one));
-    Ok((Some(bodies.collect()), is_complete))
+    let mut written = Vec::new();
+    let next = timeline::latest(context, disclosed, view, folded, options.interactions, |one| {
+        let json = render::interaction(disclosed, one)?;
+        let bytes = json.get().len();
+        written.push(json);
+        Ok(bytes)
+    })?;
+    let is_complete = next.is_none() || written.len() == options.interactions;
+    Ok((Some(written), is_complete))
 }
 
 /// The profile or the error of each key, in the order of the keys.
@@ -202,8 +210,4 @@ pub(super) fn many(
 
 fn write(json: &mut Vec<u8>, value: &impl Serialize) -> Result<(), Error> {
     serde_json::to_writer(json, value).map_err(unwritten)
-}
-
-fn unwritten(error: serde_json::Error) -> Error {
-    Error::Inconsistent(format!("cannot write a profile as JSON: {error}"))
 }

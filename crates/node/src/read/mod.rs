@@ -20,7 +20,7 @@ pub(crate) mod answer_cache;
 mod audit;
 pub(crate) mod changes;
 mod context;
-mod disclosed;
+pub(crate) mod disclosed;
 mod doctor;
 mod explain;
 mod export;
@@ -33,6 +33,7 @@ mod identity_rows;
 mod link_body;
 pub(crate) mod lookup;
 pub(crate) mod options;
+pub(crate) mod parsed;
 pub(crate) mod pool;
 mod refresh;
 mod render;
@@ -194,6 +195,26 @@ impl Node {
         key: ProfileKey,
         options: TimelineOptions,
     ) -> Result<TimelinePage, Error> {
+        parsed::body(&self.weighed_timeline(caller, key, options, parsed::page_weight).await?)
+    }
+
+    /// The same as JSON. It needs less memory, so a page can have more interactions.
+    pub async fn timeline_json(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+        options: TimelineOptions,
+    ) -> Result<Bytes, Error> {
+        self.weighed_timeline(caller, key, options, <[u8]>::len).await
+    }
+
+    async fn weighed_timeline(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+        options: TimelineOptions,
+        weight: timeline::Weight,
+    ) -> Result<Bytes, Error> {
         if options.page.is_some_and(|page| page.query != timeline::question(&options)) {
             let message =
                 "the page token belongs to other filters: repeat the request without `page`";
@@ -201,7 +222,7 @@ impl Node {
         }
         let workspace = self.workspace(caller.workspace)?;
         self.check_lookup_quota(&workspace, 1)?;
-        let read = |trail| self.read_page(caller, &workspace, key, options, trail);
+        let read = |trail| self.read_page(caller, &workspace, key, options, weight, trail);
         self.recorded_read(caller, &workspace, Action::ReadTimeline, read).await
     }
 
@@ -211,11 +232,12 @@ impl Node {
         workspace: &Workspace,
         key: ProfileKey,
         options: TimelineOptions,
+        weight: timeline::Weight,
         trail: Option<Trail>,
-    ) -> Result<TimelinePage, Error> {
+    ) -> Result<Bytes, Error> {
         let is_short = options.limit <= INLINE_INTERACTIONS_MAX;
         let read = move |_: &Node, context: &ReadContext<'_>| {
-            context.count_json(timeline::body(context, &key, &options)?)
+            timeline::json(context, &key, &options, weight)
         };
         if is_short {
             let disclosure = Disclosure::to(caller, workspace)?;

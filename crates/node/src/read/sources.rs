@@ -52,6 +52,7 @@ pub(crate) fn totals(
     for sample in remarks.flat_map(|remark| &mut remark.samples) {
         sample.message_id =
             sample.message_id.take().map(|id| disclosed.message_id(&id).into_owned());
+        sample.detail = sample.detail.take().map(|detail| disclosed.text(&detail).into_owned());
     }
     Ok((sum, truncated))
 }

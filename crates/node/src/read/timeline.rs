@@ -11,15 +11,19 @@
 //!   it, so large ones of other parts cost nothing.
 //! - A page reads a bounded number of rows and bytes. At these limits it ends early, with a token
 //!   for the next page.
+//! - One interaction at a time is decoded. A page keeps only its JSON.
 
 use std::collections::{BinaryHeap, VecDeque};
 
-use acquaint_api::profiles::TimelinePage;
+use acquaint_api::profiles::WithheldBody;
 use acquaint_api::{PageToken, ProfileKey};
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, Timestamp, WorkspaceId};
 use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{InteractionId, Key, KeyRange, Order, Slot};
+use acquaint_storage::{InteractionId, Key, KeyRange, Order, Slot, codec};
+use bytes::Bytes;
+use serde::Serialize;
+use serde_json::value::RawValue;
 
 use super::TimelineOptions;
 use super::context::ReadContext;
@@ -40,13 +44,25 @@ const CHUNK_KEYS_MAX: usize = 64;
 /// back in a write buffer costs a whole search.
 const SHORT_ROWS_MAX: usize = 128;
 
+/// The size of the JSON of a page without its interactions.
+const FRAME_BYTES_USUAL: usize = 1_024;
+
 /// The position of an interaction in a timeline.
 type TimelinePosition = (Timestamp, InteractionId);
 
-/// A page, with the token of the next one.
-pub(crate) struct Page {
-    pub(crate) interactions: Vec<Interaction>,
-    pub(crate) next: Option<PageToken>,
+/// A function that gives the share of the JSON of an interaction in the size of a page.
+pub(crate) type Weight = fn(&[u8]) -> usize;
+
+/// The serialized form of a [`TimelinePage`](acquaint_api::profiles::TimelinePage).
+#[derive(Serialize)]
+struct PageJson {
+    id: String,
+    interactions: Vec<Box<RawValue>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next: Option<PageToken>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    withheld: Vec<WithheldBody>,
+    pending: bool,
 }
 
 /// The digest of the filters. A page token is valid only for the same filters.
@@ -60,87 +76,101 @@ pub(crate) fn question(options: &TimelineOptions) -> u32 {
     ])
 }
 
-/// A page of a customer's interactions, as the response body.
-pub(crate) fn body(
+/// A page of a customer's interactions, as JSON.
+pub(crate) fn json(
     context: &ReadContext<'_>,
     key: &ProfileKey,
     options: &TimelineOptions,
-) -> Result<TimelinePage, Error> {
+    weight: Weight,
+) -> Result<Bytes, Error> {
     let view = context.profile(key)?;
     let disclosed = context.disclosed(&view)?;
-    let page = page(context, &disclosed, &context.extent(&view)?, options, Order::Descending)?;
-    let interactions = page.interactions.iter();
-    Ok(TimelinePage {
+    let (mut interactions, mut json_bytes) = (Vec::new(), FRAME_BYTES_USUAL);
+    let parts = context.extent(&view)?;
+    let next = page(context, &disclosed, &parts, options, Order::Descending, |one| {
+        let json = render::interaction(&disclosed, one)?;
+        json_bytes += json.get().len() + 1;
+        let bytes = weight(json.get().as_bytes());
+        interactions.push(json);
+        Ok(bytes)
+    })?;
+    let page = PageJson {
         id: render::profile_id(view.canonical),
-        interactions: interactions.map(|one| render::interaction(&disclosed, one)).collect(),
-        next: page.next,
+        interactions,
+        next,
         withheld: disclosed.withheld(|_| false, true),
         pending: view.pending,
-    })
+    };
+    let mut json = Vec::with_capacity(json_bytes);
+    serde_json::to_writer(&mut json, &page).map_err(render::unwritten)?;
+    Ok(json.into())
 }
 
-/// The latest visible interactions of a profile that was folded from the same view.
+/// Like [`page`], for the latest interactions of a profile that was folded from the same view.
 pub(crate) fn latest(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
     view: &ProfileView,
     folded: &Folded,
     limit: usize,
-) -> Result<Page, Error> {
+    add: impl FnMut(&Interaction) -> Result<usize, Error>,
+) -> Result<Option<PageToken>, Error> {
     // The fold has found every part of the profile.
     let parts = extent(&context.workspace.namespaces, view);
     let is_short = !folded.truncated && folded.profile.rollup.seen.count <= SHORT_ROWS_MAX as u64;
     let order = if is_short { Order::Ascending } else { Order::Descending };
     let options = TimelineOptions { limit, ..TimelineOptions::default() };
-    page(context, disclosed, &parts, &options, order)
+    page(context, disclosed, &parts, &options, order, add)
 }
 
-/// Reads a page of the visible interactions of these parts. The order in which their keys are read
-/// affects only the speed.
+/// Calls `add` with a page of the visible interactions of these parts, and returns the token of the
+/// next one. `add` returns the size of what it keeps. The order of the reads affects only speed.
 fn page(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,
     parts: &[Part],
     options: &TimelineOptions,
     order: Order,
-) -> Result<Page, Error> {
+    mut add: impl FnMut(&Interaction) -> Result<usize, Error>,
+) -> Result<Option<PageToken>, Error> {
     if !disclosed.shows_interactions() {
-        return Ok(Page { interactions: Vec::new(), next: None });
+        return Ok(None);
     }
     let question = question(options);
     let mut merge = Merge::new(context, parts, options, order)?;
-    let mut page = Page { interactions: Vec::new(), next: None };
+    let (mut added, mut bytes_kept) = (0, 0);
     let (mut rows_read, mut bytes_read) = (0, 0);
     let rows_at_once = interactions_at_once(context.part_bytes_max);
     loop {
         // Without filters, every row belongs to the page.
-        let wanted = options.limit - page.interactions.len();
+        let wanted = options.limit - added;
         let is_filtered =
             options.channel.is_some() || options.event.is_some() || disclosed.hides_interactions();
         let rows_max = if is_filtered { rows_at_once } else { rows_at_once.min(wanted) };
         let places = merge.take(rows_max.min(PAGE_ROWS_MAX - rows_read))?;
         let keys: Vec<Key> = places.iter().map(|(_, key)| key.clone()).collect();
-        let rows = context.view.multi_get_sized::<InteractionRow>(&keys)?;
+        let rows = context.view.multi_get_encoded(&keys)?;
         for (place, ((position, _), row)) in places.iter().zip(rows).enumerate() {
-            let (row, row_bytes) = row.ok_or_else(astray)?;
-            bytes_read += row_bytes;
+            let row = row.ok_or_else(astray)?;
+            bytes_read += row.len();
+            let row: InteractionRow = codec::decode(&row)?;
             rows_read += 1;
             if matches(disclosed, &row.interaction, options) {
-                page.interactions.push(row.interaction);
+                bytes_kept += add(&row.interaction)?;
+                added += 1;
             }
-            let is_full = page.interactions.len() >= options.limit
+            let is_full = added >= options.limit
                 || rows_read >= PAGE_ROWS_MAX
-                || bytes_read >= context.part_bytes_max;
+                || bytes_read.max(bytes_kept) >= context.part_bytes_max;
             if is_full {
                 let is_last = place + 1 == places.len() && merge.is_empty();
                 let (time, row) = position;
                 let next = PageToken { query: question, time: time.0, row: row.0 };
-                page.next = (!is_last).then_some(next);
-                return Ok(page);
+                return Ok((!is_last).then_some(next));
             }
         }
         if places.is_empty() {
-            return Ok(page);
+            return Ok(None);
         }
     }
 }

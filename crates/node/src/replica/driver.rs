@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_api::profiles::TimelinePage;
 use acquaint_api::{ErrorCode, ProfileKeyError};
 use acquaint_consensus::Runtime;
 use acquaint_identity::{Fact, FactId};
@@ -15,7 +16,7 @@ use acquaint_storage::{GroupId, Slot};
 
 use crate::ingest::{Ack, ingest};
 use crate::privacy::Disclosure;
-use crate::read::{ReadContext, timeline};
+use crate::read::{ReadContext, parsed, timeline};
 use crate::replica::Replica;
 use crate::replica::visibility::LastEvidence;
 use crate::replica::workspaces::Workspace;
@@ -72,8 +73,9 @@ impl<R: Runtime> Replica<R> {
         let key = key.parse().map_err(|error: ProfileKeyError| {
             Error::refused(ErrorCode::InvalidKey, error.to_string())
         })?;
-        match timeline::body(&context, &key, &options) {
-            Ok(page) => {
+        match timeline::json(&context, &key, &options, <[u8]>::len) {
+            Ok(json) => {
+                let page: TimelinePage = parsed::body(&json)?;
                 let interactions = page.interactions.into_iter();
                 Ok(Some(interactions.map(|interaction| interaction.message_id).collect()))
             }

@@ -1,15 +1,17 @@
 //! The searchable content of a profile.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::Tally;
 use acquaint_profile::{IdentifierId, Interaction, Profile, ProfileId, Timestamp};
-use acquaint_search::{Named, ProfileDocument, VALUES_MAX};
+use acquaint_search::{Named, Period, ProfileDocument, VALUES_MAX};
 
 use crate::Error;
 use crate::ingest::contribution::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
+use crate::privacy::text_origin;
+use crate::read::disclosed::is_complete;
 use crate::read::{ReadContext, timeline};
 
 /// The latest interactions whose texts are indexed.
@@ -19,7 +21,7 @@ const PHONE: &str = "phone";
 /// Traits that are also identifiers, which are indexed already.
 const IDENTIFIER_TRAITS: [&str; 2] = ["email", "phone"];
 
-/// The document of a profile at a time, at which its preferences are valid.
+/// The document of a profile from a time on, within the limits of the index.
 pub(crate) fn document(
     context: &ReadContext<'_>,
     view: &ProfileView,
@@ -29,17 +31,21 @@ pub(crate) fn document(
     let id = ProfileId(IdentifierId(view.canonical.0));
     let mut document = ProfileDocument::new(context.workspace.id, id);
     add_identifiers(&mut document, context, view);
-    add_traits(&mut document, &folded.profile, at);
+    add_traits(&mut document, &folded.profile);
+    add_preferences(&mut document, &folded.profile, at);
+    if is_complete(view, &folded) {
+        add_consents(&mut document, &folded.profile);
+    }
     add_counts(&mut document, context, &folded.profile);
-    if !folded.has_texts {
-        return Ok(document);
+    if folded.has_texts {
+        let disclosed = context.disclosed_of(view, &folded);
+        timeline::latest(context, &disclosed, view, &folded, INTERACTIONS_MAX, |interaction| {
+            add_texts(&mut document, interaction);
+            // The texts are not larger than their rows, which the page counts.
+            Ok(0)
+        })?;
     }
-
-    let disclosed = context.disclosed_of(view, &folded);
-    let latest = timeline::latest(context, &disclosed, view, &folded, INTERACTIONS_MAX)?;
-    for interaction in &latest.interactions {
-        add_texts(&mut document, interaction);
-    }
+    document.bound();
     Ok(document)
 }
 
@@ -59,7 +65,7 @@ fn add_identifiers(document: &mut ProfileDocument, context: &ReadContext<'_>, vi
     }
 }
 
-fn add_traits(document: &mut ProfileDocument, profile: &Profile, at: Timestamp) {
+fn add_traits(document: &mut ProfileDocument, profile: &Profile) {
     let text = |names: &[&str]| {
         let mut traits = profile.traits().filter(|(name, _)| names.contains(name));
         traits.find_map(|(_, entry)| entry.value.as_str().map(str::trim)).unwrap_or_default()
@@ -78,9 +84,31 @@ fn add_traits(document: &mut ProfileDocument, profile: &Profile, at: Timestamp) 
     for (name, entry) in profile.traits().filter(|(name, _)| !is_known(name)) {
         document.add_trait(name, &entry.value);
     }
-    for held in profile.preferences(at) {
-        document.add_preference(held.subject.name(), &held.entry.value.value);
+}
+
+/// Adds the preferences with their periods. When one expires, another can take its place.
+fn add_preferences(document: &mut ProfileDocument, profile: &Profile, at: Timestamp) {
+    let mut periods = BTreeMap::new();
+    let mut next = Some(at);
+    while let Some(time) = next {
+        next = profile.valid_until(time);
+        let from = if time == at { Period::ALWAYS.from } else { time };
+        let until = next.unwrap_or(Period::ALWAYS.until);
+        for held in profile.preferences(time) {
+            let own: &mut Vec<Period> =
+                periods.entry((held.subject, &held.entry.value.value)).or_default();
+            match own.last_mut() {
+                Some(last) if last.until == from => last.until = until,
+                _ => own.push(Period { from, until }),
+            }
+        }
     }
+    for ((subject, value), own) in periods {
+        own.into_iter().for_each(|period| document.add_preference(subject.name(), value, period));
+    }
+}
+
+fn add_consents(document: &mut ProfileDocument, profile: &Profile) {
     let granted = profile.consents().filter(|held| held.entry.value.is_unlimited());
     document.consents = granted.map(|held| held.subject.clone()).collect();
     let expiring = profile
@@ -114,10 +142,10 @@ fn latest_first<'a>(names: impl Iterator<Item = (&'a str, &'a Tally)>) -> Vec<St
 /// Adds the notes and texts of an interaction. Interactions arrive latest first, so a text that is
 /// sent again has the place of the latest.
 fn add_texts(document: &mut ProfileDocument, interaction: &Interaction) {
-    let event = interaction.event.as_deref().unwrap_or(interaction.kind.as_str());
     let add = |texts: &mut Vec<Named>, text: &str| {
-        if !texts.iter().any(|known| known.value == text) {
-            texts.push(Named::new(event, text));
+        let named = Named::new(text_origin(interaction), text);
+        if !texts.contains(&named) {
+            texts.push(named);
         }
     };
     interaction.notes().for_each(|note| add(&mut document.notes, note));

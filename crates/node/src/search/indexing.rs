@@ -10,6 +10,7 @@
 //! - During a build, both indexes receive the changes. The old one serves, although changes from
 //!   before the build can be missing in it.
 //! - A step can be repeated. After a crash it begins with the progress of the last commit.
+//! - Documents beyond a share of `search.memory_bytes_max` are committed before the step ends.
 //! - A damaged index is deleted and built again.
 //! - An index whose updates keep failing is built again, if the disk accepts a new one.
 //! - A profile is read from a view that is newer than its change, so the index never goes back.
@@ -34,6 +35,9 @@ const READER: &str = "search";
 /// Profiles of a whole workspace in one step. The next step can wait for them, and a commit for
 /// fewer profiles would take most of the time.
 const SCAN_PROFILES: usize = 1_000;
+
+/// The share of `search.memory_bytes_max` for the documents of one commit.
+const DOCUMENTS_SHARE: u64 = 4;
 
 /// The longest time without a commit. Until then, progress without documents is only in memory.
 const COMMIT_INTERVAL: Duration = Duration::from_secs(60);
@@ -188,6 +192,16 @@ fn commit(
         tracing::info!(profiles = index.size().profiles, "the new search index serves");
         return Ok(());
     }
+    commit_part(index, update, progress, is_building)
+}
+
+/// The same for an update that ends no build.
+fn commit_part(
+    index: &SearchIndex,
+    mut update: Update,
+    progress: &mut IndexProgress,
+    is_building: bool,
+) -> Result<(), Error> {
     update.cursor = progress.write()?;
     if !is_building {
         return Ok(index.update(update)?);
@@ -212,6 +226,7 @@ fn add_changes(
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
+    let (index, bytes_max, mut bytes) = (node.search_index(), documents_bytes_max(node), 0);
     for (id, changes) in changes.workspaces {
         if changes.all {
             progress.scan_again(id);
@@ -221,7 +236,14 @@ fn add_changes(
         changes.for_each_profile(&context, |profile| {
             match profile {
                 ChangedProfile::Customer(view) => {
+                    if bytes >= bytes_max {
+                        // The progress is still that before these changes.
+                        let is_building = index.build_cursor().is_some();
+                        commit_part(index, std::mem::take(update), progress, is_building)?;
+                        bytes = 0;
+                    }
                     let document = document(&context, &view, at)?;
+                    bytes += document.memory_bytes();
                     update.documents.push(ProfileDocument { edition, ..document });
                 }
                 ChangedProfile::Ended(profile) => update.removed.push((id, profile)),
@@ -242,14 +264,20 @@ fn add_scan(node: &Node, progress: &mut IndexProgress, update: &mut Update) -> R
     let context = ReadContext::for_derived_data(node, &workspace)?;
     let page = context.resolve(|resolver| resolver.profiles(after, SCAN_PROFILES))?;
     let at = now();
+    let mut bytes: usize = update.documents.iter().map(ProfileDocument::memory_bytes).sum();
+    let (bytes_max, mut last) = (documents_bytes_max(node), None);
     for view in &page {
-        // An identifier that several customers share has a profile of its own, and is no customer.
-        if view.members.len() == 1 && context.customer(view.canonical)?.is_none() {
-            continue;
+        last = Some(view);
+        if context.is_customer(view)? {
+            let document = document(&context, view, at)?;
+            bytes += document.memory_bytes();
+            update.documents.push(ProfileDocument { edition, ..document });
         }
-        update.documents.push(ProfileDocument { edition, ..document(&context, view, at)? });
+        if bytes >= bytes_max {
+            break;
+        }
     }
-    match page.last() {
+    match last {
         Some(last) => {
             progress.scans[0] = WorkspaceScan { workspace: id, after: Some(last.root) };
         }
@@ -259,6 +287,10 @@ fn add_scan(node: &Node, progress: &mut IndexProgress, update: &mut Update) -> R
         }
     }
     Ok(())
+}
+
+fn documents_bytes_max(node: &Node) -> usize {
+    usize::try_from(node.config().search.memory_bytes_max / DOCUMENTS_SHARE).unwrap_or(usize::MAX)
 }
 
 /// A workspace that the feed names. The registry of this node can be behind its other groups.

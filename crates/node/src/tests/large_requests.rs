@@ -108,16 +108,16 @@ async fn requests_between_their_steps_have_a_limit_of_memory() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn small_objects_count_by_their_memory() {
+async fn small_members_count_by_their_memory() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(config(directory.path(), 2)).await.unwrap();
-    // Its text has 8 KB, and its objects allocate 600 KB.
-    let objects = vec![json!({"a": 0}); 1_000];
-    let message = json!({"type": "page", "userId": "u", "context": {"x": objects}});
+    // Its text has 12 KB, and its members allocate 180 KB.
+    let context: Value = (0..1_500).map(|number| (number.to_string(), 0)).collect();
+    let message = json!({"type": "page", "userId": "u", "context": context});
     let (messages, taken) = counted(vec![message; 220]);
     let refused = node.ingest(&caller(&node), messages, &IDENTIFIED).await.unwrap_err();
     assert_eq!(refused.code(), ErrorCode::TooLarge);
-    assert!(refused.to_string().contains("fewer nested objects"), "{refused}");
+    assert!(refused.to_string().contains("fewer members"), "{refused}");
     assert!(taken() < 200, "{} messages were parsed", taken());
     assert_eq!(node.counters().entries.get(), 0);
     node.shutdown().await;

@@ -55,12 +55,12 @@ impl<'a> Facts<'a> {
             self.traits(&interaction.traits);
         }
         if let Some(Value::Map(traits)) = interaction.context.get("traits") {
-            self.traits(traits);
+            self.traits(&traits.unpack());
         }
         if let Some(categories) =
             interaction.context.get("consent").and_then(|c| c.get("categoryPreferences"))
         {
-            self.consent_categories(categories);
+            self.consent_categories(&categories);
         }
         if let Some(sentiment) = self.property("sentiment") {
             let range = -Thousandths::ONE.0..=Thousandths::ONE.0;
@@ -95,7 +95,7 @@ impl<'a> Facts<'a> {
     fn traits(&mut self, traits: &BTreeMap<String, Value>) {
         for (name, value) in traits {
             match (name.as_str(), value) {
-                ("preferences", Value::Map(preferences)) => self.stated(preferences),
+                ("preferences", Value::Map(preferences)) => self.stated(&preferences.unpack()),
                 _ if name.len() > FACT_NAME_BYTES_MAX => {
                     self.rollup.traits.truncated = true;
                     self.refuse("traits", "names of at most 256 bytes");
@@ -117,7 +117,7 @@ impl<'a> Facts<'a> {
             self.rollup.groups.truncated = true;
             return self.refuse("traits", VALUE);
         }
-        self.put_first(|rollup| &mut rollup.groups, group.clone(), traits.clone());
+        self.put_first(|rollup| &mut rollup.groups, group.clone(), traits.clone().into());
     }
 
     /// Reads `traits.preferences`: each topic has a plain value, or a map with the properties of a
@@ -125,8 +125,8 @@ impl<'a> Facts<'a> {
     fn stated(&mut self, preferences: &BTreeMap<String, Value>) {
         for (topic, value) in preferences {
             match value {
-                Value::Map(members) if members.contains_key("value") => {
-                    self.put_preference(topic, Origin::Stated, members);
+                Value::Map(members) if members.get("value").is_some() => {
+                    self.put_preference(topic, Origin::Stated, &members.unpack());
                 }
                 value => {
                     let members = BTreeMap::from([("value".to_owned(), value.clone())]);
@@ -192,7 +192,7 @@ impl<'a> Facts<'a> {
         const MEMBER: &str = "context.consent.categoryPreferences";
         match categories {
             Value::Map(categories) => {
-                for (purpose, granted) in categories {
+                for (purpose, granted) in categories.iter() {
                     match granted {
                         Value::Bool(true) => self.put_consent(purpose, Consent::Granted),
                         Value::Bool(false) => self.put_consent(purpose, Consent::Refused),

@@ -6,7 +6,7 @@ use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{MessageId, Monoid, Semilattice, Timestamp, Value};
+use crate::{Map, MessageId, Monoid, Semilattice, Timestamp, Value};
 
 /// A value with its origin.
 ///
@@ -41,7 +41,7 @@ pub trait Ranked: Ord + Clone {
 }
 
 impl Ranked for Value {}
-impl Ranked for BTreeMap<String, Value> {}
+impl Ranked for Map {}
 
 /// The key of an entry: its subject, and whether a public key sent it.
 ///

@@ -24,8 +24,6 @@ mod sample;
 mod scores;
 mod tally;
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 pub use consent::Consent;
@@ -38,7 +36,7 @@ pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, Survey};
 pub use tally::Tally;
 
-use crate::{Channel, Currency, Flags, Interaction, Kind, Monoid, Value};
+use crate::{Channel, Currency, Flags, Interaction, Kind, Map, Monoid, Value};
 
 /// The maximum number of traits.
 pub const TRAITS_MAX: usize = 256;
@@ -82,7 +80,7 @@ pub struct Rollup {
     /// The newest consent for each purpose.
     pub consents: Latest<String, Consent, CONSENTS_MAX>,
     /// The groups of the customer, each with its newest traits.
-    pub groups: Latest<String, BTreeMap<String, Value>, GROUPS_MAX>,
+    pub groups: Latest<String, Map, GROUPS_MAX>,
     /// Orders and refunds of the sources that count, by currency: see
     /// [`Interaction::is_of_order_source`].
     pub purchases: Sample<Currency, Purchases, CURRENCIES_MAX>,

@@ -11,7 +11,7 @@ use serde::de::{
     DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
 };
 
-use super::Value;
+use super::{List, Map, Value};
 
 /// The variants of [`Value`], in their order. It is stored.
 #[derive(Deserialize)]
@@ -31,6 +31,12 @@ const KINDS: [&str; 7] = ["Null", "Bool", "Int", "Decimal", "String", "List", "M
 impl<'de> Deserialize<'de> for Value {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         Within(Self::DEPTH_MAX).deserialize(deserializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Map {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Members(Value::DEPTH_MAX).deserialize(deserializer)
     }
 }
 
@@ -75,7 +81,7 @@ impl<'de> Visitor<'de> for Within {
 struct Items(usize);
 
 impl<'de> DeserializeSeed<'de> for Items {
-    type Value = Vec<Value>;
+    type Value = List;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Self::Value, D::Error> {
         deserializer.deserialize_seq(self)
@@ -83,18 +89,14 @@ impl<'de> DeserializeSeed<'de> for Items {
 }
 
 impl<'de> Visitor<'de> for Items {
-    type Value = Vec<Value>;
+    type Value = List;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a list of values")
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Self::Value, A::Error> {
-        let mut items = Vec::new();
-        while let Some(item) = list.next_element_seed(Within(self.0))? {
-            items.push(item);
-        }
-        Ok(items)
+        std::iter::from_fn(|| list.next_element_seed(Within(self.0)).transpose()).collect()
     }
 }
 
@@ -102,7 +104,7 @@ impl<'de> Visitor<'de> for Items {
 struct Members(usize);
 
 impl<'de> DeserializeSeed<'de> for Members {
-    type Value = BTreeMap<String, Value>;
+    type Value = Map;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Self::Value, D::Error> {
         deserializer.deserialize_map(self)
@@ -110,7 +112,7 @@ impl<'de> DeserializeSeed<'de> for Members {
 }
 
 impl<'de> Visitor<'de> for Members {
-    type Value = BTreeMap<String, Value>;
+    type Value = Map;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a map of values")
@@ -121,7 +123,7 @@ impl<'de> Visitor<'de> for Members {
         while let Some(name) = map.next_key()? {
             members.insert(name, map.next_value_seed(Within(self.0))?);
         }
-        Ok(members)
+        Ok(members.into())
     }
 }
 
@@ -134,7 +136,8 @@ mod tests {
     /// Decodes a list in a list, so many times.
     fn decoded(depth: usize) -> Result<Value, String> {
         let config = bincode::config::standard();
-        let list = bincode::serde::encode_to_vec(Value::List(vec![Value::Null]), config).unwrap();
+        let list =
+            bincode::serde::encode_to_vec(Value::List(vec![Value::Null].into()), config).unwrap();
         let null = bincode::serde::encode_to_vec(Value::Null, config).unwrap();
         let head = list.strip_suffix(null.as_slice()).unwrap();
         let bytes = [head.repeat(depth - 1), null].concat();
@@ -144,7 +147,8 @@ mod tests {
 
     #[test]
     fn the_depth_of_damaged_bytes_is_bounded() {
-        let deepest = (1..Value::DEPTH_MAX).fold(Value::Null, |inner, _| Value::List(vec![inner]));
+        let deepest =
+            (1..Value::DEPTH_MAX).fold(Value::Null, |inner, _| Value::List(vec![inner].into()));
         assert_eq!(decoded(Value::DEPTH_MAX), Ok(deepest));
         for depth in [Value::DEPTH_MAX + 1, 1_000_000] {
             assert!(decoded(depth).unwrap_err().contains("16"), "{depth}");

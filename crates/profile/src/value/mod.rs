@@ -8,6 +8,7 @@ mod amount;
 mod decimal;
 mod decode;
 mod money;
+mod packed;
 mod timestamp;
 
 use std::collections::BTreeMap;
@@ -16,15 +17,17 @@ use serde::{Serialize, Serializer};
 
 pub(crate) use amount::Amount;
 pub use money::{Currency, Money, Thousandths};
+pub use packed::{List, Map};
 pub use timestamp::{Day, Timestamp};
 
 use self::decimal::Decimal;
+use self::packed::ValueRef;
 use crate::Error;
 
 /// A JSON value with exact numbers.
 ///
 /// The order is structural. It only breaks ties between values with equal times.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Value {
     /// Null. As the value of a trait, it removes the trait.
     Null,
@@ -37,9 +40,9 @@ pub enum Value {
     /// Text.
     String(String),
     /// A list.
-    List(Vec<Value>),
+    List(List),
     /// A map.
-    Map(BTreeMap<String, Value>),
+    Map(Map),
 }
 
 impl Value {
@@ -51,9 +54,7 @@ impl Value {
     /// Converts a JSON value, if it is within the bounds.
     pub fn from_json(json: serde_json::Value) -> Result<Self, Error> {
         let value = from_json_at(json, Self::DEPTH_MAX)?;
-        if value.size_bytes() > Self::BYTES_MAX {
-            return Err(Error::TooLong { what: "a value".into(), bytes_max: Self::BYTES_MAX });
-        }
+        check_size(value.size_bytes())?;
         Ok(value)
     }
 
@@ -63,9 +64,13 @@ impl Value {
         what: &str,
         json: serde_json::Value,
     ) -> Result<BTreeMap<String, Value>, Error> {
-        match Self::from_json(json)? {
-            Value::Map(members) => Ok(members),
-            Value::Null => Ok(BTreeMap::new()),
+        match json {
+            serde_json::Value::Object(members) => {
+                let members = members_from_json(members, Self::DEPTH_MAX - 1)?;
+                check_size(1 + map_size_bytes(&members))?;
+                Ok(members)
+            }
+            serde_json::Value::Null => Ok(BTreeMap::new()),
             _ => Err(Error::Invalid { what: what.into(), expected: "a JSON object" }),
         }
     }
@@ -81,9 +86,9 @@ impl Value {
             Value::Decimal(text) => serde_json::from_str(text)
                 .map_or_else(|_| serde_json::Value::from(text.as_str()), serde_json::Value::Number),
             Value::String(text) => serde_json::Value::from(text.as_str()),
-            Value::List(items) => items.iter().map(Value::to_json).collect(),
+            Value::List(items) => items.iter().map(|item| item.to_json()).collect(),
             Value::Map(members) => {
-                members.iter().map(|(name, value)| (name.clone(), value.to_json())).collect()
+                members.iter().map(|(name, value)| (name, value.to_json())).collect()
             }
         }
     }
@@ -91,13 +96,7 @@ impl Value {
     /// The approximate size in bytes: the length of all texts and names, and one byte for each
     /// value.
     pub fn size_bytes(&self) -> usize {
-        1 + match self {
-            Value::Null | Value::Bool(_) => 0,
-            Value::Int(_) => 8,
-            Value::Decimal(text) | Value::String(text) => text.len(),
-            Value::List(items) => items.iter().map(Value::size_bytes).sum(),
-            Value::Map(members) => map_size_bytes(members),
-        }
+        size_bytes(self.borrowed())
     }
 
     /// The text, if the value is a string.
@@ -108,8 +107,8 @@ impl Value {
         }
     }
 
-    /// A member, if the value is a map.
-    pub fn get(&self, name: &str) -> Option<&Value> {
+    /// A copy of a member, if the value is a map.
+    pub fn get(&self, name: &str) -> Option<Value> {
         match self {
             Value::Map(members) => members.get(name),
             _ => None,
@@ -124,20 +123,45 @@ pub struct AsJson<'a>(pub &'a Value);
 
 impl Serialize for AsJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self.0 {
-            Value::Null => serializer.serialize_unit(),
-            Value::Bool(bool) => serializer.serialize_bool(*bool),
-            Value::Int(integer) => serializer.serialize_i64(*integer),
-            Value::String(text) => serializer.serialize_str(text),
+        Json(self.0.borrowed()).serialize(serializer)
+    }
+}
+
+/// The same for a value within a list or a map.
+struct Json<'a>(ValueRef<'a>);
+
+impl Serialize for Json<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0.clone() {
+            ValueRef::Null => serializer.serialize_unit(),
+            ValueRef::Bool(bool) => serializer.serialize_bool(bool),
+            ValueRef::Int(integer) => serializer.serialize_i64(integer),
+            ValueRef::String(text) => serializer.serialize_str(text),
             // Decimals are rare, and `to_json` has the rules for their text.
-            Value::Decimal(_) => self.0.to_json().serialize(serializer),
-            Value::List(items) => serializer.collect_seq(items.iter().map(AsJson)),
-            Value::Map(members) => {
-                let members = members.iter();
-                serializer.collect_map(members.map(|(name, value)| (name, AsJson(value))))
+            decimal @ ValueRef::Decimal(_) => Value::from(decimal).to_json().serialize(serializer),
+            ValueRef::List(items) => serializer.collect_seq(items.map(Json)),
+            ValueRef::Map(members) => {
+                serializer.collect_map(members.map(|(name, value)| (name, Json(value))))
             }
         }
     }
+}
+
+fn size_bytes(value: ValueRef<'_>) -> usize {
+    1 + match value {
+        ValueRef::Null | ValueRef::Bool(_) => 0,
+        ValueRef::Int(_) => 8,
+        ValueRef::Decimal(text) | ValueRef::String(text) => text.len(),
+        ValueRef::List(items) => items.map(size_bytes).sum(),
+        ValueRef::Map(members) => members.map(|(name, value)| name.len() + size_bytes(value)).sum(),
+    }
+}
+
+fn check_size(bytes: usize) -> Result<(), Error> {
+    if bytes > Value::BYTES_MAX {
+        return Err(Error::TooLong { what: "a value".into(), bytes_max: Value::BYTES_MAX });
+    }
+    Ok(())
 }
 
 /// The size of the members of a map, measured as in [`Value::size_bytes`].
@@ -161,20 +185,24 @@ fn from_json_at(json: serde_json::Value, depth_left: usize) -> Result<Value, Err
         },
         serde_json::Value::String(text) => Value::String(text),
         serde_json::Value::Array(items) => {
-            let mut list = Vec::with_capacity(items.len());
-            for item in items {
-                list.push(from_json_at(item, depth_left)?);
-            }
-            Value::List(list)
+            let items = items.into_iter().map(|item| from_json_at(item, depth_left));
+            Value::List(items.collect::<Result<_, _>>()?)
         }
         serde_json::Value::Object(members) => {
-            let mut map = BTreeMap::new();
-            for (name, member) in members {
-                map.insert(name, from_json_at(member, depth_left)?);
-            }
-            Value::Map(map)
+            Value::Map(members_from_json(members, depth_left)?.into())
         }
     })
+}
+
+fn members_from_json(
+    members: serde_json::Map<String, serde_json::Value>,
+    depth_left: usize,
+) -> Result<BTreeMap<String, Value>, Error> {
+    let mut map = BTreeMap::new();
+    for (name, member) in members {
+        map.insert(name, from_json_at(member, depth_left)?);
+    }
+    Ok(map)
 }
 
 #[cfg(test)]

@@ -52,7 +52,7 @@ fn traits_of_a_group_are_not_those_of_the_person() {
     let (name, entry) = profile.traits().next().unwrap();
     assert_eq!((name, &entry.value), ("name", &Value::String("Ada".into())));
     let (id, group) = profile.groups().next().unwrap();
-    assert_eq!((id, &group.value["name"]), ("acme", &Value::String("Acme".into())));
+    assert_eq!((id, &group.value.unpack()["name"]), ("acme", &Value::String("Acme".into())));
     assert_eq!(profile.rollup.events.entries.len(), 0);
 }
 

@@ -22,7 +22,10 @@ fn facts(profile: &Profile, time: Timestamp) -> Json {
     });
     let traits = profile.traits().map(|(name, entry)| (name.to_owned(), entry.value.to_json()));
     let groups = profile.groups().map(|(name, group)| {
-        (name.to_owned(), group.value.values().next().map_or(Json::Null, |plan| plan.to_json()))
+        (
+            name.to_owned(),
+            group.value.unpack().values().next().map_or(Json::Null, |plan| plan.to_json()),
+        )
     });
     consents.chain(preferences).chain(traits).chain(groups).collect()
 }

@@ -34,20 +34,23 @@ fn interaction() -> Interaction {
         identifiers: Identifiers::new(&Namespaces::builtin(), identifiers).unwrap(),
         traits: BTreeMap::from([
             ("vip".into(), Value::Bool(true)),
-            ("preferences".into(), Value::Map(BTreeMap::from([("size".into(), text("m"))]))),
+            ("preferences".into(), Value::Map(BTreeMap::from([("size".into(), text("m"))]).into())),
         ]),
         properties: BTreeMap::from([
             ("revenue".into(), Value::Decimal("49.9".into())),
             ("currency".into(), text("EUR")),
             ("sentiment".into(), Value::Decimal("-0.25".into())),
-            ("items".into(), Value::List(vec![Value::Int(-3), Value::Null])),
+            ("items".into(), Value::List(vec![Value::Int(-3), Value::Null].into())),
         ]),
         context: BTreeMap::from([(
             "consent".into(),
-            Value::Map(BTreeMap::from([(
-                "categoryPreferences".into(),
-                Value::Map(BTreeMap::from([("ads".into(), Value::Bool(false))])),
-            )])),
+            Value::Map(
+                BTreeMap::from([(
+                    "categoryPreferences".into(),
+                    Value::Map(BTreeMap::from([("ads".into(), Value::Bool(false))]).into()),
+                )])
+                .into(),
+            ),
         )]),
         source: "shop".into(),
         trust: Trust::Server,

@@ -181,8 +181,9 @@ fn traits(draw: &Draw) -> BTreeMap<String, Value> {
     let topic = |at: u8| {
         format!("topic-{}", (usize::from(draw.pick) + usize::from(at)) % (2 * PREFERENCES_MAX))
     };
-    let preferences = (0..draw.facts % 4).map(|at| (topic(at), value(draw.number, at))).collect();
-    traits.insert("preferences".into(), Value::Map(preferences));
+    let preferences: BTreeMap<_, _> =
+        (0..draw.facts % 4).map(|at| (topic(at), value(draw.number, at))).collect();
+    traits.insert("preferences".into(), Value::Map(preferences.into()));
     if draw.number % 5 == 0 {
         traits.insert("trait-too-large".into(), Value::String("x".repeat(3_000)));
     }
@@ -214,8 +215,12 @@ fn context(draw: &Draw) -> BTreeMap<String, Value> {
         format!("purpose-{}", usize::from(draw.pick) % (2 * CONSENTS_MAX)),
         granted,
     )]);
-    let consent = BTreeMap::from([("categoryPreferences".to_owned(), Value::Map(categories))]);
-    BTreeMap::from([("traits".into(), Value::Map(traits)), ("consent".into(), Value::Map(consent))])
+    let consent =
+        BTreeMap::from([("categoryPreferences".to_owned(), Value::Map(categories.into()))]);
+    BTreeMap::from([
+        ("traits".into(), Value::Map(traits.into())),
+        ("consent".into(), Value::Map(consent.into())),
+    ])
 }
 
 fn value(number: i16, at: u8) -> Value {
@@ -224,7 +229,7 @@ fn value(number: i16, at: u8) -> Value {
         1 => Value::Bool(number % 2 == 0),
         2 => Value::Decimal(format!("{}.5", number / 2)),
         3 => text(format!("text-{number}")),
-        4 => Value::List(vec![Value::Int(number.into())]),
+        4 => Value::List(vec![Value::Int(number.into())].into()),
         _ => Value::Int(number.into()),
     }
 }

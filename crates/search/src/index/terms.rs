@@ -22,7 +22,7 @@ use data_encoding::HEXLOWER;
 
 use super::tokenizer::{BREAK, SAME_PLACE, TERM_END};
 use crate::ProfileDocument;
-use crate::field::{Field, SEPARATOR, plain};
+use crate::field::{Field, SEPARATOR, plain, printable};
 use crate::span::{Span, sortable};
 use crate::text::{self, Word, compact};
 
@@ -121,7 +121,7 @@ impl Terms {
 
     /// The term of the customers who have granted a consent.
     pub(crate) fn consent(self, purpose: &str) -> String {
-        self.start(Class::Consent, &purpose.replace(char::is_control, ""))
+        self.start(Class::Consent, &printable(purpose).collect::<String>())
     }
 
     /// The same for a grant that expires. The terms of a purpose have the order of their times.
@@ -254,7 +254,7 @@ impl DocumentTerms {
 
 /// The last member of the path of a trait, by which numbers and facets are found.
 pub(crate) fn last_member(path: &str) -> String {
-    plain(path.rsplit('.').next().unwrap_or_default())
+    plain(path).rsplit('.').next().unwrap_or_default().to_owned()
 }
 
 /// The words of a value, with the forms that they have in its field. A first name of two words is

@@ -15,7 +15,7 @@ use acquaint_identity::NameRules;
 
 use super::ranking::Quality;
 use super::terms_query::{Lookup, TermMatcher};
-use super::typos::Typos;
+use super::typos::{TypoBudget, Typos};
 use crate::Field;
 use crate::field::SEPARATOR;
 use crate::index::{Class, START_CHARS_MAX, Terms};
@@ -51,7 +51,7 @@ impl WordMatcher {
         word: &Word,
         compounds: &[String],
         is_prefix: bool,
-        is_similar: bool,
+        typos: Option<&TypoBudget>,
         names: &NameRules,
     ) -> Self {
         let mut matcher = Self::exact(word);
@@ -68,8 +68,8 @@ impl WordMatcher {
             let is_long = |form: &&String| form.chars().count() > START_CHARS_MAX;
             matcher.prefixes = word.forms.iter().filter(is_long).cloned().collect();
         }
-        if is_similar {
-            let typos = word.forms.iter().flat_map(|form| Typos::of(form, is_prefix));
+        if let Some(budget) = typos {
+            let typos = word.forms.iter().flat_map(|form| budget.typos(form, is_prefix));
             matcher.typos = typos.collect();
         }
         matcher
@@ -227,7 +227,13 @@ mod tests {
     fn a_word_matches_its_forms() {
         let words = text::words("Bob");
         let compounds = ["boblee".to_owned()];
-        let matcher = WordMatcher::new(&words[0], &compounds, true, true, NameRules::standard());
+        let matcher = WordMatcher::new(
+            &words[0],
+            &compounds,
+            true,
+            Some(&TypoBudget::default()),
+            NameRules::standard(),
+        );
         for (content, expected) in [
             ("bob", Some(Quality::EXACT)),
             ("robert", Some(Quality::NICKNAME)),

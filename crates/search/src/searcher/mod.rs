@@ -14,6 +14,7 @@ mod page;
 mod plan;
 mod planner;
 mod ranking;
+mod serial_union;
 mod terms_query;
 mod text_clause;
 mod typos;
@@ -36,6 +37,7 @@ use self::page::{Order, Page, PageCollector};
 use self::plan::{Plan, everyone, with_consent};
 use self::planner::Planner;
 use self::terms_query::Scope;
+use self::typos::TypoBudget;
 use self::values::{Found, Values};
 use crate::field::Selector;
 use crate::index::{Snapshot, Terms};
@@ -182,7 +184,9 @@ impl<'n> Searcher<'n> {
         matching: Matching,
     ) -> Result<(Matching, Plan, Page), Error> {
         let Self { terms, visibility, names, index } = self;
-        let plan = Planner { terms: *terms, visibility, names, matching }.plan(&search.query)?;
+        let typos = TypoBudget::default();
+        let plan =
+            Planner { terms: *terms, visibility, names, matching, typos }.plan(&search.query)?;
         let mut parts =
             vec![(Occur::Must, everyone(index, *terms)), (Occur::Must, plan.query(index, *terms)?)];
         if let Some((purpose, now)) = visibility.consent() {

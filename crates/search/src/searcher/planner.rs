@@ -10,6 +10,7 @@ use super::matchers::{IdentifierMatcher, NameMatcher, NumberMatcher, WordMatcher
 use super::plan::Plan;
 use super::terms_query::{Scope, TermMatcher};
 use super::text_clause::{TextClause, Way, WordPart};
+use super::typos::TypoBudget;
 use crate::field::{SEPARATOR, Selector};
 use crate::index::{Terms, last_member, phone_digits};
 use crate::query::{Clause, End, Node, QueryError, Value};
@@ -31,6 +32,7 @@ pub(super) struct Planner<'a> {
     pub(super) names: &'a NameRules,
     /// The tolerance.
     pub(super) matching: Matching,
+    pub(super) typos: TypoBudget,
 }
 
 /// A text of a query without a field.
@@ -174,7 +176,8 @@ impl Planner<'_> {
 
     fn word(&self, text: &str, word: &Word, is_prefix: bool, compounds: &[String]) -> WordPart {
         let is_similar = self.matching != Matching::Exact;
-        let matcher = WordMatcher::new(word, compounds, is_prefix, is_similar, self.names);
+        let typos = is_similar.then_some(&self.typos);
+        let matcher = WordMatcher::new(word, compounds, is_prefix, typos, self.names);
         let mut matchers: Vec<Arc<dyn TermMatcher>> = vec![Arc::new(matcher)];
         if let Some(matcher) = NameMatcher::new(word, is_prefix, is_similar) {
             matchers.push(Arc::new(matcher));

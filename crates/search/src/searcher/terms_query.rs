@@ -102,7 +102,7 @@ impl Weight for TermsQuery {
                 scored.collect()
             }
         };
-        Ok(Box::new(PointsScorer { scored, at: 0, boost }))
+        Ok(Box::new(PointsScorer::new(scored, boost)))
     }
 
     fn explain(&self, reader: &SegmentReader, doc: DocId) -> tantivy::Result<Explanation> {
@@ -188,10 +188,16 @@ pub(super) fn for_each_doc(
 }
 
 /// Documents in order, with their points.
-struct PointsScorer {
+pub(super) struct PointsScorer {
     scored: Vec<(DocId, u8)>,
     at: usize,
     boost: Score,
+}
+
+impl PointsScorer {
+    pub(super) fn new(scored: Vec<(DocId, u8)>, boost: Score) -> Self {
+        Self { scored, at: 0, boost }
+    }
 }
 
 impl DocSet for PointsScorer {

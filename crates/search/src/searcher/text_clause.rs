@@ -23,11 +23,12 @@ use tantivy::schema::IndexRecordOption;
 use tantivy::{Score, Term};
 
 use super::ranking::Quality;
+use super::serial_union::SerialUnion;
 use super::terms_query::{Scope, TermMatcher, TermsQuery, after};
 use super::values::{FieldValue, Found, Values};
-use crate::Field;
 use crate::field::SEPARATOR;
 use crate::index::{Class, PHONE, Schema, Snapshot, Terms, phone_digits, phone_parts};
+use crate::{Field, Period};
 
 /// Fields in which a phrase is searched, at most. Those with the highest weight come first.
 const PHRASE_FIELDS_MAX: usize = 50;
@@ -127,15 +128,23 @@ impl TextClause {
             });
         }
         let common = common.unwrap_or_default();
-        let mut fields: Vec<Field<'_>> =
-            common.iter().filter_map(|field| Field::decode(field)).collect();
+        // Each expiry is a field of its own, so the limit would leave out customers.
+        let expires = |field: &Field<'_>| matches!(field, Field::Preference(_, period) if *period != Period::ALWAYS);
+        let (expiring, mut fields): (Vec<_>, Vec<_>) =
+            common.iter().filter_map(|field| Field::decode(field)).partition(expires);
         fields.sort_by_key(|field| std::cmp::Reverse(field.weight()));
         let query = |field: &Field<'_>| {
             let terms =
                 words.iter().map(|word| self.scope.terms.in_field(Class::Word, word, *field));
             in_a_row(terms.collect(), index, points(Quality::PHRASE, *field, words.len()))
         };
-        Ok(fields.iter().take(PHRASE_FIELDS_MAX).map(query).collect())
+        let mut queries: Vec<_> = fields.iter().take(PHRASE_FIELDS_MAX).map(query).collect();
+        if let Some(field) = expiring.first() {
+            let any = Box::new(SerialUnion(expiring.iter().map(query).collect()));
+            let points = points(Quality::PHRASE, *field, words.len());
+            queries.push(Box::new(ConstScoreQuery::new(any, points as Score)));
+        }
+        Ok(queries)
     }
 
     /// The fields that have a word in any profile.

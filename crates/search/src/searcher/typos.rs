@@ -1,5 +1,6 @@
 //! Words with typing errors, found in the dictionary of the index without reading all of it.
 
+use std::cell::Cell;
 use std::sync::{Arc, LazyLock};
 
 use levenshtein_automata::{DFA, Distance, LevenshteinAutomatonBuilder, SINK_STATE};
@@ -16,6 +17,10 @@ const TWO_TYPOS_CHARS_MIN: usize = 8;
 /// The length from which a beginning may have an error.
 const PREFIX_CHARS_MIN: usize = 5;
 
+/// The limit of the words of a query that can have errors, in bytes of their normalized forms. The
+/// automata take about 100 KB for each byte.
+const QUERY_BYTES_MAX: usize = 128;
+
 /// The tables for one and for two errors. Adjacent letters in the wrong order are one error.
 static BUILDERS: LazyLock<[LevenshteinAutomatonBuilder; 2]> =
     LazyLock::new(|| [1, 2].map(|errors| LevenshteinAutomatonBuilder::new(errors, true)));
@@ -29,9 +34,25 @@ pub(super) struct Typos {
     quality: Quality,
 }
 
+/// The size of the words of a query that have automata.
+#[derive(Default)]
+pub(super) struct TypoBudget(Cell<usize>);
+
+impl TypoBudget {
+    /// The typing errors of a word. It has none if it exceeds the rest of the budget.
+    pub(super) fn typos(&self, word: &str, is_prefix: bool) -> Vec<Typos> {
+        let spent = self.0.get() + word.len();
+        let typos = if spent <= QUERY_BYTES_MAX { Typos::of(word, is_prefix) } else { Vec::new() };
+        if !typos.is_empty() {
+            self.0.set(spent);
+        }
+        typos
+    }
+}
+
 impl Typos {
     /// The typing errors that count for a word. `is_prefix` is whether the word may be incomplete.
-    pub(super) fn of(word: &str, is_prefix: bool) -> Vec<Self> {
+    fn of(word: &str, is_prefix: bool) -> Vec<Self> {
         let length = word.chars().count();
         // A different digit is a different number.
         if length < ONE_TYPO_CHARS_MIN || word.contains(|letter: char| letter.is_ascii_digit()) {

@@ -44,6 +44,10 @@ impl Meter {
         self.spent.get()
     }
 
+    pub(crate) fn refund(&self, bytes: u64) {
+        self.spent.set(self.spent.get().saturating_sub(bytes));
+    }
+
     /// Counts bytes. Call it before the bytes are used.
     pub(crate) fn spend(&self, bytes: usize) -> Result<(), Error> {
         let spent = self.spent.get().saturating_add(bytes as u64);

@@ -62,6 +62,11 @@ impl<'a> View<'a> {
         self.meter.spend(bytes)
     }
 
+    /// Returns bytes to the budget, after their rows have been dropped.
+    pub fn refund(&self, bytes: u64) {
+        self.meter.refund(bytes);
+    }
+
     /// The bytes that are counted so far.
     pub fn spent(&self) -> u64 {
         self.meter.spent()
@@ -99,6 +104,11 @@ impl<'a> View<'a> {
     ) -> Result<Vec<Option<(T, usize)>>, Error> {
         let sized = |bytes: &[u8]| Ok((codec::decode(bytes)?, bytes.len()));
         self.multi_get_bytes(keys, sized)
+    }
+
+    /// The encoded rows, for a reader that decodes one at a time.
+    pub fn multi_get_encoded(&self, keys: &[Key]) -> Result<Vec<Option<Vec<u8>>>, Error> {
+        self.multi_get_bytes(keys, |bytes| Ok(bytes.to_vec()))
     }
 
     /// Whether each row exists, in the order of the keys.

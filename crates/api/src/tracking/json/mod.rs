@@ -3,12 +3,14 @@
 //! - Long whole numbers keep their digits, as text.
 //! - A value that is not valid JSON, such as `NaN`, is left out. The other values are not affected.
 
+mod memory;
 mod numbers;
 mod repair;
 mod split;
 
 use serde_json::Value;
 
+pub use memory::parsed_bytes;
 pub use numbers::quote_long_numbers;
 pub use split::{items, members};
 

@@ -7,15 +7,15 @@
 //!   message replaces that of the batch completely, so that two devices are never mixed.
 //! - The size of the shared `context`, multiplied by the number of messages, has a limit. A small
 //!   request can therefore not expand into a large batch.
-//! - A batch is split at first, and only its defaults are parsed. Each message is parsed when it is
-//!   taken, so none is if the request is refused for its key or its rate.
+//! - A batch is only split at first. Each message is parsed when it is taken, and the defaults with
+//!   the first one. So nothing is if the request is refused for its key, its rate or its memory.
 
 use std::collections::BTreeMap;
 use std::vec;
 
 use acquaint_api::ErrorCode;
-use acquaint_api::limits::{BATCH_CONTEXT_BYTES_MAX, BATCH_MESSAGES_MAX};
-use acquaint_api::tracking::json::{ReadJson, items, members, read_json};
+use acquaint_api::limits::{BATCH_CONTEXT_BYTES_MAX, BATCH_MESSAGES_MAX, BATCH_PARSED_BYTES_MAX};
+use acquaint_api::tracking::json::{ReadJson, items, members, parsed_bytes, read_json};
 use acquaint_api::tracking::{Message, MessageKind, Rejection, parse_message};
 use bytes::Bytes;
 use serde::de::IgnoredAny;
@@ -34,7 +34,7 @@ pub(crate) struct Parsed<M = Vec<Result<Message, Rejection>>> {
     pub(crate) write_key: Option<String>,
     /// The messages, in the order of the body.
     pub(crate) messages: M,
-    /// The size of the text that `messages` keeps in memory.
+    /// The size of the JSON that `messages` keeps in memory, as text or parsed.
     pub(crate) text_bytes: usize,
 }
 
@@ -42,14 +42,18 @@ pub(crate) struct Parsed<M = Vec<Result<Message, Rejection>>> {
 #[derive(Debug)]
 pub(crate) struct BatchMessages {
     texts: vec::IntoIter<Bytes>,
-    defaults: Defaults,
+    context: Option<Bytes>,
+    sent_at: Option<Bytes>,
+    defaults: Option<Defaults>,
 }
 
 impl Iterator for BatchMessages {
     type Item = Result<Message, Rejection>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        self.texts.next().map(|text| self.defaults.message(&text))
+        let text = self.texts.next()?;
+        let parse = || Defaults::of(self.context.as_deref(), self.sent_at.as_deref());
+        Some(self.defaults.get_or_insert_with(parse).message(&text))
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
@@ -97,11 +101,23 @@ pub(crate) fn split_batch(body: &Bytes) -> Result<Parsed<BatchMessages>, Failure
         );
         return Err(Failure::new(ErrorCode::TooLarge, message));
     }
+    let [context, sent_at] =
+        ["context", "sentAt"].map(|name| members.get(name).map(|text| body.slice_ref(text)));
+    let parsed_context_bytes = context.as_deref().map_or(0, parsed_bytes);
+    if parsed_context_bytes > BATCH_PARSED_BYTES_MAX {
+        let message = format!(
+            "size of the parsed `context` of the batch exceeds the limit of \
+             {BATCH_PARSED_BYTES_MAX} bytes: send fewer nested objects"
+        );
+        return Err(Failure::new(ErrorCode::TooLarge, message));
+    }
     let texts: Vec<Bytes> = list.into_iter().map(|text| body.slice_ref(text)).collect();
+    let write_key = members.get("writeKey").copied().filter(|text| text.starts_with(b"\""));
     Ok(Parsed {
-        write_key: member(&members, "writeKey").value.as_str().map(str::to_owned),
-        messages: BatchMessages { texts: texts.into_iter(), defaults: Defaults::of(&members) },
-        text_bytes: body.len(),
+        write_key: member(write_key).value.as_str().map(str::to_owned),
+        messages: BatchMessages { texts: texts.into_iter(), context, sent_at, defaults: None },
+        // The message in progress has a copy of the context.
+        text_bytes: body.len() + 2 * parsed_context_bytes,
     })
 }
 
@@ -130,11 +146,11 @@ struct Defaults {
 }
 
 impl Defaults {
-    fn of(members: &Members<'_>) -> Self {
-        let context = member(members, "context");
-        let sent_at = match members.get("sentAt") {
+    fn of(context: Option<&[u8]>, sent_at: Option<&[u8]>) -> Self {
+        let context = member(context);
+        let sent_at = match sent_at {
             Some(text) if text.len() > SENT_AT_BYTES_MAX => absent(true),
-            _ => member(members, "sentAt"),
+            _ => member(sent_at),
         };
         let is_repaired = context.is_repaired || sent_at.is_repaired;
         let (context, is_repaired) = match context.value {
@@ -181,8 +197,8 @@ impl Defaults {
 }
 
 /// Reads a member of the batch. Invalid JSON counts as a value that is left out.
-fn member(members: &Members<'_>, name: &str) -> ReadJson {
-    members.get(name).map_or(absent(false), |text| read_json(text).unwrap_or(absent(true)))
+fn member(text: Option<&[u8]>) -> ReadJson {
+    text.map_or(absent(false), |text| read_json(text).unwrap_or(absent(true)))
 }
 
 fn absent(is_repaired: bool) -> ReadJson {

@@ -136,7 +136,7 @@ impl Node {
         let read = async {
             let options = LookupOptions::new(Some(["preferences", "consents"]), false, 0).ok()?;
             let json = self.lookup(caller, key, &options).await.ok()?;
-            serde_json::from_slice::<PreferencesBody>(&json).ok()
+            serde_json::from_slice::<PreferencesBody>(&self.reduce_for_parsing(json).ok()?).ok()
         };
         let mut visible = read.await.unwrap_or_default().preferences;
         visible.retain(|body| wanted.iter().any(|one| one.is(body)));

@@ -12,26 +12,29 @@
 //!   same export. Facts are last, because they can refer to messages.
 //! - Under a purpose, or with masked identifiers, lines contain only what is visible, and each says
 //!   what is missing. Such an export cannot be imported.
-//! - Preferences are exported with their expiry, even after it, so that the output does not depend
-//!   on the clock.
+//! - A profile is that of a lookup, so expired preferences and grants have ended. Their
+//!   interactions keep the statements as they were made.
+//! - A purpose that needs a consent has only customers. A shared identifier grants none.
 //! - All lines come from one view. It is released when the receiver stops reading, because it keeps
 //!   old rows on disk.
 
 pub(super) mod chunks;
 pub(super) mod evidence;
 
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{ExportLine, WithheldBody};
-use acquaint_identity::KeyId;
-use acquaint_profile::Timestamp;
+use acquaint_identity::{IdentifierId, KeyId};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, Order, Slot, codec};
 
 use self::chunks::{Chunks, Ended};
 use crate::Error;
+use crate::clock::now;
+use crate::privacy::Disclosed;
 use crate::read::context::ReadContext;
+use crate::read::disclosed::identifiers;
 use crate::read::fold::attribution::Attribution;
 use crate::read::render::{self, ProfileJson, ProfileLine};
 use crate::read::{LookupOptions, facts};
@@ -39,8 +42,10 @@ use crate::read::{LookupOptions, facts};
 /// Profiles or facts in one read.
 const ROWS: usize = 256;
 
-/// A time before the expiry of every preference.
-const ALWAYS: Timestamp = Timestamp::MIN;
+/// The size of the identifiers of all cached customers. Finding them takes 24 bytes for each byte.
+const CACHED_BYTES_MAX: usize = 256 << 10;
+/// The share of a customer without identifiers in that size.
+const CUSTOMER_BYTES: usize = 64;
 
 /// An export. It ends early if the receiver is gone, or does not read.
 pub(crate) struct Export<'a> {
@@ -69,7 +74,11 @@ impl<'a> Export<'a> {
             };
             after = Some(last.root);
             for view in &page {
+                if self.context.disclosure.needs_consent() && !self.context.is_customer(view)? {
+                    continue;
+                }
                 let folded = self.context.fold(view)?;
+                let at = now();
                 let disclosed = self.context.disclosed_of(view, &folded);
                 let mut withheld = disclosed.withheld(|_| true, true);
                 if let Some(reason) = self.context.disclosure.restriction() {
@@ -81,7 +90,7 @@ impl<'a> Export<'a> {
                     view,
                     folded: &folded,
                     options: &options,
-                    at: ALWAYS,
+                    at,
                     interactions: None,
                     interactions_truncated: false,
                     withheld,
@@ -95,15 +104,12 @@ impl<'a> Export<'a> {
     /// megabyte.
     fn interactions(&mut self) -> Result<(), Ended> {
         let Self { context, chunks } = self;
-        let mut owners = Attribution::default();
-        let mut consents = Consents::default();
+        let mut customers = Customers::default();
         for slot in (0..Slot::COUNT).filter_map(Slot::new) {
             let range = KeyRange::workspace_interactions(slot, context.workspace.id);
             let mut written = Ok(());
             context.view.for_each(&range, Order::Ascending, |key, row| {
-                written = interaction(context, &mut owners, &mut consents, key, row)
-                    .map_err(Ended::from)
-                    .and_then(|line| line.map_or(Ok(()), |line| chunks.line(&line)));
+                written = interaction(context, &mut customers, chunks, key, row);
                 if written.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             })?;
             written?;
@@ -125,72 +131,68 @@ impl<'a> Export<'a> {
             };
             after = Some(last.fact.id);
             for row in page.iter().filter(|row| row.undone.is_none()) {
-                let fact = facts::body(&self.context, row);
+                let fact = facts::body(&self.context, row)?;
                 self.chunks.line(&ExportLine::Fact(Box::new(fact)))?;
             }
         }
     }
 }
 
-/// The line of an interaction, if it is visible.
-fn interaction(
-    context: &ReadContext<'_>,
-    owners: &mut Attribution,
-    consents: &mut Consents,
+/// Writes the line of an interaction, if it is visible.
+fn interaction<'c>(
+    context: &'c ReadContext<'_>,
+    customers: &mut Customers<'c>,
+    chunks: &mut Chunks<'_>,
     key: &[u8],
     row: &[u8],
-) -> Result<Option<ExportLine>, Error> {
+) -> Result<(), Ended> {
     let Key::Interaction { anchor, time, .. } = Key::decode(key)? else {
-        return Err(Error::Inconsistent("unexpected key among the interactions".into()));
+        return Err(Error::Inconsistent("unexpected key among the interactions".into()).into());
     };
     let row: InteractionRow = codec::decode(row)?;
-    let interaction = &row.interaction;
     // Only a complete export has the fact that revokes it.
-    if interaction.is_taken_back() && context.disclosure.restriction().is_some() {
-        return Ok(None);
+    if row.interaction.is_taken_back() && context.disclosure.restriction().is_some() {
+        return Ok(());
     }
-    let owner = owners.of(context, anchor, row.strand, time.day())?;
-    let profile_id = owner.map(render::profile_id);
-    let has_consent = consents.has_consent(context, profile_id.as_deref())?;
-    let identifiers = interaction.identifiers.iter().map(|one| one.value.as_str());
-    let disclosed = context.disclosure.of_customer(context.workspace, identifiers, has_consent);
-    Ok(disclosed.shows(interaction).then(|| ExportLine::Interaction {
-        profile_id,
-        interaction: Box::new(render::exported(&disclosed, interaction)),
-    }))
+    let owner = customers.owners.of(context, anchor, row.strand, time.day())?;
+    let disclosed = customers.disclosed(context, owner)?;
+    if !disclosed.shows(&row.interaction) {
+        return Ok(());
+    }
+    chunks.line(&render::exported(disclosed, owner.map(render::profile_id), &row.interaction))
 }
 
-/// Whether customers have granted the consent that the purpose needs. The result is cached for the
-/// last one, because interactions of a customer are mostly adjacent.
+/// The customers of the latest interactions, with their visible data.
 #[derive(Default)]
-struct Consents {
-    last: Option<(String, bool)>,
+struct Customers<'c> {
+    owners: Attribution,
+    cached: BTreeMap<Option<IdentifierId>, Disclosed<'c>>,
+    cached_bytes: usize,
 }
 
-impl Consents {
-    fn has_consent(
+impl<'c> Customers<'c> {
+    /// The visible data of the profile with this id, as in its timeline.
+    fn disclosed(
         &mut self,
-        context: &ReadContext<'_>,
-        profile_id: Option<&str>,
-    ) -> Result<bool, Error> {
-        if !context.disclosure.needs_consent() {
-            return Ok(true);
+        context: &'c ReadContext<'_>,
+        id: Option<IdentifierId>,
+    ) -> Result<&Disclosed<'c>, Error> {
+        let disclosure = &context.disclosure;
+        // Other callers see the same of every customer.
+        let id = id.filter(|_| disclosure.needs_consent() || disclosure.hides_identifiers());
+        if !self.cached.contains_key(&id) {
+            if self.cached_bytes > CACHED_BYTES_MAX {
+                (self.cached, self.cached_bytes) = Default::default();
+            }
+            let view = id.map(|id| context.customer(id)).transpose()?.flatten();
+            let bytes: usize = view.iter().flat_map(identifiers).map(str::len).sum();
+            self.cached_bytes += CUSTOMER_BYTES + bytes;
+            let disclosed = match &view {
+                Some(view) => context.disclosed(view)?,
+                None => disclosure.of_customer(context.workspace, [], !disclosure.needs_consent()),
+            };
+            self.cached.insert(id, disclosed);
         }
-        // No customer is known who could have granted it.
-        let Some(profile_id) = profile_id else {
-            return Ok(false);
-        };
-        if let Some((known, has_consent)) = &self.last
-            && known == profile_id
-        {
-            return Ok(*has_consent);
-        }
-        let has_consent = match context.profile(&ProfileKey::Profile(profile_id.to_owned())) {
-            Ok(view) => context.has_consent(&view)?,
-            Err(Error::Refused { .. } | Error::Shared { .. }) => false,
-            Err(error) => return Err(error),
-        };
-        self.last = Some((profile_id.to_owned(), has_consent));
-        Ok(has_consent)
+        Ok(&self.cached[&id])
     }
 }

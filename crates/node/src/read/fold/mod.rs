@@ -233,10 +233,10 @@ impl<'a> Fold<'a> {
             }
             let keys = places.iter().map(|place| interaction(place));
             let keys = keys.collect::<Result<Vec<_>, _>>()?;
-            for row in self.view.multi_get_sized::<InteractionRow>(&keys)? {
-                let (row, row_bytes) = row.ok_or_else(astray)?;
+            for row in self.view.multi_get_encoded(&keys)? {
+                let row = row.ok_or_else(astray)?;
                 if !self.is_full() {
-                    self.add(sum_of_one(row)?, row_bytes);
+                    self.add(sum_of_one(codec::decode(&row)?)?, row.len());
                 }
             }
         }

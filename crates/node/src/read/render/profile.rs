@@ -6,11 +6,12 @@
 //! - No text is copied: strings are borrowed from the fold and the view, and times and ids are
 //!   formatted into the output.
 
-use acquaint_api::profiles::{InteractionBody, Section, Thousandths as Shown, WithheldBody};
+use acquaint_api::profiles::{Section, Thousandths as Shown, WithheldBody};
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
 use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
+use serde_json::value::RawValue;
 
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
@@ -29,7 +30,7 @@ pub(crate) struct ProfileJson<'a> {
     /// The time at which preferences are evaluated.
     pub(crate) at: Timestamp,
     /// The latest interactions, if they were requested.
-    pub(crate) interactions: Option<Vec<InteractionBody>>,
+    pub(crate) interactions: Option<Vec<Box<RawValue>>>,
     /// Whether there are fewer of them than requested, because they are too large.
     pub(crate) interactions_truncated: bool,
     /// The fields that the caller may not see.
@@ -157,10 +158,9 @@ impl ProfileJson<'_> {
         if self.wants(Section::Groups) {
             let groups = || {
                 self.folded.profile.groups().map(|(name, entry)| {
-                    let traits = entry.value.iter();
                     let traits = move || {
-                        traits.clone().map(move |(name, value)| {
-                            (disclosed.text(name), disclosed.value(name, value))
+                        entry.value.iter().map(move |(name, value)| {
+                            (disclosed.text(name), disclosed.value(name, &value).into_owned())
                         })
                     };
                     (disclosed.text(name), Map(traits))
@@ -210,6 +210,9 @@ impl ProfileJson<'_> {
         }
         if !self.withheld.is_empty() {
             map.serialize_entry("withheld", &self.withheld)?;
+        }
+        if let Some(expires) = self.disclosed.unlisted_expiry(&self.folded.profile) {
+            map.serialize_entry("expiresAt", &Text(expires))?;
         }
         map.serialize_entry("pending", &self.view.pending)
     }
