@@ -211,6 +211,7 @@ fn rows_of_the_feed_are_frozen() {
         ("profiles", row(FeedChange::Profiles { changes: vec![change], members: vec![id] })),
         ("rules", row(FeedChange::All(AllChanged::Rules(300)))),
         ("order-sources", row(FeedChange::All(AllChanged::OrderSources))),
+        ("policy", row(FeedChange::All(AllChanged::Policy))),
         ("too-many", row(FeedChange::All(AllChanged::TooMany))),
     ]);
     let groups = [(GroupId::Registry, 12), (GroupId::Anchors(2), 300)];

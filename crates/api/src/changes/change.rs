@@ -38,7 +38,7 @@ pub struct ChangeBody {
     /// The sections that differ in an updated profile. If there are none, any can differ.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sections: Vec<Section>,
-    /// The cause. It is missing if the change is a consequence of another one.
+    /// The cause. It is missing for a consequence of another change, and for a new privacy policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<ChangeCause>,
     /// The id of the fact that an operator stated or undid.

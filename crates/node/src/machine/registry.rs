@@ -132,7 +132,7 @@ impl Machine for RegistryMachine {
                 audit::prune(workspace, &limits, batch)?
             }
             RegistryCommand::SetPrivacyPolicy { workspace, text } => {
-                set_privacy_policy(workspace, text, batch)?
+                set_privacy_policy(at, workspace, text, &self.feed, batch)?
             }
             RegistryCommand::CreateWebhook { workspace, id, webhook } => {
                 webhooks::create(workspace, id, &webhook, batch)?
@@ -237,8 +237,10 @@ fn set_quotas(
 
 /// Stores another policy under the next version.
 fn set_privacy_policy(
+    at: At,
     workspace: WorkspaceId,
     text: String,
+    feed: &FeedWriter,
     batch: &mut Batch<'_>,
 ) -> Result<RegistryOutcome, Error> {
     if !batch.contains(&Key::Workspace { id: workspace })? {
@@ -253,6 +255,10 @@ fn set_privacy_policy(
         _ => 1,
     };
     batch.put(&key, &SettingRow::PrivacyPolicy(PrivacyPolicyRow { version, text }));
+    // Before the first policy, no purpose has a copy.
+    if version > 1 {
+        feed.put(at.index, [(workspace, FeedChange::All(AllChanged::Policy))], batch)?;
+    }
     Ok(RegistryOutcome::Done)
 }
 

@@ -4,12 +4,16 @@
 //!   them later, a later change names both.
 //! - Updates of one profile within a page are one change.
 //! - A page consists of whole log entries, so it can have more changes than its limit.
+//! - If the purpose needs a consent, a statement about consents can change every section. Other
+//!   messages of a customer without this consent are no change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_api::changes::{ChangeBody, ChangeCause, ChangeCursor, ChangesBody, ChangesQuery};
+use acquaint_api::changes::{
+    ChangeBody, ChangeCause, ChangeCursor, ChangeKind, ChangesBody, ChangesQuery,
+};
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX, CHANGES_WAIT_SECONDS_MAX};
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, Position};
@@ -22,6 +26,7 @@ use acquaint_storage::row::{AllChanged, FactSections, FeedChange};
 use tokio::time::{Instant, timeout_at};
 
 use super::context::ReadContext;
+use super::disclosed::is_complete;
 use super::fold::attribution::{Attribution, current_profile};
 use super::options::page_size;
 use super::{render, samples};
@@ -139,7 +144,7 @@ pub(crate) fn page(
         return Ok(None);
     };
     let mut listed = Listed::new(context);
-    while listed.changes.len() < limit && !context.is_half_spent() {
+    while listed.changes.len() < limit && !listed.is_spent() {
         match rows.next_change()? {
             NextChange::Change(change) => listed.add(change)?,
             NextChange::End => break,
@@ -157,12 +162,28 @@ struct Listed<'c, 'a> {
     changes: Vec<ChangeBody>,
     /// The index of the change that includes the updates of each profile.
     updated: BTreeMap<IdentifierId, usize>,
+    /// The results of [`Self::has_consent`].
+    consents: BTreeMap<IdentifierId, Option<bool>>,
+    /// The size of the rows that were read for them.
+    consents_bytes: u64,
 }
 
 impl<'c, 'a> Listed<'c, 'a> {
     fn new(context: &'c ReadContext<'a>) -> Self {
         let owners = Attribution::default();
-        Self { context, owners, changes: Vec::new(), updated: BTreeMap::new() }
+        Self {
+            context,
+            owners,
+            changes: Vec::new(),
+            updated: BTreeMap::new(),
+            consents: BTreeMap::new(),
+            consents_bytes: 0,
+        }
+    }
+
+    /// Whether the page has read so much that it takes no further log entry.
+    fn is_spent(&self) -> bool {
+        self.context.is_half_spent() || self.consents_bytes >= self.context.part_bytes_max as u64
     }
 
     fn add(&mut self, change: FeedChange) -> Result<(), Error> {
@@ -172,8 +193,10 @@ impl<'c, 'a> Listed<'c, 'a> {
                     let owner =
                         self.owners.of(self.context, added.anchor, added.strand, added.day)?;
                     // Identity does not know the others yet, and reports their profiles later.
-                    if let Some(owner) = owner {
-                        self.update(owner, Some(added.facts));
+                    if let Some(owner) = owner
+                        && let Some(sections) = self.changed_sections(owner, added.facts)?
+                    {
+                        self.update(owner, sections, Some(ChangeCause::Message));
                     }
                 }
             }
@@ -188,33 +211,79 @@ impl<'c, 'a> Listed<'c, 'a> {
                 }
                 for member in members.into_iter().filter(|id| !named.contains(id)) {
                     if current_profile(self.context, member)? == Some(member) {
-                        self.update(member, None);
+                        self.update(member, Vec::new(), None);
                     } else {
                         let old = vec![render::profile_id(member)];
                         self.changes.push(ChangeBody::new(old, Vec::new(), None));
                     }
                 }
             }
-            FeedChange::All(reason) => self.changes.push(ChangeBody::everything(match reason {
-                AllChanged::Rules(_) => ChangeCause::Rules,
-                AllChanged::OrderSources => ChangeCause::OrderSources,
-                AllChanged::TooMany => ChangeCause::TooMany,
-            })),
+            FeedChange::All(reason) => self.changes.push(everything(reason)),
         }
         Ok(())
     }
 
-    /// Adds an update of a profile by interactions with these facts, or for another reason.
-    fn update(&mut self, profile: IdentifierId, facts: Option<FactSections>) {
-        let sections = facts.map_or_else(Vec::new, |facts| self.visible_sections(facts));
-        if facts.is_some() && sections.is_empty() {
-            return;
+    /// The visible sections that interactions with these facts change. The list is empty if any can
+    /// differ. None if the caller sees no change.
+    fn changed_sections(
+        &mut self,
+        profile: IdentifierId,
+        facts: FactSections,
+    ) -> Result<Option<Vec<Section>>, Error> {
+        let disclosure = &self.context.disclosure;
+        if disclosure.needs_consent() {
+            if facts.contains(FactSections::CONSENTS) {
+                return Ok(Some(Vec::new()));
+            }
+            match self.has_consent(profile)? {
+                Some(true) => {}
+                Some(false) => return Ok(None),
+                None => return Ok(Some(Vec::new())),
+            }
         }
+        let sections = self.visible_sections(facts);
+        let has_events = facts.contains(FactSections::EVENTS);
+        let is_visible = !sections.is_empty() || disclosure.may_show_interactions(has_events);
+        Ok(is_visible.then_some(sections))
+    }
+
+    /// Whether a customer has granted the consent that the purpose needs. None if the profile
+    /// cannot be read whole: any message can have made it too large, and so have hidden it.
+    fn has_consent(&mut self, profile: IdentifierId) -> Result<Option<bool>, Error> {
+        if let Some(known) = self.consents.get(&profile) {
+            return Ok(*known);
+        }
+        let (context, before) = (self.context, self.context.view.spent());
+        let read = context.customer(profile).and_then(|view| {
+            let Some(view) = view else { return Ok(Some(false)) };
+            let folded = context.fold(&view)?;
+            let has_consent = context.disclosure.has_consent(&folded.profile, true);
+            Ok(is_complete(&view, &folded).then_some(has_consent))
+        });
+        // One log entry can have more customers than fit into the budget at once.
+        let bytes = context.view.spent() - before;
+        context.view.refund(bytes);
+        self.consents_bytes += bytes;
+        let has_consent = match read {
+            Err(Error::ReadTooLarge { .. } | Error::Unavailable { .. }) => None,
+            read => read?,
+        };
+        self.consents.insert(profile, has_consent);
+        Ok(has_consent)
+    }
+
+    /// Adds an update of a profile. Without sections, any can differ.
+    fn update(
+        &mut self,
+        profile: IdentifierId,
+        sections: Vec<Section>,
+        cause: Option<ChangeCause>,
+    ) {
         let known = self.updated.get(&profile).map(|index| &mut self.changes[*index]);
         match known {
             // Any section can differ already.
             Some(known) if known.sections.is_empty() => {}
-            Some(known) if facts.is_none() => known.sections.clear(),
+            Some(known) if sections.is_empty() => known.sections.clear(),
             Some(known) => {
                 known.sections.extend(sections);
                 known.sections.sort_unstable();
@@ -222,7 +291,6 @@ impl<'c, 'a> Listed<'c, 'a> {
             }
             None => {
                 let id = vec![render::profile_id(profile)];
-                let cause = facts.map(|_| ChangeCause::Message);
                 self.updated.insert(profile, self.changes.len());
                 self.changes
                     .push(ChangeBody { sections, ..ChangeBody::new(id.clone(), id, cause) });
@@ -238,6 +306,18 @@ impl<'c, 'a> Listed<'c, 'a> {
         sections.sort_unstable();
         sections
     }
+}
+
+/// A change of every profile.
+fn everything(reason: AllChanged) -> ChangeBody {
+    let cause = match reason {
+        AllChanged::Rules(_) => Some(ChangeCause::Rules),
+        AllChanged::OrderSources => Some(ChangeCause::OrderSources),
+        AllChanged::TooMany => Some(ChangeCause::TooMany),
+        // Released clients cannot parse a page with a cause that they do not know.
+        AllChanged::Policy => None,
+    };
+    ChangeBody { kind: ChangeKind::Everything, ..ChangeBody::new(Vec::new(), Vec::new(), cause) }
 }
 
 /// A change of profile ids.

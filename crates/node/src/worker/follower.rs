@@ -16,7 +16,7 @@ use std::sync::Arc;
 use acquaint_feed::{FeedCursor, FeedHolds};
 use acquaint_identity::{ProfileView, Scope};
 use acquaint_profile::{Day, IdentifierId, ProfileId, StrandId, WorkspaceId};
-use acquaint_storage::row::{AddedInteractions, FeedChange};
+use acquaint_storage::row::{AddedInteractions, AllChanged, FeedChange};
 use tokio::sync::watch;
 
 use crate::read::ReadContext;
@@ -165,6 +165,8 @@ impl WorkspaceChanges {
                 self.ids.extend(&members);
                 changes.len() + members.len()
             }
+            // Derived data is the same for all purposes.
+            FeedChange::All(AllChanged::Policy) => 0,
             FeedChange::All(_) => {
                 self.all = true;
                 1

@@ -69,6 +69,8 @@ pub enum AllChanged {
     OrderSources,
     /// One entry changed more profiles than a row can list.
     TooMany,
+    /// Another privacy policy is in force. Only what purposes see has changed.
+    Policy,
 }
 
 /// A set of sections of a profile: those that only some interactions change. All interactions
