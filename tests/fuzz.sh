@@ -15,8 +15,8 @@ table="$(mktemp)"
 trap 'rm -f "$table"' EXIT
 
 # The crates with targets use the runner.
-packages="$(grep -l '^acquaint-fuzz.workspace' crates/*/Cargo.toml |
-    sed 's|^crates/\(.*\)/Cargo.toml$|--package acquaint-\1|')"
+packages="$(grep -l '^acquaint-fuzz.workspace' crates/*/Cargo.toml crates/*/*/Cargo.toml |
+    sed 's|^.*/\(.*\)/Cargo.toml$|--package acquaint-\1|')"
 
 # Word splitting is intended: one argument per package.
 # shellcheck disable=SC2086

@@ -19,6 +19,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 SKIPPED_FOLDERS = {"target", "data", "node_modules"}
+# The folder of a crate, with its name as the group.
+CRATE = r"(?:crates/(?:dev/|tools/)?)?([\w-]+)"
 # Pages that a program writes.
 GENERATED = {"docs/benchmarks.md"}
 
@@ -60,8 +62,7 @@ class Source:
 
     @property
     def crate(self):
-        parts = self.path.split("/")
-        return parts[1] if parts[0] == "crates" else parts[0]
+        return re.match(CRATE, self.path)[1]
 
 
 def files(*endings):
@@ -127,7 +128,7 @@ def read_sources():
     sources = [read_source(path) for path in files(".rs")]
     modules = [module for source in sources for module in source.test_modules]
     test_paths = tuple(f"{module}{end}" for module in modules for end in ("/", ".rs"))
-    test_folder = re.compile(r"^(tests|[\w-]+/[\w-]+|benches)/(tests|examples)/")
+    test_folder = re.compile(rf"{CRATE}/(tests|examples)/")
     for source in sources:
         source.is_test = bool(test_folder.match(source.path)) or source.path.startswith(test_paths)
     return sources
@@ -379,7 +380,7 @@ def circles(sources):
 
 def flat_files(sources):
     """The number of files in the `src` of each crate itself, folders aside."""
-    flat = re.compile(r"(crates/)?[\w-]+/src/\w+\.rs")
+    flat = re.compile(rf"{CRATE}/src/\w+\.rs")
     return Counter(source.crate for source in sources if flat.fullmatch(source.path))
 
 

@@ -141,7 +141,7 @@ class Image(unittest.TestCase):
     def test_the_context_has_the_files_that_the_program_embeds(self):
         context = re.findall(r"^!(.*)", (ROOT / ".dockerignore").read_text(), re.M)
         embedded = re.compile(r'include_(?:str|bytes)!\(\s*(concat!\(\s*env!\S+\s*"/|")([^"]+)')
-        for crate in ROOT.glob("crates/*"):
+        for crate in (manifest.parent for manifest in ROOT.glob("crates/**/Cargo.toml")):
             for source in crate.glob("src/**/*.rs"):
                 text = "" if "tests" in str(source.relative_to(crate)) else source.read_text()
                 for start, path in embedded.findall(text.partition("#[cfg(test)]\nmod tests {")[0]):

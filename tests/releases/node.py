@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-CLOCK_SOURCE = HERE.parent.parent / "crates/testing/src/faults/wrong_clock.c"
+CLOCK_SOURCE = HERE.parent.parent / "crates/dev/testing/src/faults/wrong_clock.c"
 WAIT_S_MAX = 120
 ADMIN = "token-of-admin"
 

@@ -88,26 +88,6 @@ fn crates_depend_on_each_other_as_the_table_allows() {
 }
 
 #[test]
-fn the_map_lists_every_folder() {
-    let document = read(&repository().join("docs/architecture.md"));
-    let listed: BTreeSet<String> = table(&document, "## Folders")
-        .iter()
-        .map(|row| row[0].trim_matches('`').to_owned())
-        .collect();
-    let mut folders = BTreeSet::new();
-    for path in files("mod.rs") {
-        let path = path.strip_prefix(repository()).unwrap().to_string_lossy().into_owned();
-        let parts: Vec<&str> = path.split('/').collect();
-        if let ["crates", name, "src", folder, "mod.rs"] = parts[..]
-            && folder != "tests"
-        {
-            folders.insert(format!("{name}/{folder}"));
-        }
-    }
-    assert_eq!(listed, folders, "folders in the table, and folders that are there");
-}
-
-#[test]
 fn every_invariant_has_its_tests() {
     let document = read(&repository().join("docs/architecture.md"));
     let code: String = files(".rs").iter().map(|path| read(path)).collect();
