@@ -106,7 +106,7 @@ advisories: ## Check the dependencies for known vulnerabilities (needs the netwo
 sdk: build ## Run the tests with the real tracking SDKs (installs them first)
 	@sh deploy/install-tools.sh sdk
 	@sh tests/sdk/install.sh
-	$(CARGO) test --release --locked -p acquaint-tests --test sdk -- --nocapture --test-threads=1
+	$(CARGO) test --release --locked -p acquaint-tests --test all sdk:: -- --nocapture --test-threads=1
 
 .PHONY: clients
 clients: ## Build the client libraries for Python and TypeScript into target/clients
@@ -119,7 +119,7 @@ openapi: tools ## Test the API document with client generators, its page in Chro
 	@sh tests/openapi/install.sh
 	$(CARGO) test --locked -p acquaint-features -p acquaint-http --test surface openapi_ -- --nocapture
 
-CONSOLE_TEST = $(CARGO) test --locked -p acquaint-features -p acquaint-tests --test console -- --nocapture
+CONSOLE_TEST = $(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all -- --nocapture
 
 .PHONY: console-tools
 console-tools: tools
@@ -129,23 +129,23 @@ console-tools: tools
 .PHONY: console
 console: console-tools ## Test the console in Chromium: pages, accessibility, attacks, a node down (installs it first)
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
-	$(CONSOLE_TEST)
+	$(CONSOLE_TEST) console::
 
 .PHONY: console-pictures
 console-pictures: console-tools program ## Take the pictures of docs/console.md
 	@sh deploy/install-tools.sh pictures
-	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored pictures
+	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored console::pictures
 	pngquant --force --strip --nofs --ext .png 64 docs/pictures/console/*.png
 
 .PHONY: observe
 observe: tools ## Test the dashboards on three nodes, and the alerts with real faults (5 minutes; installs Prometheus)
 	@sh deploy/install-tools.sh observe
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
-	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test observability -- --nocapture --include-ignored --test-threads=1
+	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all observability:: -- --nocapture --include-ignored --test-threads=1
 
 .PHONY: import-full
 import-full: build ## Import the whole omnichannel sample in several orders (minutes)
-	ACQUAINT_TEST_IMPORT_LINES=all $(CARGO) test --release --locked -p acquaint-tests --test import_orders -- --nocapture --test-threads=1
+	ACQUAINT_TEST_IMPORT_LINES=all $(CARGO) test --release --locked -p acquaint-tests --test all import_orders:: -- --nocapture --test-threads=1
 
 .PHONY: fuzz
 fuzz: tools ## Run the fuzz targets for MINUTES=10 (TARGET=part_of_a_name, SEED=n repeats a crash)
@@ -161,7 +161,7 @@ attacks: tools ## Attack the customers of servers with a public key in random wo
 
 .PHONY: attack
 attack: build ## Attack a node with huge customers, floods and slow connections, print what others notice (2 minutes)
-	$(CARGO) test --release --locked -p acquaint-tests --test attack -- --ignored --nocapture
+	$(CARGO) test --release --locked -p acquaint-tests --test all attack:: -- --ignored --nocapture
 
 .PHONY: worst-days
 worst-days: tools ## Test kiosks, shared mailboxes and a million browsers at full size (minutes, 6 GB of memory)
@@ -170,15 +170,15 @@ worst-days: tools ## Test kiosks, shared mailboxes and a million browsers at ful
 .PHONY: orders
 orders: build ## Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups
 	ACQUAINT_TEST_IMPORT_LINES=all ACQUAINT_TEST_ORDERS=$${ORDERS:-20} ACQUAINT_TEST_CUSTOMERS=$${CUSTOMERS:-20000} \
-		$(CARGO) test --release --locked -p acquaint-tests --test identity_orders -- --nocapture
+		$(CARGO) test --release --locked -p acquaint-tests --test all identity_orders:: -- --nocapture
 
 .PHONY: kill-long
 kill-long: build ## Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
-	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(CARGO) test --release --locked -p acquaint-tests --test kill_nine -- --nocapture --test-threads=1
+	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(CARGO) test --release --locked -p acquaint-tests --test all kill_nine:: -- --nocapture --test-threads=1
 
 .PHONY: power-loss
 power-loss: build ## Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
-	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(CARGO) test --release --locked -p acquaint-tests --test power_loss -- --nocapture --test-threads=1
+	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(CARGO) test --release --locked -p acquaint-tests --test all power_loss:: -- --nocapture --test-threads=1
 
 .PHONY: mutations
 mutations: tools ## Insert known bugs one by one, and report the test that catches each (NUMBERS="1 8" selects some)
@@ -192,7 +192,7 @@ simulate: tools ## Run clusters with random faults in virtual time (HOURS=n virt
 .PHONY: faults
 faults: build ## Inject FAULTS=100 faults into three nodes in separate networks (Linux, root; ACQUAINT_TEST_FAULTS_SEED=n)
 	@sh deploy/install-tools.sh faults
-	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(CARGO) test --release --locked -p acquaint-tests --test cluster_faults -- --nocapture --test-threads=1
+	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(CARGO) test --release --locked -p acquaint-tests --test all cluster_faults:: -- --nocapture --test-threads=1
 
 ##@ Deployment
 
@@ -231,7 +231,7 @@ record-release: released ## Record the data and answers of RELEASE=commit, which
 upgrade: released ## Replace three nodes of the latest release one by one under writes (builds it; RELEASED=its program)
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
 	ACQUAINT_TEST_RELEASED_BIN="$(abspath $(RELEASED))" \
-		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test upgrade -- --ignored --nocapture
+		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all upgrade:: -- --ignored --nocapture
 
 .PHONY: tuned
 tuned: ## Build a faster program with profile-guided optimization (two full builds; installs Clang)
@@ -298,7 +298,7 @@ bench-search: build ## Judge the search beside PostgreSQL, measure its lag and c
 
 .PHONY: bench-console
 bench-console: console-tools program ## Measure each page of the console on the data of the demo
-	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored times
+	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored console::times
 
 .PHONY: bench-memory
 bench-memory: tools ## Measure computations in memory with their allocations (ONLY="fold render" selects some)

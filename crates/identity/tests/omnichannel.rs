@@ -7,9 +7,7 @@
 
 use acquaint_identity::{Evidence, Memory, Resolver, RowValue, Rules};
 
-#[allow(dead_code, reason = "the example that scores the sample reads more of it")]
-#[path = "../examples/omnichannel/sample.rs"]
-mod sample;
+use crate::sample;
 
 /// The number of messages: enough for kiosks to become hubs, and few enough for CI.
 const MESSAGES: usize = 8_000;

@@ -5,8 +5,6 @@
 //! `ACQUAINT_TEST_FREEZE=1` writes the files that are missing.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-mod samples;
-
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt::Debug,
@@ -35,7 +33,7 @@ use acquaint_storage::{
 };
 use data_encoding::HEXLOWER;
 
-use samples::{POSITION, ROW, STRAND, TIME, WORKSPACE};
+use crate::samples::{self, POSITION, ROW, STRAND, TIME, WORKSPACE};
 
 /// The lines `name hexadecimal` of a frozen file.
 fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {

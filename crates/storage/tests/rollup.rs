@@ -1,9 +1,6 @@
 //! Stored rollups, compared with a sum in memory while they grow beyond one row and shrink again.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-#[allow(dead_code, reason = "the other samples are those of the frozen formats")]
-mod samples;
-
 use acquaint_profile::{Day, IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
 use acquaint_storage::{
     Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
@@ -12,6 +9,8 @@ use acquaint_storage::{
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+
+use crate::samples;
 
 const GROUP: GroupId = GroupId::Anchors(0);
 const DAY: Day = Day(20_119);

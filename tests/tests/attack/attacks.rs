@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
-use crate::sockets::{hang_up, sip, trickle};
-use crate::target::{HUGE, Target};
+use super::sockets::{hang_up, sip, trickle};
+use super::target::{HUGE, Target};
 
 /// More connections than the server accepts at a time.
 const IDLE_CONNECTIONS: usize = 4_200;

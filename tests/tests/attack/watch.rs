@@ -11,7 +11,7 @@ use reqwest::RequestBuilder;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 
-use crate::target::{CUSTOMERS, Target};
+use super::target::{CUSTOMERS, Target};
 
 /// The messages of one watch. Every watch sends new ones.
 const MESSAGES: u32 = 2_000;
@@ -32,7 +32,7 @@ const BUSY_MAX: Duration = Duration::from_secs(3);
 /// The processor time of a node that counts as idle, in a tenth of a second.
 const IDLE: Duration = Duration::from_millis(30);
 /// The longest wait for an idle node. It exceeds the bound of every run.
-const IDLE_WITHIN: Duration = BUSY_MAX.saturating_mul(2 * crate::SHORT.patience);
+const IDLE_WITHIN: Duration = BUSY_MAX.saturating_mul(2 * super::SHORT.patience);
 /// The share of a quiet p99 that an attack may take, and the latency that always passes: below it
 /// the figures are those of the machine.
 const LOOKUP: (u32, Duration) = (2, Duration::from_millis(50));

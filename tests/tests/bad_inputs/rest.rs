@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::row::{As, Expect, Row, request, send_json};
+use super::row::{As, Expect, Row, request, send_json};
 use Expect::Error;
 
 pub(crate) fn rows() -> Vec<Row> {

@@ -3,7 +3,7 @@
 use acquaint_api::limits::{BATCH_BYTES_MAX, BATCH_MESSAGES_MAX, MESSAGE_BYTES_MAX};
 use serde_json::{Value, json};
 
-use crate::row::{As, Expect, Row, gzip, message, post, request, send_json};
+use super::row::{As, Expect, Row, gzip, message, post, request, send_json};
 use Expect::{Refused, Rejected};
 
 fn track() -> Value {

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::row::{As, Expect, Row, message, post};
+use super::row::{As, Expect, Row, message, post};
 use Expect::{Accepted, Noted, Rejected};
 
 /// A valid track message with one member replaced.

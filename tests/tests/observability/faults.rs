@@ -10,8 +10,8 @@ use acquaint_testing::{
     Host, Isolation, PoweredServer, Server, ServerOptions, form_cluster, isolated,
 };
 
-use crate::prometheus::{MINUTE, Prometheus};
-use crate::{OPTIONS, load};
+use super::prometheus::{MINUTE, Prometheus};
+use super::{OPTIONS, load};
 
 /// The minutes of a fault: longer than any alert waits.
 const FAULT_MINUTES: u32 = 18;

@@ -39,7 +39,7 @@ impl Prometheus {
         let prometheus = Self { child, url: format!("http://{address}"), _directory: directory };
         let begun = Instant::now();
         while !prometheus.try_query("up == 1").is_ok_and(|up| up.len() == nodes.len()) {
-            assert!(begun.elapsed() < crate::WITHIN, "Prometheus does not scrape the nodes");
+            assert!(begun.elapsed() < super::WITHIN, "Prometheus does not scrape the nodes");
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
         prometheus

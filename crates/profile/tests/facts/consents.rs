@@ -4,7 +4,7 @@ use acquaint_profile::Interaction;
 use acquaint_profile::rollup::Consent::{Granted, Refused};
 use serde_json::json;
 
-use crate::{at, message, profile, track};
+use super::{at, message, profile, track};
 
 fn check(messages: &[Interaction], expected: &[(&str, acquaint_profile::rollup::Consent)]) {
     let profile = profile(messages);

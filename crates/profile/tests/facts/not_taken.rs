@@ -3,7 +3,7 @@
 use acquaint_profile::rollup::facts_not_taken;
 use serde_json::{Value, json};
 
-use crate::{message, track};
+use super::{message, track};
 
 #[track_caller]
 fn check(event: &str, properties: Value, expected: &[&str]) {

@@ -4,7 +4,7 @@ use acquaint_profile::rollup::{InForce, Preference, PreferenceKey};
 use acquaint_profile::{Interaction, Timestamp};
 use serde_json::{Value as Json, json};
 
-use crate::{at, message, profile, track};
+use super::{at, message, profile, track};
 
 /// The preferences in force at a time, as `topic/scope=value origin confidence`.
 fn held(messages: &[Interaction], time: Timestamp) -> Vec<String> {

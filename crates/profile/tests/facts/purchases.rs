@@ -3,7 +3,7 @@
 use acquaint_profile::{Currency, Interaction};
 use serde_json::json;
 
-use crate::{at, profile, track};
+use super::{at, profile, track};
 
 /// Expects lines of the form `currency orders revenue refunds refunded largest`.
 fn check(messages: &[Interaction], expected: &[&str]) {

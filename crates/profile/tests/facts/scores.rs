@@ -3,7 +3,7 @@
 use acquaint_profile::rollup::{Scores, Survey};
 use serde_json::json;
 
-use crate::{at, message, profile, track};
+use super::{at, message, profile, track};
 
 fn line(scores: &Scores) -> String {
     let value = |entry: &Option<acquaint_profile::rollup::Entry<acquaint_profile::Thousandths>>| {

@@ -3,7 +3,7 @@
 use acquaint_profile::{Day, Timestamp};
 use serde_json::json;
 
-use crate::{at, message, profile, track};
+use super::{at, message, profile, track};
 
 #[test]
 fn rfc_3339_is_read_and_printed() {

@@ -3,7 +3,7 @@
 use acquaint_profile::Value;
 use serde_json::{Value as Json, json};
 
-use crate::{message, profile};
+use super::{message, profile};
 
 fn check(messages: &[(&str, Json)], expected: Json) {
     let messages: Vec<_> =

@@ -4,7 +4,7 @@ use acquaint_profile::rollup::{Consent, Entry};
 use acquaint_profile::{Flags, Interaction, Monoid, Profile, Rollup, Timestamp};
 use serde_json::{Value as Json, json};
 
-use crate::{at, message, profile};
+use super::{at, message, profile};
 
 /// The customer's facts as JSON: value, or `value!claimed` if a public key contradicts it.
 fn facts(profile: &Profile, time: Timestamp) -> Json {

@@ -10,7 +10,7 @@ use acquaint_profile::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 
-use crate::parse;
+use super::parse;
 
 fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T, expected: &str) {
     let bytes = bincode::serde::encode_to_vec(value, bincode::config::standard()).unwrap();

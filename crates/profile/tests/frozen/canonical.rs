@@ -3,7 +3,7 @@
 use acquaint_profile::{Error, Identifier};
 use proptest::prelude::*;
 
-use crate::parse;
+use super::parse;
 
 /// Namespace, raw value, canonical value.
 const TABLE: [(&str, &str, &str); 72] = [

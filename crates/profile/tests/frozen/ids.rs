@@ -5,7 +5,7 @@ use acquaint_profile::{
     strand_id,
 };
 
-use crate::{parse, spec};
+use super::{parse, spec};
 
 fn secret() -> WorkspaceSecret {
     WorkspaceSecret::new(std::array::from_fn(|at| u8::try_from(at).unwrap()))

@@ -3,7 +3,7 @@
 use acquaint_profile::{Identifier, MatchingKey, Namespaces, Region};
 use proptest::prelude::*;
 
-use crate::{parse, spec};
+use super::{parse, spec};
 
 fn key(namespace: &str, raw: &str, region: &str) -> String {
     let key: MatchingKey =

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use crate::{draw, plus, sum};
+use super::{draw, plus, sum};
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]

@@ -13,7 +13,7 @@ use acquaint_profile::{Day, Interaction, Rollup, Trust};
 use proptest::prelude::*;
 use xxhash_rust::xxh3::xxh3_64;
 
-use crate::{draw, plus, sum};
+use super::{draw, plus, sum};
 
 /// The newest entry of each key over all interactions, for the first keys: trusted ones, then the
 /// newest.

@@ -6,7 +6,7 @@
 use acquaint_profile::{Monoid, Rollup};
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::{draw, sum};
+use super::{draw, sum};
 
 fn digest(rollups: &[Rollup]) -> String {
     let bytes = bincode::serde::encode_to_vec(rollups, bincode::config::standard()).unwrap();

@@ -3,7 +3,7 @@
 use acquaint_profile::Semilattice;
 use proptest::prelude::*;
 
-use crate::{draw, sum};
+use super::{draw, sum};
 
 fn twice<S: Semilattice + Clone>(part: &S) -> S {
     let mut sum = part.clone();

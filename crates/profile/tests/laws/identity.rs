@@ -3,7 +3,7 @@
 use acquaint_profile::{Monoid, Rollup};
 use proptest::prelude::*;
 
-use crate::{draw, plus, sum};
+use super::{draw, plus, sum};
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]

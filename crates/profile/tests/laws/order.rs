@@ -3,7 +3,7 @@
 use acquaint_profile::{Interaction, Rollup, fold};
 use proptest::prelude::*;
 
-use crate::{draw, sum};
+use super::{draw, sum};
 
 /// Reorders the interactions, divides them into groups as anchors and days would, and folds the
 /// groups.

@@ -3,7 +3,7 @@
 use acquaint_profile::{Flags, Rollup, Timestamp};
 use proptest::prelude::*;
 
-use crate::draw;
+use super::draw;
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use acquaint_identity::NameRules;
 use acquaint_profile::ProfileId;
 
-use crate::population::{Customer, Dice};
+use super::population::{Customer, Dice};
 
 /// The kinds of questions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

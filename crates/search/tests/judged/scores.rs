@@ -6,8 +6,8 @@ use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_identity::NameRules;
 use acquaint_search::{Options, SearchIndex, Update, Visibility};
 
-use crate::population::{Customer, NOW, WORKSPACE};
-use crate::questions::{Kind, Question};
+use super::population::{Customer, NOW, WORKSPACE};
+use super::questions::{Kind, Question};
 
 /// Documents in one commit.
 const BATCH: usize = 10_000;

@@ -19,7 +19,7 @@ use acquaint_testing::{
 };
 use serde_json::{Value, json};
 
-use crate::prometheus::Prometheus;
+use self::prometheus::Prometheus;
 
 const OPTIONS: ServerOptions = ServerOptions {
     anchors_groups: 2,

@@ -20,9 +20,9 @@ mod watch;
 
 use std::time::Duration;
 
-use crate::attacks::Attack;
-use crate::target::Target;
-use crate::watch::{Observed, Watch};
+use self::attacks::Attack;
+use self::target::Target;
+use self::watch::{Observed, Watch};
 
 /// The size of a run.
 #[derive(Clone, Copy, Debug)]

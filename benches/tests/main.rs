@@ -1,0 +1,7 @@
+//! The tests of the benchmark programs.
+
+mod allocator;
+mod compare;
+mod failures;
+mod headroom;
+mod records;

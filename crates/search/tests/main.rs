@@ -1,0 +1,5 @@
+//! The tests of the index and its results.
+
+mod amendments;
+mod index;
+mod judged;

@@ -1,0 +1,18 @@
+//! The tests of the store and its formats.
+
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod closing;
+mod failures;
+mod frozen;
+mod graph;
+mod inspect;
+mod interactions;
+mod keys;
+mod log;
+mod memory_only;
+mod model;
+mod rollup;
+mod row_cache;
+mod samples;
+mod snapshot;
