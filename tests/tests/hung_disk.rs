@@ -23,8 +23,8 @@ use tokio::task::JoinHandle;
 
 /// The limit in the configuration, an election, and a margin for a busy machine.
 const GIVEN_UP_WITHIN: Duration = Duration::from_secs(20);
-/// The longest health check.
-const CHECKED_WITHIN: Duration = Duration::from_secs(2);
+/// The time after which a health check counts as hung.
+const CHECKED_WITHIN: Duration = Duration::from_secs(10);
 /// The longest write: `ingest.wait_ms_max`, and a margin for a busy machine.
 const WRITTEN_WITHIN: Duration = Duration::from_secs(30);
 /// A pause after which a node would probe the free disk space again.

@@ -10,6 +10,7 @@
 //!   workspace look customers up and send messages, each time on a new connection.
 //! - A bound that is exceeded fails the run. The table names the bound and the measured value.
 //! - `make attack` runs the long form. The normal tests run a short one, with a smaller customer.
+//!   It bounds memory and requires every request of the others to succeed, however late.
 
 #![allow(clippy::unwrap_used)]
 
@@ -31,8 +32,8 @@ struct Scale {
     attack: Duration,
     /// The time to measure the node without an attack.
     quiet: Duration,
-    /// The factor for all time limits. The normal tests share the machine with others.
-    patience: u32,
+    /// Whether latencies have bounds. They need an optimised program and a quiet machine.
+    is_timed: bool,
     /// The days on which the huge customer was seen. Each adds half a megabyte of traits.
     customer_days: u32,
 }
@@ -40,13 +41,13 @@ struct Scale {
 const SHORT: Scale = Scale {
     attack: Duration::from_millis(800),
     quiet: Duration::from_secs(1),
-    patience: 20,
+    is_timed: false,
     customer_days: 24,
 };
 const LONG: Scale = Scale {
     attack: Duration::from_secs(8),
     quiet: Duration::from_secs(5),
-    patience: 1,
+    is_timed: true,
     customer_days: 128,
 };
 
@@ -60,7 +61,7 @@ async fn run(scale: Scale) {
     for attack in Attack::ALL {
         let attacked = attack.run(&target, scale.attack);
         let observed = Watch::start(&target).during(attacked).await;
-        let broken = observed.broken(&quiet, scale.patience);
+        let broken = observed.broken(&quiet, scale.is_timed);
         println!("{}", observed.row(attack.name(), &broken));
         exceeded.extend(broken.into_iter().map(|bound| format!("{}: {bound}", attack.name())));
     }

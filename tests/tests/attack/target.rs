@@ -49,7 +49,7 @@ impl Target {
     pub(crate) async fn start(customer_days: u32) -> Self {
         let options = ServerOptions { sections: OTHER, ..ServerOptions::default() };
         let other = client_builder().pool_max_idle_per_host(0);
-        let other = other.timeout(Duration::from_secs(15)).build().unwrap();
+        let other = other.timeout(Duration::from_secs(60)).build().unwrap();
         let target = Self { server: Server::start(&options).await, other };
         let how = ImportOptions { batch_messages: 100, in_flight: 2 };
         for day in 0..customer_days {

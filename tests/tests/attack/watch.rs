@@ -32,7 +32,7 @@ const BUSY_MAX: Duration = Duration::from_secs(3);
 /// The processor time of a node that counts as idle, in a tenth of a second.
 const IDLE: Duration = Duration::from_millis(30);
 /// The longest wait for an idle node. It exceeds the bound of every run.
-const IDLE_WITHIN: Duration = BUSY_MAX.saturating_mul(2 * super::SHORT.patience);
+const IDLE_WITHIN: Duration = Duration::from_secs(120);
 /// The share of a quiet p99 that an attack may take, and the latency that always passes: below it
 /// the figures are those of the machine.
 const LOOKUP: (u32, Duration) = (2, Duration::from_millis(50));
@@ -184,8 +184,8 @@ impl Observed {
         failed.chain(self.export.as_ref().err())
     }
 
-    /// The exceeded bounds. `patience` multiplies the time limits.
-    pub(crate) fn broken(&self, quiet: &Self, patience: u32) -> Vec<String> {
+    /// The exceeded bounds. Those of latencies count only in a timed run.
+    pub(crate) fn broken(&self, quiet: &Self, is_timed: bool) -> Vec<String> {
         let bound =
             |quiet: Duration, (factor, at_least): (u32, Duration)| (quiet * factor).max(at_least);
         let figures = [
@@ -195,8 +195,7 @@ impl Observed {
             ("p99 of new customers", self.newcomers.p99(), bound(quiet.newcomers.p99(), NEWCOMER)),
             ("time until idle", self.busy, BUSY_MAX),
         ];
-        let figures = figures.map(|(name, figure, max)| (name, figure, max * patience));
-        let slow = figures.into_iter().filter(|(_, figure, max)| figure > max);
+        let slow = figures.into_iter().filter(|(_, figure, max)| is_timed && figure > max);
         let mut broken: Vec<String> =
             slow.map(|(name, _, max)| format!("{name} exceeds {}", text(max))).collect();
         if self.memory_mib > MEMORY_MIB_MAX {

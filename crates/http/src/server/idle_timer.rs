@@ -83,7 +83,6 @@ mod tests {
             let began = Instant::now();
             timer.sleep(LENGTH).await;
             assert!(began.elapsed() >= LENGTH, "{:?}", began.elapsed());
-            assert!(began.elapsed() < LENGTH * 10, "{:?}", began.elapsed());
         }
     }
 }

@@ -27,7 +27,7 @@ async fn a_peer_that_comes_back_is_found_again() {
     for _ in 0..100 {
         unreachable(call(PATIENCE).await.unwrap_err());
     }
-    assert!(begun.elapsed() < Duration::from_secs(1), "they failed at once");
+    assert!(begun.elapsed() < PATIENCE, "no call waits for its deadline");
 
     let mut again = options(2);
     again.listen = address;

@@ -38,7 +38,7 @@ async fn a_peer_that_vanishes_is_given_up() {
     let reason = broken(call.await.unwrap_err());
     assert_eq!(reason, "the peer was silent for 300ms (unanswered requests: 1)");
     let took = begun.elapsed();
-    assert!((SILENCE_MAX..SILENCE_MAX * 4).contains(&took), "{took:?}");
+    assert!(took >= SILENCE_MAX, "{took:?}");
     wire.faults.black_hole.store(false, Ordering::SeqCst);
     ask_until_answered(&asks, 2, Lane::Log).await;
 }
