@@ -34,6 +34,16 @@ part() {
     [ "$word" = ok ]
 }
 
+tools() {
+    sh deploy/install-tools.sh build || return
+    # With an old Node.js, only the tests of its SDKs are skipped.
+    sh deploy/install-tools.sh sdk || command -v npm >/dev/null
+}
+
+structure() {
+    (cd tests && python3 -B -m unittest --quiet test_structure && python3 -B structure.py)
+}
+
 # Also writes the list of failed tests for the summary.
 tests() {
     if ! "$cargo" nextest --version >/dev/null 2>&1; then
@@ -130,9 +140,14 @@ if [ -n "${CI:-}" ] && command -v micromamba >/dev/null 2>&1; then
     export ROCKSDB="${ROCKSDB:-conda-forge}"
 fi
 
-part tools sh deploy/install-tools.sh build || finish
-part rocksdb sh deploy/rocksdb.sh || finish
+part tools tools || finish
 part format "$cargo" fmt --all --check
+part structure structure
+part style python3 -B tests/style.py --check
+part scripts sh tests/lint.sh
+[ "$failed" -eq 0 ] || finish
+
+part rocksdb sh deploy/rocksdb.sh || finish
 if [ "$mode" = all ]; then
     part build "$cargo" build --locked --workspace --bins || finish
 fi

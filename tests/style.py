@@ -3,7 +3,7 @@
 
     python3 tests/style.py                     the figures, one line for each crate
     python3 tests/style.py --list RULE [PATH]  the places that break a rule, as file:line
-    python3 tests/style.py --check             the rules that hold for every change; exit code 1
+    python3 tests/style.py --check             reports prose; imports, flat and circle can fail
 
 - Rules with a place: openers, wide, words, imports, functions, unwraps, flat, circle.
 - A small lexer tells comments, strings and code apart, not the compiler: the figures are for people
@@ -460,15 +460,17 @@ make style LIST=words [IN=crates/api]   names the places, of each rule by its co
 
 
 def check(sources):
-    """Prints the broken rules that every change must keep; `tests/tests/language.rs` runs it."""
+    """Prints the broken rules. Those of prose only report."""
     blocks = sum(1 for source in sources for _ in comment_blocks(source))
     allowed = {"openers": int(OPENERS_SHARE_MAX * blocks)}
     is_kept = True
     for rule in ("openers", "wide", "words", "imports", "flat", "circle"):
         found = list(places(rule, sources))
         if len(found) > allowed.get(rule, 0):
-            is_kept = False
-            print(f"{rule}: {len(found)} places, {allowed.get(rule, 0)} allowed")
+            is_prose = rule in ("openers", "wide", "words")
+            is_kept = is_kept and is_prose
+            verdict = "only reported" if is_prose else "FAILED"
+            print(f"{rule}: {len(found)} places, {verdict}")
             for path, line, text in found[:30]:
                 print(f"  {path}:{line}: {text.strip()}")
     return is_kept

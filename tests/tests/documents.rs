@@ -1,24 +1,17 @@
-//! Compares the documents with the code.
+//! Compares the documents with the program. `tests/structure.py` has the checks without a build.
 //!
-//! - `docs/architecture.md` lists every crate, its folders and its allowed dependencies, and the
-//!   tests of every invariant.
 //! - Every error code has a page, and every page an error code.
 //! - `docs/operations.md` lists every metric of a node.
 //! - A node accepts every `ACQUAINT_` variable that a script, a test or a document names.
-//! - Every source file begins with a module comment and has a bounded length.
-//! - Every relative link has a target.
 
 #![allow(clippy::unwrap_used)]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use acquaint_api::ErrorCode;
-use acquaint_testing::{ImportOptions, Server, ServerOptions, import, repository, table};
+use acquaint_testing::{ImportOptions, Server, ServerOptions, import, repository};
 use serde_json::json;
-
-/// The longest code file.
-const FILE_LINES_MAX: usize = 500;
 
 fn read(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
@@ -47,67 +40,6 @@ fn files(ending: &str) -> Vec<PathBuf> {
 
 fn words_in_backticks(text: &str) -> BTreeSet<String> {
     text.split('`').skip(1).step_by(2).map(str::to_owned).collect()
-}
-
-/// The name of a crate and its dependencies on other crates of this repository, without
-/// dev-dependencies.
-fn edges(manifest: &Path) -> (String, BTreeSet<String>) {
-    let manifest: toml::Table = read(manifest).parse().unwrap();
-    let short = |name: &str| name.strip_prefix("acquaint-").map(str::to_owned);
-    let name = short(manifest["package"]["name"].as_str().unwrap()).unwrap();
-    let dependencies = manifest.get("dependencies").and_then(toml::Value::as_table);
-    let names = dependencies.into_iter().flat_map(toml::Table::keys);
-    (name, names.filter_map(|name| short(name)).collect())
-}
-
-#[test]
-fn crates_depend_on_each_other_as_the_table_allows() {
-    let document = read(&repository().join("docs/architecture.md"));
-    let rows = table(&document, "## Allowed edges");
-    let allowed: BTreeMap<String, BTreeSet<String>> = rows
-        .iter()
-        .map(|row| (row[0].trim_matches('`').to_owned(), words_in_backticks(&row[1])))
-        .collect();
-    let mut seen = BTreeSet::new();
-    for manifest in files("Cargo.toml") {
-        if manifest.parent() == Some(repository().as_path()) {
-            continue;
-        }
-        let (name, uses) = edges(&manifest);
-        let allowed = allowed.get(&name);
-        let allowed = allowed.unwrap_or_else(|| panic!("the crate `{name}` is not in the table"));
-        let extra: Vec<_> = uses.difference(allowed).collect();
-        assert!(
-            extra.is_empty(),
-            "`{name}` uses {extra:?}, which docs/architecture.md does not allow"
-        );
-        seen.insert(name);
-    }
-    let listed: BTreeSet<String> = allowed.keys().cloned().collect();
-    assert_eq!(listed, seen, "crates in the table, and crates that are there");
-}
-
-#[test]
-fn every_invariant_has_its_tests() {
-    let document = read(&repository().join("docs/architecture.md"));
-    let code: String = files(".rs").iter().map(|path| read(path)).collect();
-    let rows = table(&document, "## Invariants");
-    assert!(!rows.is_empty(), "no invariants");
-    for row in rows {
-        let tests = words_in_backticks(&row[1]);
-        assert!(!tests.is_empty(), "no test for: {}", row[0]);
-        for test in tests {
-            assert!(code.contains(&format!("fn {test}(")), "the test `{test}` does not exist");
-        }
-    }
-}
-
-#[test]
-fn pure_crates_depend_on_nothing_of_ours() {
-    for name in ["profile", "identity"] {
-        let manifest = repository().join(format!("crates/{name}/Cargo.toml"));
-        assert_eq!(edges(&manifest).1, BTreeSet::new(), "{name}");
-    }
 }
 
 #[test]
@@ -165,30 +97,4 @@ fn a_node_accepts_every_variable_with_its_prefix() {
         String::from_utf8_lossy(&output.unwrap().stderr).contains("unknown field")
     });
     assert_eq!(Vec::from_iter(names), UNKNOWN, "use the prefix {PREFIX}TEST_, or none");
-}
-
-#[test]
-fn every_source_file_opens_with_prose() {
-    for path in files(".rs") {
-        let text = read(&path);
-        assert!(text.starts_with("//!"), "{} does not open with //!", path.display());
-        // Unit tests are in the same file and do not count.
-        let code = text.split("#[cfg(test)]").next().unwrap().lines().count();
-        assert!(code <= FILE_LINES_MAX, "{} has {code} lines", path.display());
-    }
-}
-
-#[test]
-fn every_relative_link_leads_somewhere() {
-    for path in files(".md") {
-        let text = read(&path);
-        for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
-            let file = target.split('#').next().unwrap();
-            if file.is_empty() || file.contains("://") {
-                continue;
-            }
-            let linked = path.parent().unwrap().join(file);
-            assert!(linked.exists(), "{} links to {target}", path.display());
-        }
-    }
 }

@@ -24,7 +24,6 @@ mod identity_what_if;
 mod import_export;
 mod import_orders;
 mod kill_nine;
-mod language;
 mod observability;
 mod operations;
 mod power_loss;
