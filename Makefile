@@ -89,7 +89,11 @@ style: ## Print figures of style for each crate (LIST=words lists the places of 
 ##@ Gates
 
 .PHONY: test
-test: ## Run everything that CI runs: format, build, lints, tests, real SDKs, documentation
+test: ## Run what CI runs: checks of text, build, lints, tests
+	@sh tests/run.sh test
+
+.PHONY: test-all
+test-all: ## Also run the long tests: API tools, dashboards, peers, deployment, upgrade, installation
 	@sh tests/run.sh all
 
 .PHONY: deny

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Prints the tests that failed, each with the start of its cause; `make test` ends with this list.
+"""Prints the slowest tests, and the failed ones with their causes; `make test` ends with this.
 
     python3 tests/failures.py REPORT    REPORT is the JUnit file of nextest
 
 The output of the tests is thousands of lines before the end of a run, and a CI service may keep
-only the last lines. A test that passed in a later attempt is listed as FLAKY.
+only the last lines.
 """
 
 import sys
@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 
 CAUSE_LINES_MAX = 6
 COLUMNS_MAX = 300
+SLOWEST_MAX = 15
 
 
 def cause(failure):
@@ -23,13 +24,15 @@ def cause(failure):
 
 def main(report):
     tests = list(ElementTree.parse(report).iter("testcase"))
+    times = [(float(test.get("time")), test.get("classname"), test.get("name")) for test in tests]
+    for seconds, program, name in sorted(times, reverse=True)[:SLOWEST_MAX]:
+        print(f"SLOWEST {seconds:4.0f} s {program} {name}")
     # Failed tests come last, nearest to the end of the output.
-    for tag, word in [("flakyFailure", "FLAKY"), ("failure", "FAILED")]:
-        for test in tests:
-            if (failure := test.find(tag)) is not None:
-                print(f"{word} {test.get('classname')} {test.get('name')}")
-                for line in cause(failure):
-                    print(f"    {line}")
+    for test in tests:
+        if (failure := test.find("failure")) is not None:
+            print(f"FAILED {test.get('classname')} {test.get('name')}")
+            for line in cause(failure):
+                print(f"    {line}")
 
 
 if __name__ == "__main__":

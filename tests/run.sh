@@ -1,13 +1,21 @@
 #!/bin/sh
-# `make test` and `make verify`. A failed part does not stop the others, so one run reports every
-# problem; the exit code is then 1. Only a failure of the build ends the run at once.
+# The checks of the repository. A failed part does not stop the others, so one run reports every
+# problem; the exit code is then 1. Only failed checks of text or a failed build end the run early.
 #
-#   sh tests/run.sh all       tools, format, build, lints, tests (real SDKs too), docs
-#   sh tests/run.sh verify    format, lints, docs: writes nothing in the work tree
+#   sh tests/run.sh test      `make test`: text, build, lints, tests
+#   sh tests/run.sh all       `make test-all`: also the long runs, with their tools
+#   sh tests/run.sh verify    `make verify`: text, lints, documentation of the crates
 set -u
 
 cd "$(dirname "$0")/.." || exit 1
-mode="${1:-all}"
+mode="${1:-test}"
+case "$mode" in
+test | all | verify) ;;
+*)
+    echo "unknown mode '$mode': expected test, all or verify" >&2
+    exit 2
+    ;;
+esac
 cargo="${CARGO:-cargo}"
 export CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-$HOME/.cache/acquaint/target}"
 export ACQUAINT_TEST_SDK_DIR="${ACQUAINT_TEST_SDK_DIR:-$HOME/.cache/acquaint/sdk}"
@@ -44,15 +52,20 @@ structure() {
     (cd tests && python3 -B -m unittest --quiet test_structure && python3 -B structure.py)
 }
 
-# Also writes the list of failed tests for the summary.
+# Also writes the list of slow and failed tests for the summary.
 tests() {
     if ! "$cargo" nextest --version >/dev/null 2>&1; then
-        "$cargo" test --locked --workspace --no-fail-fast --tests
+        long=""
+        [ "$mode" = all ] || long="$(sed -n 's/^  - test(\(.*\))$/--skip \1/p' .config/nextest.toml)"
+        # Word splitting is intended: these are several flags.
+        # shellcheck disable=SC2086
+        "$cargo" test --locked --workspace --no-fail-fast --tests -- --test-threads=2 $long
         return
     fi
     report=target/nextest/default/junit.xml
     rm -f "$report"
-    "$cargo" nextest run --locked --workspace
+    [ "$mode" != all ] || set -- --ignore-default-filter
+    "$cargo" nextest run --locked --workspace "$@"
     code=$?
     # There is no report if the tests do not compile.
     [ ! -f "$report" ] || python3 tests/failures.py "$report" >"$scratch/failures"
@@ -62,7 +75,7 @@ tests() {
 # An SDK that cannot be installed is no failure here. Its tests skip themselves, and `skips` decides
 # whether they may.
 sdks() {
-    sh deploy/install-tools.sh sdk && sh tests/sdk/install.sh || echo "sdks: not all could be installed"
+    sh deploy/install-tools.sh sdk && sh tests/sdk/install.sh "$mode" || echo "sdks: not all could be installed"
 }
 
 # The client libraries of the project. Their tests use the built packages.
@@ -77,7 +90,7 @@ openapi() {
 
 # The same for the driver of the browser that tests the console.
 console() {
-    sh tests/console/install.sh || echo "console: not all could be installed"
+    sh deploy/install-tools.sh openapi && sh tests/console/install.sh || echo "console: not all could be installed"
 }
 
 # The same for Prometheus, which runs the alerts and the queries of the dashboards.
@@ -148,8 +161,8 @@ part scripts sh tests/lint.sh
 [ "$failed" -eq 0 ] || finish
 
 part rocksdb sh deploy/rocksdb.sh || finish
-if [ "$mode" = all ]; then
-    part build "$cargo" build --locked --workspace --bins || finish
+if [ "$mode" != verify ]; then
+    part build "$cargo" build --locked --workspace --bins --tests || finish
 fi
 part lints "$cargo" clippy --locked --workspace --all-targets -- -D warnings
 # Licences, banned crates and sources of the dependencies. `make deny` installs cargo-deny, which
@@ -158,21 +171,28 @@ part lints "$cargo" clippy --locked --workspace --all-targets -- -D warnings
 if "$cargo" deny --version >/dev/null 2>&1; then
     part deny "$cargo" deny --locked check licenses bans sources
 fi
-if [ "$mode" = all ]; then
-    part sdks sdks
-    part clients clients
-    part openapi openapi
-    part console console
-    part observe observe
-    part faults faults
-    part peers peers
-    part releases releases
-    part tests tests
-    # nextest does not run the examples in the documentation.
-    part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet
-    part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
-    part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
-    part skips skips
+if [ "$mode" != test ]; then
+    part docs env RUSTDOCFLAGS="-D warnings" "$cargo" doc --locked --workspace --no-deps --quiet
 fi
-part docs env RUSTDOCFLAGS="-D warnings" "$cargo" doc --locked --workspace --no-deps --quiet
+[ "$mode" != verify ] || finish
+
+part sdks sdks
+part clients clients
+part console console
+part faults faults
+if [ "$mode" = all ]; then
+    part openapi openapi
+    part observe observe
+    part peers peers
+fi
+part releases releases
+part tests tests
+# nextest does not run the examples in the documentation.
+part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet
+part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
+if [ "$mode" = all ]; then
+    part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
+    part upgrade make upgrade
+fi
+part skips skips
 finish

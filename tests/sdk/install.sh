@@ -4,6 +4,8 @@
 # one, and the newest one for Node.js, each newest one with the library for webhooks.
 # The official clients of agents are beside them.
 # Newest releases are updated once a day.
+#
+#   sh tests/sdk/install.sh [test]    with `test`, only those that `make test` needs
 set -eu
 
 dir="${ACQUAINT_TEST_SDK_DIR:-$HOME/.cache/acquaint/sdk}"
@@ -19,7 +21,6 @@ python_sdk() {
     touch "$dir/$1.installed"
 }
 
-[ -f "$dir/python-2.3.4.installed" ] || python_sdk python-2.3.4 'segment-analytics-python==2.3.4'
 fresh python-newest || python_sdk python-newest 'segment-analytics-python'
 if ! fresh node-newest; then
     mkdir -p "$dir/node-newest"
@@ -34,20 +35,25 @@ if ! fresh webhooks; then
 fi
 # The clients of agents: of the newest protocol, and of the one with `initialize`.
 if ! fresh mcp; then
-    for client in 'mcp-python-newest mcp' 'mcp-python-1 mcp<2'; do
-        python_sdk "${client% *}" "${client#* }"
-    done
     mkdir -p "$dir/mcp-node"
     npm install --silent --no-audit --no-fund --prefix "$dir/mcp-node" \
         '@modelcontextprotocol/client@latest' '@modelcontextprotocol/sdk@latest'
+    touch "$dir/mcp.installed"
+fi
+
+if [ "${1:-}" != test ] && ! fresh mcp-conformance; then
+    [ -f "$dir/python-2.3.4.installed" ] || python_sdk python-2.3.4 'segment-analytics-python==2.3.4'
+    python_sdk mcp-python-newest mcp
+    python_sdk mcp-python-1 'mcp<2'
     # The conformance suite needs a newer Node.js than distributions have.
     mkdir -p "$dir/mcp-conformance"
     npm install --silent --no-audit --no-fund --prefix "$dir/mcp-conformance" \
         'node@22' '@modelcontextprotocol/conformance@0.2.0-alpha.12'
-    touch "$dir/mcp.installed"
+    touch "$dir/mcp-conformance.installed"
 fi
 
 for name in python-2.3.4 python-newest; do
+    [ -f "$dir/$name.installed" ] || continue
     "$dir/$name/bin/python" -c 'from segment.analytics.version import VERSION; print("sdk: segment-analytics-python", VERSION)'
 done
 node -p '"sdk: @segment/analytics-node " + require(process.argv[1]).version' \

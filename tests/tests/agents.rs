@@ -51,6 +51,15 @@ fn text(result: &Value) -> &str {
 
 #[tokio::test]
 async fn official_clients_call_every_tool_on_a_cluster() {
+    call_every_tool([AgentClient::NodeNewest, AgentClient::NodeFirst]).await;
+}
+
+#[tokio::test]
+async fn python_clients_call_every_tool_on_a_cluster() {
+    call_every_tool([AgentClient::PythonNewest, AgentClient::PythonFirst]).await;
+}
+
+async fn call_every_tool(clients: [AgentClient; 2]) {
     let node = || Server::prepare_at(Host::loopback_with_peers(), &OPTIONS);
     let mut nodes = [node(), node(), node()];
     form_cluster(&mut nodes.iter_mut().collect::<Vec<_>>()).await.unwrap();
@@ -69,7 +78,7 @@ async fn official_clients_call_every_tool_on_a_cluster() {
     assert!(contexts.iter().all(|text| *text == contexts[0]), "{contexts:?}");
 
     let program = binary().display().to_string();
-    for (number, client) in AgentClient::ALL.into_iter().enumerate() {
+    for (number, client) in clients.into_iter().enumerate() {
         if !client.is_installed() {
             skip(client.name(), "not installed; run `make sdk`");
             continue;

@@ -7,19 +7,18 @@ use std::process::Command;
 use acquaint_testing::{repository, skip};
 
 const REPORT: &str = r#"<testsuites><testsuite name="store">
-<testcase name="passes" classname="store"/>
-<testcase name="panics" classname="store"><failure type="test failure">panicked at a.rs:2:
+<testcase name="passes" time="9.2" classname="store"/>
+<testcase name="panics" time="0.1" classname="store"><failure type="test failure">panicked at a.rs:2:
 1 &lt; 0
 stack backtrace:
    0: main</failure></testcase>
-<testcase name="hangs" classname="store"><failure type="test timeout"/></testcase>
-<testcase name="recovers" classname="store"><flakyFailure type="test abort">SIGABRT
-    <system-out>running 1 test</system-out></flakyFailure></testcase>
+<testcase name="hangs" time="300" classname="store"><failure type="test timeout"/></testcase>
 </testsuite></testsuites>"#;
 
 const LIST: &str = "\
-FLAKY store recovers
-    SIGABRT
+SLOWEST  300 s store hangs
+SLOWEST    9 s store passes
+SLOWEST    0 s store panics
 FAILED store panics
     panicked at a.rs:2:
     1 < 0
