@@ -1,5 +1,5 @@
-# The commands of this repository, for people and for CI. `make help` lists them. RocksDB is
-# compiled once, and every build links it (deploy/rocksdb.sh).
+# The commands of this repository, for people and for CI. `make help` lists them. Builds link a
+# RocksDB that deploy/rocksdb.sh provides once.
 
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
@@ -11,9 +11,14 @@ export ACQUAINT_TEST_SDK_DIR ?= $(HOME)/.cache/acquaint/sdk
 
 CARGO ?= cargo
 BUILT := $(CARGO_TARGET_DIR)/release/acquaint
-# The program that `demo`, `serve`, `cluster` and `install` use. With BINARY=/path/to/acquaint they
-# build nothing.
-BINARY ?= $(BUILT)
+# A cargo for optimised programs, which contain RocksDB. With ROCKSDB=conda-forge, they link the
+# library for development instead; `install` ignores this choice.
+IS_SHARED := $(if $(filter install,$(MAKECMDGOALS)),,$(filter conda-forge,$(ROCKSDB)))
+OPTIMIZED_TOOLS := $(if $(IS_SHARED),tools,compilers)
+OPTIMIZED = $(if $(IS_SHARED),,sh deploy/rocksdb.sh) $(CARGO)
+# With BINARY=/path/to/acquaint, `demo`, `serve`, `cluster`, `install` and `release` build nothing.
+GIVEN := $(BINARY)
+BINARY ?= $(CARGO_TARGET_DIR)/debug/acquaint
 PREFIX ?= $(HOME)/.local
 
 .PHONY: help
@@ -24,25 +29,30 @@ help: ## List the commands
 
 ##@ Start
 
-.PHONY: tools
-tools: ## Install the missing build tools (with apt; elsewhere list them), compile RocksDB once
+.PHONY: compilers
+compilers:
 	@sh deploy/install-tools.sh build
+
+.PHONY: tools
+tools: compilers ## Install the missing build tools (with apt; elsewhere list them), and RocksDB for development
 	@sh deploy/rocksdb.sh
 
 .PHONY: build
-build: tools ## Build the program
-	$(CARGO) build --release --locked --bin acquaint
+build: $(OPTIMIZED_TOOLS) ## Build the fully optimised program
+	$(OPTIMIZED) build --release --locked --bin acquaint
 	@sh deploy/symbols.sh "$(BUILT)"
 	@echo "built $(BUILT)"
 
+# With `--workspace` the libraries have the features of `make test`, which then reuses them.
 .PHONY: program
-program: $(if $(filter $(BUILT),$(BINARY)),build)
+program: $(if $(GIVEN),,tools)
+	$(if $(GIVEN),,$(CARGO) build --locked --workspace --bin acquaint)
 	@test -f "$(BINARY)" && test -x "$(BINARY)" || { echo "make: BINARY=$(BINARY) is no program" >&2; exit 1; }
 
 .PHONY: install
-install: program ## Install the program in ~/.local/bin (PREFIX=/usr/local: in /usr/local/bin)
+install: $(if $(GIVEN),program,build) ## Install the fully optimised program in ~/.local/bin (PREFIX=/usr/local: in /usr/local/bin)
 	@install -d "$(PREFIX)/bin"
-	@install -m 755 "$(BINARY)" "$(PREFIX)/bin/acquaint"
+	@install -m 755 "$(or $(GIVEN),$(BUILT))" "$(PREFIX)/bin/acquaint"
 	@echo "installed $(PREFIX)/bin/acquaint"
 	@case ":$$PATH:" in *":$(PREFIX)/bin:"*) ;; \
 		*) echo "add it to the PATH:  export PATH=\"$(PREFIX)/bin:\$$PATH\"" ;; esac
@@ -107,10 +117,10 @@ advisories: ## Check the dependencies for known vulnerabilities (needs the netwo
 	$(CARGO) deny check advisories
 
 .PHONY: sdk
-sdk: build ## Run the tests with the real tracking SDKs (installs them first)
+sdk: program ## Run the tests with the real tracking SDKs (installs them first)
 	@sh deploy/install-tools.sh sdk
 	@sh tests/sdk/install.sh
-	$(CARGO) test --release --locked -p acquaint-tests --test all sdk:: -- --nocapture --test-threads=1
+	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all sdk:: -- --nocapture --test-threads=1
 
 .PHONY: clients
 clients: ## Build the client libraries for Python and TypeScript into target/clients
@@ -149,7 +159,7 @@ observe: tools ## Test the dashboards on three nodes, and the alerts with real f
 
 .PHONY: import-full
 import-full: build ## Import the whole omnichannel sample in several orders (minutes)
-	ACQUAINT_TEST_IMPORT_LINES=all $(CARGO) test --release --locked -p acquaint-tests --test all import_orders:: -- --nocapture --test-threads=1
+	ACQUAINT_TEST_IMPORT_LINES=all $(OPTIMIZED) test --release --locked -p acquaint-tests --test all import_orders:: -- --nocapture --test-threads=1
 
 .PHONY: fuzz
 fuzz: tools ## Run the fuzz targets for MINUTES=10 (TARGET=part_of_a_name, SEED=n repeats a crash)
@@ -165,7 +175,7 @@ attacks: tools ## Attack the customers of servers with a public key in random wo
 
 .PHONY: attack
 attack: build ## Attack a node with huge customers, floods and slow connections, print what others notice (2 minutes)
-	$(CARGO) test --release --locked -p acquaint-tests --test all attack:: -- --ignored --nocapture
+	$(OPTIMIZED) test --release --locked -p acquaint-tests --test all attack:: -- --ignored --nocapture
 
 .PHONY: worst-days
 worst-days: tools ## Test kiosks, shared mailboxes and a million browsers at full size (minutes, 6 GB of memory)
@@ -174,29 +184,29 @@ worst-days: tools ## Test kiosks, shared mailboxes and a million browsers at ful
 .PHONY: orders
 orders: build ## Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups
 	ACQUAINT_TEST_IMPORT_LINES=all ACQUAINT_TEST_ORDERS=$${ORDERS:-20} ACQUAINT_TEST_CUSTOMERS=$${CUSTOMERS:-20000} \
-		$(CARGO) test --release --locked -p acquaint-tests --test all identity_orders:: -- --nocapture
+		$(OPTIMIZED) test --release --locked -p acquaint-tests --test all identity_orders:: -- --nocapture
 
 .PHONY: kill-long
 kill-long: build ## Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
-	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(CARGO) test --release --locked -p acquaint-tests --test all kill_nine:: -- --nocapture --test-threads=1
+	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all kill_nine:: -- --nocapture --test-threads=1
 
 .PHONY: power-loss
 power-loss: build ## Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
-	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(CARGO) test --release --locked -p acquaint-tests --test all power_loss:: -- --nocapture --test-threads=1
+	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all power_loss:: -- --nocapture --test-threads=1
 
 .PHONY: mutations
 mutations: tools ## Insert known bugs one by one, and report the test that catches each (NUMBERS="1 8" selects some)
 	@sh tests/mutations.sh $(NUMBERS)
 
 .PHONY: simulate
-simulate: tools ## Run clusters with random faults in virtual time (HOURS=n virtual, MINUTES=n real, SEED=n repeats one)
-	$(CARGO) run --release --locked -p acquaint-simulation --bin simulate -- \
+simulate: $(OPTIMIZED_TOOLS) ## Run clusters with random faults in virtual time (HOURS=n virtual, MINUTES=n real, SEED=n repeats one)
+	$(OPTIMIZED) run --release --locked -p acquaint-simulation --bin simulate -- \
 		$(if $(SEED),--seed $(SEED),--hours $${HOURS:-1} --minutes $${MINUTES:-600})
 
 .PHONY: faults
 faults: build ## Inject FAULTS=100 faults into three nodes in separate networks (Linux, root; ACQUAINT_TEST_FAULTS_SEED=n)
 	@sh deploy/install-tools.sh faults
-	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(CARGO) test --release --locked -p acquaint-tests --test all cluster_faults:: -- --nocapture --test-threads=1
+	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all cluster_faults:: -- --nocapture --test-threads=1
 
 ##@ Deployment
 
@@ -204,7 +214,6 @@ ENGINE ?= docker
 IMAGE ?= acquaint:local
 # A release has other compiler flags, so it has a target directory of its own.
 SHIPPED := $(CARGO_TARGET_DIR)/shipped
-GIVEN := $(if $(filter file,$(origin BINARY)),,$(BINARY))
 
 .PHONY: image
 image: ## Build the container image (IMAGE=name:tag, ENGINE=podman, BASE=another base image)
@@ -254,7 +263,7 @@ deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit
 
 .PHONY: bench
 bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/benchmarks.md (30 minutes; BEFORE=FILE, BENCH_PROFILES=n, BENCH_ROUNDS=n)
-	$(CARGO) run --release --locked --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
+	$(OPTIMIZED) run --release --locked --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
 
 .PHONY: bench-baseline
 bench-baseline: bench-programs ## Build and measure the program before the work on speed, for `make bench BEFORE=FILE` (25 minutes)
@@ -262,53 +271,53 @@ bench-baseline: bench-programs ## Build and measure the program before the work 
 
 .PHONY: bench-quick
 bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
-	$(CARGO) run --release --locked --bin bench -- quick
+	$(OPTIMIZED) run --release --locked --bin bench -- quick
 
 .PHONY: bench-compare
 bench-compare: bench-programs ## Compare rates, latencies and processor time with an earlier program (BEFORE=its path, BENCH_ONLY=part_of_a_name)
-	$(CARGO) run --release --locked --bin bench -- compare $(if $(BEFORE),--before "$(BEFORE)")
+	$(OPTIMIZED) run --release --locked --bin bench -- compare $(if $(BEFORE),--before "$(BEFORE)")
 
 .PHONY: bench-conversation
 bench-conversation: build ## Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
-	$(CARGO) run --release --locked --bin bench -- conversation
+	$(OPTIMIZED) run --release --locked --bin bench -- conversation
 
 .PHONY: bench-headroom
 bench-headroom: bench-programs ## Estimate the gains of ingest from one round of consensus and from combined requests (5 minutes)
-	$(CARGO) run --release --locked --bin bench -- headroom
+	$(OPTIMIZED) run --release --locked --bin bench -- headroom
 
 .PHONY: bench-programs
-bench-programs: tools
+bench-programs: $(OPTIMIZED_TOOLS)
 	@sh deploy/install-tools.sh bench || echo "bench: some peers are not installed; their ratios will be missing" >&2
-	$(CARGO) build --release --locked --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
+	$(OPTIMIZED) build --release --locked --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
 
 .PHONY: bench-transport
-bench-transport: tools ## Measure the transport between two nodes in one process (BENCH_SECONDS=n)
-	$(CARGO) run --release --locked --bin bench-transport
+bench-transport: $(OPTIMIZED_TOOLS) ## Measure the transport between two nodes in one process (BENCH_SECONDS=n)
+	$(OPTIMIZED) run --release --locked --bin bench-transport
 
 .PHONY: bench-cluster
-bench-cluster: tools ## Measure three nodes: throughput, idle load, fail-over, planned work, catch-up (BENCH_ONLY=one of them)
-	$(CARGO) build --release --locked --bin acquaint
-	$(CARGO) build --release --locked --bin bench-cluster
+bench-cluster: $(OPTIMIZED_TOOLS) ## Measure three nodes: throughput, idle load, fail-over, planned work, catch-up (BENCH_ONLY=one of them)
+	$(OPTIMIZED) build --release --locked --bin acquaint
+	$(OPTIMIZED) build --release --locked --bin bench-cluster
 	"$(CARGO_TARGET_DIR)/release/bench-cluster"
 
 .PHONY: bench-fairness
 bench-fairness: build ## Measure a workspace while another one floods the node (BENCH_SECONDS=n, BENCH_QUOTAS=0)
-	$(CARGO) run --release --locked --bin bench-fairness
+	$(OPTIMIZED) run --release --locked --bin bench-fairness
 
 .PHONY: bench-search
 bench-search: build ## Judge the search beside PostgreSQL, measure its lag and cost (BENCH_PROFILES=n, BENCH_ONLY=judged|node)
 	@sh deploy/install-tools.sh bench || echo "bench: PostgreSQL is not installed; it will be missing" >&2
-	$(CARGO) run --release --locked --bin bench-search
+	$(OPTIMIZED) run --release --locked --bin bench-search
 
 .PHONY: bench-console
-bench-console: console-tools program ## Measure each page of the console on the data of the demo
-	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored console::times
+bench-console: console-tools $(if $(GIVEN),program,build) ## Measure each page of the console on the data of the demo
+	ACQUAINT_TEST_BIN="$(abspath $(or $(GIVEN),$(BUILT)))" $(CONSOLE_TEST) --ignored console::times
 
 .PHONY: bench-memory
-bench-memory: tools ## Measure computations in memory with their allocations (ONLY="fold render" selects some)
-	$(CARGO) bench --locked -p acquaint-benches --bench memory -- $(ONLY)
+bench-memory: $(OPTIMIZED_TOOLS) ## Measure computations in memory with their allocations (ONLY="fold render" selects some)
+	$(OPTIMIZED) bench --locked -p acquaint-benches --bench memory -- $(ONLY)
 
 .PHONY: bench-identity
-bench-identity: tools ## Measure identity resolution (BENCH_IDENTIFIERS=1000000, BENCH_STORED=n)
-	$(CARGO) build --release --locked --bin acquaint
-	$(CARGO) run --release --locked --bin bench-identity
+bench-identity: $(OPTIMIZED_TOOLS) ## Measure identity resolution (BENCH_IDENTIFIERS=1000000, BENCH_STORED=n)
+	$(OPTIMIZED) build --release --locked --bin acquaint
+	$(OPTIMIZED) run --release --locked --bin bench-identity

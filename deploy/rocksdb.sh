@@ -1,17 +1,14 @@
 #!/bin/sh
-# Compiles RocksDB once for this user, so that every build can link it.
+# Provides RocksDB once for this user, in ~/.cache/acquaint/rocksdb. Cargo would compile it for each
+# profile, for each target directory and for each clone. The script is idempotent.
 #
-# RocksDB takes a quarter of an hour on two cores. Cargo would compile it for each profile, for each
-# target directory and for each clone. This script compiles it once into
-# ~/.cache/acquaint/rocksdb/<version>. It writes .cargo/config.toml, which names this library to
-# cargo, editors and make. It is idempotent. A build without this file compiles RocksDB itself.
+#   sh deploy/rocksdb.sh               provides the library for development
+#   sh deploy/rocksdb.sh COMMAND...    runs a build with the fully optimised, static library
 #
-#   sh deploy/rocksdb.sh                        compiles RocksDB, unless the library is there
-#   ROCKSDB=conda-forge sh deploy/rocksdb.sh    installs the build of conda-forge with micromamba
-#
-# The build of conda-forge takes seconds. It is a shared library, so programs run on this machine
-# only: use it for development and tests. It stays in use until RocksDB is compiled, which
-# ROCKSDB=compiled does.
+# The library for development is the package of conda-forge where micromamba is installed. It is a
+# shared library, so its programs run on this machine only. Elsewhere, or with ROCKSDB=compiled, it
+# is a lightly optimised unity build, which then stays in use. The script writes .cargo/config.toml,
+# which names this library to cargo and editors. A build without this file compiles RocksDB itself.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -28,6 +25,14 @@ if [ -z "$version" ]; then
     exit 1
 fi
 
+case "${ROCKSDB:-}" in
+"" | compiled | conda-forge) ;;
+*)
+    echo "rocksdb: unknown ROCKSDB '$ROCKSDB': expected compiled or conda-forge" >&2
+    exit 2
+    ;;
+esac
+
 # Prints every half minute how many of the 385 files are compiled: cargo prints nothing until the
 # end. The loop ends with this script, also after Ctrl-C.
 progress() {
@@ -43,26 +48,12 @@ machine="$(uname -m)"
 features="$(sed -n 's/^rocksdb = .*features = \[\(.*\)\].*/\1/p' Cargo.toml | tr -dc 'a-z0-9,-' | tr ',' '-')"
 library="$cache/rocksdb/$version-$machine-$features"
 
-# The shared library of the same version of the engine.
-engine="${version#*+}"
-shared="$cache/rocksdb/conda-forge-$engine-$machine"
-if [ "${ROCKSDB:-}" = conda-forge ] && ! [ -f "$library/librocksdb.a" ] && ! [ -d "$shared" ]; then
-    echo "rocksdb: installing $engine from conda-forge"
-    if micromamba create --yes --quiet --prefix "$shared.new" --channel conda-forge "rocksdb=$engine"; then
-        mv "$shared.new" "$shared"
-    else
-        echo "rocksdb: conda-forge has no $engine for $machine, or micromamba is missing" >&2
-        rm -rf "$shared.new"
-    fi
-fi
-
-is_shared=no
-if [ -f "$library/librocksdb.a" ]; then
-    :
-elif [ -d "$shared" ] && [ "${ROCKSDB:-}" != compiled ]; then
-    is_shared=yes
-else
-    echo "rocksdb: compiling $version once for all builds (a quarter of an hour on two cores)"
+# compile PROFILE [VARIABLE=VALUE...]: compiles $library, unless it is there.
+compile() {
+    [ ! -f "$library/librocksdb.a" ] || return 0
+    profile="$1"
+    shift
+    echo "rocksdb: compiling $version once for all $profile builds"
     building="$library.building"
     checksums="$(sh deploy/release/checksum-flags.sh)"
     begun="$(date +%s)"
@@ -70,14 +61,39 @@ else
     progress &
     reporter=$!
     trap 'kill "$reporter" 2>/dev/null || true' EXIT
-    CXXFLAGS="${CXXFLAGS:-} $checksums" ROCKSDB_COMPILE=1 \
-        "$cargo" build --release --locked --package librocksdb-sys --target-dir "$building"
+    env CXXFLAGS="${CXXFLAGS:-} $checksums" ROCKSDB_COMPILE=1 "$@" \
+        "$cargo" build --profile "$profile" --locked --package librocksdb-sys --target-dir "$building"
     kill "$reporter" 2>/dev/null || true
     trap - EXIT
     # Moved, not copied, so that a run that is cut short leaves no half of a library.
-    mv "$building"/release/build/librocksdb-sys-*/out/librocksdb.a "$library/librocksdb.a"
+    mv "$building"/*/build/librocksdb-sys-*/out/librocksdb.a "$library/librocksdb.a"
     rm -rf "$building"
+}
+
+if [ $# -gt 0 ]; then
+    compile release
+    # These variables replace the settings of .cargo/config.toml, also an empty RUSTFLAGS.
+    exec env ROCKSDB_LIB_DIR="$library" ROCKSDB_STATIC=1 RUSTFLAGS="${RUSTFLAGS:-}" "$@"
 fi
+library="$library-unity"
+
+# The shared library of the same version of the engine.
+engine="${version#*+}"
+shared="$cache/rocksdb/conda-forge-$engine-$machine"
+is_shared=no
+if [ "${ROCKSDB:-}" != compiled ] && ! [ -f "$library/librocksdb.a" ]; then
+    if ! [ -d "$shared" ] && command -v micromamba >/dev/null 2>&1; then
+        echo "rocksdb: installing $engine from conda-forge"
+        if micromamba create --yes --quiet --prefix "$shared.new" --channel conda-forge "rocksdb=$engine"; then
+            mv "$shared.new" "$shared"
+        else
+            echo "rocksdb: cannot install $engine for $machine from conda-forge" >&2
+            rm -rf "$shared.new"
+        fi
+    fi
+    [ ! -d "$shared" ] || is_shared=yes
+fi
+[ "$is_shared" = yes ] || compile dev UNITY_CXX="${CXX:-c++}" CXX="$PWD/deploy/unity-c++.sh"
 
 if [ -f "$config" ] && ! grep -qF "$header" "$config"; then
     echo "rocksdb: $config is yours and stays as it is; set ROCKSDB_LIB_DIR=$library and ROCKSDB_STATIC=1 there"

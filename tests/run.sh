@@ -148,11 +148,6 @@ finish() {
     exit 1
 }
 
-# A fresh machine of CI would compile RocksDB for half of its time.
-if [ -n "${CI:-}" ] && command -v micromamba >/dev/null 2>&1; then
-    export ROCKSDB="${ROCKSDB:-conda-forge}"
-fi
-
 part tools tools || finish
 part format "$cargo" fmt --all --check
 part structure structure

@@ -33,7 +33,7 @@ fn script(folder: &Path) -> Command {
     let mut script = Command::new("sh");
     script.arg(folder.join("deploy/rocksdb.sh")).env("CARGO", folder.join("cargo"));
     script.env("TOOLS_CACHE", folder.join("cache")).env("PROGRESS_SECONDS", "1");
-    script.env_remove("ROCKSDB");
+    script.env("ROCKSDB", "compiled");
     script
 }
 
@@ -60,10 +60,18 @@ fn a_build_of_conda_forge_needs_no_compiler() {
         assert!(output.status.success(), "{output:?}");
         std::fs::read_to_string(folder.join(".cargo/config.toml")).unwrap()
     };
-    for choice in ["conda-forge", ""] {
+    for choice in ["", "conda-forge"] {
         let config = config(choice);
         assert!(config.contains("rpath") && !config.contains("ROCKSDB_STATIC"), "{config}");
     }
+    // An optimised build has its own library, and leaves the one for development in use.
+    let output = script(folder).arg("env").env_remove("RUSTFLAGS").output().unwrap();
+    let text = String::from_utf8_lossy(&output.stdout);
+    let value =
+        |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).unwrap().to_owned();
+    assert!(Path::new(&value("ROCKSDB_LIB_DIR=")).join("librocksdb.a").is_file());
+    assert_eq!([value("ROCKSDB_STATIC="), value("RUSTFLAGS=")], ["1", ""]);
+    assert!(config("").contains("rpath"));
     // A compiled library stays in use.
     for choice in ["compiled", "conda-forge"] {
         let config = config(choice);
