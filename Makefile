@@ -214,6 +214,8 @@ ENGINE ?= docker
 IMAGE ?= acquaint:local
 # A release has other compiler flags, so it has a target directory of its own.
 SHIPPED := $(CARGO_TARGET_DIR)/shipped
+TUNED := $(if $(filter 1,$(PGO)),$(CARGO_TARGET_DIR)/tuned/acquaint)
+DIST ?= target/dist
 
 .PHONY: image
 image: ## Build the container image (IMAGE=name:tag, ENGINE=podman, BASE=another base image)
@@ -223,10 +225,11 @@ image: ## Build the container image (IMAGE=name:tag, ENGINE=podman, BASE=another
 		$(if $(BASE),--build-arg BASE="$(BASE)") .
 
 .PHONY: release
-release: ## Write program, symbols, SBOM, licences, chart and checksums into target/dist (BINARY=a built program)
-	$(if $(GIVEN),,sh deploy/install-tools.sh build && sh deploy/release/build.sh "$(SHIPPED)")
+release: ## Write program, symbols, SBOM, licences, chart and checksums into target/dist (PGO=1 builds twice for a faster program; BINARY=a built program)
+release: $(if $(GIVEN),,$(if $(TUNED),tuned,compilers))
+	$(if $(GIVEN)$(TUNED),,sh deploy/release/build.sh "$(SHIPPED)")
 	@python3 -B deploy/release/package.py $(if $(filter 1,$(NOT_PORTABLE)),--not-portable) \
-		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" target/dist
+		"$(or $(GIVEN),$(TUNED),$(SHIPPED)/release/acquaint)" "$(DIST)"
 
 # The commit of the latest release, and its program.
 RELEASE ?= e4eb9d30
@@ -247,7 +250,7 @@ upgrade: released ## Replace three nodes of the latest release one by one under 
 		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all upgrade:: -- --ignored --nocapture
 
 .PHONY: tuned
-tuned: ## Build a faster program with profile-guided optimization (two full builds; installs Clang)
+tuned:
 	@sh deploy/install-tools.sh build && sh deploy/install-tools.sh tune
 	@sh deploy/release/tune.sh "$(CARGO_TARGET_DIR)/tuned"
 

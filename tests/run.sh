@@ -188,6 +188,7 @@ part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
 if [ "$mode" = all ]; then
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
+    part install sh tests/installation.sh
 fi
 part skips skips
 finish

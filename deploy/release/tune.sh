@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the program with profile-guided optimization: DIRECTORY/acquaint. See decision 0047.
+# Builds the program with profile-guided optimization: DIRECTORY/acquaint.
 #
 #   sh deploy/release/tune.sh DIRECTORY
 #

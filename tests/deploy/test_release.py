@@ -77,7 +77,7 @@ class Release(unittest.TestCase):
 
 
 class Training(unittest.TestCase):
-    """Runs the training of `make tuned` briefly, with a program that is not instrumented."""
+    """Runs the training of `PGO=1` briefly, with a program that is not instrumented."""
 
     def train(self, program):
         run(sys.executable, DEPLOY / "release/train.py", program, temporary(self), "--scale=0.02")
