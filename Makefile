@@ -22,10 +22,10 @@ BINARY ?= $(CARGO_TARGET_DIR)/debug/acquaint
 PREFIX ?= $(HOME)/.local
 
 .PHONY: help
-help: ## List the commands
-	@awk 'BEGIN { FS = ":.*## " } \
+help: ## List the commands (ALL=1: also those for a single subject)
+	@awk 'BEGIN { FS = ":.*#[#-] " } \
 		/^##@ / { printf "\n%s\n", substr($$0, 5) } \
-		/^[a-z-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+		/^[a-z-]+:.*#[#$(if $(ALL),-)] / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 ##@ Start
 
@@ -34,7 +34,7 @@ compilers:
 	@sh deploy/install-tools.sh build
 
 .PHONY: tools
-tools: compilers ## Install the missing build tools (with apt; elsewhere list them), and RocksDB for development
+tools: compilers #- Install the missing build tools (with apt; elsewhere list them), and RocksDB for development
 	@sh deploy/rocksdb.sh
 
 .PHONY: build
@@ -89,11 +89,11 @@ fix: tools ## Format the code, and apply the corrections that clippy offers
 	$(CARGO) fmt --all
 
 .PHONY: docs
-docs: tools ## Build the documentation of every crate; a warning is an error
+docs: tools #- Build the documentation of every crate; a warning is an error
 	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --locked --workspace --no-deps
 
 .PHONY: style
-style: ## Print figures of style for each crate (LIST=words lists the places of a column, IN=crates/api limits them)
+style: #- Print figures of style for each crate (LIST=words lists the places of a column, IN=crates/api limits them)
 	@python3 tests/style.py $(if $(LIST),--list $(LIST) $(IN))
 
 ##@ Gates
@@ -112,12 +112,12 @@ deny: ## Check licences, banned crates and sources of the dependencies (installs
 	$(CARGO) deny check licenses bans sources
 
 .PHONY: advisories
-advisories: ## Check the dependencies for known vulnerabilities (needs the network)
+advisories: #- Check the dependencies for known vulnerabilities (needs the network)
 	@$(CARGO) deny --version >/dev/null 2>&1 || $(CARGO) install --locked cargo-deny
 	$(CARGO) deny check advisories
 
 .PHONY: sdk
-sdk: program ## Run the tests with the real tracking SDKs (installs them first)
+sdk: program #- Run the tests with the real tracking SDKs (installs them first)
 	@sh deploy/install-tools.sh sdk
 	@sh tests/sdk/install.sh
 	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all sdk:: -- --nocapture --test-threads=1
@@ -128,7 +128,7 @@ clients: ## Build the client libraries for Python and TypeScript into target/cli
 	@sh deploy/clients.sh
 
 .PHONY: openapi
-openapi: tools ## Test the API document with client generators, its page in Chromium, and each answer (installs them first)
+openapi: tools #- Test the API document with client generators, its page in Chromium, and each answer (installs them first)
 	@sh deploy/install-tools.sh openapi
 	@sh tests/openapi/install.sh
 	$(CARGO) test --locked -p acquaint-features -p acquaint-http --test surface openapi_ -- --nocapture
@@ -141,24 +141,24 @@ console-tools: tools
 	@sh tests/console/install.sh
 
 .PHONY: console
-console: console-tools ## Test the console in Chromium: pages, accessibility, attacks, a node down (installs it first)
+console: console-tools #- Test the console in Chromium: pages, accessibility, attacks, a node down (installs it first)
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
 	$(CONSOLE_TEST) console::
 
 .PHONY: console-pictures
-console-pictures: console-tools program ## Take the pictures of docs/console.md
+console-pictures: console-tools program #- Take the pictures of docs/console.md
 	@sh deploy/install-tools.sh pictures
 	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored console::pictures
 	pngquant --force --strip --nofs --ext .png 64 docs/pictures/console/*.png
 
 .PHONY: observe
-observe: tools ## Test the dashboards on three nodes, and the alerts with real faults (5 minutes; installs Prometheus)
+observe: tools #- Test the dashboards on three nodes, and the alerts with real faults (5 minutes; installs Prometheus)
 	@sh deploy/install-tools.sh observe
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
 	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all observability:: -- --nocapture --include-ignored --test-threads=1
 
 .PHONY: import-full
-import-full: build ## Import the whole omnichannel sample in several orders (minutes)
+import-full: build #- Import the whole omnichannel sample in several orders (minutes)
 	ACQUAINT_TEST_IMPORT_LINES=all $(OPTIMIZED) test --release --locked -p acquaint-tests --test all import_orders:: -- --nocapture --test-threads=1
 
 .PHONY: fuzz
@@ -166,11 +166,11 @@ fuzz: tools ## Run the fuzz targets for MINUTES=10 (TARGET=part_of_a_name, SEED=
 	@sh tests/fuzz.sh
 
 .PHONY: graphs
-graphs: tools ## Test identity with random graphs (GRAPHS=n in all, GRAPHS_FROM=n is the first seed)
+graphs: tools #- Test identity with random graphs (GRAPHS=n in all, GRAPHS_FROM=n is the first seed)
 	@sh tests/graphs.sh
 
 .PHONY: attacks
-attacks: tools ## Attack the customers of servers with a public key in random worlds (GRAPHS=n, 100,000 by default)
+attacks: tools #- Attack the customers of servers with a public key in random worlds (GRAPHS=n, 100,000 by default)
 	@GRAPHS_ONLY=::attacks:: sh tests/graphs.sh
 
 .PHONY: attack
@@ -178,20 +178,20 @@ attack: build ## Attack a node with huge customers, floods and slow connections,
 	$(OPTIMIZED) test --release --locked -p acquaint-tests --test all attack:: -- --ignored --nocapture
 
 .PHONY: worst-days
-worst-days: tools ## Test kiosks, shared mailboxes and a million browsers at full size (minutes, 6 GB of memory)
+worst-days: tools #- Test kiosks, shared mailboxes and a million browsers at full size (minutes, 6 GB of memory)
 	ACQUAINT_TEST_WORST_DAYS=full $(CARGO) test --release --locked -p acquaint-identity --lib worst_days -- --nocapture --test-threads=1
 
 .PHONY: orders
-orders: build ## Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups
+orders: build #- Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups
 	ACQUAINT_TEST_IMPORT_LINES=all ACQUAINT_TEST_ORDERS=$${ORDERS:-20} ACQUAINT_TEST_CUSTOMERS=$${CUSTOMERS:-20000} \
 		$(OPTIMIZED) test --release --locked -p acquaint-tests --test all identity_orders:: -- --nocapture
 
 .PHONY: kill-long
-kill-long: build ## Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
+kill-long: build #- Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
 	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all kill_nine:: -- --nocapture --test-threads=1
 
 .PHONY: power-loss
-power-loss: build ## Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
+power-loss: build #- Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
 	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all power_loss:: -- --nocapture --test-threads=1
 
 .PHONY: mutations
@@ -240,7 +240,7 @@ released: tools
 	@$(if $(filter file,$(origin RELEASED)),sh tests/releases/build.sh "$(CARGO_TARGET_DIR)" "$(RELEASE)")
 
 .PHONY: record-release
-record-release: released ## Record the data and answers of RELEASE=commit, which `make test` then replays (Linux; RELEASED=its program)
+record-release: released #- Record the data and answers of RELEASE=commit, which `make test` then replays (Linux; RELEASED=its program)
 	@python3 -B tests/releases/record.py "$(RELEASED)" "$(RELEASE)"
 
 .PHONY: upgrade
@@ -255,7 +255,7 @@ tuned:
 	@sh deploy/release/tune.sh "$(CARGO_TARGET_DIR)/tuned"
 
 .PHONY: deploy-check
-deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit and release, and run their nodes (installs the tools; TEST=part_of_a_name)
+deploy-check: $(if $(GIVEN),,tools) #- Validate image, compose file, chart, unit and release, and run their nodes (installs the tools; TEST=part_of_a_name)
 	$(if $(GIVEN),,$(CARGO) build --locked --workspace --bins)
 	@sh tests/deploy/run.sh "$(or $(GIVEN),$(CARGO_TARGET_DIR)/debug/acquaint)" $(TEST)
 
@@ -268,10 +268,6 @@ deploy-check: $(if $(GIVEN),,tools) ## Validate image, compose file, chart, unit
 bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/benchmarks.md (30 minutes; BEFORE=FILE, BENCH_PROFILES=n, BENCH_ROUNDS=n)
 	$(OPTIMIZED) run --release --locked --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
 
-.PHONY: bench-baseline
-bench-baseline: bench-programs ## Build and measure the program before the work on speed, for `make bench BEFORE=FILE` (25 minutes)
-	@sh benches/baseline.sh "$(CARGO_TARGET_DIR)"
-
 .PHONY: bench-quick
 bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
 	$(OPTIMIZED) run --release --locked --bin bench -- quick
@@ -281,12 +277,11 @@ bench-compare: bench-programs ## Compare rates, latencies and processor time wit
 	$(OPTIMIZED) run --release --locked --bin bench -- compare $(if $(BEFORE),--before "$(BEFORE)")
 
 .PHONY: bench-conversation
-bench-conversation: build ## Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
+bench-conversation: build #- Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
 	$(OPTIMIZED) run --release --locked --bin bench -- conversation
 
-.PHONY: bench-headroom
-bench-headroom: bench-programs ## Estimate the gains of ingest from one round of consensus and from combined requests (5 minutes)
-	$(OPTIMIZED) run --release --locked --bin bench -- headroom
+.PHONY: bench-baseline bench-headroom
+bench-baseline bench-headroom: bench-compare
 
 .PHONY: bench-programs
 bench-programs: $(OPTIMIZED_TOOLS)
@@ -294,33 +289,33 @@ bench-programs: $(OPTIMIZED_TOOLS)
 	$(OPTIMIZED) build --release --locked --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
 
 .PHONY: bench-transport
-bench-transport: $(OPTIMIZED_TOOLS) ## Measure the transport between two nodes in one process (BENCH_SECONDS=n)
+bench-transport: $(OPTIMIZED_TOOLS) #- Measure the transport between two nodes in one process (BENCH_SECONDS=n)
 	$(OPTIMIZED) run --release --locked --bin bench-transport
 
 .PHONY: bench-cluster
-bench-cluster: $(OPTIMIZED_TOOLS) ## Measure three nodes: throughput, idle load, fail-over, planned work, catch-up (BENCH_ONLY=one of them)
+bench-cluster: $(OPTIMIZED_TOOLS) #- Measure three nodes: throughput, idle load, fail-over, planned work, catch-up (BENCH_ONLY=one of them)
 	$(OPTIMIZED) build --release --locked --bin acquaint
 	$(OPTIMIZED) build --release --locked --bin bench-cluster
 	"$(CARGO_TARGET_DIR)/release/bench-cluster"
 
 .PHONY: bench-fairness
-bench-fairness: build ## Measure a workspace while another one floods the node (BENCH_SECONDS=n, BENCH_QUOTAS=0)
+bench-fairness: build #- Measure a workspace while another one floods the node (BENCH_SECONDS=n, BENCH_QUOTAS=0)
 	$(OPTIMIZED) run --release --locked --bin bench-fairness
 
 .PHONY: bench-search
-bench-search: build ## Judge the search beside PostgreSQL, measure its lag and cost (BENCH_PROFILES=n, BENCH_ONLY=judged|node)
+bench-search: build #- Judge the search beside PostgreSQL, measure its lag and cost (BENCH_PROFILES=n, BENCH_ONLY=judged|node)
 	@sh deploy/install-tools.sh bench || echo "bench: PostgreSQL is not installed; it will be missing" >&2
 	$(OPTIMIZED) run --release --locked --bin bench-search
 
 .PHONY: bench-console
-bench-console: console-tools $(if $(GIVEN),program,build) ## Measure each page of the console on the data of the demo
+bench-console: console-tools $(if $(GIVEN),program,build) #- Measure each page of the console on the data of the demo
 	ACQUAINT_TEST_BIN="$(abspath $(or $(GIVEN),$(BUILT)))" $(CONSOLE_TEST) --ignored console::times
 
 .PHONY: bench-memory
-bench-memory: $(OPTIMIZED_TOOLS) ## Measure computations in memory with their allocations (ONLY="fold render" selects some)
+bench-memory: $(OPTIMIZED_TOOLS) #- Measure computations in memory with their allocations (ONLY="fold render" selects some)
 	$(OPTIMIZED) bench --locked -p acquaint-benches --bench memory -- $(ONLY)
 
 .PHONY: bench-identity
-bench-identity: $(OPTIMIZED_TOOLS) ## Measure identity resolution (BENCH_IDENTIFIERS=1000000, BENCH_STORED=n)
+bench-identity: $(OPTIMIZED_TOOLS) #- Measure identity resolution (BENCH_IDENTIFIERS=1000000, BENCH_STORED=n)
 	$(OPTIMIZED) build --release --locked --bin acquaint
 	$(OPTIMIZED) run --release --locked --bin bench-identity

@@ -3,5 +3,4 @@
 mod allocator;
 mod compare;
 mod failures;
-mod headroom;
 mod records;

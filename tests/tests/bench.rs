@@ -125,7 +125,7 @@ async fn failed_operations_and_wrong_arguments_have_exit_codes() {
     }
 }
 
-/// `make bench-headroom` takes this workload for ingest without the work of identity.
+/// This workload measures ingest without the work of identity.
 #[tokio::test]
 async fn messages_of_the_same_day_are_no_new_evidence() {
     let server = Server::start(&ServerOptions::default()).await;

@@ -78,29 +78,6 @@ impl Cluster {
         measure(heading, contenders, self.options.rounds, runs).await
     }
 
-    /// A row for each named load, beside the same turns of etcd, whose rate changes during a run.
-    /// All have [`SINGLES_CONNECTIONS`] messages in flight, which each batch size must divide.
-    pub(crate) async fn beside_etcd(
-        &self,
-        loads: &[(&str, Workload, usize)],
-        runs: &mut Runs,
-    ) -> Result<Vec<Row>, String> {
-        let of_load = |&(name, workload, batch): &(&str, Workload, usize)| {
-            let settings = settings(&self.options, workload, SINGLES_CONNECTIONS / batch);
-            contender(name, &self.target, Settings { batch, ..settings })
-        };
-        let etcd = etcd_puts(&self.etcd, &self.options, SINGLES_CONNECTIONS);
-        let contenders = loads.iter().map(of_load).chain([etcd]).collect();
-        let heading = Heading {
-            id: "cluster-loads",
-            part: Part::Cluster,
-            title: "several loads in turn",
-            unit: "messages/s",
-            connections: SINGLES_CONNECTIONS,
-        };
-        Ok(measure(heading, contenders, self.options.rounds, runs).await?.each_beside_last())
-    }
-
     /// All results of three nodes.
     pub(crate) async fn rows(&self, runs: &mut Runs) -> Result<Vec<Row>, String> {
         let mut rows = vec![self.singles(runs).await?];

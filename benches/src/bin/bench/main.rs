@@ -5,7 +5,6 @@
 //! bench quick                   six ratios ─► standard output, benches/history.ndjson
 //! bench compare --before FILE   this program beside an earlier one ─► standard output
 //! bench conversation            latencies of contexts and preferences ─► standard output
-//! bench headroom                ingest with less work, beside its peers ─► standard output
 //! bench report [--before FILE]  the JSON of an earlier `full` ─► docs/benchmarks.md again
 //! ```
 //!
@@ -23,7 +22,6 @@ mod compare;
 mod contender;
 mod conversation;
 mod full;
-mod headroom;
 mod history;
 mod identity;
 mod ingests;
@@ -57,7 +55,6 @@ async fn main() -> ExitCode {
             Mode::Quick => quick::run(&options).await,
             Mode::Compare => compare::run(&options).await,
             Mode::Conversation => conversation::run(&options).await,
-            Mode::Headroom => headroom::run(&options).await,
             Mode::Report => full::render_again(&options),
         },
         Err(reason) => Err(reason),

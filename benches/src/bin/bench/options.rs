@@ -12,7 +12,6 @@ pub(crate) enum Mode {
     Quick,
     Compare,
     Conversation,
-    Headroom,
     Report,
 }
 
@@ -54,7 +53,7 @@ pub(crate) const CACHE_BYTES: u64 = 256 << 20;
 /// The cache size for reads of a store that does not fit.
 pub(crate) const CACHE_BYTES_COLD: u64 = 8 << 20;
 
-const USAGE: &str = "expected full, quick, compare, conversation, headroom or report, \
+const USAGE: &str = "expected full, quick, compare, conversation or report, \
      and --before FILE, --json FILE, --out FOLDER";
 
 impl Options {
@@ -65,7 +64,6 @@ impl Options {
             Some("quick") => Mode::Quick,
             Some("compare") => Mode::Compare,
             Some("conversation") => Mode::Conversation,
-            Some("headroom") => Mode::Headroom,
             Some("report") => Mode::Report,
             _ => return Err(USAGE.to_owned()),
         };
@@ -74,7 +72,7 @@ impl Options {
             Mode::Full => (100_000.0, 1.0, 5.0),
             Mode::Quick => (20_000.0, 2.0, 3.0),
             Mode::Compare => (20_000.0, 0.5, 20.0),
-            Mode::Conversation | Mode::Headroom | Mode::Report => (100_000.0, 2.0, 5.0),
+            Mode::Conversation | Mode::Report => (100_000.0, 2.0, 5.0),
         };
         let base = repository();
         let mut options = Self {

@@ -143,19 +143,6 @@ impl Row {
         }
     }
 
-    /// A row for each contender but the last one, with its ratio to the last one.
-    pub(crate) fn each_beside_last(&self) -> Vec<Self> {
-        let Some((last, others)) = self.others.split_last() else {
-            return Vec::new();
-        };
-        let row = |outcome: &Outcome| Self {
-            node: outcome.clone(),
-            others: vec![Other { ratio: outcome.ratio_to(&last.outcome), ..last.clone() }],
-            ..self.clone()
-        };
-        [&self.node].into_iter().chain(others.iter().map(|other| &other.outcome)).map(row).collect()
-    }
-
     /// The ratio to another contender, by its name.
     pub(crate) fn ratio(&self, other: &str) -> Option<Spread> {
         self.others.iter().find(|one| one.name == other)?.ratio
