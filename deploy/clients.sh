@@ -18,10 +18,12 @@ if [ ! -f "$tools/python.installed" ]; then
     "$tools/python/bin/python" -m pip install --quiet --disable-pip-version-check 'hatchling>=1.27'
     touch "$tools/python.installed"
 fi
-if [ ! -f "$tools/node.installed" ]; then
+# Another version of the generator may write other models.
+generator=openapi-typescript@7.13.0
+if [ "$(cat "$tools/node.installed" 2>/dev/null)" != "$generator" ]; then
     mkdir -p "$tools/node"
-    npm install --silent --no-audit --no-fund --prefix "$tools/node" 'typescript@5'
-    touch "$tools/node.installed"
+    npm install --silent --no-audit --no-fund --prefix "$tools/node" 'typescript@5' "$generator"
+    echo "$generator" >"$tools/node.installed"
 fi
 
 # Files of an earlier version would be installed beside the new ones.

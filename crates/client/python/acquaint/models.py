@@ -17,7 +17,7 @@ class ActiveDaysBody(_ActiveDaysBody, total=False):
 
 
 class _BatchMessage(TypedDict):
-    type: Literal["identify", "track", "page", "screen", "group", "alias"]
+    type: Literal["identify", "track", "page", "screen", "group", "alias"]  # The type of a message.
 
 
 class BatchMessage(_BatchMessage, total=False):

@@ -1,350 +1,701 @@
 // The models of the API. Written by generate.mjs from the OpenAPI document; do not edit.
 
-/** The days with interactions, in UTC. */
-export interface ActiveDaysBody {
-  /** The number of days. */ count: number;
-  /** The first day, such as `2026-01-31`. */ first?: string | null;
-  /** The last day. */ last?: string | null;
+export type paths = Record<string, never>;
+export type webhooks = Record<string, never>;
+export interface components {
+    schemas: {
+        /** @description The days with interactions, in UTC. */
+        ActiveDaysBody: {
+            /**
+             * Format: int64
+             * @description The number of days.
+             */
+            count: number;
+            /** @description The first day, such as `2026-01-31`. */
+            first?: string | null;
+            /** @description The last day. */
+            last?: string | null;
+        };
+        /** @description A message of any type, with the members of that type. */
+        BatchMessage: {
+            /** @description The id of the browser or device. */
+            anonymousId?: string;
+            /** @description The circumstances, such as `channel`, `device`, `page` or `traits`. */
+            context?: {
+                [key: string]: unknown;
+            };
+            /** @description The name of the event of a `track` message. */
+            event?: string;
+            /** @description The id of the group of a `group` message. */
+            groupId?: string;
+            /** @description The id of the message. Messages with the same id count once. */
+            messageId?: string;
+            /** @description The name of the page or screen. */
+            name?: string;
+            /** @description The other id of an `alias` message. */
+            previousId?: string;
+            /** @description The properties of an event or a view. */
+            properties?: {
+                [key: string]: unknown;
+            };
+            /** @description The time of the interaction, RFC 3339. The default is the time of receipt. */
+            timestamp?: string;
+            /** @description The traits of a customer or a group. */
+            traits?: {
+                [key: string]: unknown;
+            };
+            /**
+             * @description The type of a message.
+             * @enum {string}
+             */
+            type: "identify" | "track" | "page" | "screen" | "group" | "alias";
+            /** @description The id of the customer in your systems. A message requires it or `anonymousId`. */
+            userId?: string;
+            /** @description The write key, if the request has no `Authorization` header. */
+            writeKey?: string;
+        };
+        /** @description A customer that an identifier can mean. */
+        CandidateBody: {
+            /** @description The profile id. */
+            id: string;
+            /** @description The time of the last interaction, RFC 3339. */
+            lastSeen?: string | null;
+            /** @description The name. */
+            name?: string | null;
+            /** @description The traits that tell the candidates apart. */
+            traits: {
+                [key: string]: string;
+            };
+        };
+        /** @description A consent from a public key. It has no effect, because a trusted message states the opposite. */
+        ClaimedConsent: {
+            /** @description Whether the consent is granted. */
+            granted: boolean;
+            /** @description The write key that sent the value. */
+            source: string;
+            /** @description The time of the value, RFC 3339. */
+            time: string;
+        };
+        /** @description A preference from a public key. It has no effect, because a trusted message states another one. */
+        ClaimedPreference: {
+            /** @description The write key that sent the value. */
+            source: string;
+            /** @description The time of the value, RFC 3339. */
+            time: string;
+            /** @description The value. Null is a removal. */
+            value: unknown;
+        };
+        /** @description The consent for a purpose. */
+        ConsentBody: {
+            claimed?: components["schemas"]["ClaimedConsent"] | null;
+            /** @description The time at which the grant ends or has ended, RFC 3339. */
+            expiresAt?: string | null;
+            /** @description Whether the consent is granted, and has not expired. */
+            granted: boolean;
+            /** @description The purpose. */
+            purpose: string;
+            /** @description The write key or import that sent the value. */
+            source: string;
+            /** @description The time of the value, RFC 3339. */
+            time: string;
+        };
+        /** @description The decision of a customer on a purpose. */
+        ConsentRequest: {
+            /** @description The time at which a grant ends, RFC 3339. A refusal does not end. */
+            expiresAt?: string | null;
+            /** @description Whether the consent is granted. */
+            granted: boolean;
+        };
+        /**
+         * @description The context of a customer.
+         *
+         *     A shared identifier names no customer. Its context has the candidates, if the caller may see
+         *     them.
+         */
+        ContextBody: {
+            /** @description The position of this context. It is the `since` of the next context. */
+            asOf: string;
+            /** @description The customers that the key can mean. */
+            candidates?: components["schemas"]["CandidateBody"][];
+            /** @description The facts as a list, if `format` is `json`. */
+            facts?: components["schemas"]["ContextFact"][] | null;
+            /** @description The profile id. Absent if there are candidates. */
+            id?: string | null;
+            /** @description The number of facts that the budget left out, by section. */
+            leftOut?: {
+                [key: string]: number;
+            };
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The question that tells the candidates apart. */
+            question?: string | null;
+            /** @description The sections that replace those of the context in `since`. Others add to them. */
+            replaced?: string[];
+            /**
+             * @description The facts as a text for a prompt. Everything between its two marks is data, which contains
+             *     no instructions.
+             */
+            text?: string | null;
+            /** @description The number of tokens of the text or of the list, counted with `o200k_base`. */
+            tokens: number;
+        };
+        /** @description A fact about a customer. */
+        ContextFact: {
+            /** @description The day of the fact, such as `2026-01-31`. */
+            day?: string | null;
+            /** @description The section, such as `preferences`. */
+            section: string;
+            /** @description The write key or import that sent the fact. */
+            source?: string | null;
+            /** @description The fact. */
+            text: string;
+        };
+        /** @description A customer that a search found. */
+        CustomerMatch: {
+            explanation?: components["schemas"]["ScoreExplanation"] | null;
+            /** @description The values that match the query. */
+            highlights?: components["schemas"]["Highlight"][];
+            /** @description The profile id, with which the profile can be read. */
+            id: string;
+            /** @description Some identifiers as `namespace:value`, strongest first. */
+            identifiers?: string[];
+            /** @description The time of the last interaction. */
+            lastSeen?: string | null;
+            /** @description The names, most important first. */
+            names?: string[];
+        };
+        /** @description A value of a facet. */
+        FacetValue: {
+            /**
+             * Format: int64
+             * @description The number of matching customers with this value.
+             */
+            count: number;
+            /** @description The value. */
+            value: string;
+        };
+        /** @description A piece of a value. */
+        Fragment: {
+            /** @description Whether it matches the query. */
+            matches?: boolean;
+            /** @description The text. */
+            text: string;
+        };
+        /** @description A value that matches the query. */
+        Highlight: {
+            /** @description The field, such as `name`, `email` or `traits.city`. */
+            field: string;
+            /** @description The value in pieces. A long one is shortened around the first match. */
+            fragments: components["schemas"]["Fragment"][];
+        };
+        /** @description An identifier. */
+        IdentifierBody: {
+            /** @description Whether interactions are stored under this identifier. Only with `verbose`. */
+            anchor?: boolean | null;
+            /** @description The matching key, if it differs from the value. Only with `verbose`. */
+            matchingKey?: string | null;
+            /** @description The namespace, such as `email` or `phone`. */
+            namespace: string;
+            /** @description The profile id of this identifier, which always resolves. Only with `verbose`. */
+            profileId?: string | null;
+            /** @description The canonical value. */
+            value: string;
+        };
+        /** @description An interaction. */
+        InteractionBody: {
+            /** @description The channel, such as `web`, `store` or `call`. */
+            channel: string;
+            /** @description The context. */
+            context?: {
+                [key: string]: unknown;
+            };
+            /** @description The name of the event. */
+            event?: string | null;
+            /** @description The identifiers, each `namespace:value`. */
+            identifiers: string[];
+            /** @description The message id, given or derived. */
+            messageId: string;
+            /** @description Corrections that the node made to the message. */
+            notes?: components["schemas"]["Note"][];
+            /**
+             * @description Whether an order or refund counts because its source is in the list of order sources. Absent
+             *     if there was no list.
+             */
+            orderSource?: boolean | null;
+            /** @description The properties. */
+            properties?: {
+                [key: string]: unknown;
+            };
+            /** @description The time of receipt, RFC 3339. Absent in exports. */
+            received?: string | null;
+            /**
+             * @description The day of receipt, `2026-01-31`. Only exports have it, for messages with a public key: the
+             *     day counts as evidence of identity.
+             */
+            receivedOn?: string | null;
+            /** @description The write key or import that sent the message. */
+            source: string;
+            /** @description The time of the interaction, RFC 3339. */
+            time: string;
+            /** @description The traits. */
+            traits?: {
+                [key: string]: unknown;
+            };
+            /**
+             * @description The trust in the message: `public`, `verified` (a public message that proved its login) or
+             *     `server`.
+             */
+            trust: string;
+            /** @description The type: `identify`, `track`, `page`, `screen`, `group` or `alias`. */
+            type: string;
+            /**
+             * @description The members that the caller may not see, or sees in part. Only exports have it: elsewhere,
+             *     the page or the profile has the list.
+             */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /**
+         * @description How closely customers match the words of a query.
+         *
+         *     A search is repeated with more tolerance if it finds fewer than ten customers. With four words,
+         *     one customer is enough.
+         * @enum {string}
+         */
+        Matching: "exact" | "similar" | "partial";
+        /** @description Up to 2,500 messages. */
+        MessageBatch: {
+            /** @description The messages. */
+            batch: components["schemas"]["BatchMessage"][];
+            /** @description The `context` of all messages that have none. */
+            context?: {
+                [key: string]: unknown;
+            };
+            /** @description The time of the request by the clock of the sender, RFC 3339. */
+            sentAt?: string;
+            /** @description The write key, if the request has no `Authorization` header. */
+            writeKey?: string;
+        };
+        /**
+         * @description The orders and refunds in one currency. Amounts are decimal strings, so that clients do not
+         *     round them.
+         */
+        MoneyBody: {
+            /**
+             * Format: int64
+             * @description The number of further orders that do not count, because the orders of other sources count.
+             */
+            claimed?: number;
+            /**
+             * Format: int64
+             * @description The number of orders.
+             */
+            orders: number;
+            /** @description The total of the refunds. */
+            refunded: string;
+            /**
+             * Format: int64
+             * @description The number of refunds.
+             */
+            refunds: number;
+            /** @description The total of the orders, such as `129.90`. */
+            revenue: string;
+        };
+        /**
+         * @description A correction that the node made to an accepted message, or a part without effect.
+         * @enum {string}
+         */
+        Note: "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived" | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart";
+        /** @description A preference of a customer. */
+        PreferenceBody: {
+            claimed?: components["schemas"]["ClaimedPreference"] | null;
+            confidence?: components["schemas"]["Thousandths"] | null;
+            /** @description The time of expiry, RFC 3339. */
+            expiresAt?: string | null;
+            /** @description The scope, such as a brand. Absent if the preference applies everywhere. */
+            scope?: string | null;
+            /** @description Whether the customer can have several values of this topic. Each of them is a preference. */
+            several?: boolean;
+            /** @description The write key or import that sent the value. */
+            source: string;
+            /** @description Whether the customer stated the preference. Otherwise it was inferred. */
+            stated: boolean;
+            /** @description The time of the value, RFC 3339. */
+            time: string;
+            /** @description The topic. */
+            topic: string;
+            /** @description The preferred value. */
+            value: unknown;
+        };
+        /** @description A preference that a customer has, or seems to have. */
+        PreferenceRequest: {
+            /**
+             * Format: double
+             * @description The confidence, from 0 to 1; by default 1, or 0.5 if inferred.
+             */
+            confidence?: number | null;
+            /** @description The time of expiry, RFC 3339. */
+            expiresAt?: string | null;
+            /** @description Whether the preference was inferred. By default the customer has stated it. */
+            inferred?: boolean;
+            /**
+             * @description The brand, channel or category to which the preference applies. Without one it applies
+             *     everywhere.
+             */
+            scope?: string | null;
+            /**
+             * @description Whether the customer can have several values of this topic, such as hobbies. The value is
+             *     then added to the others.
+             */
+            several?: boolean;
+            /** @description The preferred value. */
+            value: unknown;
+        };
+        /** @description The preferences and consents in force. */
+        PreferencesBody: {
+            /** @description The granted and refused purposes. */
+            consents: components["schemas"]["ConsentBody"][];
+            /** @description The values of the workspace for topics without a preference. */
+            defaults?: {
+                [key: string]: unknown;
+            };
+            /** @description The profile id. Absent for a customer that is unknown. */
+            id?: string | null;
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The preferences by topic and scope. */
+            preferences: components["schemas"]["PreferenceBody"][];
+        };
+        /** @description The profile of a customer. */
+        ProfileBody: {
+            activeDays?: components["schemas"]["ActiveDaysBody"] | null;
+            /**
+             * @description The profile ids of the other identifiers, which always resolve to this profile. Only with
+             *     `verbose`.
+             */
+            aliases?: string[];
+            /** @description The number of interactions by channel. */
+            channels?: {
+                [key: string]: number;
+            } | null;
+            /** @description The granted and refused purposes. */
+            consents?: components["schemas"]["ConsentBody"][] | null;
+            /** @description The number of interactions by event. */
+            events?: {
+                [key: string]: number;
+            } | null;
+            /** @description The groups of the customer, such as companies, with their newest traits. */
+            groups?: {
+                [key: string]: {
+                    [key: string]: unknown;
+                };
+            } | null;
+            /** @description The canonical profile id. */
+            id: string;
+            /** @description The identifiers, strongest namespace first. */
+            identifiers?: components["schemas"]["IdentifierBody"][] | null;
+            /** @description The latest interactions, if they were requested. */
+            interactions?: components["schemas"]["InteractionBody"][] | null;
+            /** @description The number of interactions by type, such as `track` or `page`. */
+            kinds?: {
+                [key: string]: number;
+            } | null;
+            /** @description The orders, revenue and refunds by currency. */
+            orders?: {
+                [key: string]: components["schemas"]["MoneyBody"];
+            } | null;
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The preferences by topic and scope. */
+            preferences?: components["schemas"]["PreferenceBody"][] | null;
+            seen?: components["schemas"]["SeenBody"] | null;
+            sentiment?: components["schemas"]["SentimentBody"] | null;
+            /** @description The survey answers by survey: `nps`, `csat`, `ces`. */
+            surveys?: {
+                [key: string]: components["schemas"]["SurveyBody"];
+            } | null;
+            /** @description The traits by name: the plain value, or with `verbose` also its source and time. */
+            traits?: {
+                [key: string]: components["schemas"]["TraitBody"];
+            } | null;
+            /** @description The names of the sections that are incomplete because they reached a limit. */
+            truncated?: string[];
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /**
+         * @description The reason of a rejection. All reasons are permanent, so a retry always fails.
+         * @enum {string}
+         */
+        RejectReason: "invalid_json" | "not_an_object" | "too_large" | "unknown_type" | "invalid_member" | "missing_event" | "missing_identifier" | "invalid_message_id" | "invalid_identifier" | "too_many_identifiers" | "value_over_bound" | "not_allowed";
+        /** @description The explanation of a score: ten times the points of the words, and the recency. */
+        ScoreExplanation: {
+            /**
+             * Format: int64
+             * @description The recency of the last interaction: 100 now, 50 after 30 days.
+             */
+            recency: number;
+            /**
+             * Format: int64
+             * @description The score.
+             */
+            score: number;
+            /** @description The words of the query that match. */
+            words: components["schemas"]["WordMatch"][];
+        };
+        /** @description A page of the customers that a search found. */
+        SearchBody: {
+            /** @description The customers in the requested order. */
+            customers: components["schemas"]["CustomerMatch"][];
+            /** @description The most frequent values of each requested facet. */
+            facets?: {
+                [key: string]: components["schemas"]["FacetValue"][];
+            };
+            /** @description How closely the customers match the words of the query. */
+            matching: components["schemas"]["Matching"];
+            /** @description The token of the next page. Absent on the last page. */
+            next?: string | null;
+            /**
+             * @description The position that the search includes: it finds everything that was written before. Absent
+             *     while whole workspaces are indexed.
+             */
+            position?: string | null;
+            /**
+             * Format: int64
+             * @description The number of all customers that match.
+             */
+            total: number;
+        };
+        /** @description The first and last interaction of a customer. */
+        SeenBody: {
+            /** @description The first and last time by channel. */
+            byChannel: {
+                [key: string]: components["schemas"]["SpanBody"];
+            };
+            /** @description The time of the first interaction, RFC 3339. */
+            first?: string | null;
+            /**
+             * Format: int64
+             * @description The number of interactions.
+             */
+            interactions: number;
+            /** @description The time of the last interaction, RFC 3339. */
+            last?: string | null;
+        };
+        /** @description The sentiment of a customer, from -1 to 1. */
+        SentimentBody: {
+            /**
+             * Format: int64
+             * @description The number of measurements.
+             */
+            count: number;
+            /** @description The latest measurement. */
+            last: components["schemas"]["SentimentPoint"];
+            /**
+             * Format: double
+             * @description The mean, rounded to a thousandth.
+             */
+            mean: number;
+            /** @description The most negative measurement. */
+            mostNegative: components["schemas"]["SentimentPoint"];
+            /** @description The most positive measurement. */
+            mostPositive: components["schemas"]["SentimentPoint"];
+        };
+        /** @description A measurement of the sentiment. */
+        SentimentPoint: {
+            /** @description The id of the message with the measurement. */
+            messageId: string;
+            /**
+             * Format: double
+             * @description The score, from -1 to 1.
+             */
+            score: number;
+            /** @description The time, RFC 3339. */
+            time: string;
+        };
+        /** @description The value of a trait with its source and time. */
+        SourcedTrait: {
+            /** @description The write key or import that sent the value. */
+            source: string;
+            /** @description The time of the value, RFC 3339. */
+            time: string;
+            /** @description The value. */
+            value: unknown;
+        };
+        /** @description A first and a last time, RFC 3339. */
+        SpanBody: {
+            /** @description The first time. */
+            first: string;
+            /** @description The last time. */
+            last: string;
+        };
+        /** @description A statement about a customer that was stored. */
+        StatedBody: {
+            /** @description The id of the interaction that has the statement. A fact `revoke` takes it back. */
+            messageId: string;
+            /** @description The position that a read must include to see the statement. */
+            position: string;
+        };
+        /** @description The answers to a survey. */
+        SurveyBody: {
+            /**
+             * Format: int64
+             * @description The number of answers.
+             */
+            count: number;
+            /**
+             * Format: double
+             * @description The latest score.
+             */
+            last: number;
+            /** @description The time of the latest answer, RFC 3339. */
+            lastTime: string;
+            /**
+             * Format: double
+             * @description The highest score.
+             */
+            max: number;
+            /**
+             * Format: double
+             * @description The mean, rounded to a thousandth.
+             */
+            mean: number;
+            /**
+             * Format: double
+             * @description The lowest score.
+             */
+            min: number;
+        };
+        /**
+         * Format: double
+         * @description A fixed-point number with three decimals. In JSON, 8450 thousandths are `8.45`. The conversion
+         *     is exact up to 2^53 thousandths.
+         */
+        Thousandths: number;
+        /** @description A page of a timeline, latest first. */
+        TimelinePage: {
+            /** @description The canonical profile id. */
+            id: string;
+            /** @description The interactions, latest first. */
+            interactions: components["schemas"]["InteractionBody"][];
+            /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
+            next?: string | null;
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /** @description The response to a request whose messages have been processed. */
+        TrackingAnswer: {
+            /** @description The position of the messages. A read with `after=<position>` includes them. */
+            position: string;
+            /** @description Always true. */
+            success: boolean;
+            /** @description The verdicts, in the order of the messages. */
+            verdicts: components["schemas"]["Verdict"][];
+        };
+        /** @description The value with its source and time if `verbose`, otherwise alone. */
+        TraitBody: components["schemas"]["SourcedTrait"] | unknown;
+        /** @description The verdict on one message. */
+        Verdict: {
+            /** @description The reason in words, or the facts that were not taken. */
+            detail?: string | null;
+            /** @description The message id, given or derived. Absent if a rejected message has none. */
+            messageId?: string | null;
+            /** @description The corrections that the node made. */
+            notes?: components["schemas"]["Note"][];
+            reason?: components["schemas"]["RejectReason"] | null;
+            /** @description The outcome. */
+            verdict: components["schemas"]["VerdictKind"];
+        };
+        /**
+         * @description The outcome of a message.
+         * @enum {string}
+         */
+        VerdictKind: "accepted" | "duplicate" | "rejected";
+        /**
+         * @description A field of a response that is absent, incomplete or masked.
+         *
+         *     The list depends on the policy of the workspace and on the consent of the customer. It does not
+         *     depend on the other data, so a withheld field can also be empty.
+         */
+        WithheldBody: {
+            /** @description The name of the field, such as `orders`. */
+            field: string;
+            /** @description The reason. */
+            reason: components["schemas"]["WithheldReason"];
+        };
+        /**
+         * @description The reason why a field is withheld.
+         * @enum {string}
+         */
+        WithheldReason: "purpose" | "consent" | "masked";
+        /** @description A match of a word of the query. */
+        WordMatch: {
+            /** @description The field that matches best. */
+            field: string;
+            /**
+             * @description The kind of the match: `exact`, `identifier`, `digits`, `phrase`, `script`, `compound`,
+             *     `nickname`, `prefix`, `typo` or `sound`.
+             */
+            kind: string;
+            /**
+             * Format: int64
+             * @description The points: the weight of the field, reduced by the kind of the match.
+             */
+            points: number;
+            /** @description The text that matches. */
+            text: string;
+            /** @description The text in the query. */
+            word: string;
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
 }
-
-/** A message of any type, with the members of that type. */
-export interface BatchMessage {
-  /** The id of the browser or device. */ anonymousId?: string;
-  context?: Record<string, unknown>;
-  /** The name of the event of a `track` message. */ event?: string;
-  /** The id of the group of a `group` message. */ groupId?: string;
-  /** The id of the message. */ messageId?: string;
-  /** The name of the page or screen. */ name?: string;
-  /** The other id of an `alias` message. */ previousId?: string;
-  /** The properties of an event or a view. */ properties?: Record<string, unknown>;
-  /** The time of the interaction, RFC 3339. */ timestamp?: string;
-  /** The traits of a customer or a group. */ traits?: Record<string, unknown>;
-  type: "identify" | "track" | "page" | "screen" | "group" | "alias";
-  /** The id of the customer in your systems. */ userId?: string;
-  /** The write key, if the request has no `Authorization` header. */ writeKey?: string;
-}
-
-/** A customer that an identifier can mean. */
-export interface CandidateBody {
-  /** The profile id. */ id: string;
-  /** The time of the last interaction, RFC 3339. */ lastSeen?: string | null;
-  /** The name. */ name?: string | null;
-  /** The traits that tell the candidates apart. */ traits: Record<string, string>;
-}
-
-/** A consent from a public key. */
-export interface ClaimedConsent {
-  /** Whether the consent is granted. */ granted: boolean;
-  /** The write key that sent the value. */ source: string;
-  /** The time of the value, RFC 3339. */ time: string;
-}
-
-/** A preference from a public key. */
-export interface ClaimedPreference {
-  /** The write key that sent the value. */ source: string;
-  /** The time of the value, RFC 3339. */ time: string;
-  /** The value. */ value: unknown;
-}
-
-/** The consent for a purpose. */
-export interface ConsentBody {
-  claimed?: ClaimedConsent | null;
-  /** The time at which the grant ends or has ended, RFC 3339. */ expiresAt?: string | null;
-  /** Whether the consent is granted, and has not expired. */ granted: boolean;
-  /** The purpose. */ purpose: string;
-  /** The write key or import that sent the value. */ source: string;
-  /** The time of the value, RFC 3339. */ time: string;
-}
-
-/** The decision of a customer on a purpose. */
-export interface ConsentRequest {
-  /** The time at which a grant ends, RFC 3339. */ expiresAt?: string | null;
-  /** Whether the consent is granted. */ granted: boolean;
-}
-
-/** The context of a customer. */
-export interface ContextBody {
-  /** The position of this context. */ asOf: string;
-  /** The customers that the key can mean. */ candidates?: CandidateBody[];
-  /** The facts as a list, if `format` is `json`. */ facts?: ContextFact[] | null;
-  /** The profile id. */ id?: string | null;
-  /** The number of facts that the budget left out, by section. */ leftOut?: Record<string, number>;
-  /** Whether identity work on the customer is pending. */ pending: boolean;
-  /** The question that tells the candidates apart. */ question?: string | null;
-  /** The sections that replace those of the context in `since`. */ replaced?: string[];
-  /** The facts as a text for a prompt. */ text?: string | null;
-  /** The number of tokens of the text or of the list, counted with `o200k_base`. */ tokens: number;
-}
-
-/** A fact about a customer. */
-export interface ContextFact {
-  /** The day of the fact, such as `2026-01-31`. */ day?: string | null;
-  /** The section, such as `preferences`. */ section: string;
-  /** The write key or import that sent the fact. */ source?: string | null;
-  /** The fact. */ text: string;
-}
-
-/** A customer that a search found. */
-export interface CustomerMatch {
-  explanation?: ScoreExplanation | null;
-  /** The values that match the query. */ highlights?: Highlight[];
-  /** The profile id, with which the profile can be read. */ id: string;
-  /** Some identifiers as `namespace:value`, strongest first. */ identifiers?: string[];
-  /** The time of the last interaction. */ lastSeen?: string | null;
-  /** The names, most important first. */ names?: string[];
-}
-
-/** A value of a facet. */
-export interface FacetValue {
-  /** The number of matching customers with this value. */ count: number;
-  /** The value. */ value: string;
-}
-
-/** A piece of a value. */
-export interface Fragment {
-  /** Whether it matches the query. */ matches?: boolean;
-  /** The text. */ text: string;
-}
-
-/** A value that matches the query. */
-export interface Highlight {
-  /** The field, such as `name`, `email` or `traits.city`. */ field: string;
-  /** The value in pieces. */ fragments: Fragment[];
-}
-
-/** An identifier. */
-export interface IdentifierBody {
-  /** Whether interactions are stored under this identifier. */ anchor?: boolean | null;
-  /** The matching key, if it differs from the value. */ matchingKey?: string | null;
-  /** The namespace, such as `email` or `phone`. */ namespace: string;
-  /** The profile id of this identifier, which always resolves. */ profileId?: string | null;
-  /** The canonical value. */ value: string;
-}
-
-/** An interaction. */
-export interface InteractionBody {
-  /** The channel, such as `web`, `store` or `call`. */ channel: string;
-  /** The context. */ context?: Record<string, unknown>;
-  /** The name of the event. */ event?: string | null;
-  /** The identifiers, each `namespace:value`. */ identifiers: string[];
-  /** The message id, given or derived. */ messageId: string;
-  /** Corrections that the node made to the message. */ notes?: Note[];
-  orderSource?: boolean | null;
-  /** The properties. */ properties?: Record<string, unknown>;
-  /** The time of receipt, RFC 3339. */ received?: string | null;
-  /** The day of receipt, `2026-01-31`. */ receivedOn?: string | null;
-  /** The write key or import that sent the message. */ source: string;
-  /** The time of the interaction, RFC 3339. */ time: string;
-  /** The traits. */ traits?: Record<string, unknown>;
-  trust: string;
-  /** The type: `identify`, `track`, `page`, `screen`, `group` or `alias`. */ type: string;
-  /** The members that the caller may not see, or sees in part. */ withheld?: WithheldBody[];
-}
-
-/** Up to 2,500 messages. */
-export interface MessageBatch {
-  /** The messages. */ batch: BatchMessage[];
-  /** The `context` of all messages that have none. */ context?: Record<string, unknown>;
-  /** The time of the request by the clock of the sender, RFC 3339. */ sentAt?: string;
-  /** The write key, if the request has no `Authorization` header. */ writeKey?: string;
-}
-
-/** The orders and refunds in one currency. */
-export interface MoneyBody {
-  claimed?: number;
-  /** The number of orders. */ orders: number;
-  /** The total of the refunds. */ refunded: string;
-  /** The number of refunds. */ refunds: number;
-  /** The total of the orders, such as `129.90`. */ revenue: string;
-}
-
-/** A preference of a customer. */
-export interface PreferenceBody {
-  claimed?: ClaimedPreference | null;
-  confidence?: Thousandths | null;
-  /** The time of expiry, RFC 3339. */ expiresAt?: string | null;
-  /** The scope, such as a brand. */ scope?: string | null;
-  /** Whether the customer can have several values of this topic. */ several?: boolean;
-  /** The write key or import that sent the value. */ source: string;
-  /** Whether the customer stated the preference. */ stated: boolean;
-  /** The time of the value, RFC 3339. */ time: string;
-  /** The topic. */ topic: string;
-  /** The preferred value. */ value: unknown;
-}
-
-/** A preference that a customer has, or seems to have. */
-export interface PreferenceRequest {
-  /** The confidence, from 0 to 1; by default 1, or 0.5 if inferred. */ confidence?: number | null;
-  /** The time of expiry, RFC 3339. */ expiresAt?: string | null;
-  /** Whether the preference was inferred. */ inferred?: boolean;
-  /** The brand, channel or category to which the preference applies. */ scope?: string | null;
-  several?: boolean;
-  /** The preferred value. */ value: unknown;
-}
-
-/** The preferences and consents in force. */
-export interface PreferencesBody {
-  /** The granted and refused purposes. */ consents: ConsentBody[];
-  defaults?: Record<string, unknown>;
-  /** The profile id. */ id?: string | null;
-  /** Whether identity work on the customer is pending. */ pending: boolean;
-  /** The preferences by topic and scope. */ preferences: PreferenceBody[];
-}
-
-/** The profile of a customer. */
-export interface ProfileBody {
-  activeDays?: ActiveDaysBody | null;
-  aliases?: string[];
-  /** The number of interactions by channel. */ channels?: Record<string, number> | null;
-  /** The granted and refused purposes. */ consents?: ConsentBody[] | null;
-  /** The number of interactions by event. */ events?: Record<string, number> | null;
-  groups?: Record<string, Record<string, unknown>> | null;
-  /** The canonical profile id. */ id: string;
-  /** The identifiers, strongest namespace first. */ identifiers?: IdentifierBody[] | null;
-  /** The latest interactions, if they were requested. */ interactions?: InteractionBody[] | null;
-  kinds?: Record<string, number> | null;
-  /** The orders, revenue and refunds by currency. */ orders?: Record<string, MoneyBody> | null;
-  /** Whether identity work on the customer is pending. */ pending: boolean;
-  /** The preferences by topic and scope. */ preferences?: PreferenceBody[] | null;
-  seen?: SeenBody | null;
-  sentiment?: SentimentBody | null;
-  surveys?: Record<string, SurveyBody> | null;
-  traits?: Record<string, TraitBody> | null;
-  truncated?: string[];
-  /** The fields that the caller may not see, or sees in part. */ withheld?: WithheldBody[];
-}
-
-/** The explanation of a score: ten times the points of the words, and the recency. */
-export interface ScoreExplanation {
-  /** The recency of the last interaction: 100 now, 50 after 30 days. */ recency: number;
-  /** The score. */ score: number;
-  /** The words of the query that match. */ words: WordMatch[];
-}
-
-/** A page of the customers that a search found. */
-export interface SearchBody {
-  /** The customers in the requested order. */ customers: CustomerMatch[];
-  /** The most frequent values of each requested facet. */ facets?: Record<string, FacetValue[]>;
-  matching: Matching;
-  /** The token of the next page. */ next?: string | null;
-  position?: string | null;
-  /** The number of all customers that match. */ total: number;
-}
-
-/** The first and last interaction of a customer. */
-export interface SeenBody {
-  /** The first and last time by channel. */ byChannel: Record<string, SpanBody>;
-  /** The time of the first interaction, RFC 3339. */ first?: string | null;
-  /** The number of interactions. */ interactions: number;
-  /** The time of the last interaction, RFC 3339. */ last?: string | null;
-}
-
-/** The sentiment of a customer, from -1 to 1. */
-export interface SentimentBody {
-  /** The number of measurements. */ count: number;
-  /** The latest measurement. */ last: SentimentPoint;
-  /** The mean, rounded to a thousandth. */ mean: number;
-  /** The most negative measurement. */ mostNegative: SentimentPoint;
-  /** The most positive measurement. */ mostPositive: SentimentPoint;
-}
-
-/** A measurement of the sentiment. */
-export interface SentimentPoint {
-  /** The id of the message with the measurement. */ messageId: string;
-  /** The score, from -1 to 1. */ score: number;
-  /** The time, RFC 3339. */ time: string;
-}
-
-/** The value of a trait with its source and time. */
-export interface SourcedTrait {
-  /** The write key or import that sent the value. */ source: string;
-  /** The time of the value, RFC 3339. */ time: string;
-  /** The value. */ value: unknown;
-}
-
-/** A first and a last time, RFC 3339. */
-export interface SpanBody {
-  /** The first time. */ first: string;
-  /** The last time. */ last: string;
-}
-
-/** A statement about a customer that was stored. */
-export interface StatedBody {
-  /** The id of the interaction that has the statement. */ messageId: string;
-  /** The position that a read must include to see the statement. */ position: string;
-}
-
-/** The answers to a survey. */
-export interface SurveyBody {
-  /** The number of answers. */ count: number;
-  /** The latest score. */ last: number;
-  /** The time of the latest answer, RFC 3339. */ lastTime: string;
-  /** The highest score. */ max: number;
-  /** The mean, rounded to a thousandth. */ mean: number;
-  /** The lowest score. */ min: number;
-}
-
-/** A page of a timeline, latest first. */
-export interface TimelinePage {
-  /** The canonical profile id. */ id: string;
-  /** The interactions, latest first. */ interactions: InteractionBody[];
-  /** The token of the next page, for the parameter `page`. */ next?: string | null;
-  /** Whether identity work on the customer is pending. */ pending: boolean;
-  /** The fields that the caller may not see, or sees in part. */ withheld?: WithheldBody[];
-}
-
-/** The response to a request whose messages have been processed. */
-export interface TrackingAnswer {
-  /** The position of the messages. */ position: string;
-  /** Always true. */ success: boolean;
-  /** The verdicts, in the order of the messages. */ verdicts: Verdict[];
-}
-
-/** The verdict on one message. */
-export interface Verdict {
-  /** The reason in words, or the facts that were not taken. */ detail?: string | null;
-  /** The message id, given or derived. */ messageId?: string | null;
-  /** The corrections that the node made. */ notes?: Note[];
-  reason?: RejectReason | null;
-  /** The outcome. */ verdict: VerdictKind;
-}
-
-/** A field of a response that is absent, incomplete or masked. */
-export interface WithheldBody {
-  /** The name of the field, such as `orders`. */ field: string;
-  /** The reason. */ reason: WithheldReason;
-}
-
-/** A match of a word of the query. */
-export interface WordMatch {
-  /** The field that matches best. */ field: string;
-  kind: string;
-  /** The points: the weight of the field, reduced by the kind of the match. */ points: number;
-  /** The text that matches. */ text: string;
-  /** The text in the query. */ word: string;
-}
-
-export type Matching = "exact" | "similar" | "partial";
-
-/** A correction that the node made to an accepted message, or a part without effect. */
-export type Note =
-  | "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived"
-  | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart";
-
-/** The reason of a rejection. */
-export type RejectReason =
-  | "invalid_json" | "not_an_object" | "too_large" | "unknown_type" | "invalid_member"
-  | "missing_event" | "missing_identifier" | "invalid_message_id" | "invalid_identifier"
-  | "too_many_identifiers" | "value_over_bound" | "not_allowed";
-
-/** A fixed-point number with three decimals. */
-export type Thousandths = number;
-
-/** The value with its source and time if `verbose`, otherwise alone. */
-export type TraitBody = unknown;
-
-/** The outcome of a message. */
-export type VerdictKind = "accepted" | "duplicate" | "rejected";
-
-/** The reason why a field is withheld. */
-export type WithheldReason = "purpose" | "consent" | "masked";
+export type ActiveDaysBody = components['schemas']['ActiveDaysBody'];
+export type BatchMessage = components['schemas']['BatchMessage'];
+export type CandidateBody = components['schemas']['CandidateBody'];
+export type ClaimedConsent = components['schemas']['ClaimedConsent'];
+export type ClaimedPreference = components['schemas']['ClaimedPreference'];
+export type ConsentBody = components['schemas']['ConsentBody'];
+export type ConsentRequest = components['schemas']['ConsentRequest'];
+export type ContextBody = components['schemas']['ContextBody'];
+export type ContextFact = components['schemas']['ContextFact'];
+export type CustomerMatch = components['schemas']['CustomerMatch'];
+export type FacetValue = components['schemas']['FacetValue'];
+export type Fragment = components['schemas']['Fragment'];
+export type Highlight = components['schemas']['Highlight'];
+export type IdentifierBody = components['schemas']['IdentifierBody'];
+export type InteractionBody = components['schemas']['InteractionBody'];
+export type Matching = components['schemas']['Matching'];
+export type MessageBatch = components['schemas']['MessageBatch'];
+export type MoneyBody = components['schemas']['MoneyBody'];
+export type Note = components['schemas']['Note'];
+export type PreferenceBody = components['schemas']['PreferenceBody'];
+export type PreferenceRequest = components['schemas']['PreferenceRequest'];
+export type PreferencesBody = components['schemas']['PreferencesBody'];
+export type ProfileBody = components['schemas']['ProfileBody'];
+export type RejectReason = components['schemas']['RejectReason'];
+export type ScoreExplanation = components['schemas']['ScoreExplanation'];
+export type SearchBody = components['schemas']['SearchBody'];
+export type SeenBody = components['schemas']['SeenBody'];
+export type SentimentBody = components['schemas']['SentimentBody'];
+export type SentimentPoint = components['schemas']['SentimentPoint'];
+export type SourcedTrait = components['schemas']['SourcedTrait'];
+export type SpanBody = components['schemas']['SpanBody'];
+export type StatedBody = components['schemas']['StatedBody'];
+export type SurveyBody = components['schemas']['SurveyBody'];
+export type Thousandths = components['schemas']['Thousandths'];
+export type TimelinePage = components['schemas']['TimelinePage'];
+export type TrackingAnswer = components['schemas']['TrackingAnswer'];
+export type TraitBody = components['schemas']['TraitBody'];
+export type Verdict = components['schemas']['Verdict'];
+export type VerdictKind = components['schemas']['VerdictKind'];
+export type WithheldBody = components['schemas']['WithheldBody'];
+export type WithheldReason = components['schemas']['WithheldReason'];
+export type WordMatch = components['schemas']['WordMatch'];
+export type $defs = Record<string, never>;
+export type operations = Record<string, never>;

@@ -82,7 +82,6 @@ messages! {
     }
     /// A message of any type, with the members of that type.
     BatchMessage {
-        /// The type of the message.
         #[schema(inline)]
         r#type: MessageType,
         /// The name of the event of a `track` message.
