@@ -146,7 +146,7 @@ console: console-tools #- Test the console in Chromium: pages, accessibility, at
 	$(CONSOLE_TEST) console::
 
 .PHONY: console-pictures
-console-pictures: console-tools program #- Take the pictures of docs/console.md
+console-pictures: console-tools program #- Take the pictures of docs/guides/console.md
 	@sh deploy/install-tools.sh pictures
 	ACQUAINT_TEST_BIN="$(abspath $(BINARY))" $(CONSOLE_TEST) --ignored console::pictures
 	pngquant --force --strip --nofs --ext .png 64 docs/pictures/console/*.png

@@ -1,4 +1,5 @@
-# A cluster of three nodes with TLS, Prometheus and Grafana on one machine (docs/deployment.md):
+# A cluster of three nodes with TLS, Prometheus and Grafana on one machine
+# (docs/operating/deploy.md):
 #
 #   docker compose -f deploy/compose.yaml up --detach --wait
 #

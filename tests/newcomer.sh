@@ -1,10 +1,10 @@
 #!/bin/sh
-# Does what a newcomer does: every block of README.md that a shell can run, in its order, and every
+# Does what a newcomer does: every shell block of README.md and docs/start.md, in order, and every
 # command and address that the demo prints. Each of them has to succeed.
 #
 #   sh tests/newcomer.sh PROGRAM    a built `acquaint`
 #
-# The nodes listen on ports from NEWCOMER_PORT on, not on those of the README, and write into a
+# The nodes listen on ports from NEWCOMER_PORT on, not on those of these pages, and write into a
 # temporary folder. tests/tests/worked_examples.rs and api_examples.rs run the examples in `docs`.
 set -eu
 
@@ -54,12 +54,12 @@ as_shown() {
     [ -s "$work/shown" ] || [ -s "$work/shown.log" ] || fail "no output of: $1"
 }
 
-# block LANGUAGE NUMBER: a block of the README, with the addresses of this test.
+# block LANGUAGE NUMBER: a block of these pages, with the addresses of this test.
 block() {
     awk -v fence="\`\`\`$1" -v number="$2" '
         $0 == "```" && inside { inside = 0; next }
         /^```/ && !inside { inside = 1; wanted = ($0 == fence && ++count == number); next }
-        inside && wanted' README.md |
+        inside && wanted' README.md docs/start.md |
         sed -e "s/127\.0\.0\.1:8080/127.0.0.1:$port/g" -e "s/127\.0\.0\.1:808/127.0.0.1:$((port / 10 + 1))/g" \
             -e 's/curl -s /curl -fsS /'
 }
@@ -117,11 +117,11 @@ if [ -x "$python" ]; then
     block python 1 >"$work/sdk.py"
     "$python" "$work/sdk.py" >"$work/sdk.log" 2>&1 || fail "the example in Python"
     as_shown "$(block sh 4)"
-    # The card in the README, with any ids and times.
+    # The documented card, with any ids and times.
     any() { sed -E 's/pf_[a-z2-7]+/pf_/g; s/[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9]{2}:[0-9]{2}/TIME/g'; }
     block "" 1 | any >"$work/expected"
     acquaint lookup email:ada@example.com | any >"$work/card"
-    diff "$work/expected" "$work/card" || fail "the README shows another card"
+    diff "$work/expected" "$work/card" || fail "docs/start.md shows another card"
 else
     echo "newcomer-sdk: the SDK for Python is not installed" >>"${ACQUAINT_TEST_SKIPS_FILE:-/dev/null}"
     as_shown "$(block sh 4)"
@@ -149,6 +149,6 @@ done
 as_shown "$(sed 1,3d "$work/cluster")"
 grep -q "(ready)" "$work/shown" || fail "the cluster is not ready"
 
-blocks="$(grep -c '^```sh$' README.md)"
-[ "$blocks" = 5 ] || fail "README.md has $blocks blocks for a shell, and this script runs 5"
+blocks="$(cat README.md docs/start.md | grep -c '^```sh$')"
+[ "$blocks" = 5 ] || fail "the pages have $blocks blocks for a shell, and this script runs 5"
 echo "newcomer: everything works as shown"

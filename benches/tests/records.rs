@@ -60,7 +60,9 @@ fn the_published_report_has_the_recorded_results() {
     let out = tempfile::tempdir().unwrap();
     let results = read_json(&repository().join("benches/results/full.json"));
     let mut command = bench("report", out.path());
-    if let Some((_, before)) = results["command"].as_str().unwrap().split_once("BEFORE=") {
+    let published = fs::read_to_string(repository().join("docs/benchmarks.md")).unwrap();
+    if published.contains("\n| before |") {
+        let (_, before) = results["command"].as_str().unwrap().split_once("BEFORE=").unwrap();
         command.args(["--before", before]);
     }
     let output = command.output().unwrap();

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the files of a release for a built program; `make release` runs it.
 
-The same program and commit give the same bytes. docs/deployment.md lists the files.
+The same program and commit give the same bytes. docs/internals/release.md lists the files.
 """
 
 import argparse

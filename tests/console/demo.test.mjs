@@ -18,7 +18,7 @@ for (const [name, path, text] of PAGES) {
   });
 }
 
-// The three tasks of docs/console.md, by visible words only.
+// The three tasks of docs/guides/console.md, by visible words only.
 for (const javaScriptEnabled of [true, false]) {
   test(`a newcomer does three tasks ${javaScriptEnabled ? "with" : "without"} scripts`, async () => {
     const page = await signedIn({}, { javaScriptEnabled });

@@ -1,4 +1,4 @@
-// Takes the pictures of docs/console.md, into the working directory.
+// Takes the pictures of docs/guides/console.md, into the working directory.
 import {
   CONSOLE, EMAIL, PAGES, api, browser, createToken, customer, indexed, open, press, see, send,
   signIn, visitor,

@@ -1,6 +1,6 @@
 #!/bin/sh
 # `make deploy-check`: validates the files of deploy/, and runs their nodes without a container
-# engine. docs/deployment.md lists what this covers.
+# engine. docs/internals/testing.md lists what this covers.
 #
 #   sh tests/deploy/run.sh PROGRAM [PART_OF_A_NAME]
 set -eu

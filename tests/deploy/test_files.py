@@ -104,7 +104,7 @@ class Chart(unittest.TestCase):
         self.assertEqual(dashboards, {file.name: json.loads(file.read_text()) for file in files})
 
     def test_the_values_in_the_documentation_are_valid(self):
-        page = (ROOT / "docs/deployment.md").read_text()
+        page = (ROOT / "docs/operating/deploy.md").read_text()
         for block in re.findall(r"```yaml\n(.*?)```", page, re.S):
             render(**yaml.safe_load(block))
 

@@ -1,12 +1,12 @@
-//! The examples in `docs/api.md`, `docs/changes.md` and `docs/search.md` return what they show, in
-//! their order, on a new node.
+//! The examples in `docs/reference/http.md`, `docs/guides/changes.md` and `docs/guides/search.md`
+//! return what they show, in their order, on a new node.
 //!
 //! - The JSON blocks after a block with commands are the responses to its first commands. Others
 //!   only illustrate a form.
 //! - Ids, cursors, times and days differ in each run. An id in the document stands for one id of
 //!   the node, also in later commands.
 //! - `…` stands for any members, elements or text.
-//! - The node accepts the messages in `docs/ingest.md`, too.
+//! - The node accepts the messages in `docs/guides/send.md`, too.
 
 #![allow(clippy::unwrap_used)]
 
@@ -225,7 +225,7 @@ fn document(name: &str) -> String {
 
 #[test]
 fn every_shown_message_is_accepted() {
-    let manual = document("ingest.md");
+    let manual = document("guides/send.md");
     let folder = tempfile::tempdir().unwrap();
     let node = OpenNode::start(folder.path());
     let blocks = manual.split("\n```").skip(1).step_by(2);
@@ -250,17 +250,17 @@ fn every_shown_message_is_accepted() {
 
 #[test]
 fn every_response_is_as_shown() {
-    compare("api.md", 13);
+    compare("reference/http.md", 13);
 }
 
 #[test]
 fn every_change_is_as_shown() {
-    compare("changes.md", 3);
+    compare("guides/changes.md", 3);
 }
 
 #[test]
 fn every_search_finds_what_is_shown() {
-    compare("search.md", 3);
+    compare("guides/search.md", 3);
 }
 
 /// Compares at least this number of responses with those in a document.

@@ -1,7 +1,7 @@
 //! Compares the documents with the program. `tests/structure.py` has the checks without a build.
 //!
 //! - Every error code has a page, and every page an error code.
-//! - `docs/operations.md` lists every metric of a node.
+//! - `docs/reference/metrics.md` lists every metric of a node.
 //! - A node accepts every `ACQUAINT_` variable that a script, a test or a document names.
 
 #![allow(clippy::unwrap_used)]
@@ -69,9 +69,9 @@ async fn every_metric_is_documented() {
         .map(|rest| rest.split(' ').next().unwrap().to_owned())
         .collect();
     assert!(!printed.is_empty(), "no metrics: {text}");
-    let documented = words_in_backticks(&read(&repository().join("docs/operations.md")));
+    let documented = words_in_backticks(&read(&repository().join("docs/reference/metrics.md")));
     let missing: Vec<_> = printed.difference(&documented).collect();
-    assert!(missing.is_empty(), "not in docs/operations.md: {missing:?}");
+    assert!(missing.is_empty(), "not in docs/reference/metrics.md: {missing:?}");
 }
 
 /// A node refuses unknown variables with its prefix, so a script that exports one stops its nodes.

@@ -1,4 +1,4 @@
-//! The examples in `docs/ingest.md` work as they are written.
+//! The examples in `docs/guides/send.md` work as they are written.
 //!
 //! Each has a block with commands, and one with lines of the output. The node of a test has keys,
 //! so the commands get them.
@@ -15,7 +15,7 @@ fn blocks(text: &str) -> Vec<(&str, &str)> {
 
 #[tokio::test]
 async fn the_examples_return_what_they_show() {
-    let manual = std::fs::read_to_string(repository().join("docs/ingest.md")).unwrap();
+    let manual = std::fs::read_to_string(repository().join("docs/guides/send.md")).unwrap();
     let (_, examples) = manual.split_once("\n## Examples\n").unwrap();
     let (examples, _) = examples.split_once("\n## ").unwrap();
     let blocks = blocks(examples);

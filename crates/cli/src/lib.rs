@@ -5,7 +5,7 @@
 //! - Results go to standard output, progress and warnings to standard error, so output can be
 //!   piped.
 //! - Text output is for people and may change; `--json` is for programs and keeps its form.
-//! - The exit code is one of [`Exit`], documented in `acquaint --help` and `docs/operations.md`.
+//! - The exit code is one of [`Exit`], documented in `acquaint --help` and `docs/reference/cli.md`.
 
 mod arguments;
 mod commands;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::Parser;
 
-/// The allocator of the Rust code and of RocksDB: see decision 0045.
+/// The allocator of the Rust code and of RocksDB: see `docs/internals/write-path.md`.
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

@@ -2,7 +2,7 @@
 
 /// A section, in the order of the card.
 ///
-/// The importance decides which facts have a place. It is documented in `docs/agents.md`.
+/// The importance decides which facts have a place. It is documented in `docs/guides/agents.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Section {
     Customer,

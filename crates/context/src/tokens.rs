@@ -1,6 +1,6 @@
 //! The number of tokens of a text.
 //!
-//! - The tokenizer is `o200k_base`. Others differ: `docs/agents.md` has the difference.
+//! - The tokenizer is `o200k_base`. Others differ: `docs/guides/agents.md` has the difference.
 //! - It never joins the end of a line with the start of the next one, if that is no space. The
 //!   tokens of lines therefore add up, and the count of each line is kept.
 

@@ -2,7 +2,7 @@
 //!
 //! - The number of label values is limited. Routes are those of the router, and unusual methods
 //!   count as `other`.
-//! - `docs/operations.md` lists all metrics, and a test compares the two.
+//! - `docs/reference/metrics.md` lists all metrics, and a test compares the two.
 
 use prometheus::{
     HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, Opts, Registry, TextEncoder,

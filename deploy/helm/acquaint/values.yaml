@@ -1,4 +1,4 @@
-# Every value of the chart with its default. docs/deployment.md describes the installation.
+# Every value of the chart with its default. docs/operating/deploy.md describes the installation.
 
 # Number of nodes: 1, 3 or 5. Remove nodes from the cluster before you reduce it.
 replicas: 3

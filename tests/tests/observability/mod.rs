@@ -127,8 +127,14 @@ async fn no_panel_is_empty_on_a_cluster_under_load() {
     std::fs::write(&file, &metrics).unwrap();
     run("sh", "", &["-c", "promtool check metrics < \"$0\"", file.to_str().unwrap()]);
     let pages = std::fs::read_dir(repository().join("docs/runbooks")).unwrap();
-    let others =
-        ["docs/operations.md", "deploy/prometheus/alerts.yml", "crates/cli/src/commands/status.rs"];
+    let others = [
+        "docs/operating/node.md",
+        "docs/operating/tls.md",
+        "docs/reference/configuration.md",
+        "docs/reference/metrics.md",
+        "deploy/prometheus/alerts.yml",
+        "crates/cli/src/commands/status.rs",
+    ];
     for path in
         pages.map(|page| page.unwrap().path()).chain(others.map(|path| repository().join(path)))
     {

@@ -1,7 +1,7 @@
 //! The identity engine in memory, beside a hash map that counts the same identifiers.
 //!
 //! The two alternate with each command, so that a brief change of the machine's speed affects both.
-//! The work of the hash map does not depend on the rows of the engine (decision 0060).
+//! The work of the hash map does not depend on the rows of the engine.
 
 use std::cell::Cell;
 use std::collections::HashMap;

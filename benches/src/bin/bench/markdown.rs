@@ -50,6 +50,7 @@ pub(crate) fn report(results: &Results, before: Option<&Results>, pictures: &[Pi
         table(&mut text, part, &rows, before);
     }
     text.push_str(prose::READING);
+    text.push_str(prose::FIGURES);
     text
 }
 

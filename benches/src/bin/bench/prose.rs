@@ -6,26 +6,29 @@ use crate::results::Part;
 pub(crate) const OPENING: &str = "\
 # Benchmarks
 
-Written by `make bench`; every number is from one run on one machine. `make bench-quick` prints the first ratios in a few minutes
-and appends them to `benches/history.ndjson`. [operations.md](operations.md#measuring) explains how to measure a store of your own.
+`make bench` writes this page from one run on one machine. [Measuring](operating/measuring.md) explains how to measure your own store.
+Unless the table below names a later commit, **all figures were measured with e4eb9d30 or earlier**. Those programs had further fast
+paths for a lookup after a message and for a single writer, so these two workloads may be slower now.
 
 - **A ratio compares two contenders in the same round**: they take turns, round by round, so that a drift of the machine meets both. A
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
 - **Rates** are medians of the rounds, with the lowest and the highest. Latencies are medians of each round's quantile.
-- **A factor compares the ratios of two runs** (`make bench BEFORE=benches/results/25b63bb.json`), in a row with several ratios the first.
-  The rates of two runs are not comparable: the floors show how much the machine has changed. `make bench-baseline` measures 25b63bb
-  again, with the present settings. That program has no search index, and its identity engine is not measured.
+- **The rates of two runs are not comparable**, because the machine varies. With `BEFORE=FILE`, a factor compares their ratios.
 - **Steal** is the highest share of a turn in which the host of a virtual machine ran other guests. A round with more than 5 % is
   repeated, up to twice the number of rounds in all. The rounds with the least steal count, whatever their rates.
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.
 - **A turn begins when all servers are idle**, so that the background work of one does not slow another. Indexing, compactions and vacuum
-  after a turn are outside the timing, so **rates of ingest are those of a burst**. Decision 0062 compares them with longer turns.
+  after a turn are outside the timing, so **rates of ingest are those of a burst**. [Options](#options) has longer turns.
   At full speed the search index falls behind: a rate of ingest that it can follow for hours is lower.
+- **Contenders receive equal work.** Lookups ask for other customers in each run, and a merge joins profiles of earlier batches.
 - **A turn has few large batches.** With fewer than 100 requests in a turn, p99 and p99.9 are its slowest request.
 - **Closed loop** unless a table says otherwise: each connection sends its next request after the answer.
 ";
 
-/// The end of the report.
+/// The figures of other commands, which end the report.
+pub(crate) const FIGURES: &str = include_str!("figures.txt");
+
+/// The text after the tables.
 pub(crate) const READING: &str = "
 ## Reading the ratios
 
@@ -34,7 +37,7 @@ pub(crate) const READING: &str = "
 | lookup / constant bytes | share of the speed of an HTTP server that computes nothing (axum, the same answer length); 1 is the limit of HTTP on this machine with this client | other load on the cores: the floor needs fewer of them, so a busy machine moves the ratio towards 1 |
 | lookup / Redis GET | a cache that someone else keeps up to date; another protocol, no HTTP | as above |
 | lookup / PostgreSQL join | one prepared statement: identifier, profile as JSONB, all identifiers | PostgreSQL has a process for each connection; more connections cost it more |
-| mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, in waves of 512 until the last answer, while the floor runs without pauses (decision 0061); the node refreshes most responses during the writes, outside the timing (decision 0050) | background work after the writes: these messages have no texts, which would cost the search index more |
+| mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, in waves of 512 until the last answer, while the floor runs without pauses; the node refreshes most responses during the writes, outside the timing | background work after the writes: these messages have no texts, which would cost the search index more |
 | ingest / PostgreSQL resolve-and-merge | durable ingest with identity, one prepared statement for each batch; PostgreSQL does less: no rules, no way back, no sources of traits | the latency of fdatasync, which both wait for; compactions and vacuum that begin during a turn; batches of PostgreSQL wait for each other if they share a customer, more often in a small population |
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |

@@ -1,4 +1,4 @@
-//! The effect of a rolling restart on clients. The steps are those in `docs/cluster.md`.
+//! The effect of a rolling restart on clients. The steps are those in `docs/operating/cluster.md`.
 
 use std::time::Duration;
 

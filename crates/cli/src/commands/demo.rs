@@ -256,7 +256,7 @@ fn next_steps(address: &str, keys: &[String]) -> String {
          \x20 {program} timeline {first} --channel chat{url}\n\
          \x20 {program} explain {first} {last}{url}\n\
          \x20 {program} export --output export.ndjson{url}\n\
-         An AI agent finds its tools at {address}/mcp (docs/agents.md has the configuration).\n\
+         An AI agent finds its tools at {address}/mcp (docs/guides/agents.md has the configuration).\n\
          Ctrl-C stops the demo. Its store stays, and a second run adds only duplicates.\n"
     )
 }

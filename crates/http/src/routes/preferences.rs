@@ -245,8 +245,8 @@ pub(crate) async fn event(
     sender.state(&key, &statement).await
 }
 
-/// The preferences and consents of the customer who asks: see `docs/preferences.md`. It needs the
-/// proof of a login, which no example can have, so it is not in the OpenAPI document.
+/// The preferences and consents of the customer who asks: see `docs/guides/preferences.md`. It
+/// needs the proof of a login, which no example can have, so it is not in the OpenAPI document.
 pub(crate) async fn center(
     Sender(caller): Sender,
     Parameters(NoParameters {}): Parameters<NoParameters>,

@@ -147,13 +147,13 @@ fn every_route_has_its_place_in_the_manual() {
     // Read at run time, because several work trees can share a target directory.
     let crate_dir =
         std::env::var("CARGO_MANIFEST_DIR").expect("cargo sets the directory of the crate");
-    let manual = std::path::Path::new(&crate_dir).join("../../docs/api.md");
+    let manual = std::path::Path::new(&crate_dir).join("../../docs/reference/http.md");
     let manual = std::fs::read_to_string(manual).unwrap();
     // The short paths of analytics.js are described as one.
     for route in ROUTES.iter().filter(|route| route.rsplit('/').next().unwrap().len() > 1) {
         let path = route.split_once(' ').unwrap().1;
         let path = path.replace("{write_key}", "{writeKey}");
         let path = path.trim_end_matches("/{id}").trim_end_matches('/');
-        assert!(manual.contains(path), "{path} is not in docs/api.md");
+        assert!(manual.contains(path), "{path} is not in docs/reference/http.md");
     }
 }

@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn the_documentation_lists_every_reloadable_key() {
-        let page = include_str!("../../../../docs/operations.md");
+        let page = include_str!("../../../../docs/reference/configuration.md");
         let section = page.split("\n### ").find(|section| section.starts_with("Reload"));
         for key in RELOADABLE {
             assert!(section.is_some_and(|text| text.contains(&format!("`{key}`"))), "{key}");

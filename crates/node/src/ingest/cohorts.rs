@@ -11,7 +11,7 @@
 //! - A workspace with few concurrent requests is never held, and none waits for another workspace.
 //! - Every item is released once, within the time limit, even if its request has ended.
 //!
-//! Decision 0064 has the reasons and the measurements.
+//! `docs/internals/write-path.md` has the reasons.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

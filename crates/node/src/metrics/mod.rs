@@ -1,6 +1,7 @@
 //! The metrics of a node. All of them are declared here.
 //!
-//! Names begin with `acquaint_` and end with their unit, and `docs/operations.md` lists them.
+//! Names begin with `acquaint_` and end with their unit, and `docs/reference/metrics.md` lists
+//! them.
 //! Labels have few values, and never contain an identifier or a secret.
 
 mod cluster;

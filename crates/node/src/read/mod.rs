@@ -106,7 +106,8 @@ impl Node {
         self.recorded_read(caller, &workspace, Action::ReadProfile, read).await
     }
 
-    /// The same for the customer who asks, with the proof of the login: see `docs/preferences.md`.
+    /// The same for the customer who asks, with the proof of the login: see
+    /// `docs/guides/preferences.md`.
     pub async fn lookup_own(
         self: &Arc<Self>,
         caller: &Caller,

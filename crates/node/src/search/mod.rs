@@ -30,7 +30,7 @@ use crate::privacy::Disclosure;
 use crate::{Action, Caller, Error, Node, ReadGuarantee};
 
 impl Node {
-    /// Finds customers by a query: see `docs/search.md`.
+    /// Finds customers by a query: see `docs/guides/search.md`.
     pub async fn search(
         self: &Arc<Self>,
         caller: &Caller,

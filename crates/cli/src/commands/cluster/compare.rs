@@ -36,7 +36,7 @@ fn comparison_text(states: &ComparisonsBody) -> String {
     for group in states.groups.iter().filter(|group| !group.agrees) {
         let nodes: Vec<String> = group.diverged.iter().map(u64::to_string).collect();
         text.push_str(&format!(
-            "{} differs on node {}: see docs/operations.md before you restart a node\n",
+            "{} differs on node {}: see docs/operating/cluster.md before you restart a node\n",
             group.group,
             nodes.join(", ")
         ));
@@ -81,7 +81,7 @@ mod tests {
         };
         let expected = "group       index  agrees  nodes\n\
                         identity-0  1,200  NO      1: aaaaaaaaaaaa  2: bbbbbbbbbbbb  3: no response\n\
-                        identity-0 differs on node 2: see docs/operations.md before you restart a node\n";
+                        identity-0 differs on node 2: see docs/operating/cluster.md before you restart a node\n";
         assert_eq!(comparison_text(&states), expected);
     }
 }

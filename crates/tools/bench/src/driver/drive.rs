@@ -5,7 +5,7 @@
 //! - At full speed latency equals service time.
 //! - In waves, all connections prepare a number of operations first and then time them together,
 //!   so that nothing but the timed operations runs during the timed phase. This phase lasts for all
-//!   connections until the last one has its last answer (decision 0061).
+//!   connections until the last one has its last answer.
 
 use std::sync::Arc;
 use std::time::Duration;
