@@ -20,7 +20,7 @@
 //!   in readable form.
 //! - **No identifiers in keys.** Keys contain hashes only.
 //!
-//! `docs/formats.md` describes the formats.
+//! `docs/internals/formats.md` describes the formats.
 
 pub mod codec;
 pub mod command;

@@ -1,5 +1,5 @@
-//! The search for customers: request, response and page token. `docs/search.md` describes the query
-//! language.
+//! The search for customers: request, response and page token. `docs/guides/search.md` describes
+//! the query language.
 
 mod page;
 mod request;

@@ -1,4 +1,4 @@
-//! Extracts the facts of an interaction. The rules are documented in `docs/ingest.md`.
+//! Extracts the facts of an interaction. The rules are documented in `docs/reference/messages.md`.
 //!
 //! - A fact with an invalid member is not taken. The interaction itself is still kept and counted.
 //! - A fact with a name or value above its size limit is not taken either, and its part of the

@@ -1,5 +1,5 @@
-//! The facts that interactions contribute, as documented in `docs/ingest.md`. Each test covers one
-//! rule.
+//! The facts that interactions contribute, as documented in `docs/reference/messages.md`. Each test
+//! covers one rule.
 #![allow(clippy::unwrap_used)]
 
 mod consents;

@@ -1,7 +1,7 @@
 //! The function from interactions to rollups, and their sum, are frozen.
 //!
 //! Replicas of different programs store both. When a test here fails, the function needs another
-//! version, beside the one that gave these digests: see `docs/decisions`, number 0027.
+//! version, beside the one that gave these digests: see `docs/internals/decisions`, number 0027.
 
 use acquaint_profile::{Monoid, Rollup};
 use xxhash_rust::xxh3::xxh3_128;

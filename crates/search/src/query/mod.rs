@@ -1,4 +1,4 @@
-//! The query language. `docs/search.md` describes it for users.
+//! The query language. `docs/guides/search.md` describes it for users.
 //!
 //! ```text
 //! any    = all { "OR" all }

@@ -88,7 +88,7 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
     table.set_metadata_block_size(BLOCK_BYTES);
     table.set_pin_top_level_index_and_filter(true);
     let mut options = Options::default();
-    // Also at the last level: see decision 0057.
+    // Also at the last level: see `docs/internals/write-path.md`.
     options.set_compression_type(DBCompressionType::Lz4);
     match name {
         DATA => {

@@ -83,7 +83,7 @@ impl<'a> Oracle<'a> {
         oracle
     }
 
-    /// Adds the links and claims of evidence, as `docs/identity.md` describes them.
+    /// Adds the links and claims of evidence, as `docs/reference/identity-rules.md` describes them.
     fn link(&mut self, evidence: &Evidence) {
         let vertices: BTreeMap<KeyId, Rank> =
             evidence.identifiers.iter().map(|one| (vertex_of(one), one.rank)).collect();
