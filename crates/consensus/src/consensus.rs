@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use acquaint_storage::GroupId;
@@ -29,7 +28,6 @@ use crate::rpc::server::Server;
 use crate::runtime::{
     Runtime, Select2, Watch, WatchReceiver, WatchReceiverOf, WatchSender, WatchSenderOf,
 };
-use crate::state::prepared::Preparer;
 use crate::state::snapshot::{Receiver, Sender};
 use crate::state::worker::Worker;
 use crate::state::{State, StateMachine};
@@ -48,8 +46,6 @@ pub struct Consensus<R: Runtime> {
     failure: Failure<R>,
     /// The reason why this node must not become a leader, if any.
     leadership_refusal: Arc<Mutex<Option<String>>>,
-    /// Whether entries may be prepared.
-    may_prepare: Arc<AtomicBool>,
     stop: Mutex<WatchSenderOf<R, bool>>,
     tasks: Mutex<Vec<R::JoinHandle<()>>>,
 }
@@ -93,7 +89,6 @@ impl<R: Runtime> Consensus<R> {
             watchdog,
             failure,
             leadership_refusal: Arc::default(),
-            may_prepare: Arc::new(true.into()),
             stop: Mutex::new(stop),
             tasks: Mutex::default(),
         };
@@ -143,12 +138,6 @@ impl<R: Runtime> Consensus<R> {
     /// Sets the reason why this node refuses to become a leader. `None` allows it again.
     pub fn set_leadership_refusal(&self, reason: Option<&str>) {
         *self.leadership_refusal.lock() = reason.map(str::to_owned);
-    }
-
-    /// Sets whether a node without peers may run the [`Machine`] for an entry while the log is
-    /// synced. This shortens a proposal and takes a second thread. It is permitted at the start.
-    pub fn permit_preparation(&self, is_permitted: bool) {
-        self.may_prepare.store(is_permitted, Ordering::Relaxed);
     }
 
     /// The result of the last successful read barrier or beacon.
@@ -242,9 +231,7 @@ impl<R: Runtime> Consensus<R> {
         let worker = Worker::start(options.threading, format!("apply {id}"));
         let worker = worker.map_err(Error::Thread)?;
         let replication = match options.transport.is_alone() {
-            true => {
-                Replication::Alone(Preparer::new(&state, worker.clone(), self.may_prepare.clone()))
-            }
+            true => Replication::Alone,
             false => Replication::Cluster(options.node_id),
         };
         let log = LogStore::open(

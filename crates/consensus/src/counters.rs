@@ -43,7 +43,7 @@ pub struct Counters {
     pub proposals_micros: Count,
     /// Log entries applied.
     pub applied_entries: Count,
-    /// Log entries whose machine ran before their commit, on a node without peers.
+    /// Retired: always 0.
     pub prepared_entries: Count,
     /// The total time spent applying after the commit, in microseconds.
     pub apply_micros: Count,

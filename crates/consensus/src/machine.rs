@@ -19,7 +19,7 @@ pub struct At {
 /// - A refusal is an outcome, equal on every replica. An error stops the node: an entry that cannot
 ///   be applied is never skipped.
 /// - `apply` is called in log order, and never twice for one index on the same state.
-/// - On a node without peers, `apply` can precede the sync of its entry. It must not wake readers
+/// - `apply` precedes the write of its rows. It must not wake readers
 ///   or show them anything: `refresh` and `published` do that.
 pub trait Machine: Send + Sync + 'static {
     /// Applies one command to the batch, and returns the outcome for the proposer.

@@ -12,5 +12,9 @@ pub(crate) static LOOKUP: Delay = Delay::new(|| read("ACQUAINT_TEST_LOOKUP_DELAY
 pub(crate) static EVIDENCE: Delay = Delay::new(|| read("ACQUAINT_TEST_EVIDENCE_DELAY_MS"));
 
 fn read(variable: &str) -> Option<Duration> {
+    // The shipped program has no debug assertions.
+    if !cfg!(debug_assertions) {
+        return None;
+    }
     std::env::var(variable).ok()?.parse().ok().map(Duration::from_millis)
 }

@@ -57,5 +57,5 @@ pub use slot_map::SlotMap;
 pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};
 pub use store::{
     Batch, DiskSpace, DiskSpaceProbe, FORMAT, Footprint, InstallStep, Order, Read, ReadBudget,
-    RowBytes, Store, StoreOptions, StoreStatistics, SuspendedBatch, View, wait_until_closed,
+    RowBytes, Store, StoreOptions, StoreStatistics, View, wait_until_closed,
 };

@@ -22,7 +22,6 @@ use crate::log::sizes::LogSizes;
 use crate::log::tail::{Located, LogTail};
 use crate::log::writer::{LogWriter, Urgency};
 use crate::runtime::{Oneshot, OneshotSender, Runtime};
-use crate::state::prepared::Preparer;
 use crate::type_config::{LogEntry, LogId, Types, Vote};
 
 /// Entries per batch of a stream, at most.
@@ -47,8 +46,8 @@ pub(crate) struct LogStore {
 /// Whether a log can have copies on other nodes.
 #[derive(Clone)]
 pub(crate) enum Replication {
-    /// The node has no peers, so its entries are final and can be prepared.
-    Alone(Preparer),
+    /// The node has no peers.
+    Alone,
     /// The node with this id is part of a cluster.
     Cluster(NodeId),
 }
@@ -253,9 +252,6 @@ impl<R: Runtime> RaftLogStorage<Types<R>> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<LogEntry> = entries.into_iter().collect();
-        if let (Replication::Alone(preparer), Some(first)) = (&self.replication, entries.first()) {
-            preparer.begin(first);
-        }
         let mut batch = LogBatch::new();
         for entry in &entries {
             batch.append(self.group, entry.log_id.index, encoding::encode_entry(entry));
@@ -272,7 +268,7 @@ impl<R: Runtime> RaftLogStorage<Types<R>> for LogStore {
             callback.io_completed(result);
         });
         match self.replication {
-            Replication::Alone(_) => self.writer.write(batch, done),
+            Replication::Alone => self.writer.write(batch, done),
             // A leader does not wait, but sends the entries to its followers meanwhile.
             Replication::Cluster(node) if leader == Some(node) => {
                 self.writer.defer(batch, Urgency::Beside, done);

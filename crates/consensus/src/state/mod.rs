@@ -6,13 +6,11 @@
 //!   first.
 //! - After the write, the machine renews its copies in memory. Then the applied index is published,
 //!   then the proposers get their outcomes, then the machine is notified.
-//! - On a node without peers, the machine can run while the log is synced: see `prepared`.
 //! - An empty command is a mark for a digest of the state: see `digest`.
 //! - An entry that cannot be applied stops the node, as does one that causes a panic. None is ever
 //!   skipped.
 
 mod digest;
-pub(crate) mod prepared;
 pub(crate) mod snapshot;
 pub(crate) mod worker;
 
@@ -34,7 +32,6 @@ use crate::machine::{At, Machine};
 use crate::options::Threading;
 use crate::runtime::{Instant, Runtime, Watch, WatchReceiverOf, WatchSender, WatchSenderOf};
 use crate::state::digest::Digests;
-use crate::state::prepared::{Preparation, Prepared};
 use crate::state::snapshot::{Exports, Marker, Snapshot, SnapshotData};
 use crate::state::worker::Worker;
 use crate::type_config::{
@@ -58,7 +55,6 @@ pub(crate) struct State {
     /// The last entry whose rows reads may show. It is raised before they are written, and so
     /// before the applied index.
     shown: AtomicU64,
-    preparation: Preparation,
 }
 
 /// openraft's interface to the state.
@@ -107,7 +103,6 @@ impl State {
             log_writer: None,
             machine,
             shown: AtomicU64::new(0),
-            preparation: Preparation::default(),
         }
     }
 
@@ -156,17 +151,11 @@ impl State {
         entries: &[LogEntry],
         outcomes: &mut Vec<Outcome>,
     ) -> Result<(), NotApplied> {
-        let (Some((first, rest)), Some(last)) = (entries.split_first(), entries.last()) else {
+        let Some(last) = entries.last() else {
             return Ok(());
         };
-        let (mut batch, left) = match self.take_prepared(first.log_id)? {
-            Some(Prepared { batch, outcome }) => {
-                outcomes.push(outcome);
-                (self.store.resume(batch), rest)
-            }
-            None => (self.store.batch(self.group), entries),
-        };
-        for entry in left {
+        let mut batch = self.store.batch(self.group);
+        for entry in entries {
             outcomes.push(self.apply_entry(entry, &mut batch)?);
         }
         batch.put_meta(StateMeta::Applied, encoding::encode_log_id(last.log_id));
@@ -269,7 +258,6 @@ impl<R: Runtime> StateMachine<R> {
         }
         or_panic(|| self.state.machine.published(last))
             .map_err(|panic| self.fatal(self.state.not_applied(last, panic)))?;
-        self.state.preparation.open_after(last);
         Ok(())
     }
 

@@ -28,9 +28,8 @@ type Job = Box<dyn FnOnce() + Send>;
 
 /// Runs closures one after the other, on its own thread or directly.
 ///
-/// The thread ends after its last job once the worker and its clones are dropped. A job that
+/// The thread ends after its last job once the worker is dropped. A job that
 /// panics gives its caller an error with the message.
-#[derive(Clone)]
 pub(crate) struct Worker {
     jobs: Option<mpsc::Sender<Job>>,
 }
@@ -43,15 +42,6 @@ impl Worker {
         let (jobs, queue) = mpsc::channel::<Job>();
         thread::Builder::new().name(name).spawn(move || queue.into_iter().for_each(|job| job()))?;
         Ok(Worker { jobs: Some(jobs) })
-    }
-
-    /// Runs `work` after all earlier jobs, without waiting for it. It must not panic.
-    pub(crate) fn spawn(&self, work: impl FnOnce() + Send + 'static) {
-        match &self.jobs {
-            // If the thread has ended, the next `run` reports it.
-            Some(jobs) => drop(jobs.send(Box::new(work))),
-            None => work(),
-        }
     }
 
     /// Runs `work` after all earlier jobs, and waits for its result.

@@ -12,7 +12,6 @@ mod limits;
 mod log_first;
 mod older_disk;
 mod over_tcp;
-mod prepared;
 mod purge;
 mod restart;
 mod shared_fsync;

@@ -109,7 +109,7 @@ impl Machine for AnchorsMachine {
     }
 
     fn refresh(&self) -> Result<(), Error> {
-        // Not in `apply`, which can precede the sync of the log: strong reads would wait for it.
+        // Not in `apply`, which precedes the write of its rows: strong reads would wait for it.
         if let Some((last, _)) = self.written.lock().rows.last() {
             self.recent.announce(*last);
         }

@@ -210,7 +210,7 @@ fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheu
         }),
         (
             "acquaint_prepared_entries_total",
-            "Log entries that a node without peers prepared while it synced the log.",
+            "Retired: always 0.",
             |counters| &counters.prepared_entries,
         ),
         ("acquaint_barrier_readers_total", "Reads that waited for a read barrier.", |counters| {

@@ -3,8 +3,7 @@
 //!
 //! ```text
 //! lookup ─► cached? ─► are all its rows unchanged? ─► the same bytes
-//!                       └ those of identity? ─► the same profile view
-//!                                                 └─► running sum + increments ─► JSON
+//!                       └ those of identity? ─► the same profile view ─► fold ─► JSON
 //! ```
 //!
 //! - A cached response is never stale. It is used only if a new view would read the same rows, and
@@ -25,12 +24,9 @@ use acquaint_identity::ProfileView;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::{Footprint, Store};
 use bytes::Bytes;
-use parking_lot::Mutex;
 use quick_cache::sync::Cache;
 use quick_cache::{Equivalent, Weighter};
 
-use super::fold::running_sum::RunningSum;
-use super::head::Head;
 use super::options::LookupOptions;
 use crate::clock::now;
 use crate::privacy::Disclosure;
@@ -89,14 +85,6 @@ pub(crate) struct Answer {
     pub(super) view: Arc<ProfileView>,
     /// The rows that the profile view depends on.
     pub(super) identity: Footprint,
-    /// The parts of the JSON that the next response can copy.
-    pub(super) head: Head,
-    /// Whether the customer had granted the consent that the purpose needs.
-    pub(super) has_consent: bool,
-    /// Its fold. The first lookup after a change takes it, and concurrent ones fold again.
-    pub(super) sum: Mutex<Option<Box<RunningSum>>>,
-    /// The size of the fold. The weight of an entry must not change when the fold is taken.
-    pub(super) sum_bytes: usize,
     /// The refreshes since the last lookup, including the failed ones.
     pub(super) refreshes: AtomicU8,
 }
@@ -221,7 +209,7 @@ impl Equivalent<Question> for Asked<'_> {
 impl Weighter<Question, Arc<Answer>> for Bytewise {
     fn weight(&self, _question: &Question, answer: &Arc<Answer>) -> u64 {
         let members = answer.view.members.len() as u64;
-        ENTRY_BYTES + members * MEMBER_BYTES + (answer.json.len() + answer.sum_bytes) as u64
+        ENTRY_BYTES + members * MEMBER_BYTES + answer.json.len() as u64
     }
 }
 

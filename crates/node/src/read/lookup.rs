@@ -11,9 +11,6 @@ use serde_json::value::RawValue;
 use super::answer_cache::{Answer, AnswerCache};
 use super::context::ReadContext;
 use super::fold::Folded;
-use super::fold::extent::extent;
-use super::fold::running_sum::{Facts, RunningSum};
-use super::head::{Head, Unchanged};
 use super::render::{self, ProfileJson, unwritten};
 use super::{LookupOptions, timeline};
 use crate::Error;
@@ -34,8 +31,8 @@ struct Refused<'a> {
     error: ErrorDetail,
 }
 
-/// The profile of a key as JSON. It reuses the parts of the last response that are still valid, and
-/// caches the new one.
+/// The profile of a key as JSON. It reuses the profile view of the last response if that is still
+/// valid, and caches the new one.
 pub(crate) fn one(
     context: &ReadContext<'_>,
     kept: &AnswerCache,
@@ -67,23 +64,11 @@ pub(super) fn compute(
         None => Arc::new(context.profile(key)?),
     };
     let identity = context.view.footprint();
-    // Most customers are looked up once, so parts are kept from the second response on.
-    let (sum, facts) = match &last {
-        Some(last) => fold_again(context, last)?,
-        None => (RunningSum::once(context.fold(&view)?), Facts::Changed),
-    };
-    let folded = &sum.folded;
+    let folded = &context.fold(&view)?;
 
     let at = now();
     let disclosed = context.disclosed_of(&view, folded);
     let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
-    let has_consent = disclosed.has_consent();
-    let unchanged = match &last {
-        Some(last) if last.has_consent == has_consent => {
-            last.head.unchanged(&last.json, facts == Facts::Same && last.is_valid())
-        }
-        _ => Unchanged::default(),
-    };
     let mut json = Vec::with_capacity(JSON_BYTES);
     let profile = ProfileJson {
         context,
@@ -96,44 +81,21 @@ pub(super) fn compute(
         interactions_truncated: !is_complete,
         withheld: disclosed.withheld(|section| options.has(section), options.interactions > 0),
     };
-    let head = Head::write(&mut json, &profile.parts(), &unchanged).map_err(unwritten)?;
+    write(&mut json, &profile)?;
     context.view.spend(json.len())?;
     // A copy has no spare capacity, which the cache would not count.
     let json = Bytes::copy_from_slice(&json);
     // A page that ended early depends on the limits in the configuration.
     let footprints = context.view.footprint().zip(identity).filter(|_| is_complete);
-    let answer = footprints.map(|(footprint, identity)| {
-        let valid_until = sum.folded.profile.valid_until(at);
-        let sum = sum.for_next();
-        Answer {
-            json: json.clone(),
-            footprint,
-            valid_until,
-            view,
-            identity,
-            head,
-            has_consent,
-            sum_bytes: sum.as_deref().map_or(0, RunningSum::bytes),
-            sum: sum.into(),
-            refreshes: 0.into(),
-        }
+    let answer = footprints.map(|(footprint, identity)| Answer {
+        json: json.clone(),
+        footprint,
+        valid_until: folded.profile.valid_until(at),
+        view,
+        identity,
+        refreshes: 0.into(),
     });
     Ok((json, answer))
-}
-
-/// Folds the profile view of an earlier response.
-fn fold_again(context: &ReadContext<'_>, last: &Answer) -> Result<(RunningSum, Facts), Error> {
-    let (sum, fold) = (last.sum.lock().take(), context.empty_fold());
-    if let Some(sum) = sum
-        && let Some(advanced) = sum.advance(&fold, &last.footprint)?
-    {
-        return Ok(advanced);
-    }
-    let sum = match RunningSum::begin(fold, &extent(&context.workspace.namespaces, &last.view))? {
-        Some(sum) => sum,
-        None => RunningSum::once(context.fold(&last.view)?),
-    };
-    Ok((sum, Facts::Changed))
 }
 
 /// The latest interactions, if they were requested and are visible, and whether these are all of

@@ -28,7 +28,6 @@ mod facts;
 pub(crate) mod fold;
 mod freshness;
 mod graph;
-mod head;
 mod identity_rows;
 mod link_body;
 pub(crate) mod lookup;

@@ -87,12 +87,12 @@ impl Node {
         node.start_worker(AuditWriter::new(node));
         node.start_worker(AuditPruner::new(node)?);
         if node.transport().is_some() {
+            node.start_worker(LoadMonitor::new(node));
             node.start_worker(MembershipReconciler::new(node));
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
             }
         }
-        node.start_worker(LoadMonitor::new(node));
         if let Some(issuer) = &node.issuer {
             node.start_worker(IssuerKeys(Arc::clone(issuer)));
         }

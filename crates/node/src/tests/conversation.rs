@@ -7,7 +7,6 @@ use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{ProfileBody, Section};
 use acquaint_profile::Timestamp;
 use acquaint_storage::command::RegistryCommand;
-use acquaint_telemetry::{RequestId, Trace};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
@@ -189,29 +188,6 @@ async fn a_preference_expires_between_messages_that_change_only_counts() {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     assert_eq!(pair.compare(None, &options).await.preferences, Some(Vec::new()));
-    pair.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn only_the_changed_anchor_is_read_again() {
-    let mut pair = Pair::open().await;
-    let mut saving = 0;
-    for step in 0..20 {
-        pair.identify(step % BROWSERS, json!({"step": step})).await;
-        let (mut bodies, mut bytes) = (Vec::new(), Vec::new());
-        for node in &pair.nodes {
-            // No worker refreshes the responses of batches, so the lookup reads the change itself.
-            let (caller, trace) = (caller(node), Trace::of([RequestId::random()]));
-            let lookup = node.lookup_many(&caller, vec![KEY.into()], LookupOptions::default());
-            let json = trace.clone().scope(lookup).await.unwrap();
-            bytes.push(trace.read_bytes().saturating_sub(json.len() as u64));
-            bodies.push(json);
-        }
-        assert_eq!(bodies[0], bodies[1], "in step {step}");
-        saving += usize::from(bytes[0] > 0 && bytes[0] * 4 < bytes[1]);
-    }
-    // The first two lookups read everything. Rarely, another row has the same cell.
-    assert!(saving >= 14, "{saving}");
     pair.shutdown().await;
 }
 

@@ -26,7 +26,7 @@ mod large_requests;
 pub(crate) mod matching;
 mod members;
 mod positions;
-mod prepared;
+mod publishing;
 mod purposes;
 mod quotas;
 mod reads;

@@ -1,9 +1,7 @@
-//! Measures whether the node has idle cores. With them, a single node prepares log entries. Without
-//! them, a node of a cluster proposes single messages in cohorts.
+//! Measures whether the node has idle cores. Without them, a node of a cluster proposes single
+//! messages in cohorts.
 //!
-//! - A preparation shortens a write by using a second thread. On busy cores, the switches between
-//!   the threads take that time from lookups instead.
-//! - A core is idle if the machine has no work for it, and the limits of the process include it.
+//! A core is idle if the machine has no work for it, and the limits of the process include it.
 
 use std::fs::read_to_string;
 use std::sync::atomic::Ordering;
@@ -60,7 +58,6 @@ impl Worker for LoadMonitor {
         let idle = now.zip(last).and_then(|(now, last)| now.idle_cores_since(last, self.allowed));
         // An unknown load counts as low.
         let has_idle_cores = idle.is_none_or(|idle| idle >= IDLE_CORES_MIN);
-        node.replica().consensus().permit_preparation(has_idle_cores);
         node.is_saturated.store(!has_idle_cores, Ordering::Relaxed);
         Ok(Progress::Idle)
     }

@@ -15,7 +15,6 @@
 mod consent;
 mod days;
 mod facts;
-mod increment;
 mod latest;
 mod not_taken;
 mod preference;

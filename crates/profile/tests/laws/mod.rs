@@ -3,7 +3,6 @@
 #![allow(clippy::unwrap_used)]
 
 mod absorbing;
-mod advancing;
 mod associative;
 mod bounded;
 mod commutative;

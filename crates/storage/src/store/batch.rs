@@ -59,14 +59,6 @@ pub struct Batch<'a> {
     metas: BTreeMap<[u8; 3], Vec<u8>>,
 }
 
-/// The changes of a [`Batch`] without its reads, which another thread can resume. Until then, no
-/// other batch may change a row that it has read or written.
-pub struct SuspendedBatch {
-    group: GroupId,
-    rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    metas: BTreeMap<[u8; 3], Vec<u8>>,
-}
-
 impl<'a> Batch<'a> {
     pub(crate) fn new(store: &'a Store, group: GroupId) -> Self {
         Self {
@@ -76,16 +68,6 @@ impl<'a> Batch<'a> {
             fetched: BTreeMap::new(),
             metas: BTreeMap::new(),
         }
-    }
-
-    pub(crate) fn resumed(store: &'a Store, suspended: SuspendedBatch) -> Self {
-        let SuspendedBatch { group, rows, metas } = suspended;
-        Self { rows, metas, ..Self::new(store, group) }
-    }
-
-    /// Sets the changes aside for [`Store::resume`]. It writes nothing.
-    pub fn suspend(self) -> SuspendedBatch {
-        SuspendedBatch { group: self.group, rows: self.rows, metas: self.metas }
     }
 
     /// The group.

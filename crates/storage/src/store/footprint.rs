@@ -189,17 +189,6 @@ impl Reads {
         holds
     }
 
-    /// Whether a single row is unchanged since the footprint. The row need not be part of the
-    /// footprint.
-    pub(crate) fn reuse_row(&self, changes: &Changes, key: &[u8], since: &Footprint) -> bool {
-        let Some(cell) = cell(key) else { return false };
-        let is_unchanged = since.at <= self.at && changes.is_row_unchanged(cell, since.at);
-        if is_unchanged && let Some(cells) = &mut *self.cells.borrow_mut() {
-            cells.push(cell);
-        }
-        is_unchanged
-    }
-
     /// Records the read of a range.
     pub(crate) fn range(&self, range: &KeyRange) {
         self.add(interactions_cell(&range.from).filter(|_| range.is_within(PREFIX_BYTES)));

@@ -43,7 +43,7 @@ use std::{
 
 use rocksdb::{Cache, DB, Options, WriteBatch, WriteOptions, statistics::StatsLevel};
 
-pub use batch::{Batch, SuspendedBatch};
+pub use batch::Batch;
 pub use disk_space::{DiskSpace, DiskSpaceProbe};
 pub use engine::Order;
 pub use footprint::Footprint;
@@ -191,11 +191,6 @@ impl Store {
     /// A new batch of changes to the state of a group.
     pub fn batch(&self, group: GroupId) -> Batch<'_> {
         Batch::new(self, group)
-    }
-
-    /// A batch with the changes of a suspended one.
-    pub fn resume(&self, suspended: SuspendedBatch) -> Batch<'_> {
-        Batch::resumed(self, suspended)
     }
 
     /// Writes to the logs. The data is on disk after the next [`Store::sync_log`].

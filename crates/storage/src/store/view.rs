@@ -91,11 +91,6 @@ impl<'a> View<'a> {
         reads.is_some_and(|reads| reads.reuse(self.store.changes(), footprint))
     }
 
-    /// Whether a single row is unchanged since the footprint. The row need not be part of it.
-    pub fn reuse_row(&self, key: &Key, since: &Footprint) -> bool {
-        let reads = self.reads.as_ref();
-        reads.is_some_and(|reads| reads.reuse_row(self.store.changes(), &key.encode(), since))
-    }
 
     /// Like [`Read::multi_get`], with the stored size of each row in bytes.
     pub fn multi_get_sized<T: Stored>(

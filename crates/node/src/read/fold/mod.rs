@@ -14,7 +14,6 @@
 
 pub(crate) mod attribution;
 pub(crate) mod extent;
-pub(crate) mod running_sum;
 
 use std::ops::{ControlFlow, RangeInclusive};
 
@@ -126,16 +125,6 @@ impl<'a> Fold<'a> {
 
     /// Adds everything under anchors. Returns the number of anchors with a rollup.
     pub(crate) fn add_whole(&mut self, anchors: &[IdentifierId]) -> Result<usize, Error> {
-        self.read_whole(anchors, |sum, _, rollup, row_bytes| sum.add(rollup, row_bytes))
-    }
-
-    /// Calls `add` with the rollup of each anchor that has one, and the size of its rows, until a
-    /// limit is reached. Returns their number.
-    pub(crate) fn read_whole(
-        &mut self,
-        anchors: &[IdentifierId],
-        mut add: impl FnMut(&mut Self, IdentifierId, RollupRow, usize),
-    ) -> Result<usize, Error> {
         let mut found = 0;
         for anchors in anchors.chunks(rollups_at_once(self.bytes_max)) {
             if self.is_full() {
@@ -149,7 +138,7 @@ impl<'a> Fold<'a> {
                     && !self.is_full()
                 {
                     let (row, row_bytes) = self.total_of(*anchor).complete(self.view, main)?;
-                    add(self, *anchor, row, row_bytes);
+                    self.add(row, row_bytes);
                     found += 1;
                 }
             }

@@ -38,12 +38,6 @@ pub(crate) struct ProfileJson<'a> {
 }
 
 impl ProfileJson<'_> {
-    /// The parts of the JSON, each as an object: identity, facts and the rest.
-    pub(crate) fn parts(&self) -> [impl Serialize; 3] {
-        let parts: [&[Part]; 3] = [&[Part::Identity], &[Part::Facts], &[Part::Rest]];
-        parts.map(|part| Members(self, part))
-    }
-
     /// The visible entries of a section. None if it is not visible, or not requested.
     fn names(&self, section: Section) -> Option<&Names> {
         self.disclosed.names(section).filter(|_| self.options.has(section))
@@ -220,30 +214,10 @@ impl ProfileJson<'_> {
 
 impl Serialize for ProfileJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        Members(self, &[Part::Identity, Part::Facts, Part::Rest]).serialize(serializer)
-    }
-}
-
-/// Consecutive members of a profile.
-enum Part {
-    Identity,
-    Facts,
-    Rest,
-}
-
-/// An object with the members of these parts.
-struct Members<'a>(&'a ProfileJson<'a>, &'a [Part]);
-
-impl Serialize for Members<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(None)?;
-        for part in self.1 {
-            match part {
-                Part::Identity => self.0.identity(&mut map)?,
-                Part::Facts => self.0.facts(&mut map)?,
-                Part::Rest => self.0.rest(&mut map)?,
-            }
-        }
+        self.identity(&mut map)?;
+        self.facts(&mut map)?;
+        self.rest(&mut map)?;
         map.end()
     }
 }

@@ -1,4 +1,4 @@
-//! A machine can run before its entry is durable, so only its later calls may reach readers.
+//! A machine runs before its rows are written, so only its later calls may reach readers.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ async fn evidence_and_refreshes_wait_until_their_rows_are_readable() {
 
         let (hints, before) = (machine.hints(), outbox.last().unwrap());
         machine.apply(At { group: GROUP, index }, &command, &mut batch).unwrap();
-        assert_eq!(outbox.last().unwrap(), before, "a strong read would wait for the sync");
+        assert_eq!(outbox.last().unwrap(), before, "a strong read would wait for the write");
         assert!(!hints.has_changed().unwrap() && conversations.next_due().is_none());
 
         machine.refresh().unwrap();
