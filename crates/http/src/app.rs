@@ -6,13 +6,13 @@ use acquaint_api::ErrorCode;
 use acquaint_node::Node;
 
 use crate::access::{NodeAccess, ProtectedResource};
+use crate::clients::Rank;
 use crate::failure::Failure;
 use crate::metrics::Metrics;
+use crate::options::Options;
 use crate::request::exports::{Exports, Place};
 use crate::request::permits::{Permits, Taken};
 use crate::request::traces::RequestLog;
-use crate::server::Options;
-use crate::server::clients::Rank;
 
 const OVERLOADED: &str = "the node is overloaded: repeat the request later";
 

@@ -16,7 +16,7 @@
 //! - All checks are in one function. Each middleware layer of the framework would box a future and
 //!   clone the handler.
 //! - The checks of a class apply to all methods of its routes.
-//! - A body is received before its request takes a permit: see [`crate::request::arrival`].
+//! - A body is received before its request takes a permit: see [`crate::arrival`].
 //! - Responses are compressed here, too, for clients that accept it.
 //! - Administration, health, metrics and documentation need no permit, so they are available on an
 //!   overloaded node.
@@ -38,14 +38,14 @@ use tower::{Service, service_fn};
 
 use crate::access::{NOT_READY, read_cors, rebinding_guard};
 use crate::app::App;
+use crate::arrival::{self, Arrived};
+use crate::clients::{Client, Rank, Work};
 use crate::compression;
 use crate::failure::{Failure, TrackingFailure};
-use crate::request::arrival::{self, Arrived};
 use crate::request::traces;
 use crate::route_table::{Class, RouteTable};
 use crate::router;
 use crate::routes::{console, tracking};
-use crate::server::clients::{Client, Rank, Work};
 
 /// The router of a node, with the checks and metrics around it.
 pub(crate) struct CheckedRouter {

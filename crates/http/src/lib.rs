@@ -18,13 +18,18 @@
 
 mod access;
 mod app;
+mod arrival;
 mod checked_router;
+mod clients;
 mod compression;
 mod entity_tag;
+mod extractors;
 mod failure;
 mod json_text;
 mod metrics;
 mod openapi;
+mod options;
+mod places;
 mod request;
 mod route_table;
 mod router;
@@ -32,4 +37,5 @@ mod routes;
 mod server;
 
 pub use access::BootstrapAuth;
-pub use server::{Error, Options, Server, router, serve};
+pub use options::Options;
+pub use server::{Error, Server, router, serve};

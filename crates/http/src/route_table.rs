@@ -15,6 +15,7 @@ use utoipa_axum::router::OpenApiRouter;
 
 use crate::app::App;
 use crate::metrics::Metrics;
+use crate::openapi;
 use crate::routes::{self, tracking};
 
 /// The label of an unknown path.
@@ -74,7 +75,7 @@ impl RouteTable {
         table.add(Class::Bounded, routes::undocumented::PATHS);
         table.add(Class::Administrative, documented(&routes::administrative()));
         table.add(Class::Console, routes::console::PATHS);
-        table.add(Class::Public, documented(&routes::public()));
+        table.add(Class::Public, documented(&routes::public().merge(openapi::route())));
         table.add(Class::Discovery, routes::undocumented::OAUTH_PATHS);
         table.add(Class::Public, routes::TRY_IT_OUT_PATHS);
         table

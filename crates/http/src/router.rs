@@ -7,11 +7,11 @@ use acquaint_api::ErrorCode;
 use axum::Router;
 use axum::extract::Request;
 use axum::response::{IntoResponse, Response};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_swagger_ui::{Config, SwaggerUi};
 
 use crate::app::App;
 use crate::failure::Failure;
+use crate::openapi;
 use crate::routes::{self, tracking};
 
 /// Creates the router of a node.
@@ -28,20 +28,12 @@ pub(crate) fn router(app: App) -> Router {
     let others = Router::from(routes::bounded())
         .merge(routes::undocumented::router())
         .merge(Router::from(routes::administrative()))
-        .merge(Router::from(routes::public()))
+        .merge(Router::from(routes::public().merge(openapi::route())))
         .merge(try_it_out)
         .method_not_allowed_fallback(async || {
             Failure::new(ErrorCode::MethodNotAllowed, "method not allowed: see the `Allow` header")
         });
     tracking.merge(others).fallback(not_found).with_state(app)
-}
-
-/// The routes with their OpenAPI descriptions.
-pub(crate) fn documented() -> OpenApiRouter<App> {
-    tracking::router()
-        .merge(routes::bounded())
-        .merge(routes::administrative())
-        .merge(routes::public())
 }
 
 async fn not_found(request: Request) -> Response {

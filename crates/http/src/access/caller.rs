@@ -7,12 +7,9 @@ use std::sync::Arc;
 use acquaint_api::ErrorCode;
 use acquaint_node::config::Scope;
 use acquaint_node::{Action, Error, Node, NodeService, Operation, ReadGuarantee};
-use axum::extract::FromRequestParts;
-use axum::http::request::Parts;
 
-use crate::app::App;
 use crate::failure::Failure;
-use crate::request::{Freshness, PURPOSE, extract};
+use crate::request::Freshness;
 
 /// The error for requests that need the registry of the cluster.
 pub(crate) const NOT_READY: &str = "the node is not ready: it has no contact to its cluster yet; repeat the request or use another node";
@@ -94,17 +91,6 @@ impl<S> Deref for Caller<S> {
     }
 }
 
-impl<S: ScopeMarker> FromRequestParts<App> for Caller<S> {
-    type Rejection = Failure;
-
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
-        let caller = app.access.caller::<S>(&parts.headers)?;
-        // Here, so that no route can ignore the purpose of its caller.
-        let purpose = extract::parameter(parts.uri.query().unwrap_or_default(), PURPOSE);
-        caller.for_purpose(purpose.as_deref())
-    }
-}
-
 /// The authenticated administrator of a cluster. The node need not be ready.
 ///
 /// A handler gets the node only for an action, so that the audit log has every request.
@@ -148,13 +134,5 @@ impl ClusterAccess {
             return Err(Failure::new(ErrorCode::Unavailable, NOT_READY));
         };
         Ok(self.node.audited_change(caller, operation, change(&self.node)).await?)
-    }
-}
-
-impl FromRequestParts<App> for ClusterAccess {
-    type Rejection = Failure;
-
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
-        app.access.cluster_admin(&parts.headers)
     }
 }

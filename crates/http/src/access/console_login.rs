@@ -9,8 +9,8 @@ use acquaint_node::{Caller, NodeService};
 use axum::http::HeaderMap;
 
 use super::{NOT_READY, NodeAccess, reason};
+use crate::clients::Rank;
 use crate::failure::Failure;
-use crate::server::clients::Rank;
 
 impl NodeAccess {
     /// The rank of the login of a request.

@@ -11,8 +11,8 @@ use prometheus::Registry;
 use super::caller::{Caller, ClusterAdmin, Ingest, ScopeMarker};
 use super::credentials::{Credential, credential};
 use super::{BootstrapAuth, ClusterAccess, reason};
+use crate::clients::Rank;
 use crate::failure::Failure;
-use crate::server::clients::Rank;
 
 /// The node behind its authentication.
 ///

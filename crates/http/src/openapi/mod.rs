@@ -4,37 +4,55 @@ mod examples;
 mod responses;
 mod shapes;
 
+use std::sync::LazyLock;
+
 use acquaint_api::ErrorCode;
+use axum::Json;
 use utoipa::openapi::security::{Http, HttpAuthScheme, SecurityRequirement, SecurityScheme};
 use utoipa::openapi::tag::{Tag, TagBuilder};
 use utoipa::openapi::{ComponentsBuilder, InfoBuilder, OpenApi, OpenApiBuilder};
 use utoipa::{PartialSchema, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
 
-use crate::router;
-use crate::routes::tracking;
+use crate::app::App;
+use crate::routes::{
+    self,
+    tracking::{self, TrackingError},
+};
 
-/// The error response of a tracking route.
-#[derive(ToSchema)]
-#[allow(dead_code, reason = "the schema of a body that `failure` writes")]
-pub(crate) struct TrackingError {
-    /// Always false.
-    success: bool,
-    /// The stable error code.
-    code: ErrorCode,
-    /// The reason and a way to correct it.
-    message: String,
-    /// The reason of a rejected message, else the code.
-    error: String,
-    /// The path of the documentation of the code.
-    docs: String,
-    /// The id of the request in the logs of the nodes.
-    #[schema(rename = "requestId")]
-    request_id: Option<String>,
+/// The document is the same for the lifetime of the process.
+static DOCUMENT: LazyLock<OpenApi> = LazyLock::new(document);
+
+/// Get this document.
+#[utoipa::path(
+    get,
+    path = "/openapi.json",
+    operation_id = "document",
+    tag = "service",
+    responses((status = 200, description = "The OpenAPI document.", body = serde_json::Value)),
+)]
+async fn serve() -> Json<&'static OpenApi> {
+    Json(&DOCUMENT)
+}
+
+/// The route of the document. It works without a node.
+pub(crate) fn route<S: Clone + Send + Sync + 'static>() -> OpenApiRouter<S> {
+    OpenApiRouter::new().routes(routes!(serve))
+}
+
+/// The routes with their OpenAPI descriptions.
+fn documented() -> OpenApiRouter<App> {
+    tracking::router()
+        .merge(routes::bounded())
+        .merge(routes::administrative())
+        .merge(routes::public())
+        .merge(route())
 }
 
 /// The whole document.
 pub(crate) fn document() -> OpenApi {
-    let (_, routed) = router::documented().split_for_parts();
+    let (_, routed) = documented().split_for_parts();
     let mut document = OpenApiBuilder::new()
         .info(
             InfoBuilder::new()

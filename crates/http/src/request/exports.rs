@@ -5,7 +5,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use crate::server::clients::lock;
+use crate::clients::lock;
 
 /// The exports that are running, each with the number of its workspace.
 #[derive(Debug)]

@@ -5,31 +5,16 @@
 
 use std::borrow::Cow;
 
-use acquaint_api::limits::BODY_BYTES_MAX;
 use acquaint_api::{ErrorCode, ProfileKey, ProfileKeyError};
-use axum::extract::{FromRequest, FromRequestParts, Path, Request};
+use axum::extract::{FromRequestParts, Path};
 use axum::http::request::Parts;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 
-use super::body;
-use crate::app::App;
 use crate::failure::Failure;
 
 /// A JSON body of any content type.
 pub(crate) struct JsonBody<T>(pub(crate) T);
-
-impl<T: DeserializeOwned> FromRequest<App> for JsonBody<T> {
-    type Rejection = Failure;
-
-    async fn from_request(request: Request, app: &App) -> Result<Self, Failure> {
-        let (head, body) = request.into_parts();
-        let time_max = app.options.body_time_max;
-        let bytes = body::read(&head.headers, body, BODY_BYTES_MAX, time_max).await?;
-        app.metrics.body_bytes.inc_by(bytes.len() as u64);
-        body::json(&bytes).map(Self)
-    }
-}
 
 /// The query string. An unknown parameter is an error, so that no misspelled one is ignored.
 pub(crate) struct Parameters<T>(pub(crate) T);

@@ -1,7 +1,6 @@
 //! The parts of a request: body, path, query string, the guarantees of a read, and the permits that
 //! it takes.
 
-pub(crate) mod arrival;
 pub(crate) mod body;
 mod consistency;
 pub(crate) mod exports;

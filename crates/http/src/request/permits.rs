@@ -11,7 +11,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::server::clients::Rank;
+use crate::clients::Rank;
 
 /// The permits in use by callers of each rank and those below it, highest rank first.
 type Used = [AtomicUsize; 3];

@@ -10,9 +10,9 @@ use axum::response::Response;
 use axum::routing::get;
 
 use crate::app::App;
+use crate::clients::Rank;
 use crate::failure::Failure;
 use crate::request::body;
-use crate::server::clients::Rank;
 
 /// The paths. The console has its own routes below them. The one that waits for changes has its own
 /// label, so that it counts as no slow request.

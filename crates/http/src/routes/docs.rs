@@ -1,21 +1,14 @@
-//! The documentation within the server: the OpenAPI document and a page for each error code.
-
-use std::sync::LazyLock;
+//! The documentation within the server: a page for each error code.
 
 use acquaint_api::{ErrorBody, ErrorCode};
-use axum::Json;
 use axum::http::header;
 use axum::response::IntoResponse;
-use utoipa::openapi::OpenApi;
 
 use crate::failure::Failure;
 use crate::request::Segment;
 
 /// The paths of the interactive documentation.
 pub(crate) const TRY_IT_OUT_PATHS: [&str; 3] = ["/docs", "/docs/", "/docs/{*rest}"];
-
-/// The document is the same for the lifetime of the process.
-static DOCUMENT: LazyLock<OpenApi> = LazyLock::new(crate::openapi::document);
 
 macro_rules! error_pages {
     ($($code:literal),* $(,)?) => {
@@ -59,17 +52,6 @@ pub(crate) const ERROR_PAGES: [(&str, &str); ErrorCode::ALL.len()] = error_pages
     "disk_low",
     "internal",
 ];
-
-/// Get this document.
-#[utoipa::path(
-    get,
-    path = "/openapi.json",
-    tag = "service",
-    responses((status = 200, description = "The OpenAPI document.", body = serde_json::Value)),
-)]
-pub(crate) async fn document() -> Json<&'static OpenApi> {
-    Json(&DOCUMENT)
-}
 
 /// Get the page of an error code, with its meaning and solution.
 #[utoipa::path(

@@ -104,7 +104,6 @@ pub(crate) fn without_node<S: Clone + Send + Sync + 'static>() -> Router<S> {
     let router = OpenApiRouter::new()
         .routes(routes!(home::home))
         .routes(routes!(service::live))
-        .routes(routes!(docs::document))
         .routes(routes!(docs::error_page));
     Router::from(router)
 }
@@ -117,6 +116,5 @@ pub(crate) fn public() -> OpenApiRouter<App> {
         .routes(routes!(service::startup))
         .routes(routes!(service::ready))
         .routes(routes!(service::metrics))
-        .routes(routes!(docs::document))
         .routes(routes!(docs::error_page))
 }

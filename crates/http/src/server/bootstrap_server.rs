@@ -18,9 +18,10 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use tokio::sync::Notify;
 
-use super::Options;
 use super::router_switch::refuse;
 use crate::failure::Failure;
+use crate::openapi;
+use crate::options::Options;
 use crate::request::body;
 use crate::routes;
 
@@ -64,6 +65,7 @@ impl BootstrapServer {
             .route("/health/startup", get(routes::service::startup))
             .route("/health/ready", get(async || Failure::new(ErrorCode::Unavailable, ADVICE)))
             .merge(routes::without_node())
+            .merge(Router::from(openapi::route()))
             .method_not_allowed_fallback(async |request| refuse(&request, ADVICE))
             .fallback(async |request| refuse(&request, ADVICE))
             .with_state(self.clone())

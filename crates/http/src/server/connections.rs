@@ -35,12 +35,12 @@ use tokio::runtime::{self, Handle, Runtime};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::task::JoinHandle;
 
-use super::Options;
-use super::clients::{Client, Clients, Place, lock};
 use super::idle_timer::IdleTimer;
-use super::places::Places;
 use super::router_switch::RouterSwitch;
 use super::tls::encrypt;
+use crate::clients::{Client, Clients, Place, lock};
+use crate::options::Options;
+use crate::places::Places;
 
 /// The pause after a system error in `accept`, such as too many open files.
 const ACCEPT_PAUSE: Duration = Duration::from_secs(1);

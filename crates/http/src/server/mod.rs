@@ -7,11 +7,8 @@
 //! ```
 
 mod bootstrap_server;
-pub(crate) mod clients;
 mod connections;
 mod idle_timer;
-mod options;
-mod places;
 mod router_switch;
 mod tls;
 
@@ -29,8 +26,7 @@ use self::connections::Connections;
 use self::router_switch::RouterSwitch;
 use crate::app::App;
 use crate::checked_router::CheckedRouter;
-
-pub use options::Options;
+use crate::options::Options;
 
 /// The error of a server that cannot start.
 #[derive(Debug, thiserror::Error)]

@@ -17,9 +17,10 @@ use axum::http::{HeaderValue, Version, header};
 use axum::response::{IntoResponse, Response};
 use tower::Service;
 
-use super::clients::Client;
 use crate::checked_router::CheckedRouter;
+use crate::clients::Client;
 use crate::failure::{Failure, TrackingFailure};
+use crate::openapi;
 use crate::request::traces;
 use crate::routes::{self, tracking};
 
@@ -116,7 +117,10 @@ impl RouterSwitch {
 
 fn starting() -> Router {
     const STARTS: &str = "the node is starting: repeat the request in a moment";
-    Router::new().merge(routes::without_node()).fallback(async |request| refuse(&request, STARTS))
+    Router::new()
+        .merge(routes::without_node())
+        .merge(Router::from(openapi::route()))
+        .fallback(async |request| refuse(&request, STARTS))
 }
 
 /// An `unavailable` error in the form of the path.

@@ -208,11 +208,9 @@ fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheu
         ("acquaint_applied_entries_total", "Applied log entries.", |counters| {
             &counters.applied_entries
         }),
-        (
-            "acquaint_prepared_entries_total",
-            "Retired: always 0.",
-            |counters| &counters.prepared_entries,
-        ),
+        ("acquaint_prepared_entries_total", "Retired: always 0.", |counters| {
+            &counters.prepared_entries
+        }),
         ("acquaint_barrier_readers_total", "Reads that waited for a read barrier.", |counters| {
             &counters.barrier_readers
         }),

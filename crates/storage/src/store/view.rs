@@ -91,7 +91,6 @@ impl<'a> View<'a> {
         reads.is_some_and(|reads| reads.reuse(self.store.changes(), footprint))
     }
 
-
     /// Like [`Read::multi_get`], with the stored size of each row in bytes.
     pub fn multi_get_sized<T: Stored>(
         &self,

@@ -2,6 +2,7 @@
 
 pub(crate) mod cors;
 mod endpoints;
+mod error_schema;
 #[cfg(test)]
 mod fuzz;
 mod parse;
@@ -11,3 +12,4 @@ mod settings;
 pub(crate) use endpoints::{
     TrackingAnswer, body_bytes_max, document, is_endpoint, method_not_allowed, paths, router,
 };
+pub(crate) use error_schema::TrackingError;

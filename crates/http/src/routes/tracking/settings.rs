@@ -9,9 +9,9 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, Uri, header};
 use serde_json::{Value, json};
 
+use super::error_schema::TrackingError;
 use crate::app::App;
 use crate::failure::{Failure, TrackingFailure};
-use crate::openapi::TrackingError;
 
 /// Get the settings of an SDK in a browser or an app.
 #[utoipa::path(

@@ -67,7 +67,7 @@ impl Client {
     }
 
     /// Completes when the connection must be closed to make room for another.
-    pub(super) async fn closed(&self) {
+    pub(crate) async fn closed(&self) {
         self.closed.notified().await;
     }
 
@@ -122,7 +122,7 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 /// The connections in one state.
 #[derive(Debug)]
-pub(super) struct Clients {
+pub(crate) struct Clients {
     max: usize,
     open: Mutex<Open>,
     ended: Notify,
@@ -135,19 +135,19 @@ struct Open {
 }
 
 /// The place of a connection, which ends when this is dropped.
-pub(super) struct Place {
+pub(crate) struct Place {
     clients: Arc<Clients>,
     number: u64,
 }
 
 impl Clients {
-    pub(super) fn new(max: usize) -> Arc<Self> {
+    pub(crate) fn new(max: usize) -> Arc<Self> {
         Arc::new(Self { max: max.max(1), open: Mutex::default(), ended: Notify::new() })
     }
 
     /// Adds a connection, and closes another one if there is no room. Waits while the server works
     /// on requests of all of them.
-    pub(super) async fn admit(self: &Arc<Self>, client: &Arc<Client>) -> Place {
+    pub(crate) async fn admit(self: &Arc<Self>, client: &Arc<Client>) -> Place {
         loop {
             if let Some(place) = self.try_admit(client) {
                 return place;
@@ -158,7 +158,7 @@ impl Clients {
     }
 
     /// Like [`Clients::admit`], but returns `None` instead of waiting.
-    pub(super) fn try_admit(self: &Arc<Self>, client: &Arc<Client>) -> Option<Place> {
+    pub(crate) fn try_admit(self: &Arc<Self>, client: &Arc<Client>) -> Option<Place> {
         let mut open = lock(&self.open);
         if open.clients.len() >= self.max {
             let waiting = open.clients.iter();

@@ -5,8 +5,8 @@ use std::time::Duration;
 use acquaint_node::{Config, OpenFiles};
 use acquaint_tls::ServerTls;
 
-use super::places::Places;
 use crate::access::BootstrapAuth;
+use crate::places::Places;
 
 /// The limits of the server. Those of the API are in `acquaint_api::limits`.
 #[derive(Debug, Clone)]

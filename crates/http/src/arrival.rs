@@ -13,11 +13,11 @@ use axum::body::Body;
 use axum::extract::Request;
 use bytes::Bytes;
 
-use super::body::{self, Encoding};
-use super::permits::Taken;
 use crate::app::App;
+use crate::clients::{Rank, Work};
 use crate::failure::Failure;
-use crate::server::clients::{Rank, Work};
+use crate::request::body::{self, Encoding};
+use crate::request::permits::Taken;
 
 /// A request whose body has arrived, with the permits for its memory.
 pub(crate) struct Arrived {

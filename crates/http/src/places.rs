@@ -5,36 +5,36 @@ const PASSING: usize = 8;
 
 /// The limits of one address.
 #[derive(Clone, Copy)]
-pub(super) struct Places {
+pub(crate) struct Places {
     /// Connections with requests.
-    pub(super) open: usize,
+    pub(crate) open: usize,
 }
 
 impl Places {
     /// The most places, up to these, that fit into a number of files together with an address for
     /// health checks.
-    pub(super) fn within(self, files: usize) -> Self {
+    pub(crate) fn within(self, files: usize) -> Self {
         let fits = |places: &Self| places.sockets() + places.of_health_address().sockets() <= files;
         (1..=self.open).rev().map(|open| Self { open }).find(fits).unwrap_or(Self { open: 1 })
     }
 
     /// Connections without a first byte.
-    pub(super) fn silent(self) -> usize {
+    pub(crate) fn silent(self) -> usize {
         self.open.div_ceil(4)
     }
 
     /// Connections with health checks.
-    pub(super) fn health(self) -> usize {
+    pub(crate) fn health(self) -> usize {
         (self.open / 8).clamp(16, 64)
     }
 
     /// All sockets.
-    pub(super) fn sockets(self) -> usize {
+    pub(crate) fn sockets(self) -> usize {
         self.open + self.silent() + self.health() + PASSING
     }
 
     /// The limits of an additional address that only answers health checks.
-    pub(super) fn of_health_address(self) -> Self {
+    pub(crate) fn of_health_address(self) -> Self {
         Self { open: self.open.div_ceil(8) }
     }
 }
