@@ -59,12 +59,12 @@ impl Customer {
         let messages: Vec<_> =
             messages.into_iter().map(|message| Message::from_json(message, None)).collect();
         let options = IngestOptions::default();
-        let ingest = self.node.ingest(&self.caller, messages, &options);
+        let ingest = self.node.ingest.ingest(&self.caller, messages, &options);
         self.runtime.block_on(ingest).expect("the messages are taken in");
     }
 
     fn lookup(&self, options: &LookupOptions) -> Bytes {
-        let lookup = self.node.lookup(&self.caller, &self.key, options);
+        let lookup = self.node.query.lookup(&self.caller, &self.key, options);
         self.runtime.block_on(lookup).expect("a known customer")
     }
 

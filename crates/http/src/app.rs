@@ -45,8 +45,8 @@ impl std::ops::Deref for App {
 impl App {
     pub(crate) fn new(node: Arc<Node>, options: Options) -> Result<Self, prometheus::Error> {
         let shared = Arc::new(Shared {
-            log: RequestLog::new(node.config().log.slow_request_ms),
-            resource: ProtectedResource::of(&node.config().oauth),
+            log: RequestLog::new(node.local.config().log.slow_request_ms),
+            resource: ProtectedResource::of(&node.local.config().oauth),
             access: NodeAccess::new(Arc::clone(&node), options.bootstrap_auth.clone()),
             metrics: Metrics::new()?,
             exports: Exports::new(options.exports_in_flight_max),

@@ -83,6 +83,12 @@ pub(crate) fn insufficient_scope(scopes: &[Scope]) -> String {
     format!(r#"Bearer error="insufficient_scope", scope="{}""#, scopes.join(" "))
 }
 
+impl From<acquaint_node::AccessError> for Failure {
+    fn from(error: acquaint_node::AccessError) -> Self {
+        Self::new(error.code, error.message)
+    }
+}
+
 impl From<ServiceError> for Failure {
     fn from(error: ServiceError) -> Self {
         let successors = error.successors().cloned().map(Box::new);

@@ -3,15 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
+use acquaint_access::{Caller, ISSUED_PREFIX, Scope};
 use acquaint_identity::Trust;
 use acquaint_profile::Interaction;
 use data_encoding::HEXLOWER;
 use sha2::{Digest, Sha256};
 
-use crate::caller::ISSUED_PREFIX;
-use crate::config::Scope;
+use crate::Node;
 use crate::node::DEFAULT_WORKSPACE;
-use crate::{Caller, Node};
 
 /// The scopes of callers without a key.
 static ALL_SCOPES: LazyLock<Arc<BTreeSet<Scope>>> =
@@ -20,26 +19,26 @@ static ALL_SCOPES: LazyLock<Arc<BTreeSet<Scope>>> =
 impl Node {
     /// The caller with this write key.
     pub fn authenticate_write(&self, key: &str) -> Option<Caller> {
-        self.workspaces().holder_of_write_key(key)
+        self.local.workspaces().holder_of_write_key(key)
     }
 
     /// The caller with this token, which is one of the cluster or of the OAuth issuer.
     pub fn authenticate_token(&self, token: &str) -> Option<Caller> {
-        self.workspaces().holder_of_token(token).or_else(|| self.holder_of_issued(token))
+        self.local.workspaces().holder_of_token(token).or_else(|| self.holder_of_issued(token))
     }
 
     /// The caller without a key. It has every scope as long as the cluster never had a key;
     /// otherwise there is none.
     pub fn anonymous(&self) -> Option<Caller> {
         // A new member has no registry yet, and so does not know the keys.
-        if !self.is_ready() || !self.workspaces().are_open() || self.issuer.is_some() {
+        if !self.is_ready() || !self.local.workspaces().are_open() || self.issuer.is_some() {
             return None;
         }
-        let config = self.config();
+        let config = self.local.config();
         let configured = config.workspaces.first();
         let name = configured.map_or(DEFAULT_WORKSPACE, |workspace| workspace.name.as_str());
         Some(Caller {
-            workspace: self.workspaces().by_name(name)?.id,
+            workspace: self.local.workspaces().by_name(name)?.id,
             source: "anonymous".to_owned(),
             trust: Trust::Server,
             scopes: Arc::clone(&ALL_SCOPES),
@@ -54,10 +53,10 @@ impl Node {
         let verified = self.issuer.as_ref()?.verify(token);
         let grant =
             verified.inspect_err(|error| tracing::debug!(%error, "rejected a token")).ok()?;
-        let oauth = &self.config().oauth;
+        let oauth = &self.local.config().oauth;
         let scopes = oauth.scopes.iter().filter(|scope| grant.has_scope(scope.as_str()));
         Some(Caller {
-            workspace: self.workspaces().by_name(&oauth.workspace)?.id,
+            workspace: self.local.workspaces().by_name(&oauth.workspace)?.id,
             source: source_of(&grant.subject),
             trust: Trust::Server,
             scopes: Arc::new(scopes.copied().collect()),

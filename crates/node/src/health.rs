@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use acquaint_api::profiles::{DiskBody, GroupBody, HealthBody};
 use acquaint_consensus::runtime::Instant as _;
+use acquaint_replica::{low, stalled_disk};
 use acquaint_transport::{PeerStatus, RefusalCode};
 
-use crate::{Error, Node};
+use crate::Node;
 
 /// The problem of a node that is still starting.
 const NOT_READY: &str = "the node is starting: it waits for a majority of the nodes";
@@ -24,19 +25,19 @@ impl Node {
     /// The health of the node. This does not wait for the disk or for other nodes.
     pub fn health(&self) -> HealthBody {
         // The store logs the cause of an error.
-        let space = self.store().disk_space().ok();
+        let space = self.local.store().disk_space().ok();
         let mut problems = Vec::new();
-        let stalled = self.replica().consensus().disk_stalled();
+        let stalled = self.local.replica().consensus().disk_stalled();
         if space.is_none_or(|space| space.is_stale) || stalled.is_some() {
             problems.push(stalled_disk(stalled));
         }
-        let stopped = self.store().stopped().map(str::to_owned);
-        let failure = self.replica().consensus().failure().or(stopped);
+        let stopped = self.local.store().stopped().map(str::to_owned);
+        let failure = self.local.replica().consensus().failure().or(stopped);
         problems.extend(failure.map(|reason| format!("the node has failed and stops: {reason}")));
         let works = problems.is_empty();
         let mut groups = Vec::new();
         let mut led = true;
-        for group in self.replica().consensus().groups() {
+        for group in self.local.replica().consensus().groups() {
             let status = group.status();
             led &= status.leader.is_some();
             if status.leader.is_none() {
@@ -54,7 +55,7 @@ impl Node {
         let separation = self.separation();
         let serves = works && led && self.is_ready() && separation.is_none();
         problems.extend(separation);
-        if self.is_stopping() {
+        if self.local.is_stopping() {
             problems.push(STOPPING.to_owned());
         }
         let (free_bytes, free_bytes_min) =
@@ -64,9 +65,9 @@ impl Node {
             problems.push(low(free_bytes, free_bytes_min).to_string());
         }
         HealthBody {
-            ready: serves && !self.is_stopping(),
+            ready: serves && !self.local.is_stopping(),
             writable: serves && !is_low,
-            node_id: self.id().0,
+            node_id: self.local.id().0,
             problems,
             groups,
             disk: DiskBody { free_bytes, free_bytes_min },
@@ -84,7 +85,7 @@ impl Node {
         if peers.iter().any(refused) && peers.iter().all(|peer| peer.connected.is_empty()) {
             return Some(REMOVED.to_owned());
         }
-        let reached = self.replica().consensus().last_read_point()?;
+        let reached = self.local.replica().consensus().last_read_point()?;
         let age = reached.began.elapsed();
         (age > SEPARATED_AFTER).then(|| {
             format!(
@@ -94,34 +95,4 @@ impl Node {
             )
         })
     }
-
-    /// Rejects writes while the disk is nearly full or does not respond. Called before a proposal.
-    pub(crate) fn check_space(&self) -> Result<(), Error> {
-        if let Some(stalled) = self.replica().consensus().disk_stalled() {
-            return Err(Error::Unavailable { message: stalled_disk(Some(stalled)) });
-        }
-        self.store().check_disk_space().map_err(|error| match error {
-            acquaint_storage::Error::DiskLow { free_bytes, free_bytes_min } => {
-                self.counters().disk_refusals.inc();
-                low(free_bytes, free_bytes_min)
-            }
-            // Nothing was proposed, so the sender can repeat the request at another node.
-            // The store logs the cause.
-            _ => Error::Unavailable { message: stalled_disk(None) },
-        })
-    }
-}
-
-fn stalled_disk(stalled: Option<Duration>) -> String {
-    match stalled {
-        Some(time) => format!(
-            "the disk of this node has not completed a write for {} s; other nodes lead its groups",
-            time.as_secs()
-        ),
-        None => "the disk of this node does not respond".to_owned(),
-    }
-}
-
-fn low(free_bytes: u64, free_bytes_min: u64) -> Error {
-    Error::DiskLow { free_bytes, free_bytes_min }
 }

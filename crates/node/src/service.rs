@@ -6,15 +6,14 @@
 //! [`ProfileBody`].
 
 use std::sync::Arc;
-use std::time::Duration;
 
+use acquaint_access::{Action, Caller, Operation, Scope};
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
 };
 use acquaint_api::cluster::{
-    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, Consistency, QuotasBody, WorkersBody,
-    WorkspacesBody,
+    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
 };
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::limits::BATCH_MESSAGES_MAX;
@@ -28,17 +27,14 @@ use acquaint_api::profiles::{
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
-use acquaint_api::{ErrorCode, ErrorDetail, NdjsonStream, ReadOptions, Service, ServiceError};
+use acquaint_api::{ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError};
+use acquaint_ingest::IngestOptions;
+use acquaint_query::{AuditFilters, LookupOptions, TimelineOptions, parsed, profile_key};
+use acquaint_replica::{Error, ReadGuarantee};
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
 
-use crate::config::Scope;
-use crate::read::options::profile_key;
-use crate::read::parsed;
-use crate::{
-    Action, AuditFilters, Caller, Error, IngestOptions, LookupOptions, Node, NodeId, Operation,
-    ReadGuarantee, TimelineOptions,
-};
+use crate::{Node, NodeId};
 
 /// The use cases of a node for an authenticated caller.
 #[derive(Clone)]
@@ -66,7 +62,7 @@ impl NodeService {
         read: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, ServiceError> {
         let caller = self.caller(Scope::ClusterAdmin)?;
-        Ok(self.node.audited_read(caller, action, read).await?)
+        Ok(self.node.local.audited_read(caller, action, read).await?)
     }
 
     /// Changes the cluster.
@@ -76,17 +72,17 @@ impl NodeService {
         change: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, ServiceError> {
         let caller = self.caller(Scope::ClusterAdmin)?;
-        Ok(self.node.audited_change(caller, operation, change).await?)
+        Ok(self.node.local.audited_change(caller, operation, change).await?)
     }
 
     /// The caller of a read for this purpose, if it has the scope.
     fn reader(&self, scope: Scope, purpose: Option<&str>) -> Result<Caller, Error> {
-        self.caller(scope)?.clone().for_purpose(purpose)
+        Ok(self.caller(scope)?.clone().for_purpose(purpose)?)
     }
 
     /// Waits until the node can give the guarantees of a read.
     async fn wait_for(&self, at: &ReadOptions) -> Result<(), Error> {
-        self.node.ensure_fresh(&ReadGuarantee::try_from(at.clone())?).await.map(drop)
+        self.node.local.ensure_fresh(&ReadGuarantee::try_from(at.clone())?).await.map(drop)
     }
 }
 
@@ -101,7 +97,7 @@ impl Service for NodeService {
             return Err(Error::refused(ErrorCode::TooLarge, message).into());
         }
         let messages: Vec<_> = messages.iter().map(|text| Message::from_text(text)).collect();
-        Ok(self.node.ingest(caller, messages, &IngestOptions::default()).await?)
+        Ok(self.node.ingest.ingest(caller, messages, &IngestOptions::default()).await?)
     }
 
     async fn state(
@@ -110,11 +106,11 @@ impl Service for NodeService {
         statement: &StatementRequest,
     ) -> Result<StatedBody, ServiceError> {
         let caller = self.caller(Scope::Ingest)?;
-        Ok(self.node.state(caller, profile_key(key)?, statement).await?)
+        Ok(self.node.ingest.state(caller, profile_key(key)?, statement).await?)
     }
 
     async fn sources(&self) -> Result<SourcesBody, ServiceError> {
-        Ok(self.node.list_sources(self.caller(Scope::FactsRead)?).await?)
+        Ok(self.node.query.list_sources(self.caller(Scope::FactsRead)?).await?)
     }
 
     async fn profile(&self, key: &str, query: &ProfileQuery) -> Result<ProfileBody, ServiceError> {
@@ -124,8 +120,8 @@ impl Service for NodeService {
         let fields = fields.map(|names| names.iter().map(String::as_str));
         let options = LookupOptions::new(fields, query.verbose, query.interactions)?;
         self.wait_for(&query.at).await?;
-        let json = self.node.lookup(&caller, &key, &options).await?;
-        Ok(parsed::body(&self.node.reduce_for_parsing(json)?)?)
+        let json = self.node.query.lookup(&caller, &key, &options).await?;
+        Ok(parsed::body(&self.node.query.reduce_for_parsing(json)?)?)
     }
 
     async fn profiles(&self, request: &LookupRequest) -> Result<LookupBody, ServiceError> {
@@ -134,8 +130,8 @@ impl Service for NodeService {
         let after = request.after.as_deref().map(str::parse).transpose();
         let after = after.map_err(Error::from)?;
         self.wait_for(&ReadOptions { after, ..ReadOptions::default() }).await?;
-        let json = self.node.lookup_many(&caller, request.keys.clone(), options).await?;
-        Ok(parsed::profiles(&json, self.node.config().read.bytes_max)?)
+        let json = self.node.query.lookup_many(&caller, request.keys.clone(), options).await?;
+        Ok(parsed::profiles(&json, self.node.local.config().read.bytes_max)?)
     }
 
     async fn timeline(
@@ -147,7 +143,7 @@ impl Service for NodeService {
         let key = profile_key(key)?;
         let options = TimelineOptions::try_from(query)?;
         self.wait_for(&query.at).await?;
-        Ok(self.node.timeline(&caller, key, options).await?)
+        Ok(self.node.query.timeline(&caller, key, options).await?)
     }
 
     async fn identifiers(
@@ -158,14 +154,14 @@ impl Service for NodeService {
         let caller = self.reader(Scope::ProfilesRead, at.purpose.as_deref())?;
         let key = profile_key(key)?;
         self.wait_for(at).await?;
-        Ok(self.node.identifiers(&caller, key).await?)
+        Ok(self.node.query.identifiers(&caller, key).await?)
     }
 
     async fn graph(&self, key: &str, at: &ReadOptions) -> Result<GraphBody, ServiceError> {
         let caller = self.reader(Scope::ProfilesRead, at.purpose.as_deref())?;
         let key = profile_key(key)?;
         self.wait_for(at).await?;
-        Ok(self.node.graph(&caller, key).await?)
+        Ok(self.node.query.graph(&caller, key).await?)
     }
 
     async fn explain(
@@ -177,7 +173,7 @@ impl Service for NodeService {
         let caller = self.reader(Scope::ProfilesRead, at.purpose.as_deref())?;
         let (a, b) = (profile_key(a)?, profile_key(b)?);
         self.wait_for(at).await?;
-        Ok(self.node.explain(&caller, a, b).await?)
+        Ok(self.node.query.explain(&caller, a, b).await?)
     }
 
     async fn search(
@@ -189,13 +185,13 @@ impl Service for NodeService {
         let after = request.after.as_deref().map(str::parse).transpose().map_err(Error::from)?;
         let at = ReadOptions { after: at.after.clone().or(after), ..at.clone() };
         let at = ReadGuarantee::try_from(at)?;
-        self.node.ensure_fresh(&at).await?;
-        self.node.ensure_indexed(&at).await?;
-        Ok(self.node.search(&caller, request.clone()).await?)
+        self.node.local.ensure_fresh(&at).await?;
+        self.node.derived.ensure_indexed(&at).await?;
+        Ok(self.node.derived.search(&caller, request.clone()).await?)
     }
 
     async fn facts(&self) -> Result<FactsBody, ServiceError> {
-        Ok(self.node.list_facts(self.caller(Scope::FactsRead)?).await?)
+        Ok(self.node.query.list_facts(self.caller(Scope::FactsRead)?).await?)
     }
 
     async fn state_fact(&self, fact: &FactRequest) -> Result<FactBody, ServiceError> {
@@ -222,24 +218,24 @@ impl Service for NodeService {
     ) -> Result<MergeCandidatesBody, ServiceError> {
         let caller = self.reader(Scope::FactsRead, query.at.purpose.as_deref())?;
         self.wait_for(&query.at).await?;
-        Ok(self.node.list_candidates(&caller, query.page.as_deref(), query.limit).await?)
+        Ok(self.node.query.list_candidates(&caller, query.page.as_deref(), query.limit).await?)
     }
 
     async fn hubs(&self, query: &ReviewQuery) -> Result<HubsBody, ServiceError> {
         let caller = self.reader(Scope::FactsRead, query.at.purpose.as_deref())?;
         self.wait_for(&query.at).await?;
-        Ok(self.node.list_hubs(&caller, query.page.as_deref(), query.limit).await?)
+        Ok(self.node.query.list_hubs(&caller, query.page.as_deref(), query.limit).await?)
     }
 
     async fn merges(&self, query: &ReviewQuery) -> Result<MergesBody, ServiceError> {
         let caller = self.reader(Scope::FactsRead, query.at.purpose.as_deref())?;
         self.wait_for(&query.at).await?;
-        Ok(self.node.list_merges(&caller, query.page.as_deref(), query.limit).await?)
+        Ok(self.node.query.list_merges(&caller, query.page.as_deref(), query.limit).await?)
     }
 
     async fn changes(&self, query: &ChangesQuery) -> Result<ChangesBody, ServiceError> {
         let caller = self.reader(Scope::Export, query.purpose.as_deref())?;
-        Ok(self.node.changes(&caller, query).await?)
+        Ok(self.node.query.changes(&caller, query).await?)
     }
 
     async fn webhooks(&self) -> Result<WebhooksBody, ServiceError> {
@@ -274,7 +270,7 @@ impl Service for NodeService {
     }
 
     async fn doctor(&self) -> Result<DoctorBody, ServiceError> {
-        Ok(self.node.examine_identity(self.caller(Scope::FactsRead)?).await?)
+        Ok(self.node.query.examine_identity(self.caller(Scope::FactsRead)?).await?)
     }
 
     async fn rules(&self) -> Result<RulesBody, ServiceError> {
@@ -340,18 +336,18 @@ impl Service for NodeService {
     async fn export(&self, at: &ReadOptions) -> Result<NdjsonStream, ServiceError> {
         let caller = self.reader(Scope::Export, at.purpose.as_deref())?;
         self.wait_for(at).await?;
-        Ok(stream(self.node.export(&caller).await?))
+        Ok(stream(self.node.query.export(&caller).await?))
     }
 
     async fn evidence(&self) -> Result<NdjsonStream, ServiceError> {
-        Ok(stream(self.node.evidence(self.caller(Scope::Export)?).await?))
+        Ok(stream(self.node.query.evidence(self.caller(Scope::Export)?).await?))
     }
 
     async fn audit(&self, query: &AuditQuery) -> Result<NdjsonStream, ServiceError> {
         let caller = self.caller(Scope::AuditRead)?;
         let filters = AuditFilters::try_from(query)?;
         self.wait_for(&query.at).await?;
-        Ok(stream(self.node.audit_log(caller, filters).await?))
+        Ok(stream(self.node.query.audit_log(caller, filters).await?))
     }
 
     async fn health(&self) -> Result<HealthBody, ServiceError> {
@@ -410,32 +406,9 @@ impl Service for NodeService {
     }
 }
 
-impl From<Error> for ServiceError {
-    fn from(error: Error) -> Self {
-        if error.code() == ErrorCode::Internal {
-            tracing::error!(%error, "a use case failed");
-        }
-        let retry_after = error.retry_after_seconds().map(Duration::from_secs);
-        let ErrorDetail { code, message, successors, .. } = error.detail();
-        Self::Refused { code, message, retry_after, successors }
-    }
-}
-
 fn stream(chunks: Receiver<Result<Bytes, Error>>) -> NdjsonStream {
     Box::pin(futures::stream::unfold(chunks, |mut chunks| async {
         let chunk = chunks.recv().await?;
         Some((chunk.map_err(ServiceError::from), chunks))
     }))
-}
-
-impl TryFrom<ReadOptions> for ReadGuarantee {
-    type Error = Error;
-
-    fn try_from(options: ReadOptions) -> Result<Self, Error> {
-        let ReadOptions { consistency, after, max_staleness_ms, purpose: _ } = options;
-        let level = Consistency::of(consistency, after.is_some(), max_staleness_ms.is_some());
-        let consistency =
-            level.map_err(|error| Error::refused(ErrorCode::InvalidRequest, error.to_string()))?;
-        Ok(Self { consistency, after, max_staleness_ms })
-    }
 }

@@ -17,6 +17,7 @@
 mod audit;
 mod clients;
 mod cluster;
+mod driver;
 mod faults;
 mod invariants;
 mod machines;

@@ -10,11 +10,11 @@ use acquaint_identity::{
     Contribution, Day, EvidenceIdentifier, Fact, FactId, Rank, Reader, RowKey, RowValue, Rules,
     RulesRow, Source, Statement, Trust,
 };
-use acquaint_node::{Replica, newest_matching};
 use acquaint_profile::{
     Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind, Namespaces, Timestamp, Value,
     WorkspaceId, WorkspaceSecret,
 };
+use acquaint_replica::{Replica, newest_matching};
 use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IngestBatch, IngestMessage, RegistryCommand,
 };
@@ -25,6 +25,7 @@ use acquaint_storage::{
 
 use crate::clients::BoardKey;
 use crate::cluster::Running;
+use crate::driver::Driver;
 use crate::machines::Collected;
 use crate::runtime::HostRuntime;
 use crate::settings::COLLECTOR;
@@ -83,9 +84,9 @@ pub(crate) fn timeline(
     replica: &Replica<HostRuntime>,
     map: SlotMap,
     board_key: BoardKey,
-) -> Result<Option<NumberSet>, acquaint_node::Error> {
+) -> Result<Option<NumberSet>, acquaint_replica::Error> {
     let key = mailbox(map, board_key).map_or_else(String::new, |mailbox| mailbox.to_string());
-    let messages = replica.messages(WORKSPACE, &key)?;
+    let messages = Driver(replica).messages(WORKSPACE, &key)?;
     Ok(messages.map(|ids| ids.iter().filter_map(|id| id.parse().ok()).collect()))
 }
 
@@ -94,7 +95,7 @@ pub(crate) async fn state_fact(
     replica: &Replica<HostRuntime>,
     number: u32,
     within: Duration,
-) -> Result<(), acquaint_node::Error> {
+) -> Result<(), acquaint_replica::Error> {
     let namespaces = Namespaces::builtin();
     let unseen = |side: &str| {
         let identifier = identifier(&namespaces, "loyalty_id", &format!("unseen-{side}-{number}"))?;
@@ -110,12 +111,12 @@ pub(crate) async fn state_fact(
         reason: "a client states it".to_owned(),
         at_ms: BEGIN_MS + i64::from(number),
     };
-    replica.state_fact(WORKSPACE, fact, within).await
+    Driver(replica).state_fact(WORKSPACE, fact, within).await
 }
 
 /// The numbers of the facts that a node lists.
-pub(crate) fn facts(replica: &Replica<HostRuntime>) -> Result<NumberSet, acquaint_node::Error> {
-    let facts = replica.facts(WORKSPACE)?.into_iter();
+pub(crate) fn facts(replica: &Replica<HostRuntime>) -> Result<NumberSet, acquaint_replica::Error> {
+    let facts = Driver(replica).facts(WORKSPACE)?.into_iter();
     Ok(facts.filter_map(|id| u128::from_be_bytes(id.0).try_into().ok()).collect())
 }
 

@@ -78,7 +78,7 @@ impl<S> Caller<S> {
 
     /// Waits until the node can give the guarantees of a read.
     pub(crate) async fn wait_for(&self, at: &ReadGuarantee) -> Result<Freshness, Failure> {
-        let of_read = self.node.ensure_fresh(at).await?;
+        let of_read = self.node.local.ensure_fresh(at).await?;
         Ok(Freshness::new(Arc::clone(&self.node), of_read))
     }
 }
@@ -116,7 +116,7 @@ impl ClusterAccess {
     {
         let read = read(&self.node);
         Ok(match &self.caller {
-            Some(caller) => self.node.audited_read(caller, action, read).await?,
+            Some(caller) => self.node.local.audited_read(caller, action, read).await?,
             None => read.await?,
         })
     }
@@ -133,6 +133,6 @@ impl ClusterAccess {
         let Some(caller) = &self.caller else {
             return Err(Failure::new(ErrorCode::Unavailable, NOT_READY));
         };
-        Ok(self.node.audited_change(caller, operation, change(&self.node)).await?)
+        Ok(self.node.local.audited_change(caller, operation, change(&self.node)).await?)
     }
 }

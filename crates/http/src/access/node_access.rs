@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::HealthBody;
-use acquaint_node::{Error, Node};
+use acquaint_node::{AccessError, Node};
 use axum::http::HeaderMap;
 use prometheus::Registry;
 
@@ -101,7 +101,7 @@ impl NodeAccess {
     }
 
     /// Authenticates the caller by a token with the scope `S`.
-    pub(super) fn caller<S: ScopeMarker>(&self, headers: &HeaderMap) -> Result<Caller<S>, Failure> {
+    pub(crate) fn caller<S: ScopeMarker>(&self, headers: &HeaderMap) -> Result<Caller<S>, Failure> {
         match credential(headers) {
             Some(Credential::Bearer(token)) => {
                 if let Some(caller) = self.node.authenticate_token(token) {
@@ -120,7 +120,7 @@ impl NodeAccess {
 
     /// Authenticates an administrator of the cluster. The registry has the valid tokens. Until the
     /// node can read it, the configuration decides.
-    pub(super) fn cluster_admin(&self, headers: &HeaderMap) -> Result<ClusterAccess, Failure> {
+    pub(crate) fn cluster_admin(&self, headers: &HeaderMap) -> Result<ClusterAccess, Failure> {
         let caller = if self.node.is_ready() {
             Some(self.caller::<ClusterAdmin>(headers)?.clone())
         } else {
@@ -135,7 +135,8 @@ impl NodeAccess {
         mut caller: acquaint_node::Caller,
         headers: &HeaderMap,
     ) -> Result<Caller<S>, Failure> {
-        let lacking = |error: Error| Failure { missing_scope: Some(S::SCOPE), ..error.into() };
+        let lacking =
+            |error: AccessError| Failure { missing_scope: Some(S::SCOPE), ..error.into() };
         caller.require(S::SCOPE).map_err(lacking)?;
         caller.reason = reason::of(headers)?;
         Ok(Caller::new(&self.node, caller))

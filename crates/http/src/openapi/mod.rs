@@ -6,7 +6,6 @@ mod shapes;
 
 use std::sync::LazyLock;
 
-use acquaint_api::ErrorCode;
 use axum::Json;
 use utoipa::openapi::security::{Http, HttpAuthScheme, SecurityRequirement, SecurityScheme};
 use utoipa::openapi::tag::{Tag, TagBuilder};
@@ -145,6 +144,8 @@ mod tests {
     use std::path::Path;
 
     use serde_json::Value;
+
+    use acquaint_api::ErrorCode;
 
     use super::*;
 

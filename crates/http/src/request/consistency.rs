@@ -154,10 +154,11 @@ impl IntoResponseParts for Freshness {
         let headers = parts.headers_mut();
         let consistency = HeaderValue::from_static(self.of_read.consistency.as_str());
         headers.insert(CONSISTENCY, consistency);
-        let position = HeaderValue::try_from(self.node.position().text()).map_err(|error| {
-            tracing::error!(%error, "cannot write a position as a header");
-            Failure::new(ErrorCode::Internal, "cannot write the position of the response")
-        })?;
+        let position =
+            HeaderValue::try_from(self.node.local.position().text()).map_err(|error| {
+                tracing::error!(%error, "cannot write a position as a header");
+                Failure::new(ErrorCode::Internal, "cannot write the position of the response")
+            })?;
         headers.insert(POSITION, position);
         if let Some(age_ms) = self.of_read.age_ms {
             headers.insert(AGE_MS, HeaderValue::from(age_ms));

@@ -32,7 +32,7 @@ pub(crate) async fn respond(
         let message = "the origin of the page is not in `http.cors_origins`";
         return Err(Failure::new(ErrorCode::Forbidden, message));
     }
-    check_host(&caller.node().config().http.mcp_hosts, &request)?;
+    check_host(&caller.node().local.config().http.mcp_hosts, &request)?;
     let (head, body) = request.into_parts();
     let body = body::read(&head.headers, body, BODY_BYTES_MAX, app.options.body_time_max).await?;
     body::check_parsed_size(&body)?;

@@ -57,6 +57,6 @@ pub(crate) async fn read(
     let filters = AuditFilters::try_from(&query)?;
     let place = app.begin_export(caller.workspace.0)?;
     let freshness = caller.wait_for(&at).await?;
-    let chunks = caller.node().audit_log(&caller, filters).await;
+    let chunks = caller.node().query.audit_log(&caller, filters).await;
     Ok(freshness.with(chunks.map(|chunks| export::lines(chunks, place, AUDIT_FILE))))
 }

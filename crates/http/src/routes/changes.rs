@@ -81,12 +81,12 @@ pub(crate) async fn read(
     let place = (is_stream || wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
     let freshness = caller.wait_for(&at).await?;
     if !is_stream {
-        let page = caller.node().changes(&caller, &query).await;
+        let page = caller.node().query.changes(&caller, &query).await;
         return Ok(freshness.with(page.map(Json)));
     }
     // The first page at once: its errors still have a status.
     let query = ChangesQuery { wait_seconds: 0, ..query };
-    let page = caller.node().changes(&caller, &query).await?;
+    let page = caller.node().query.changes(&caller, &query).await?;
     let events = events(caller, query, page, place);
     Ok((freshness, Sse::new(events)).into_response())
 }
@@ -104,9 +104,9 @@ fn events(
     futures::stream::unfold(state, move |(caller, mut query, first, place)| async move {
         let page = match first {
             Some(first) => first,
-            None if caller.node().is_stopping() || Instant::now() > end => return None,
+            None if caller.node().local.is_stopping() || Instant::now() > end => return None,
             // The client connects again and receives the error with its status.
-            None => caller.node().changes(&caller, &query).await.ok()?,
+            None => caller.node().query.changes(&caller, &query).await.ok()?,
         };
         let event = Event::default().id(page.cursor.to_string());
         let event = if page.changes.is_empty() { event } else { event.json_data(&page).ok()? };

@@ -42,6 +42,6 @@ pub(crate) async fn explain(
     let a = extract::key_of_query(&parameters.a)?;
     let b = extract::key_of_query(&parameters.b)?;
     let freshness = caller.wait_for(&at).await?;
-    let explanation = caller.node().explain(&caller, a, b).await;
+    let explanation = caller.node().query.explain(&caller, a, b).await;
     Ok(freshness.with(explanation.map(|body| known.json(&body))))
 }

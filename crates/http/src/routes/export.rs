@@ -47,7 +47,7 @@ pub(crate) async fn export(
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
     let freshness = caller.wait_for(&at).await?;
-    let chunks = caller.node().export(&caller).await;
+    let chunks = caller.node().query.export(&caller).await;
     Ok(freshness.with(chunks.map(|chunks| lines(chunks, place, EXPORT_FILE))))
 }
 

@@ -23,7 +23,7 @@ pub(crate) async fn list(
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let facts = caller.node().list_facts(&caller).await;
+    let facts = caller.node().query.list_facts(&caller).await;
     Ok(freshness.with(facts.map(Json)))
 }
 

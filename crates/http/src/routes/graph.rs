@@ -63,7 +63,7 @@ pub(crate) async fn graph(
     let key = extract::key(&key)?;
     let freshness = caller.wait_for(&at).await?;
     let is_svg = wants_svg(parameters.format, &headers);
-    let graph = caller.node().graph(&caller, key).await;
+    let graph = caller.node().query.graph(&caller, key).await;
     Ok(freshness.with(graph.map(|graph| respond(&graph, is_svg, &known))))
 }
 

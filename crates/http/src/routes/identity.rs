@@ -48,7 +48,7 @@ pub(crate) async fn evidence(
     State(app): State<App>,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
-    let chunks = caller.node().evidence(&caller).await?;
+    let chunks = caller.node().query.evidence(&caller).await?;
     Ok(export::lines(chunks, place, EVIDENCE_FILE))
 }
 
@@ -68,5 +68,5 @@ pub(crate) async fn doctor(
 ) -> Result<Json<DoctorBody>, Failure> {
     // It reads as many rows as an export.
     let _place = app.begin_export(caller.workspace.0)?;
-    Ok(Json(caller.node().examine_identity(&caller).await?))
+    Ok(Json(caller.node().query.examine_identity(&caller).await?))
 }

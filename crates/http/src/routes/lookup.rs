@@ -31,6 +31,6 @@ pub(crate) async fn lookup(
     let caller = caller.for_purpose(request.purpose.as_deref())?;
     let options = LookupOptions::of_many(&request)?;
     let freshness = caller.wait_for(&read.or_after(request.after)?.read_at()?).await?;
-    let profiles = caller.node().lookup_many(&caller, request.keys, options).await;
+    let profiles = caller.node().query.lookup_many(&caller, request.keys, options).await;
     Ok(freshness.with(profiles.map(JsonText)))
 }

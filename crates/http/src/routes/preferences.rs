@@ -92,8 +92,8 @@ pub(crate) async fn read(
     let key = extract::key(&key)?;
     let options = LookupOptions::new(Some(FIELDS), false, 0)?;
     let freshness = caller.wait_for(&at).await?;
-    let found = caller.node().lookup(&caller, &key, &options).await;
-    let defaults = caller.node().default_preferences(caller.workspace);
+    let found = caller.node().query.lookup(&caller, &key, &options).await;
+    let defaults = caller.node().query.default_preferences(caller.workspace);
     let found = match found {
         Err(error) if error.code() == ErrorCode::ProfileNotFound && !defaults.is_empty() => {
             let unknown = PreferencesBody::default();
@@ -107,7 +107,7 @@ pub(crate) async fn read(
         if is_plain {
             return Ok(known.json_text(json));
         }
-        let json = caller.node().reduce_for_parsing(json)?;
+        let json = caller.node().query.reduce_for_parsing(json)?;
         let mut body: PreferencesBody = serde_json::from_slice(&json).map_err(|error| {
             tracing::error!(%error, "cannot read a written profile");
             Failure::new(ErrorCode::Internal, "cannot read the preferences")
@@ -259,6 +259,6 @@ pub(crate) async fn center(
         Failure::new(ErrorCode::Forbidden, message)
     })?;
     let options = LookupOptions::new(Some(FIELDS), false, 0)?;
-    let own = caller.node().lookup_own(&caller, user, hash, &options).await?;
+    let own = caller.node().query.lookup_own(&caller, user, hash, &options).await?;
     Ok(known.json_text(own).into_response())
 }

@@ -55,7 +55,7 @@ pub(crate) async fn profile(
     let fields = parameters.fields.as_deref().map(|text| text.split(','));
     let options = LookupOptions::new(fields, parameters.verbose, parameters.interactions)?;
     let freshness = caller.wait_for(&at).await?;
-    let profile = caller.node().lookup(&caller, &key, &options).await;
+    let profile = caller.node().query.lookup(&caller, &key, &options).await;
     Ok(freshness.with(profile.map(|body| known.json_text(body))))
 }
 
@@ -83,6 +83,6 @@ pub(crate) async fn identifiers(
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
     let freshness = caller.wait_for(&at).await?;
-    let identifiers = caller.node().identifiers(&caller, key).await;
+    let identifiers = caller.node().query.identifiers(&caller, key).await;
     Ok(freshness.with(identifiers.map(|body| known.json(&body))))
 }

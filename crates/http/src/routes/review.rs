@@ -39,7 +39,7 @@ pub(crate) async fn list_candidates(
     ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let candidates = caller.node().list_candidates(&caller, page.as_deref(), limit).await;
+    let candidates = caller.node().query.list_candidates(&caller, page.as_deref(), limit).await;
     Ok(freshness.with(candidates.map(Json)))
 }
 
@@ -59,7 +59,7 @@ pub(crate) async fn list_hubs(
     ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let hubs = caller.node().list_hubs(&caller, page.as_deref(), limit).await;
+    let hubs = caller.node().query.list_hubs(&caller, page.as_deref(), limit).await;
     Ok(freshness.with(hubs.map(Json)))
 }
 
@@ -79,7 +79,7 @@ pub(crate) async fn list_merges(
     ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let merges = caller.node().list_merges(&caller, page.as_deref(), limit).await;
+    let merges = caller.node().query.list_merges(&caller, page.as_deref(), limit).await;
     Ok(freshness.with(merges.map(Json)))
 }
 

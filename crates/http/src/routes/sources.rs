@@ -15,5 +15,5 @@ use crate::failure::Failure;
     responses((status = 200, description = "The sources, by name.", body = SourcesBody)),
 )]
 pub(crate) async fn list(caller: Caller<FactsRead>) -> Result<Json<SourcesBody>, Failure> {
-    Ok(Json(caller.node().list_sources(&caller).await?))
+    Ok(Json(caller.node().query.list_sources(&caller).await?))
 }

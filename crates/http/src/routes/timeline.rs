@@ -63,6 +63,6 @@ pub(crate) async fn timeline(
     let query = TimelineQuery { channel, event, from, to, limit, page, ..TimelineQuery::default() };
     let options = TimelineOptions::try_from(&query)?;
     let freshness = caller.wait_for(&at).await?;
-    let page = caller.node().timeline_json(&caller, key, options).await;
+    let page = caller.node().query.timeline_json(&caller, key, options).await;
     Ok(freshness.with(page.map(|json| known.json_text(json))))
 }

@@ -27,6 +27,7 @@ use self::router_switch::RouterSwitch;
 use crate::app::App;
 use crate::checked_router::CheckedRouter;
 use crate::options::Options;
+use crate::places::Places;
 
 /// The error of a server that cannot start.
 #[derive(Debug, thiserror::Error)]
@@ -112,7 +113,7 @@ impl Server {
 
     /// Answers health checks on another address, without TLS, until the result is dropped.
     pub fn answer_health(&self, listener: TcpListener) -> Result<HealthChecks, Error> {
-        let places = places::Places { open: self.options.connections_max }.of_health_address();
+        let places = Places { open: self.options.connections_max }.of_health_address();
         let options = Options { tls: None, connections_max: places.open, ..self.options.clone() };
         let connections = Connections::for_health_checks(self.router.health_only(), &options)?;
         let accepting = AbortOnDrop(connections.accept(listener)?);

@@ -96,7 +96,7 @@ impl Surface {
 
     async fn with(keys: &str, options: Options) -> Self {
         let running = RunningNode::open(keys).await;
-        let node = Arc::clone(&running.node);
+        let node = running.node.clone().unwrap();
         let router = router(Arc::clone(&node), options).unwrap();
         Self { node, router, running }
     }

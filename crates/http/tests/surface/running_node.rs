@@ -17,7 +17,7 @@ const RELEASED_WITHIN: Duration = Duration::from_secs(20);
 
 /// A node in a temporary directory. Dropping it shuts the node down, and closes its store.
 pub(crate) struct RunningNode {
-    pub(crate) node: Arc<Node>,
+    pub(crate) node: Option<Arc<Node>>,
     /// A shutdown on the runtime of the test could not be awaited in `drop`.
     runtime: Option<Runtime>,
     pub(crate) directory: TempDir,
@@ -33,7 +33,7 @@ impl RunningNode {
         config.cache_bytes = 8 << 20;
         let runtime = Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
         let node = runtime.spawn(Node::open(config)).await.unwrap().unwrap();
-        Self { node, runtime: Some(runtime), directory }
+        Self { node: Some(node), runtime: Some(runtime), directory }
     }
 
     /// Runs a task that ends with the node.
@@ -47,13 +47,15 @@ impl RunningNode {
 
 impl Drop for RunningNode {
     fn drop(&mut self) {
-        let (runtime, node) = (self.runtime.take().unwrap(), &self.node);
+        let (runtime, node) = (self.runtime.take().unwrap(), self.node.take().unwrap());
+        // Every part of the node holds it.
+        let local = Arc::clone(&node.local);
         // A thread of a runtime cannot block on another runtime.
         thread::scope(|scope| {
             scope.spawn(move || runtime.block_on(node.shutdown()));
         });
         let begun = Instant::now();
-        while Arc::strong_count(node) > 1 && !thread::panicking() {
+        while Arc::strong_count(&local) > 1 && !thread::panicking() {
             assert!(begun.elapsed() < RELEASED_WITHIN, "the node is still in use after its test");
             thread::sleep(Duration::from_millis(1));
         }

@@ -12,8 +12,12 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
+use acquaint_access::now;
 use acquaint_api::cluster::AdmissionBody;
+use acquaint_config::Config;
 use acquaint_consensus::NodeId;
+use acquaint_replica::members::{FIRST_NODE, members, too_old};
+use acquaint_replica::{Error, proof_of};
 use acquaint_storage::command::{COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{MemberRow, NodeRow, PeerProofRow};
 use acquaint_storage::{KeyDigest, SlotMap};
@@ -24,10 +28,7 @@ use futures::future::BoxFuture;
 use rand::Rng;
 
 use super::cluster::accepted;
-use crate::clock::now;
-use crate::machine::members::{FIRST_NODE, members, too_old};
-use crate::machine::peer_proof::proof_of;
-use crate::{Config, Error, Node};
+use crate::Node;
 
 /// The time in which a new node must use its token.
 const TOKEN_VALID_MS: i64 = 60 * 60 * 1_000;
@@ -52,7 +53,7 @@ impl RegistryAdmission {
 impl Admission for RegistryAdmission {
     fn key(&self, node: NodeId) -> Option<[u8; 32]> {
         let me = self.0.upgrade()?;
-        match proof_of(node, &me.store().view()) {
+        match proof_of(node, &me.local.store().view()) {
             Ok(Some(PeerProofRow::Token { key, expires_ms })) if now().0 < expires_ms => Some(key),
             Ok(_) => None,
             Err(error) => {
@@ -73,10 +74,11 @@ impl Admission for RegistryAdmission {
             let me = me.ok_or("this node is stopping")?;
             let name = name.unwrap_or_default();
             let bind = RegistryCommand::BindCertificate { node: node.0, name, token: Some(key) };
-            match me.register(bind).await {
+            match me.local.register(bind).await {
                 Ok(RegistryOutcome::Done) => {
                     // The new node connects at once. The other members follow within a second.
-                    let known = members(&me.store().view()).map_err(|error| error.to_string())?;
+                    let known =
+                        members(&me.local.store().view()).map_err(|error| error.to_string())?;
                     let known = known.into_iter().collect();
                     me.reach(&known).map_err(|error| error.to_string())
                 }
@@ -97,7 +99,7 @@ impl Node {
         };
         let (mut allowed, mut names) = (known.clone(), BTreeMap::new());
         for node in known.keys() {
-            match proof_of(*node, &self.store().view())? {
+            match proof_of(*node, &self.local.store().view())? {
                 Some(PeerProofRow::Token { .. }) => drop(allowed.remove(node)),
                 Some(PeerProofRow::Certificate(name)) if !name.is_empty() => {
                     names.insert(*node, name);
@@ -109,7 +111,7 @@ impl Node {
         transport.set_peers(self.addresses()?);
         // Without the registry, a new node knows only the peers in its admission. It accepts
         // connections from every node of the cluster then.
-        let is_known = known.contains_key(&self.id());
+        let is_known = known.contains_key(&self.local.id());
         transport.allow(is_known.then(|| allowed.into_keys().collect()));
         Ok(())
     }
@@ -119,12 +121,13 @@ impl Node {
         let Some(name) = self.transport().and_then(|transport| transport.name()) else {
             return Ok(());
         };
-        let known = proof_of(self.id(), &self.store().view())?;
+        let known = proof_of(self.local.id(), &self.local.store().view())?;
         if known == Some(PeerProofRow::Certificate(name.clone())) {
             return Ok(());
         }
-        let bind = RegistryCommand::BindCertificate { node: self.row().node, name, token: None };
-        accepted(self.register(bind).await?)
+        let bind =
+            RegistryCommand::BindCertificate { node: self.local.row().node, name, token: None };
+        accepted(self.local.register(bind).await?)
     }
 }
 

@@ -16,40 +16,40 @@ use acquaint_api::cluster::{
 use acquaint_consensus::{
     Change, Comparison, Group, Members, NodeId, Status, TokioRuntime, transfer_target,
 };
+use acquaint_replica::members::members;
+use acquaint_replica::version::PROGRAM;
+use acquaint_replica::{Error, proposals};
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::MemberRow;
 use acquaint_storage::{GroupId, Key, Read, StateDigest};
 use data_encoding::HEXLOWER;
 
 use super::admission::new_token;
-use crate::machine::members::members;
-use crate::replica::proposals;
-use crate::version::PROGRAM;
-use crate::{Error, Node};
+use crate::Node;
 
 impl Node {
     /// The status of the cluster, as this node sees it.
     pub async fn cluster(&self) -> Result<ClusterBody, Error> {
         let health = self.health();
-        let statuses: Vec<Status> = self.groups().map(Group::status).collect();
+        let statuses: Vec<Status> = self.local.groups().map(Group::status).collect();
         let members_of = |group: &Group<TokioRuntime>| (group.id(), group.members());
-        let membership: BTreeMap<GroupId, Members> = self.groups().map(members_of).collect();
-        let nodes = members(&self.store().view())?
+        let membership: BTreeMap<GroupId, Members> = self.local.groups().map(members_of).collect();
+        let nodes = members(&self.local.store().view())?
             .into_iter()
             .map(|(node, row)| self.node_body(node, row, &statuses, &membership));
-        let cluster = &self.config().cluster;
+        let cluster = &self.local.config().cluster;
         let mut problems = health.problems;
-        problems.extend(proposals::waiting_upgrade(self.store())?);
+        problems.extend(proposals::waiting_upgrade(self.local.store())?);
         let address = |text: &str| (!text.is_empty()).then(|| text.to_owned());
         Ok(ClusterBody {
-            cluster: Some(HEXLOWER.encode(&self.row().cluster)),
-            node: Some(self.row().node),
+            cluster: Some(HEXLOWER.encode(&self.local.row().cluster)),
+            node: Some(self.local.row().node),
             peer_address: address(&cluster.peer_address),
             http_address: address(&cluster.http_address),
             program: PROGRAM.to_owned(),
             formed: true,
             ready: health.ready,
-            commands: proposals::allowed(self.store())?,
+            commands: proposals::allowed(self.local.store())?,
             problems,
             nodes: nodes.collect(),
             groups: statuses.into_iter().map(|status| replica_body(status, &membership)).collect(),
@@ -58,7 +58,7 @@ impl Node {
 
     /// Admits a node, and returns what it needs to join.
     pub async fn admit_node(&self, body: AdmitBody) -> Result<AdmissionBody, Error> {
-        if self.config().cluster.is_alone() {
+        if self.local.config().cluster.is_alone() {
             return Err(Error::conflict(
                 "this is a single node: set cluster.peer_listen and restart it",
             ));
@@ -71,18 +71,18 @@ impl Node {
             key,
             expires_ms,
         };
-        let node = match self.register(command).await? {
+        let node = match self.local.register(command).await? {
             RegistryOutcome::Admitted { node } => node,
             RegistryOutcome::Refused { reason } => return Err(Error::conflict(reason)),
             other => return Err(unexpected(&other)),
         };
         Ok(AdmissionBody {
-            cluster: HEXLOWER.encode(&self.row().cluster),
-            generation: self.row().generation,
+            cluster: HEXLOWER.encode(&self.local.row().cluster),
+            generation: self.local.row().generation,
             node,
-            anchors_groups: self.slot_map().anchors_groups,
-            commands: proposals::allowed(self.store())?,
-            open: self.workspaces().are_open(),
+            anchors_groups: self.local.slot_map().anchors_groups,
+            commands: proposals::allowed(self.local.store())?,
+            open: self.local.workspaces().are_open(),
             token,
             peers: (self.addresses()?.into_iter()).map(|(id, address)| (id.0, address)).collect(),
         })
@@ -91,7 +91,7 @@ impl Node {
     /// Makes a node a learner of every group.
     pub async fn add_learner(&self, node: NodeId) -> Result<(), Error> {
         let address = self.member(node).await?.peer_address;
-        if (self.groups()).all(|group| group.members().voters.contains(&node)) {
+        if (self.local.groups()).all(|group| group.members().voters.contains(&node)) {
             return Err(Error::conflict(format!("node {node} already votes in every group")));
         }
         self.change_all(&Change::AddLearner { node, address }).await
@@ -100,7 +100,7 @@ impl Node {
     /// Makes a node a voter of every group, once it has caught up.
     pub async fn promote_node(&self, node: NodeId) -> Result<(), Error> {
         self.member(node).await?;
-        for group in self.groups() {
+        for group in self.local.groups() {
             let members = group.members();
             if !members.contains(node) {
                 return Err(Error::conflict(format!(
@@ -116,12 +116,12 @@ impl Node {
 
     /// Removes a node from every group and from the registry. Its id is never used again.
     pub async fn remove_node(&self, node: NodeId) -> Result<(), Error> {
-        if node == self.id() && !self.is_only_member()? {
+        if node == self.local.id() && !self.is_only_member()? {
             return Err(Error::conflict(format!(
                 "node {node} cannot remove itself: ask another node to do it"
             )));
         }
-        for group in self.groups() {
+        for group in self.local.groups() {
             if group.members().voters == BTreeSet::from([node]) {
                 return Err(Error::conflict(format!(
                     "node {node} is the only voter of {}",
@@ -131,15 +131,16 @@ impl Node {
         }
         self.member(node).await?;
         self.change_all(&Change::Remove { node }).await?;
-        done(node, self.register(RegistryCommand::Forget { node: node.0 }).await?)
+        done(node, self.local.register(RegistryCommand::Forget { node: node.0 }).await?)
     }
 
     /// Transfers the leadership of a group to another voter.
     pub async fn transfer_leader(&self, group: &str, to: NodeId) -> Result<(), Error> {
-        let group = self.groups().find(|known| known.id().to_string() == group);
+        let group = self.local.groups().find(|known| known.id().to_string() == group);
         self.member(to).await?;
         let group = group.ok_or_else(|| {
-            let known: Vec<String> = self.groups().map(|group| group.id().to_string()).collect();
+            let known: Vec<String> =
+                self.local.groups().map(|group| group.id().to_string()).collect();
             Error::conflict(format!("unknown group: expected one of {}", known.join(", ")))
         })?;
         group.change(Change::TransferLeader { to }).await?;
@@ -154,14 +155,14 @@ impl Node {
             )));
         }
         let command = RegistryCommand::SetDraining { node: node.0, draining };
-        done(node, self.register(command).await?)
+        done(node, self.local.register(command).await?)
     }
 
     /// Compares the states of all replicas of every group. Replicas that differ from the majority
     /// stop.
     pub async fn compare_states(&self) -> Result<ComparisonsBody, Error> {
         let mut groups = Vec::new();
-        for group in self.groups() {
+        for group in self.local.groups() {
             let comparison = group.compare().await?;
             groups.push(comparison_body(&comparison));
         }
@@ -171,13 +172,13 @@ impl Node {
     /// Transfers the leadership of every group that this node leads, where another voter can take
     /// it, and refuses new ones. For a node that is about to stop.
     pub async fn hand_over(&self) {
-        self.set_stopping();
+        self.local.set_stopping();
         self.transfer_leaderships(&self.draining().unwrap_or_default()).await;
     }
 
     /// Transfers the leaderships that this node has now, and to no draining node.
     pub(crate) async fn transfer_leaderships(&self, draining: &BTreeSet<NodeId>) {
-        for group in self.groups().filter(|group| group.is_leader()) {
+        for group in self.local.groups().filter(|group| group.is_leader()) {
             if let Some(to) = transfer_target(&group.status(), &group.members(), draining) {
                 let handed = group.change(Change::TransferLeader { to }).await;
                 if let Err(error) = handed {
@@ -187,61 +188,53 @@ impl Node {
         }
     }
 
-    /// Proposes a command to the registry.
-    pub(crate) async fn register(
-        &self,
-        command: RegistryCommand,
-    ) -> Result<RegistryOutcome, Error> {
-        self.propose(GroupId::Registry, &command).await
-    }
-
     /// The peer addresses of all nodes that this node knows.
     pub(crate) fn addresses(&self) -> Result<BTreeMap<NodeId, String>, Error> {
-        let known = members(&self.store().view())?;
+        let known = members(&self.local.store().view())?;
         let known = known.into_iter();
         let mut addresses: BTreeMap<NodeId, String> =
             known.map(|(node, member)| (node, member.peer_address)).collect();
         if addresses.is_empty() {
             // A new node has no registry yet.
-            let peers = self.row().peers.iter();
+            let peers = self.local.row().peers.iter();
             addresses = peers.map(|(id, address)| (NodeId(*id), address.clone())).collect();
         }
-        addresses.insert(self.id(), self.config().cluster.peer_address.clone());
+        addresses.insert(self.local.id(), self.local.config().cluster.peer_address.clone());
         Ok(addresses)
     }
 
     /// A node of the registry. It may have been admitted through another node a moment ago.
     async fn member(&self, node: NodeId) -> Result<MemberRow, Error> {
-        let known = || self.store().view().get(&Key::Node { node: node.0 });
+        let known = || self.local.store().view().get(&Key::Node { node: node.0 });
         if let Some(row) = known()? {
             return Ok(row);
         }
-        self.barrier().await?;
+        self.local.barrier().await?;
         known()?.ok_or_else(|| Error::no_node(node))
     }
 
     /// The draining nodes.
     pub(crate) fn draining(&self) -> Result<BTreeSet<NodeId>, Error> {
-        let members = members(&self.store().view())?;
+        let members = members(&self.local.store().view())?;
         let draining = members.into_iter().filter(|(_, member)| member.draining);
         Ok(draining.map(|(node, _)| node).collect())
     }
 
     fn is_only_member(&self) -> Result<bool, Error> {
-        Ok(members(&self.store().view())?.len() == 1)
+        Ok(members(&self.local.store().view())?.len() == 1)
     }
 
     /// Whether another voter may lead.
     fn has_leaders_without(&self, node: NodeId) -> Result<bool, Error> {
-        let (draining, registry) = (self.draining()?, self.group(GroupId::Registry)?);
+        let (draining, registry) = (self.draining()?, self.local.group(GroupId::Registry)?);
         let mut voters = registry.members().voters.into_iter();
         Ok(voters.any(|voter| voter != node && !draining.contains(&voter)))
     }
 
     async fn change_all(&self, change: &Change) -> Result<(), Error> {
-        for group in self.groups() {
+        for group in self.local.groups() {
             let index = group.change(change.clone()).await?;
-            group.wait_members(index, self.wait_max()).await?;
+            group.wait_members(index, self.local.wait_max()).await?;
         }
         Ok(())
     }

@@ -2,23 +2,24 @@
 
 use std::sync::Arc;
 
+use acquaint_access::{Action, Caller, Operation, Workspace, now};
 use acquaint_api::limits::FACT_TEXT_BYTES_MAX;
 use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
+use acquaint_api::review::PreviewBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_identity::{
-    EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, RowKey, RowValue,
+    EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, Refusal, RevokedMessage, RowKey,
+    RowValue, Source, Statement, Undo,
 };
-use acquaint_identity::{Refusal, RevokedMessage, Source, Statement, Undo};
+use acquaint_ingest::stored_source;
 use acquaint_profile::{Identifier, IdentifierId, Timestamp};
+use acquaint_replica::Error;
 use acquaint_storage::Graph;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::ALL_CUSTOMERS;
 use rand::Rng;
 
-use crate::clock::now;
-use crate::ingest::stored_source;
-use crate::replica::workspaces::Workspace;
-use crate::{Action, Caller, Error, Node, Operation};
+use crate::Node;
 
 impl Node {
     /// Adds a fact. Lookups that begin after the return show its effect, or report pending work.
@@ -31,7 +32,7 @@ impl Node {
         let id = new_fact_id(at);
         let operation =
             self.operation_of_fact(caller, Action::StateFact, id, &request.statement)?;
-        self.audited_change(caller, operation, self.state_fact(caller, id, at, request)).await
+        self.local.audited_change(caller, operation, self.state_fact(caller, id, at, request)).await
     }
 
     /// Adds a fact of an export, with its id and time. Repeating it changes nothing.
@@ -48,7 +49,27 @@ impl Node {
             reason: fact.reason.clone(),
         };
         let operation = self.operation_of_fact(caller, Action::RestoreFact, id, &fact.statement)?;
-        self.audited_change(caller, operation, self.state_fact(caller, id, at, &request)).await
+        self.local
+            .audited_change(caller, operation, self.state_fact(caller, id, at, &request))
+            .await
+    }
+
+    /// The effect that a fact would have now. Nothing is written.
+    pub async fn preview_fact(
+        &self,
+        caller: &Caller,
+        statement: &FactStatement,
+    ) -> Result<PreviewBody, Error> {
+        if let FactStatement::RevokeMessage { .. } = statement {
+            // The anchors groups compute its effect on the evidence, not the resolver.
+            let message = "cannot preview `revoke_message`: state the fact, and undo it if needed";
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        let workspace = self.local.workspace(caller.workspace)?;
+        let statement = self.statement(&workspace, statement)?;
+        let (at, author, reason) = (now(), String::new(), String::new());
+        let fact = Fact { id: new_fact_id(at), statement, author, reason, at_ms: at.0 };
+        self.query.preview(caller, fact).await
     }
 
     /// The operation on a fact, with the customers that it names.
@@ -59,7 +80,7 @@ impl Node {
         id: FactId,
         statement: &FactStatement,
     ) -> Result<Operation, Error> {
-        let workspace = self.workspace(caller.workspace)?;
+        let workspace = self.local.workspace(caller.workspace)?;
         let keys = match statement {
             FactStatement::MustLink { a, b } | FactStatement::NeverLink { a, b } => vec![a, b],
             FactStatement::Block { key }
@@ -82,14 +103,14 @@ impl Node {
         at: Timestamp,
         request: &FactRequest,
     ) -> Result<FactBody, Error> {
-        self.check_space()?;
-        let workspace = self.workspace(caller.workspace)?;
+        self.local.check_space()?;
+        let workspace = self.local.workspace(caller.workspace)?;
         for (name, text) in [("author", &request.author), ("reason", &request.reason)] {
             bounded(name, text)?;
         }
         if let FactStatement::RevokeMessage { .. } = &request.statement {
             // The locations of the message are read on this node.
-            self.catch_up().await?;
+            self.local.catch_up().await?;
         }
         let fact = Fact {
             id,
@@ -119,12 +140,12 @@ impl Node {
     /// Withdraws a fact, and with it every effect. Its row stays, and names the author of the
     /// withdrawal.
     pub async fn undo_fact(&self, caller: &Caller, id: &str) -> Result<(), Error> {
-        self.check_space()?;
-        let workspace = self.workspace(caller.workspace)?;
+        self.local.check_space()?;
+        let workspace = self.local.workspace(caller.workspace)?;
         let Ok(fact) = id.parse::<FactId>() else {
             return Err(unknown_fact());
         };
-        self.barrier().await?;
+        self.local.barrier().await?;
         let known = self.stored_fact(&workspace, fact)?;
         let statement = &known.fact.statement;
         let undo = async {
@@ -143,11 +164,11 @@ impl Node {
             }
         };
         let operation = Action::UndoFact.on(&fact.to_string()).about(customers(statement));
-        self.audited_change(caller, operation, undo).await
+        self.local.audited_change(caller, operation, undo).await
     }
 
     fn stored_fact(&self, workspace: &Workspace, fact: FactId) -> Result<Arc<FactRow>, Error> {
-        let (view, serving) = self.serving(workspace)?;
+        let (view, serving) = self.local.serving(workspace)?;
         match Graph::new(&view, serving.rules.partition).get(&RowKey::Fact { fact })? {
             Some(RowValue::Fact(known)) => Ok(known),
             _ => Err(unknown_fact()),
@@ -258,8 +279,8 @@ impl Node {
     }
 
     async fn decide(&self, workspace: &Workspace, command: &IdentityCommand) -> Result<(), Error> {
-        let (group, within) = (workspace.identity_group, self.wait_max());
-        match self.replica().decide(group, command, within).await? {
+        let (group, within) = (workspace.identity_group, self.local.wait_max());
+        match self.local.replica().decide(group, command, within).await? {
             IdentityOutcome::Taken { .. } => Ok(()),
             IdentityOutcome::Refused(Refusal::UnknownFact) => Err(unknown_fact()),
             IdentityOutcome::Refused(refusal) => {

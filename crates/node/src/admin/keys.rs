@@ -10,13 +10,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use acquaint_access::{Action, Caller, Operation, Scope, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::keys::{
     KeyBody, KeyKind, KeySecretBody, KeyState, KeysBody, NewKeyBody, RotateKeyBody,
 };
 use acquaint_api::limits::{KEY_NAME_BYTES_MAX, KEY_PURPOSES_MAX};
+use acquaint_config::{IDENTITY_SECRET_CHARACTERS_MIN, Secret};
 use acquaint_identity::Trust;
 use acquaint_profile::{IdentitySecret, Interaction, Timestamp, WorkspaceId};
+use acquaint_replica::Error;
 use acquaint_storage::KeyDigest;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
@@ -24,9 +27,7 @@ use data_encoding::HEXLOWER;
 use rand::Rng;
 
 use super::cluster::accepted;
-use crate::clock::now;
-use crate::config::{IDENTITY_SECRET_CHARACTERS_MIN, Scope, Secret};
-use crate::{Action, Caller, Error, Node, Operation};
+use crate::Node;
 
 /// The validity of a token for the recovery of access.
 const RECOVERY_VALID_SECONDS: u32 = 86_400;
@@ -35,12 +36,12 @@ impl Node {
     /// The access keys of the caller's workspace, without their secrets.
     pub async fn list_keys(&self, caller: &Caller) -> Result<KeysBody, Error> {
         let keys = async { Ok(self.keys(caller)) };
-        self.audited_read(caller, Action::ListKeys, keys).await
+        self.local.audited_read(caller, Action::ListKeys, keys).await
     }
 
     fn keys(&self, caller: &Caller) -> KeysBody {
         let mut by_id: BTreeMap<String, Vec<AccessKeyRow>> = BTreeMap::new();
-        for (_, row) in self.workspaces().access_keys(caller.workspace) {
+        for (_, row) in self.local.workspaces().access_keys(caller.workspace) {
             by_id.entry(row.id.clone()).or_default().push(row);
         }
         let now = now().0;
@@ -127,7 +128,7 @@ impl Node {
     /// Creates a token that can do everything, for the operator of this machine who has lost all
     /// others.
     pub async fn recover_keys(&self) -> Result<KeySecretBody, Error> {
-        let Some(workspace) = self.workspaces().all().into_iter().next() else {
+        let Some(workspace) = self.local.workspaces().all().into_iter().next() else {
             return Err(Error::conflict("the cluster has no workspace yet"));
         };
         let caller = Caller {
@@ -159,8 +160,8 @@ impl Node {
         operation: Operation,
         command: RegistryCommand,
     ) -> Result<(), Error> {
-        let change = async { accepted(self.register(command).await?) };
-        self.audited_change(caller, operation, change).await
+        let change = async { accepted(self.local.register(command).await?) };
+        self.local.audited_change(caller, operation, change).await
     }
 
     fn key(&self, caller: &Caller, id: &str) -> Result<KeyBody, Error> {
@@ -185,7 +186,7 @@ impl Node {
             }
             return Ok(id.clone());
         }
-        let keys = self.workspaces().access_keys(workspace);
+        let keys = self.local.workspaces().access_keys(workspace);
         let taken: BTreeSet<&str> = keys.iter().map(|(_, row)| row.id.as_str()).collect();
         let base = slug(&request.name);
         let numbered = (2..).map(|number: usize| format!("{base}-{number}"));

@@ -5,7 +5,6 @@ mod cluster;
 pub(crate) mod facts;
 mod keys;
 mod privacy;
-mod propose;
 mod rebuild;
 mod reload;
 mod revoke;

@@ -1,15 +1,16 @@
 //! The privacy policy of a workspace, which is changed at run time.
 
+use acquaint_access::{Action, Caller, PrivacyPolicy};
 use acquaint_api::ErrorCode;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_profile::WorkspaceId;
+use acquaint_replica::Error;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{PrivacyPolicyRow, SettingRow};
 use acquaint_storage::{Key, Read};
 
 use super::cluster::accepted;
-use crate::privacy::PrivacyPolicy;
-use crate::{Action, Caller, Error, Node};
+use crate::Node;
 
 impl Node {
     /// The privacy policy of the caller's workspace.
@@ -18,7 +19,7 @@ impl Node {
             let row = self.privacy_policy_row(caller.workspace)?;
             Ok(row.map_or(PolicyBody { version: 0, policy: String::new() }, body))
         };
-        self.audited_read(caller, Action::ReadPrivacyPolicy, policy).await
+        self.local.audited_read(caller, Action::ReadPrivacyPolicy, policy).await
     }
 
     /// Replaces the privacy policy of the caller's workspace. The next read on this node follows
@@ -28,19 +29,19 @@ impl Node {
         caller: &Caller,
         request: &PolicyRequest,
     ) -> Result<PolicyBody, Error> {
-        let workspace = self.workspace(caller.workspace)?;
+        let workspace = self.local.workspace(caller.workspace)?;
         PrivacyPolicy::parse(&request.policy, 0, &workspace.namespaces).map_err(|error| {
             Error::refused(ErrorCode::InvalidRequest, format!("invalid privacy policy: {error}"))
         })?;
         let text = request.policy.clone();
         let command = RegistryCommand::SetPrivacyPolicy { workspace: workspace.id, text };
         let change = async {
-            accepted(self.register(command).await?)?;
+            accepted(self.local.register(command).await?)?;
             self.privacy_policy_row(workspace.id)?.ok_or_else(|| {
                 Error::Inconsistent("the registry has lost a privacy policy".to_owned())
             })
         };
-        let row = self.audited_change(caller, Action::SetPrivacyPolicy, change).await?;
+        let row = self.local.audited_change(caller, Action::SetPrivacyPolicy, change).await?;
         Ok(body(row))
     }
 
@@ -50,7 +51,7 @@ impl Node {
         workspace: WorkspaceId,
     ) -> Result<Option<PrivacyPolicyRow>, Error> {
         let key = Key::Setting { name: PrivacyPolicyRow::setting(workspace) };
-        Ok(match self.store().view().get::<SettingRow>(&key)? {
+        Ok(match self.local.store().view().get::<SettingRow>(&key)? {
             Some(SettingRow::PrivacyPolicy(row)) => Some(row),
             _ => None,
         })

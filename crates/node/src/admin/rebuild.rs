@@ -10,14 +10,16 @@
 
 use std::time::Instant;
 
+use acquaint_access::{Action, Caller};
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{RebuildBody, RebuildRequest};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
+use acquaint_replica::Error;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, ReemitStrands, StrandPlace};
 use data_encoding::HEXLOWER;
 
-use crate::{Action, Caller, Error, Node};
+use crate::Node;
 
 /// The position of a rebuild: a group, and the last strand of the previous page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +37,7 @@ impl Node {
         request: &RebuildRequest,
     ) -> Result<RebuildBody, Error> {
         let rebuild = self.rebuild_part(caller.workspace, request);
-        self.audited_change(caller, Action::RebuildIdentity, rebuild).await
+        self.local.audited_change(caller, Action::RebuildIdentity, rebuild).await
     }
 
     async fn rebuild_part(
@@ -49,11 +51,11 @@ impl Node {
             Some(text) => Cursor::parse(text).ok_or_else(unknown_cursor)?,
             None => Cursor { group: 0, after: None },
         };
-        while cursor.group < self.slot_map().anchors_groups {
-            if strands > 0 && started.elapsed() > self.wait_max() / 4 {
+        while cursor.group < self.local.slot_map().anchors_groups {
+            if strands > 0 && started.elapsed() > self.local.wait_max() / 4 {
                 return Ok(RebuildBody { strands, cursor: Some(cursor.text()) });
             }
-            self.check_space()?;
+            self.local.check_space()?;
             let (sent, next) = self.reemit(workspace, cursor).await?;
             strands += u64::from(sent);
             cursor = match next {
@@ -71,13 +73,13 @@ impl Node {
         cursor: Cursor,
     ) -> Result<(u32, Option<StrandPlace>), Error> {
         let id = GroupId::Anchors(cursor.group);
-        let (first, last) = self.slot_map().slots(id).ok_or_else(unknown_cursor)?;
+        let (first, last) = self.local.slot_map().slots(id).ok_or_else(unknown_cursor)?;
         let command =
             AnchorsCommand::Reemit(ReemitStrands { workspace, first, last, after: cursor.after });
-        match self.propose(id, &command).await? {
+        match self.local.propose(id, &command).await? {
             AnchorsOutcome::Reemitted { strands, outbox, next } => {
                 if let Some(position) = outbox {
-                    self.wait_evidence(workspace, cursor.group, position).await?;
+                    self.local.wait_evidence(workspace, cursor.group, position).await?;
                 }
                 Ok((strands, next))
             }

@@ -3,15 +3,13 @@
 //! - An invalid file changes nothing.
 //! - A key that needs a restart keeps its value, and every reload reports it.
 
-use std::sync::Arc;
-
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{ProcessBody, ReloadBody, SettingChange, TakesEffect};
+use acquaint_config::{Config, ConfigSources, Settings};
+use acquaint_replica::{Error, version};
 use acquaint_telemetry::log;
 
-use crate::config::{ConfigSources, Settings};
-use crate::ingest::Rates;
-use crate::{Config, Error, Node, version};
+use crate::Node;
 
 impl Node {
     /// Names the sources of the configuration, with the settings that they gave at the start.
@@ -29,7 +27,7 @@ impl Node {
     /// Reads the configuration again, and applies the changes that need no restart.
     pub fn reload(&self) -> Result<ReloadBody, Error> {
         let changes = self.read_and_apply();
-        self.counters().config_reload_failed.set(changes.is_err().into());
+        self.local.counters().config_reload_failed.set(changes.is_err().into());
         let changes = changes.map_err(|error| {
             let message = format!("cannot reload the configuration: {error}");
             Error::refused(ErrorCode::InvalidRequest, message)
@@ -53,7 +51,7 @@ impl Node {
         let (read, settings) = sources.load()?;
         log::set_level(&read.log.level)?;
 
-        let earlier = self.config();
+        let earlier = self.local.config();
         let mut changes = reloads.in_force.changes_to(&settings);
         changes.extend(earlier.change_of_workspaces(&read));
         let mut config = Config::clone(&earlier);
@@ -61,10 +59,10 @@ impl Node {
         reloads.in_force.reload_from(&settings);
         // New limiters have full buckets, so they are replaced only for a reason.
         if config.ingest != earlier.ingest {
-            self.rates.store(Arc::new(Rates::new(&config.ingest)));
+            self.ingest.set_rates(&config.ingest);
         }
         reloads.listeners.iter().for_each(|listener| listener(&config));
-        self.set_config(config);
+        self.local.set_config(config);
         Ok(changes)
     }
 

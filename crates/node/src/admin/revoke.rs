@@ -9,15 +9,16 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_access::Workspace;
 use acquaint_api::ErrorCode;
 use acquaint_identity::{EvidenceIdentifier, FactId, Reader, RowKey, RowPrefix, RowValue};
 use acquaint_profile::{IdentifierId, StrandId};
+use acquaint_replica::Error;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, RevokeMessage};
 use acquaint_storage::row::SeenRow;
 use acquaint_storage::{Graph, GroupId, KeyRange, MessageHash, Order, Read, Slot};
 
-use crate::replica::workspaces::Workspace;
-use crate::{Error, Node};
+use crate::Node;
 
 /// Evidence rows of an identifier that are searched for a message.
 const EVIDENCE_SEARCHED_MAX: usize = 10_000;
@@ -35,7 +36,7 @@ impl Node {
         identifier: &EvidenceIdentifier,
         message_id: &str,
     ) -> Result<BTreeSet<StrandLocation>, Error> {
-        let (view, serving) = self.serving(workspace)?;
+        let (view, serving) = self.local.serving(workspace)?;
         let message = MessageHash::of(message_id);
         let strands_of = |anchor: IdentifierId| {
             let range = KeyRange::seen(workspace.id, &anchor, message);
@@ -89,7 +90,7 @@ impl Node {
         revoked: bool,
     ) -> Result<(), Error> {
         let anchor = IdentifierId(anchor.0);
-        let id = self.slot_map().group_of(Slot::of(&anchor));
+        let id = self.local.slot_map().group_of(Slot::of(&anchor));
         let command = AnchorsCommand::Revoke(RevokeMessage {
             workspace: workspace.id,
             anchor,
@@ -98,10 +99,10 @@ impl Node {
             fact,
             revoked,
         });
-        match self.propose(id, &command).await? {
+        match self.local.propose(id, &command).await? {
             AnchorsOutcome::Revoked { outbox } => {
                 if let (GroupId::Anchors(number), Some(position)) = (id, outbox) {
-                    self.wait_evidence(workspace.id, number, position).await?;
+                    self.local.wait_evidence(workspace.id, number, position).await?;
                 }
                 Ok(())
             }

@@ -13,10 +13,11 @@ use acquaint_api::ErrorCode;
 use acquaint_api::profiles::RevocationBody;
 use acquaint_identity::FactId;
 use acquaint_profile::WorkspaceId;
+use acquaint_replica::Error;
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
 use futures::future::try_join_all;
 
-use crate::{Error, Node};
+use crate::Node;
 
 /// The pause between two reads of the progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -30,7 +31,8 @@ impl Node {
         fact: FactId,
         revoked: bool,
     ) -> Result<RevocationBody, Error> {
-        let (replica, begun, wait_max) = (self.replica(), Instant::now(), self.wait_max());
+        let (replica, begun, wait_max) =
+            (self.local.replica(), Instant::now(), self.local.wait_max());
         let change = RevokeStatements { workspace, source: source.to_owned(), fact, revoked };
         let propose = |group| replica.refold(group, Some(change.clone()), wait_max);
         let outcomes = try_join_all(replica.anchors_groups().map(propose)).await?;

@@ -1,19 +1,18 @@
 //! Changes of the identity rules: build an epoch, switch to it, cancel it, or return to an earlier
 //! one.
 
+use acquaint_access::{Action, Caller, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{BuildingBody, EpochBody, RulesBody, RulesRequest, RulesTextBody};
+use acquaint_config::names;
 use acquaint_identity::{EpochBuild, Rules, RulesRow};
 use acquaint_profile::Timestamp;
+use acquaint_replica::{Error, ServingRules, matching, rules_row};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::{Graph, PartitionId, Read};
 
+use crate::Node;
 use crate::admin::facts::bounded;
-use crate::clock::now;
-use crate::config::names;
-use crate::replica::serving_rules::{ServingRules, rules_row};
-use crate::replica::workspaces::Workspace;
-use crate::{Action, Caller, Error, Node};
 
 /// Previous epochs in a response, at most.
 const EARLIER_MAX: usize = 64;
@@ -22,14 +21,14 @@ impl Node {
     /// The serving rules of a workspace, with the epoch that is being built and earlier ones.
     pub async fn rules(&self, caller: &Caller) -> Result<RulesBody, Error> {
         let rules = async {
-            let workspace = self.workspace(caller.workspace)?;
+            let workspace = self.local.workspace(caller.workspace)?;
             self.epochs_of(&workspace)
         };
-        self.audited_read(caller, Action::ReadRules, rules).await
+        self.local.audited_read(caller, Action::ReadRules, rules).await
     }
 
     fn epochs_of(&self, workspace: &Workspace) -> Result<RulesBody, Error> {
-        let (view, serving) = self.serving(workspace)?;
+        let (view, serving) = self.local.serving(workspace)?;
         let serving_rules = &serving.rules;
         let epoch = |epoch| epoch_body(&view, serving_rules.partition, epoch);
         let building = match serving_rules.epochs.building {
@@ -64,14 +63,14 @@ impl Node {
     /// The rules of an epoch, as the text that was submitted.
     pub async fn rules_text(&self, caller: &Caller, epoch: u32) -> Result<RulesTextBody, Error> {
         let text = async {
-            let workspace = self.workspace(caller.workspace)?;
-            let (view, serving) = self.serving(&workspace)?;
+            let workspace = self.local.workspace(caller.workspace)?;
+            let (view, serving) = self.local.serving(&workspace)?;
             let partition = serving.rules.partition;
             let row = rules_row(&view, PartitionId { epoch, ..partition })?;
             let row = row.ok_or_else(|| unknown_epoch(epoch))?;
             Ok(RulesTextBody { epoch: body(epoch, &row), rules: row.text })
         };
-        self.audited_read(caller, Action::ReadRules.on(&epoch.to_string()), text).await
+        self.local.audited_read(caller, Action::ReadRules.on(&epoch.to_string()), text).await
     }
 
     /// Begins to build a partition by new rules. The serving partition continues, and new input
@@ -81,14 +80,14 @@ impl Node {
         caller: &Caller,
         request: &RulesRequest,
     ) -> Result<EpochBody, Error> {
-        self.check_space()?;
-        let workspace = self.workspace(caller.workspace)?;
+        self.local.check_space()?;
+        let workspace = self.local.workspace(caller.workspace)?;
         for (name, text) in [("author", &request.author), ("reason", &request.reason)] {
             bounded(name, text)?;
         }
         if request.epoch.is_some() {
             // The rules of the epoch are read on this node.
-            self.barrier().await?;
+            self.local.barrier().await?;
         }
         let mut row = self.wanted(&workspace, request)?;
         row.author.clone_from(&request.author);
@@ -96,7 +95,7 @@ impl Node {
         row.at_ms = now().0;
         let command = IdentityCommand::BuildRules { workspace: workspace.id, rules: row.clone() };
         let change = self.change_rules(&workspace, &command);
-        match self.audited_change(caller, Action::BuildRules, change).await? {
+        match self.local.audited_change(caller, Action::BuildRules, change).await? {
             IdentityOutcome::Building { epoch } => Ok(body(epoch, &row)),
             other => Err(unexpected(&other)),
         }
@@ -104,18 +103,18 @@ impl Node {
 
     /// Makes the built partition of an epoch the serving one. Lookups after the response use it.
     pub async fn switch_rules(&self, caller: &Caller, epoch: u32) -> Result<(), Error> {
-        let workspace = self.workspace(caller.workspace)?;
+        let workspace = self.local.workspace(caller.workspace)?;
         let command = IdentityCommand::SwitchRules { workspace: workspace.id, epoch };
         let change = self.finish_rules_change(&workspace, &command);
-        self.audited_change(caller, Action::SwitchRules.on(&epoch.to_string()), change).await
+        self.local.audited_change(caller, Action::SwitchRules.on(&epoch.to_string()), change).await
     }
 
     /// Cancels the build of an epoch.
     pub async fn cancel_rules(&self, caller: &Caller, epoch: u32) -> Result<(), Error> {
-        let workspace = self.workspace(caller.workspace)?;
+        let workspace = self.local.workspace(caller.workspace)?;
         let command = IdentityCommand::CancelRules { workspace: workspace.id, epoch };
         let change = self.finish_rules_change(&workspace, &command);
-        self.audited_change(caller, Action::CancelRules.on(&epoch.to_string()), change).await
+        self.local.audited_change(caller, Action::CancelRules.on(&epoch.to_string()), change).await
     }
 
     /// The rules in a request: a text, or the rules of an earlier epoch.
@@ -126,7 +125,7 @@ impl Node {
                     .map_err(|error| Error::refused(ErrorCode::InvalidRules, error.to_string()))?;
                 Ok(RulesRow {
                     rules,
-                    matching: workspace.newest_matching(),
+                    matching: matching::newest_of(workspace),
                     text: text.clone(),
                     author: String::new(),
                     reason: String::new(),
@@ -134,7 +133,7 @@ impl Node {
                 })
             }
             (None, Some(epoch)) => {
-                let (view, serving) = self.serving(workspace)?;
+                let (view, serving) = self.local.serving(workspace)?;
                 let partition = serving.rules.partition;
                 rules_row(&view, PartitionId { epoch, ..partition })?
                     .ok_or_else(|| unknown_epoch(epoch))
@@ -151,7 +150,7 @@ impl Node {
         let Some((partition, cursor)) = serving_rules.building() else {
             return Ok(false);
         };
-        let rules = self.epochs().rules(rows, partition)?;
+        let rules = self.local.epochs().rules(rows, partition)?;
         Ok(EpochBuild::new(&Graph::new(rows, partition), &rules, cursor).is_ready()?)
     }
 
@@ -171,11 +170,11 @@ impl Node {
         workspace: &Workspace,
         command: &IdentityCommand,
     ) -> Result<IdentityOutcome, Error> {
-        let outcome = self.propose(workspace.identity_group, command).await?;
+        let outcome = self.local.propose(workspace.identity_group, command).await?;
         if let IdentityOutcome::NotNow(refusal) = outcome {
             return Err(Error::refused(ErrorCode::RulesConflict, refusal.to_string()));
         }
-        self.wake_identity_steps();
+        self.local.wake_identity_steps();
         Ok(outcome)
     }
 }

@@ -1,11 +1,13 @@
 //! The webhooks of a workspace, which receive the changes of its customers.
 
+use acquaint_access::{Action, Caller, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::changes::{
     DeadLetterBody, DeadLettersBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
 };
 use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::limits::{WEBHOOK_DEAD_LETTERS_MAX, WEBHOOK_URL_BYTES_MAX, WEBHOOKS_MAX};
+use acquaint_replica::{Error, delivery_of};
 use acquaint_storage::command::{DeliveryChange, RegistryCommand};
 use acquaint_storage::row::{DeadLetterRow, WebhookRow, WebhookSecret};
 use acquaint_storage::{Key, KeyRange, Order, Read};
@@ -13,9 +15,7 @@ use acquaint_webhook::Secret;
 use rand::Rng;
 
 use super::cluster::accepted;
-use crate::clock::now;
-use crate::machine::webhooks::delivery_of;
-use crate::{Action, Caller, Error, Node, Timestamp};
+use crate::{Node, Timestamp};
 
 const ID_PREFIX: &str = "wh_";
 
@@ -24,15 +24,18 @@ impl Node {
     pub async fn list_webhooks(&self, caller: &Caller) -> Result<WebhooksBody, Error> {
         let webhooks = async {
             let range = KeyRange::webhooks(caller.workspace);
-            let rows =
-                self.store().view().scan::<WebhookRow>(&range, Order::Ascending, WEBHOOKS_MAX)?;
+            let rows = self.local.store().view().scan::<WebhookRow>(
+                &range,
+                Order::Ascending,
+                WEBHOOKS_MAX,
+            )?;
             let webhooks = rows.into_iter().filter_map(|(key, row)| match key {
                 Key::Webhook { id, .. } => Some(self.webhook_body(caller, id, &row)),
                 _ => None,
             });
             Ok(WebhooksBody { webhooks: webhooks.collect::<Result<_, _>>()? })
         };
-        self.audited_read(caller, Action::ListWebhooks, webhooks).await
+        self.local.audited_read(caller, Action::ListWebhooks, webhooks).await
     }
 
     /// Creates a webhook. It receives the changes from now on.
@@ -46,7 +49,10 @@ impl Node {
             let message = format!("`url` exceeds the limit of {WEBHOOK_URL_BYTES_MAX} bytes");
             return Err(invalid(message));
         }
-        self.webhooks().check(&request.url).map_err(|error| invalid(format!("`url`: {error}")))?;
+        self.derived
+            .webhooks()
+            .check(&request.url)
+            .map_err(|error| invalid(format!("`url`: {error}")))?;
         let (id, secret) = {
             let mut rng = rand::rng();
             (rng.random(), rng.random())
@@ -55,15 +61,15 @@ impl Node {
             url: request.url.clone(),
             secret: WebhookSecret(secret),
             created: now(),
-            sent: self.replica().feed.end(&self.store().view())?,
+            sent: self.local.replica().feed.end(&self.local.store().view())?,
             failure: None,
             dead_letters: 0,
             replay_through: 0,
         };
         let body = self.webhook_body(caller, id, &webhook)?;
         let command = RegistryCommand::CreateWebhook { workspace: caller.workspace, id, webhook };
-        let create = async { accepted(self.register(command).await?) };
-        self.audited_change(caller, Action::CreateWebhook.on(&body.id), create).await?;
+        let create = async { accepted(self.local.register(command).await?) };
+        self.local.audited_change(caller, Action::CreateWebhook.on(&body.id), create).await?;
         Ok(WebhookSecretBody { webhook: body, secret: Secret::new(secret).text() })
     }
 
@@ -87,7 +93,7 @@ impl Node {
         let rotate = |id| RegistryCommand::ChangeDelivery { workspace, id, change };
         self.change_webhook(caller, Action::RotateWebhook, id, rotate).await?;
         let id = self.webhook_id(caller, id)?;
-        let row = self.store().view().get(&Key::Webhook { workspace, id })?;
+        let row = self.local.store().view().get(&Key::Webhook { workspace, id })?;
         let row = row.ok_or_else(|| Error::conflict("the webhook was deleted"))?;
         let webhook = self.webhook_body(caller, id, &row)?;
         Ok(WebhookSecretBody { webhook, secret: Secret::new(secret).text() })
@@ -104,7 +110,7 @@ impl Node {
     pub async fn dead_letters(&self, caller: &Caller, id: &str) -> Result<DeadLettersBody, Error> {
         let letters = async {
             let range = KeyRange::dead_letters(caller.workspace, self.webhook_id(caller, id)?);
-            let view = self.store().view();
+            let view = self.local.store().view();
             let rows = view.scan(&range, Order::Ascending, WEBHOOK_DEAD_LETTERS_MAX)?;
             let letters = rows.into_iter().map(|(_, row): (_, DeadLetterRow)| {
                 let body = serde_json::from_str(&row.body).map_err(|error| {
@@ -115,7 +121,7 @@ impl Node {
             });
             Ok(DeadLettersBody { dead_letters: letters.collect::<Result<_, Error>>()? })
         };
-        self.audited_read(caller, Action::ReadDeadLetters, letters).await
+        self.local.audited_read(caller, Action::ReadDeadLetters, letters).await
     }
 
     async fn change_webhook(
@@ -126,15 +132,15 @@ impl Node {
         command: impl FnOnce(u64) -> RegistryCommand,
     ) -> Result<(), Error> {
         let change =
-            async { accepted(self.register(command(self.webhook_id(caller, id)?)).await?) };
-        self.audited_change(caller, action.on(id), change).await
+            async { accepted(self.local.register(command(self.webhook_id(caller, id)?)).await?) };
+        self.local.audited_change(caller, action.on(id), change).await
     }
 
     /// The number of a webhook of the caller's workspace.
     fn webhook_id(&self, caller: &Caller, text: &str) -> Result<u64, Error> {
         let id = text.strip_prefix(ID_PREFIX).and_then(|id| u64::from_str_radix(id, 16).ok());
         let known = id.map(|id| Key::Webhook { workspace: caller.workspace, id });
-        let known = known.map(|key| self.store().view().contains(&key)).transpose()?;
+        let known = known.map(|key| self.local.store().view().contains(&key)).transpose()?;
         id.filter(|_| known == Some(true)).ok_or_else(|| {
             let message = format!("unknown webhook `{text}`: GET /v1/webhooks lists the webhooks");
             Error::refused(ErrorCode::WebhookNotFound, message)
@@ -148,7 +154,7 @@ impl Node {
         row: &WebhookRow,
     ) -> Result<WebhookBody, Error> {
         let letters = KeyRange::dead_letters(caller.workspace, id);
-        let view = self.store().view();
+        let view = self.local.store().view();
         let letters = view.scan_keys(&letters, Order::Ascending, WEBHOOK_DEAD_LETTERS_MAX)?;
         Ok(WebhookBody {
             id: id_text(id),

@@ -2,34 +2,38 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{QuotasBody, WorkspaceBody, WorkspacesBody};
+use acquaint_replica::proposals::propose_repeatable;
+use acquaint_replica::{Error, stored_bytes};
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::QuotasRow;
 
-use crate::ingest::quotas::stored_bytes;
-use crate::replica::proposals::propose_repeatable;
-use crate::{Error, Node};
+use crate::Node;
 
 impl Node {
     /// All workspaces, as this node sees them.
     pub fn list_workspaces(&self) -> Result<WorkspacesBody, Error> {
-        let body = |workspace: &crate::replica::workspaces::Workspace| {
+        let body = |workspace: &acquaint_access::Workspace| {
             let QuotasRow { messages_per_second, lookups_per_second, stored_bytes: quota } =
                 workspace.quotas;
             Ok::<_, Error>(WorkspaceBody {
                 name: workspace.name.clone(),
-                stored_bytes: stored_bytes(&self.store().view(), self.slot_map(), workspace.id)?,
+                stored_bytes: stored_bytes(
+                    &self.local.store().view(),
+                    self.local.slot_map(),
+                    workspace.id,
+                )?,
                 quotas: QuotasBody { messages_per_second, lookups_per_second, stored_bytes: quota },
             })
         };
-        let all = self.workspaces().all();
+        let all = self.local.workspaces().all();
         let workspaces: Result<_, _> = all.iter().map(|workspace| body(workspace)).collect();
         Ok(WorkspacesBody { workspaces: workspaces? })
     }
 
     /// Replaces the quotas of a workspace. This node applies them before it responds.
     pub async fn set_quotas(&self, workspace: &str, quotas: &QuotasBody) -> Result<(), Error> {
-        let Some(known) = self.workspaces().by_name(workspace) else {
+        let Some(known) = self.local.workspaces().by_name(workspace) else {
             let message = format!(
                 "unknown workspace `{workspace}`: GET /v1/cluster/workspaces lists the workspaces"
             );
@@ -38,9 +42,9 @@ impl Node {
         let QuotasBody { messages_per_second, lookups_per_second, stored_bytes } = *quotas;
         let quotas = QuotasRow { messages_per_second, lookups_per_second, stored_bytes };
         let command = RegistryCommand::SetQuotas { workspace: known.id, quotas };
-        let registry = self.group(GroupId::Registry)?;
-        let committed = propose_repeatable(self.store(), registry, &command).await?;
-        self.wait_applied(GroupId::Registry, committed.index).await?;
+        let registry = self.local.group(GroupId::Registry)?;
+        let committed = propose_repeatable(self.local.store(), registry, &command).await?;
+        self.local.wait_applied(GroupId::Registry, committed.index).await?;
         match committed.outcome {
             RegistryOutcome::Done => Ok(()),
             other => Err(Error::Inconsistent(format!(

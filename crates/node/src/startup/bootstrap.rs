@@ -14,17 +14,18 @@ use std::collections::BTreeMap;
 use std::net::TcpListener;
 
 use acquaint_api::cluster::ClusterBody;
+use acquaint_config::{ClusterConfig, Config};
+use acquaint_replica::Error;
+use acquaint_replica::members::{FIRST_NODE, members};
+use acquaint_replica::version::PROGRAM;
 use acquaint_storage::command::COMMANDS;
 use acquaint_storage::row::NodeRow;
 use acquaint_storage::{SlotMap, Store, StoreOptions};
 use data_encoding::HEXLOWER;
 use rand::Rng;
 
+use crate::OpenFiles;
 use crate::admin::admission::AdmittedNode;
-use crate::config::ClusterConfig;
-use crate::machine::members::{FIRST_NODE, members};
-use crate::version::PROGRAM;
-use crate::{Config, Error, OpenFiles};
 
 /// A node that is configured for a cluster, with a data directory that belongs to none yet.
 pub struct UnjoinedNode {
@@ -44,7 +45,7 @@ impl UnjoinedNode {
             return Ok(None);
         }
         if config.is_open() {
-            config.check_open()?;
+            config.check_open().map_err(Error::Configuration)?;
         }
         can_listen(config)?;
         // A wrong certificate must not appear only when the node joins.

@@ -5,23 +5,27 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_config::Config;
 use acquaint_consensus::Options;
+use acquaint_derived::{SearchIndexer, WebhookSender};
+use acquaint_ingest::LoadMonitor;
+use acquaint_query::AnswerRefresher;
+use acquaint_replica::version::PROGRAM;
+use acquaint_replica::{
+    AuditPruner, AuditWriter, Error, FeedTrimmer, Refolder, Replica, SourceWriter,
+};
 use acquaint_storage::row::NodeRow;
 use acquaint_transport::{ClusterId, NodeId, TcpOptions, TcpTransport};
 use futures::future::BoxFuture;
 
 use super::bootstrap::{node_row, open_store};
 use super::provision::{provision, slot_map};
+use crate::Node;
 use crate::admin::admission::RegistryAdmission;
-use crate::replica::Replica;
-use crate::version::PROGRAM;
+use crate::worker::comparison::Comparison;
 use crate::worker::issuer_keys::IssuerKeys;
-use crate::worker::membership::{allow_commands, announce};
-use crate::worker::{
-    AnswerRefresher, AuditPruner, AuditWriter, Comparison, FeedTrimmer, LoadMonitor,
-    MembershipReconciler, Refolder, SearchIndexer, SourceWriter, Startup, WebhookSender,
-};
-use crate::{Config, Error, Node};
+use crate::worker::membership::{MembershipReconciler, allow_commands, announce};
+use crate::worker::startup::Startup;
 
 /// Applied entries that a single node keeps in the log of a group. No follower needs them. They
 /// help to investigate incidents.
@@ -81,13 +85,13 @@ impl Node {
         } else {
             node.start_worker(Startup::new(node));
         }
-        node.start_worker(Refolder::new(node.replica()));
-        node.start_worker(SourceWriter::new(node));
-        node.start_worker(AnswerRefresher::new(node));
-        node.start_worker(AuditWriter::new(node));
-        node.start_worker(AuditPruner::new(node)?);
+        node.start_worker(Refolder::new(node.local.replica()));
+        node.start_worker(SourceWriter::new(&node.local));
+        node.start_worker(AnswerRefresher::new(&node.query));
+        node.start_worker(AuditWriter::new(&node.local));
+        node.start_worker(AuditPruner::new(&node.local)?);
         if node.transport().is_some() {
-            node.start_worker(LoadMonitor::new(node));
+            node.start_worker(LoadMonitor::new(&node.ingest));
             node.start_worker(MembershipReconciler::new(node));
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
@@ -96,30 +100,30 @@ impl Node {
         if let Some(issuer) = &node.issuer {
             node.start_worker(IssuerKeys(Arc::clone(issuer)));
         }
-        if node.config().search.enabled {
-            node.start_worker(SearchIndexer::new(node));
+        if node.local.config().search.enabled {
+            node.start_worker(SearchIndexer::new(&node.derived));
         }
-        node.start_worker(WebhookSender::new(node));
+        node.start_worker(WebhookSender::new(&node.derived));
         // After the readers of the feed are registered: it deletes what all of them have passed.
-        node.start_worker(FeedTrimmer::new(node));
+        node.start_worker(FeedTrimmer::new(&node.local));
         Ok(())
     }
 
     /// Whether this node is the only voter of every group.
     fn is_only_voter(&self) -> bool {
-        let me = BTreeSet::from([self.id()]);
-        self.groups().all(|group| group.members().voters == me)
+        let me = BTreeSet::from([self.local.id()]);
+        self.local.groups().all(|group| group.members().voters == me)
     }
 
     /// Writes the configuration to the registry, after which the node is ready.
     pub(crate) async fn provision(&self) -> Result<(), Error> {
-        for group in self.groups() {
+        for group in self.local.groups() {
             group.recovered(PROVISION_TIMEOUT).await?;
         }
-        self.workspaces().reload()?;
+        self.local.workspaces().reload()?;
         provision(self).await?;
-        if self.workspaces().are_open() {
-            self.config().check_open()?;
+        if self.local.workspaces().are_open() {
+            self.local.config().check_open().map_err(Error::Configuration)?;
         }
         if self.transport().is_some() {
             // Before it is ready: a new member finds this node in the registry, and accepts its
@@ -137,10 +141,10 @@ impl Node {
     /// refolds of a large store continue in the background.
     async fn begin_current_rules(&self) -> Result<(), Error> {
         allow_commands(self).await?;
-        for group in self.replica().anchors_groups() {
+        for group in self.local.replica().anchors_groups() {
             for _ in 0..START_REFOLD_PAGES_MAX {
-                if self.replica().has_refolds(group)? {
-                    self.replica().refold(group, None, PROVISION_TIMEOUT).await?;
+                if self.local.replica().has_refolds(group)? {
+                    self.local.replica().refold(group, None, PROVISION_TIMEOUT).await?;
                 }
             }
         }

@@ -8,8 +8,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_access::{Workspace, now};
+use acquaint_config::{
+    AuditReadsConfig, OrdersConfig, QuotasConfig, Secret, TrustClass, WorkspaceConfig,
+};
 use acquaint_identity::{Rules, RulesRow, Trust};
 use acquaint_profile::{IdentitySecret, Namespaces, Region, WorkspaceId, WorkspaceSecret};
+use acquaint_replica::proposals::propose_repeatable;
+use acquaint_replica::{Error, IDENTITY, SLOT_MAP, ServingRules, matching};
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, IdentityCommand, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
@@ -20,17 +26,8 @@ use acquaint_storage::row::{
 use acquaint_storage::{GroupId, Key, KeyDigest, Read, SlotMap, Store};
 use rand::Rng;
 
-use crate::clock::now;
-use crate::config::{
-    AuditReadsConfig, OrdersConfig, QuotasConfig, Secret, TrustClass, WorkspaceConfig,
-};
-use crate::machine::SLOT_MAP;
+use crate::Node;
 use crate::node::DEFAULT_WORKSPACE;
-use crate::replica::IDENTITY;
-use crate::replica::proposals::propose_repeatable;
-use crate::replica::serving_rules::ServingRules;
-use crate::replica::workspaces::Workspace;
-use crate::{Error, Node};
 
 /// The slot map in the registry, or else that of the data directory.
 pub(crate) fn slot_map(store: &Store, row: &NodeRow) -> Result<SlotMap, Error> {
@@ -43,10 +40,10 @@ pub(crate) fn slot_map(store: &Store, row: &NodeRow) -> Result<SlotMap, Error> {
 
 /// Creates missing workspaces, and imports the access keys of those that never had any.
 pub(crate) async fn provision(node: &Node) -> Result<(), Error> {
-    register(node, RegistryCommand::SetSlotMap(*node.slot_map())).await?;
+    register(node, RegistryCommand::SetSlotMap(*node.local.slot_map())).await?;
     set_slots(node).await?;
     let open = [default_workspace()];
-    let config = node.config();
+    let config = node.local.config();
     let configured = match config.workspaces.as_slice() {
         [] => &open,
         workspaces => workspaces,
@@ -54,7 +51,8 @@ pub(crate) async fn provision(node: &Node) -> Result<(), Error> {
     let mut new = Vec::new();
     for workspace in configured {
         let id = define(node, workspace).await?;
-        let (known, configured) = (node.workspaces().access_keys(id), access_keys(id, workspace));
+        let (known, configured) =
+            (node.local.workspaces().access_keys(id), access_keys(id, workspace));
         if known.is_empty() {
             new.extend(configured);
         } else {
@@ -70,16 +68,17 @@ pub(crate) async fn provision(node: &Node) -> Result<(), Error> {
 
 /// Sets the slot map of every anchors group, once.
 async fn set_slots(node: &Node) -> Result<(), Error> {
-    let map = *node.slot_map();
+    let map = *node.local.slot_map();
     for number in 0..map.anchors_groups {
         let group = GroupId::Anchors(number);
-        let known = node.store().view().get::<SlotMap>(&Key::Slots { group })?;
+        let known = node.local.store().view().get::<SlotMap>(&Key::Slots { group })?;
         if known.is_some_and(|known| known.version >= map.version) {
             continue;
         }
         let command = AnchorsCommand::SetSlots(map);
-        let committed = propose_repeatable(node.store(), node.group(group)?, &command).await?;
-        node.wait_applied(group, committed.index).await?;
+        let committed =
+            propose_repeatable(node.local.store(), node.local.group(group)?, &command).await?;
+        node.local.wait_applied(group, committed.index).await?;
         match committed.outcome {
             AnchorsOutcome::SlotsSet => {}
             other => {
@@ -117,7 +116,7 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
         let name = &configured.name;
         Error::Configuration(format!("invalid region of workspace `{name}`: {error}"))
     })?;
-    let id = match node.workspaces().by_name(&configured.name) {
+    let id = match node.local.workspaces().by_name(&configured.name) {
         Some(known) => {
             compare(&known, configured, &namespaces, region)?;
             known.id
@@ -125,7 +124,7 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
         None => {
             let secret = configured.secret_bytes().unwrap_or_else(random_secret);
             let row = WorkspaceRow {
-                id: node.workspaces().next_id(),
+                id: node.local.workspaces().next_id(),
                 name: configured.name.clone(),
                 secret: WorkspaceSecret::new(secret),
                 region,
@@ -137,7 +136,7 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
             match register(node, RegistryCommand::DefineWorkspace(row)).await {
                 Ok(()) => id,
                 // Another node has created a workspace with this name at the same time.
-                Err(error) => match node.workspaces().by_name(&configured.name) {
+                Err(error) => match node.local.workspaces().by_name(&configured.name) {
                     Some(known) => {
                         compare(&known, configured, &namespaces, region)?;
                         known.id
@@ -162,7 +161,7 @@ async fn set_first_quotas(
 ) -> Result<(), Error> {
     let QuotasConfig { messages_per_second, lookups_per_second, stored_bytes } = configured.quotas;
     let quotas = QuotasRow { messages_per_second, lookups_per_second, stored_bytes };
-    let known = node.store().view().get::<QuotasRow>(&Key::Quotas { workspace })?;
+    let known = node.local.store().view().get::<QuotasRow>(&Key::Quotas { workspace })?;
     match known {
         Some(known) if known != quotas && quotas != QuotasRow::default() => {
             tracing::warn!(
@@ -215,7 +214,7 @@ async fn set_order_sources(
     configured: &WorkspaceConfig,
 ) -> Result<(), Error> {
     let names = &configured.orders.sources;
-    if node.workspace(workspace)?.order_sources.names == *names {
+    if node.local.workspace(workspace)?.order_sources.names == *names {
         return Ok(());
     }
     register(node, RegistryCommand::SetOrderSources { workspace, names: names.clone() }).await
@@ -227,8 +226,8 @@ async fn define_rules(
     configured: &WorkspaceConfig,
     namespaces: &Namespaces,
 ) -> Result<(), Error> {
-    let view = node.store().view();
-    let serving_rules = node.epochs().serving_rules(&view, IDENTITY, workspace)?;
+    let view = node.local.store().view();
+    let serving_rules = node.local.epochs().serving_rules(&view, IDENTITY, workspace)?;
     drop(view);
     if let Some(serving_rules) = serving_rules {
         return warn_of_other_rules(&serving_rules, configured, namespaces);
@@ -237,14 +236,14 @@ async fn define_rules(
         workspace,
         rules: RulesRow {
             rules: first_rules(configured, namespaces)?,
-            matching: node.workspace(workspace)?.newest_matching(),
+            matching: matching::newest_of(&*node.local.workspace(workspace)?),
             text: configured.rules_text().to_owned(),
             author: "acquaint".to_owned(),
             reason: "first rules of the workspace".to_owned(),
             at_ms: now().0,
         },
     };
-    match node.propose(IDENTITY, &command).await? {
+    match node.local.propose(IDENTITY, &command).await? {
         IdentityOutcome::Defined => Ok(()),
         other => Err(Error::Inconsistent(format!(
             "unexpected outcome of defining workspace {}: {other:?}",
@@ -254,7 +253,7 @@ async fn define_rules(
 }
 
 async fn register(node: &Node, command: RegistryCommand) -> Result<(), Error> {
-    match node.register(command).await? {
+    match node.local.register(command).await? {
         RegistryOutcome::Done => Ok(()),
         RegistryOutcome::Refused { reason } => Err(Error::Configuration(reason)),
         other => Err(Error::Inconsistent(format!("unexpected outcome of the registry: {other:?}"))),
@@ -364,8 +363,8 @@ fn warn_of_other_rules(
 /// Warns if orders can come from a source that is no key. Its name may be misspelt, or its key is
 /// created later.
 fn warn_of_unknown_sources(node: &Node, configured: &WorkspaceConfig) {
-    let Some(workspace) = node.workspaces().by_name(&configured.name) else { return };
-    let known = node.workspaces().access_keys(workspace.id);
+    let Some(workspace) = node.local.workspaces().by_name(&configured.name) else { return };
+    let known = node.local.workspaces().access_keys(workspace.id);
     for source in &configured.orders.sources {
         if !known.iter().any(|(_, key)| key.id == *source) {
             tracing::warn!(

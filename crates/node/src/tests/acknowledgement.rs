@@ -2,10 +2,11 @@
 
 use acquaint_api::cluster::Consistency;
 use acquaint_api::tracking::{Note, VerdictKind};
+use acquaint_ingest::{Ack, IngestOptions};
+use acquaint_replica::ReadGuarantee;
 use serde_json::json;
 
 use super::support::{ingest, lookup, open, state, track, try_ingest};
-use crate::{Ack, IngestOptions, ReadGuarantee};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lookup_after_the_answer_sees_it() {
@@ -99,7 +100,7 @@ async fn a_durable_answer_can_be_waited_for() {
         let message = track(&format!("m{number}"), &format!("u{number}"), "Seen");
         let report = try_ingest(&node, &[message], &options).await.unwrap();
         assert!(!report.position.identified);
-        node.wait_position(&report.position).await.unwrap();
+        node.local.wait_position(&report.position).await.unwrap();
         lookup(&node, &format!("user_id:u{number}")).await.unwrap();
     }
     node.shutdown().await;
@@ -115,14 +116,14 @@ async fn a_strong_read_includes_what_is_only_durable() {
     for number in 0..60 {
         let message = track(&format!("m{number}"), &format!("u{number}"), "Seen");
         try_ingest(&node, &[message], &options).await.unwrap();
-        node.ensure_fresh(if number % 2 == 0 { &strong } else { &recent }).await.unwrap();
+        node.local.ensure_fresh(if number % 2 == 0 { &strong } else { &recent }).await.unwrap();
         lookup(&node, &format!("user_id:u{number}")).await.unwrap();
         if number % 20 == 10 {
             // The last rows are in no memory after a start.
             node.shutdown().await;
             drop(node);
             node = open(directory.path(), 2).await;
-            node.ensure_fresh(&strong).await.unwrap();
+            node.local.ensure_fresh(&strong).await.unwrap();
         }
     }
     node.shutdown().await;

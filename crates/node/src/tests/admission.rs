@@ -4,16 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use acquaint_api::cluster::{AdmissionBody, AdmitBody};
+use acquaint_config::{Config, TlsConfig};
 use acquaint_consensus::NodeId;
+use acquaint_replica::proof_of;
 use acquaint_storage::row::PeerProofRow;
 use acquaint_testing::{certificate, free_address};
 use tempfile::TempDir;
 
 use super::support::{config, until};
 use crate::admin::admission::AdmittedNode;
-use crate::config::TlsConfig;
-use crate::machine::peer_proof::proof_of;
-use crate::{Config, Node, UnjoinedNode};
+use crate::{Node, UnjoinedNode};
 
 /// The configuration of a node with a certificate of this name.
 fn with_certificate(directory: &Path, name: &str) -> Config {
@@ -52,7 +52,7 @@ async fn admit(member: &Node, config: &Config) -> AdmissionBody {
 async fn a_token_admits_one_node() {
     let directory = TempDir::new().unwrap();
     let member = first_node(directory.path()).await;
-    let proof = |node| proof_of(NodeId(node), &member.store().view()).unwrap();
+    let proof = |node| proof_of(NodeId(node), &member.local.store().view()).unwrap();
     assert_eq!(proof(1), Some(PeerProofRow::Certificate("one".to_owned())));
 
     let config = with_certificate(directory.path(), "two");
@@ -71,7 +71,7 @@ async fn a_token_admits_one_node() {
     let joined = Node::open(config).await.unwrap();
     let id = NodeId(admission.node);
     member.add_learner(id).await.unwrap();
-    until("the replication", || joined.groups().all(|group| group.leader().is_some())).await;
+    until("the replication", || joined.local.groups().all(|group| group.leader().is_some())).await;
     assert_eq!(member.transport().unwrap().callers_refused(), 2);
 
     // A removed node keeps its certificate, which the others refuse.
@@ -86,11 +86,11 @@ async fn two_nodes_cannot_have_one_name() {
     let directory = TempDir::new().unwrap();
     let member = first_node(directory.path()).await;
     let mut config = with_certificate(directory.path(), "two");
-    config.tls = member.config().tls.clone();
+    config.tls = member.local.config().tls.clone();
     let admission = admit(&member, &config).await;
     assert!(AdmittedNode::claim(&config, &admission).await.is_err());
     assert!(matches!(
-        proof_of(NodeId(admission.node), &member.store().view()).unwrap(),
+        proof_of(NodeId(admission.node), &member.local.store().view()).unwrap(),
         Some(PeerProofRow::Token { .. })
     ));
     member.shutdown().await;

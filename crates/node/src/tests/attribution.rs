@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_profile::Day;
+use acquaint_query::TimelineOptions;
 use serde_json::{Value, json};
 
 use super::support::{caller, export, ingest, key, lookup, open};
-use crate::{Node, TimelineOptions};
+use crate::Node;
 
 /// 1 February 2026.
 const FEBRUARY: Day = Day(20_485);
@@ -64,7 +65,7 @@ async fn walked(node: &Arc<Node>, of: &str, limit: usize) -> Vec<String> {
     let mut options = TimelineOptions { limit, ..TimelineOptions::default() };
     let mut found = Vec::new();
     loop {
-        let page = node.timeline(&caller(node), key(of), options.clone()).await.unwrap();
+        let page = node.query.timeline(&caller(node), key(of), options.clone()).await.unwrap();
         found.extend(page.interactions.into_iter().map(|one| one.message_id));
         match page.next {
             Some(next) => options.page = Some(next),
@@ -208,7 +209,7 @@ async fn a_browser_of_two_logins_is_split_by_day() {
         to: Some(Day(FEBRUARY.0 + 3).start()),
         ..TimelineOptions::default()
     };
-    let page = node.timeline(&caller(&node), key("user_id:ada"), since).await.unwrap();
+    let page = node.query.timeline(&caller(&node), key("user_id:ada"), since).await.unwrap();
     assert_eq!(page.interactions.len(), 2);
     node.shutdown().await;
 }

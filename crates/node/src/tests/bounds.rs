@@ -6,16 +6,15 @@ use std::time::Duration;
 use acquaint_api::ErrorCode;
 use acquaint_consensus::TokioRuntime;
 use acquaint_feed::{Outbox, Watermarks};
+use acquaint_ingest::IngestOptions;
+use acquaint_replica::{
+    Error, EvidenceDelivery, IDENTITY, Metrics, Parts, RunningWorker, Workspaces,
+};
 use acquaint_storage::GroupId;
 use tokio::sync::watch;
 
 use super::support::{config, open, track, try_ingest};
-use crate::metrics::Metrics;
-use crate::replica::IDENTITY;
-use crate::replica::workspaces::Workspaces;
-use crate::worker::RunningWorker;
-use crate::worker::evidence_delivery::{EvidenceDelivery, Parts};
-use crate::{Error, IngestOptions, Node};
+use crate::Node;
 
 const GROUP: GroupId = GroupId::Anchors(0);
 
@@ -26,7 +25,7 @@ async fn a_group_takes_no_more_than_identity_keeps_up_with() {
     // With this limit, the outbox counts as full.
     config.ingest.outbox_rows_max = 0;
     let node = Node::open(config).await.unwrap();
-    let applied = || node.group(GROUP).unwrap().applied();
+    let applied = || node.local.group(GROUP).unwrap().applied();
     let before = applied();
     let refused = try_ingest(&node, &[track("m", "u", "Seen")], &IngestOptions::default()).await;
     let refused = refused.unwrap_err();
@@ -43,14 +42,14 @@ async fn a_dropped_delivery_ends() {
     let (hint, hints) = watch::channel(0);
     let metrics = Arc::new(Metrics::new().unwrap());
     let delivery = EvidenceDelivery::new(Parts {
-        store: node.store().clone(),
-        outbox: Outbox::new(node.store().clone(), GROUP),
+        store: node.local.store().clone(),
+        outbox: Outbox::new(node.local.store().clone(), GROUP),
         number: 0,
         anchors_groups: 1,
-        anchors: node.group(GROUP).unwrap().clone(),
-        identity: node.group(IDENTITY).unwrap().clone(),
+        anchors: node.local.group(GROUP).unwrap().clone(),
+        identity: node.local.group(IDENTITY).unwrap().clone(),
         watermarks: Arc::new(Watermarks::new(1)),
-        workspaces: Arc::new(Workspaces::open(node.store().clone()).unwrap()),
+        workspaces: Arc::new(Workspaces::open(node.local.store().clone()).unwrap()),
         hints,
         steps: Arc::new(tokio::sync::Notify::new()),
         metrics: Arc::clone(&metrics),

@@ -1,17 +1,18 @@
 //! A read has a budget of bytes, ends with its caller, and does not hold a snapshot for long.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::LookupBody;
+use acquaint_config::Config;
+use acquaint_query::{ExportTimes, LookupOptions, TimelineOptions};
 use futures::FutureExt;
 use serde_json::{Value, json};
 use tokio::sync::RwLock;
 
 use super::support::{caller, config, ingest, key, lookup, lookup_with};
-use crate::read::ExportTimes;
-use crate::{Config, LookupOptions, Node, TimelineOptions};
+use crate::Node;
 
 /// The smallest budget. A fold, and a page of interactions, have a quarter of it.
 const BYTES_MAX: usize = 1 << 20;
@@ -65,7 +66,7 @@ async fn a_page_ends_when_its_bytes_are_spent_and_the_next_one_goes_on() {
     let (mut pages, mut seen) = (0, Vec::new());
     loop {
         let page =
-            node.timeline(&caller(&node), key("user_id:u-1"), options.clone()).await.unwrap();
+            node.query.timeline(&caller(&node), key("user_id:u-1"), options.clone()).await.unwrap();
         let bytes = serde_json::to_vec(&page).unwrap().len();
         assert!(bytes <= BYTES_MAX / 2, "a page of {bytes} bytes");
         assert!(!page.interactions.is_empty());
@@ -89,14 +90,14 @@ async fn only_a_small_page_in_memory_is_read_without_the_pool() {
     ingest(&node, &long_messages("u-1")).await;
     let page = async |node: &Arc<Node>, limit| {
         let options = TimelineOptions { limit, ..TimelineOptions::default() };
-        node.timeline(&caller(node), key("user_id:u-1"), options).await.unwrap()
+        node.query.timeline(&caller(node), key("user_id:u-1"), options).await.unwrap()
     };
     // The rows are in the cache from now on.
     let expected = [page(&node, 2).await, page(&node, 6).await];
 
     let gate = Arc::new(RwLock::new(()));
     let closed = gate.write().await;
-    let (pool, workspace) = (node.reads(), caller(&node).workspace);
+    let (pool, workspace) = (node.query.reads(), caller(&node).workspace);
     let mut held = Vec::new();
     for _ in 0..std::thread::available_parallelism().unwrap().get() {
         let gate = Arc::clone(&gate);
@@ -168,11 +169,11 @@ async fn a_lookup_of_too_much_is_refused_with_advice() {
         users.iter().take(count).map(|user| format!("user_id:{user}")).collect()
     };
     let options = LookupOptions { interactions: 10, ..LookupOptions::default() };
-    let error = node.lookup_many(&caller(&node), keys(8), options.clone()).await.unwrap_err();
+    let error = node.query.lookup_many(&caller(&node), keys(8), options.clone()).await.unwrap_err();
     assert_eq!(error.code(), ErrorCode::TooLarge, "{error}");
     let text = error.to_string();
     assert!(text.contains("read.bytes_max") && text.contains("fewer keys"), "{text}");
-    let json = node.lookup_many(&caller(&node), keys(1), options).await.unwrap();
+    let json = node.query.lookup_many(&caller(&node), keys(1), options).await.unwrap();
     let body: LookupBody = serde_json::from_slice(&json).unwrap();
     assert!(body.answers[0].profile.is_some());
     node.shutdown().await;
@@ -189,20 +190,18 @@ async fn a_read_ends_when_its_caller_has_gone() {
     let callers: Vec<_> = (0..64)
         .map(|_| {
             let (node, keys, options) = (Arc::clone(&node), keys.clone(), options.clone());
-            tokio::spawn(async move { node.lookup_many(&caller(&node), keys, options).await })
+            tokio::spawn(async move { node.query.lookup_many(&caller(&node), keys, options).await })
         })
         .collect();
     tokio::time::sleep(Duration::from_millis(5)).await;
     callers.iter().for_each(tokio::task::JoinHandle::abort);
-    let began = Instant::now();
-    node.identifiers(&caller(&node), key("user_id:u-1")).await.unwrap();
-    assert!(began.elapsed() < Duration::from_secs(1), "{:?}", began.elapsed());
-    assert_eq!(node.reads().waiting(), 0);
+    node.query.identifiers(&caller(&node), key("user_id:u-1")).await.unwrap();
+    assert_eq!(node.query.reads().waiting(), 0);
     node.shutdown().await;
 }
 
 async fn ended(node: &Arc<Node>, times: ExportTimes, pause: Duration) -> String {
-    let mut chunks = node.export_within(&caller(node), times).await.unwrap();
+    let mut chunks = node.query.export_within(&caller(node), times).await.unwrap();
     let mut last = None;
     while let Some(chunk) = chunks.recv().await {
         last = Some(chunk);

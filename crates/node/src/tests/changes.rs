@@ -5,16 +5,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use acquaint_access::now;
 use acquaint_api::ErrorCode;
 use acquaint_api::changes::{ChangeCursor, ChangeKind, ChangesBody, ChangesQuery};
 use acquaint_api::profiles::{FactStatement, ProfileBody};
 use acquaint_feed::FeedBounds;
+use acquaint_replica::Error;
 
 use super::follower::{all, profile, state};
 use super::steps::{messages, settle};
 use super::support::{caller, ingest, open, track};
-use crate::clock::now;
-use crate::{Error, Node};
+use crate::Node;
 
 /// A copy of all profiles in another system. It follows one rule: delete `old`, read `new`.
 struct Copy {
@@ -29,7 +30,7 @@ async fn page(
 ) -> Result<ChangesBody, Error> {
     let query =
         ChangesQuery { cursor: cursor.cloned(), limit: Some(limit), ..ChangesQuery::default() };
-    node.changes(&caller(node), &query).await
+    node.query.changes(&caller(node), &query).await
 }
 
 impl Copy {
@@ -96,7 +97,7 @@ async fn a_request_waits_for_a_change_of_its_workspace() {
     let query = ChangesQuery { cursor: Some(cursor), wait_seconds: 30, ..ChangesQuery::default() };
     let waiting = tokio::spawn({
         let (node, query) = (Arc::clone(&node), query.clone());
-        async move { node.changes(&caller(&node), &query).await.unwrap() }
+        async move { node.query.changes(&caller(&node), &query).await.unwrap() }
     });
     tokio::time::sleep(Duration::from_millis(100)).await;
     assert!(!waiting.is_finished());
@@ -110,7 +111,7 @@ async fn a_request_waits_for_a_change_of_its_workspace() {
     let query = ChangesQuery { cursor: Some(page.cursor), ..query };
     let waiting = tokio::spawn({
         let node = Arc::clone(&node);
-        async move { node.changes(&caller(&node), &query).await.unwrap() }
+        async move { node.query.changes(&caller(&node), &query).await.unwrap() }
     });
     tokio::time::sleep(Duration::from_millis(100)).await;
     node.hand_over().await;
@@ -129,10 +130,10 @@ async fn a_cursor_expires_when_changes_after_it_are_deleted() {
     }
     let late = page(&node, None, 1).await.unwrap().cursor;
     assert!(!page(&node, Some(&early), 1_000).await.unwrap().changes.is_empty());
-    let feed = &node.replica().feed;
-    let passed = feed.end(&node.store().view()).unwrap();
+    let feed = &node.local.replica().feed;
+    let passed = feed.end(&node.local.store().view()).unwrap();
     let bounds = FeedBounds { passed, age_ms_max: i64::MAX, rows_max: 5 };
-    while feed.trim(node.store(), &bounds, now()).unwrap() {}
+    while feed.trim(node.local.store(), &bounds, now()).unwrap() {}
     let expired = page(&node, Some(&early), 10).await.unwrap_err();
     assert_eq!(expired.code(), ErrorCode::CursorExpired, "{expired}");
     assert_eq!(page(&node, Some(&late), 10).await.unwrap().changes, []);

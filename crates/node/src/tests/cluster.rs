@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::AdmitBody;
+use acquaint_config::Config;
+use acquaint_replica::Error;
 use acquaint_storage::command::COMMANDS;
 use acquaint_testing::free_address;
 use tempfile::TempDir;
 
 use super::support::config;
-use crate::{AdmittedNode, Config, Error, Node, NodeId, UnjoinedNode};
+use crate::{AdmittedNode, Node, NodeId, UnjoinedNode};
 
 /// The longest time for a change of the cluster.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -62,11 +64,13 @@ impl Cluster {
         let stopped = self.nodes.remove(index);
         stopped.shutdown().await;
         let begun = Instant::now();
-        while Arc::strong_count(&stopped) > 1 {
+        let local = Arc::clone(&stopped.local);
+        drop(stopped);
+        while Arc::strong_count(&local) > 1 {
             assert!(begun.elapsed() < PATIENCE, "the node is still in use");
             tokio::time::sleep(PAUSE).await;
         }
-        drop(stopped);
+        drop(local);
         let config = &mut self.configs[index];
         config.cluster.commands = Some(commands);
         let node = Node::open(config.clone()).await.unwrap();
@@ -107,7 +111,7 @@ async fn join(member: &Node, config: Config) -> Arc<Node> {
 async fn until_ready(node: &Node) {
     let begun = Instant::now();
     while !node.is_ready() {
-        assert!(begun.elapsed() < PATIENCE, "node {} is not ready", node.id());
+        assert!(begun.elapsed() < PATIENCE, "node {} is not ready", node.local.id());
         tokio::time::sleep(PAUSE).await;
     }
 }

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use acquaint_api::tracking::VerdictKind;
+use acquaint_derived::with_niceness;
+use acquaint_ingest::{Ack, IngestOptions};
 use futures::future::join_all;
 
 use super::cluster::Cluster;
 use super::support::{lookup, track, try_ingest, until};
-use crate::priority::with_niceness;
-use crate::{Ack, IngestOptions, Node};
+use crate::Node;
 
 const CLIENTS: usize = 24;
 const ROUNDS: u64 = 5;
@@ -29,7 +30,7 @@ fn occupy_cores() -> Arc<()> {
 /// Sends requests with so many messages from all clients, and checks their responses. Returns the
 /// number of requests that joined a cohort.
 async fn in_cohorts(node: &Arc<Node>, name: &str, messages: u64, ack: Ack) -> u64 {
-    until("the detection of busy cores", || node.is_saturated.load(Ordering::Relaxed)).await;
+    until("the detection of busy cores", || node.ingest.is_saturated.load(Ordering::Relaxed)).await;
     let options = &IngestOptions { ack, ..IngestOptions::default() };
     let client = |number| async move {
         let user = format!("{name}-{number}");
@@ -44,9 +45,9 @@ async fn in_cohorts(node: &Arc<Node>, name: &str, messages: u64, ack: Ack) -> u6
             }
         }
     };
-    let before = node.counters().cohort_requests.get();
+    let before = node.local.counters().cohort_requests.get();
     join_all((0..CLIENTS).map(client)).await;
-    node.counters().cohort_requests.get() - before
+    node.local.counters().cohort_requests.get() - before
 }
 
 #[tokio::test(flavor = "multi_thread")]

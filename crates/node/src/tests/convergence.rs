@@ -1,16 +1,15 @@
 //! Equal sets of messages give equal states, independent of order and batches.
 
-use acquaint_storage::codec;
+use acquaint_replica::IDENTITY;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
 use acquaint_storage::row::FeedPosition;
-use acquaint_storage::{GroupId, Key, KeyRange, Order, Read};
+use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, codec};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 
 use super::support::{assert_same, ingest, open, overflow_rows, state};
-use crate::replica::IDENTITY;
 
 /// People with emails and shared browsers, and message ids that occur again under other
 /// identifiers.
@@ -78,7 +77,7 @@ async fn an_outbox_delivered_again_changes_nothing() {
     let before = state(&node);
     let from = GroupId::Anchors(0);
     let rows: Vec<(Key, acquaint_storage::row::OutboxRow)> =
-        node.store().view().scan(&KeyRange::outbox(from), Order::Ascending, 10_000).unwrap();
+        node.local.store().view().scan(&KeyRange::outbox(from), Order::Ascending, 10_000).unwrap();
     assert!(!rows.is_empty());
     // The same rows, and again after the watermark, as new rows.
     for behind in [0, 1_000_000] {
@@ -94,7 +93,7 @@ async fn an_outbox_delivered_again_changes_nothing() {
             })
             .collect();
         let command = IdentityCommand::Observe { from, rows };
-        let group = node.group(IDENTITY).unwrap();
+        let group = node.local.group(IDENTITY).unwrap();
         let applied = group.propose(codec::encode(&command).into()).await.unwrap();
         let outcome: IdentityOutcome = codec::decode(&applied.outcome).unwrap();
         assert!(matches!(outcome, IdentityOutcome::Observed { .. }));

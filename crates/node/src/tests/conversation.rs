@@ -3,9 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_access::{Disclosure, now};
 use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{ProfileBody, Section};
 use acquaint_profile::Timestamp;
+use acquaint_query::{Conversation, LookupOptions, REFRESHES_MAX, ReadContext};
+use acquaint_replica::ReadGuarantee;
 use acquaint_storage::command::RegistryCommand;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
@@ -14,12 +17,7 @@ use tempfile::TempDir;
 
 use super::cluster::Cluster;
 use super::support::{caller, config, ingest, key, lookup, track, until};
-use crate::clock::now;
-use crate::conversations::Conversation;
-use crate::privacy::Disclosure;
-use crate::read::ReadContext;
-use crate::read::answer_cache::REFRESHES_MAX;
-use crate::{LookupOptions, Node, ReadGuarantee};
+use crate::Node;
 
 const BROWSERS: usize = 8;
 const KEY: &str = "user_id:u-1";
@@ -80,7 +78,7 @@ impl Pair {
         let mut bodies = Vec::new();
         for node in &self.nodes {
             let caller = caller(node).for_purpose(purpose).unwrap();
-            let json = node.lookup(&caller, &key(KEY), options).await.unwrap();
+            let json = node.query.lookup(&caller, &key(KEY), options).await.unwrap();
             let mut text = String::from_utf8(json.into()).unwrap();
             // The nodes receive a message at different times.
             let body: ProfileBody = serde_json::from_str(&text).unwrap();
@@ -98,7 +96,10 @@ impl Pair {
         for node in &self.nodes {
             let text = "[purpose.desk]\nfields = [\"identifiers\"]\nconsent = \"support\"\n".into();
             let workspace = caller(node).workspace;
-            node.register(RegistryCommand::SetPrivacyPolicy { workspace, text }).await.unwrap();
+            node.local
+                .register(RegistryCommand::SetPrivacyPolicy { workspace, text })
+                .await
+                .unwrap();
         }
     }
 
@@ -116,15 +117,15 @@ impl Pair {
 
 /// Whether the next lookup of the customer would find its response in the cache.
 fn is_cached(node: &Node, disclosure: &Disclosure, options: &LookupOptions) -> bool {
-    let workspace = node.workspace(caller(node).workspace).unwrap();
-    let last = node.answers().last(&workspace, disclosure, &key(KEY), options);
-    last.is_some_and(|last| last.is_current(node.store()))
+    let workspace = node.local.workspace(caller(node).workspace).unwrap();
+    let last = node.query.answers().last(&workspace, disclosure, &key(KEY), options);
+    last.is_some_and(|last| last.is_current(node.local.store()))
 }
 
 /// A conversation with a cached response, which only the test refreshes: a batch begins none.
 async fn unwatched_conversation(node: &Arc<Node>, options: &LookupOptions) -> Conversation {
     let caller = caller(node);
-    node.lookup_many(&caller, vec![KEY.into()], options.clone()).await.unwrap();
+    node.query.lookup_many(&caller, vec![KEY.into()], options.clone()).await.unwrap();
     Conversation::new(caller.workspace, Disclosure::everything(), key(KEY), options.clone())
 }
 
@@ -227,7 +228,7 @@ async fn a_refreshed_response_is_that_of_its_purpose_and_options() {
     let mut pair = Pair::open().await;
     pair.define_purpose().await;
     let node = Arc::clone(&pair.nodes[0]);
-    let counters = node.counters();
+    let counters = node.local.counters();
     for (purpose, interactions) in [(None, 0), (Some("desk"), 0), (None, 3)] {
         let options = LookupOptions { interactions, ..LookupOptions::default() };
         // The second lookup finds a stale response, and begins the conversation.
@@ -236,7 +237,7 @@ async fn a_refreshed_response_is_that_of_its_purpose_and_options() {
             pair.compare(purpose, &options).await;
         }
         let caller = caller(&node).for_purpose(purpose).unwrap();
-        let disclosure = Disclosure::to(&caller, &node.workspace(caller.workspace).unwrap());
+        let disclosure = Disclosure::to(&caller, &node.local.workspace(caller.workspace).unwrap());
         let disclosure = disclosure.unwrap();
         let hits = counters.answer_cache_hits.get();
         for step in 0..3 * REFRESHES_MAX {
@@ -258,10 +259,13 @@ async fn refreshes_end_without_a_lookup_and_continue_after_one() {
         let conversation = unwatched_conversation(&node, &options).await;
         for step in 0..REFRESHES_MAX + 3 {
             pair.track(0, "Message Sent", json!({})).await;
-            node.refresh_answer(&conversation).unwrap();
+            node.query.refresh_answer(&conversation).unwrap();
             assert_eq!(conversation.has_ended(), step >= REFRESHES_MAX);
         }
-        assert_eq!(node.counters().answer_cache_refreshes.get(), round * u64::from(REFRESHES_MAX));
+        assert_eq!(
+            node.local.counters().answer_cache_refreshes.get(),
+            round * u64::from(REFRESHES_MAX)
+        );
     }
     pair.compare(None, &options).await;
     pair.shutdown().await;
@@ -272,11 +276,11 @@ async fn a_slow_read_does_not_replace_the_response_of_a_later_one() {
     let mut pair = Pair::open().await;
     let (node, options) = (Arc::clone(&pair.nodes[0]), LookupOptions::default());
     let (workspace, all) =
-        (node.workspace(caller(&node).workspace).unwrap(), Disclosure::everything());
-    let slow = ReadContext::new(&node, &workspace, all.clone(), None).unwrap();
+        (node.local.workspace(caller(&node).workspace).unwrap(), Disclosure::everything());
+    let slow = ReadContext::new(&node.local, &workspace, all.clone(), None).unwrap();
     pair.track(0, "Message Sent", json!({})).await;
     pair.compare(None, &options).await;
-    crate::read::lookup::one(&slow, node.answers(), &key(KEY), &options).unwrap();
+    acquaint_query::one(&slow, node.query.answers(), &key(KEY), &options).unwrap();
     assert!(is_cached(&node, &all, &options));
     drop(slow);
     pair.shutdown().await;
@@ -290,7 +294,7 @@ async fn a_conversation_ends_when_its_customer_outgrows_a_refresh() {
         let traits = (0..14).map(|number| (format!("t{part}-{number}"), "v".repeat(2_000)));
         pair.identify(0, traits.collect()).await;
     }
-    pair.nodes[0].refresh_answer(&conversation).unwrap();
+    pair.nodes[0].query.refresh_answer(&conversation).unwrap();
     assert!(conversation.has_ended());
     pair.shutdown().await;
 }
@@ -303,7 +307,7 @@ async fn every_node_refreshes_after_the_messages_of_another_one() {
     for step in 1..=4 {
         ingest(&cluster.nodes[0], &[track(&format!("m{step}"), "u-1", "Seen")]).await;
         for node in &cluster.nodes {
-            node.ensure_fresh(&strong).await.unwrap();
+            node.local.ensure_fresh(&strong).await.unwrap();
             if step > 2 {
                 until("the refresh", || is_cached(node, &disclosure, &options)).await;
             }

@@ -7,10 +7,11 @@ use std::sync::Arc;
 use acquaint_api::profiles::{DoctorBody, FactRequest, FactStatement, FindingCode};
 use acquaint_api::tracking::Message;
 use acquaint_identity::Trust;
+use acquaint_ingest::IngestOptions;
 use serde_json::{Value, json};
 
 use super::support::{caller, open};
-use crate::{IngestOptions, Node};
+use crate::Node;
 
 /// Enough customers to show a habit of a source.
 const CUSTOMERS: usize = 12;
@@ -46,12 +47,15 @@ fn with_phone(mut message: Value, phone: &str) -> Value {
 }
 
 async fn send(node: &Node, sent: Sent) {
-    let caller =
-        crate::Caller { source: sent.source.to_owned(), trust: sent.trust, ..caller(node) };
+    let caller = acquaint_access::Caller {
+        source: sent.source.to_owned(),
+        trust: sent.trust,
+        ..caller(node)
+    };
     for (number, mut message) in sent.messages.into_iter().enumerate() {
         message["messageId"] = json!(format!("{}-{number}", sent.source));
         let parsed = vec![Message::from_json(message, None)];
-        node.ingest(&caller, parsed, &IngestOptions::default()).await.unwrap();
+        node.ingest.ingest(&caller, parsed, &IngestOptions::default()).await.unwrap();
     }
 }
 
@@ -61,7 +65,7 @@ async fn examine(sent: Vec<Sent>) -> (Arc<Node>, DoctorBody, tempfile::TempDir) 
     for one in sent {
         send(&node, one).await;
     }
-    let report = node.examine_identity(&caller(&node)).await.unwrap();
+    let report = node.query.examine_identity(&caller(&node)).await.unwrap();
     (node, report, directory)
 }
 
@@ -240,7 +244,7 @@ async fn blocked_identifiers_are_found() {
         reason: "a test".to_owned(),
     };
     node.put_fact(&caller(&node), &fact).await.unwrap();
-    let report = node.examine_identity(&caller(&node)).await.unwrap();
+    let report = node.query.examine_identity(&caller(&node)).await.unwrap();
     assert_eq!(text(&report), "blocked_identifier - email 1\n");
     assert_eq!(report.findings[0].sample_identifiers, ["email:c3@example.com"]);
     node.shutdown().await;

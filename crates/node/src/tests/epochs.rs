@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{FactRequest, FactStatement, RulesBody, RulesRequest};
+use acquaint_replica::{Error, IDENTITY};
 use acquaint_storage::row::{FeedChange, FeedChangeRow};
 use acquaint_storage::{KeyRange, Order, Read};
 
 use super::steps::{comparable, messages, settle};
 use super::support::{assert_same, caller, ingest, lookup, open};
-use crate::replica::IDENTITY;
-use crate::{Error, Node};
+use crate::Node;
 
 /// Polls of background work, ten milliseconds apart.
 const POLLS_MAX: u32 = 3_000;
@@ -76,7 +76,7 @@ async fn say_facts(node: &Arc<Node>) {
     say(node, FactStatement::Split { key }).await;
     let source = "anonymous".to_owned();
     say(node, FactStatement::Revoke { source }).await;
-    let listed = node.list_facts(&caller(node)).await.unwrap();
+    let listed = node.query.list_facts(&caller(node)).await.unwrap();
     // The evidence of the source counts again.
     let revoked = &listed.facts[1].id;
     node.undo_fact(&caller(node), revoked).await.unwrap();
@@ -183,7 +183,7 @@ async fn rolling_back_brings_the_profiles_back() {
 
 fn changes_by_rules(node: &Node) -> usize {
     let range = KeyRange::feed_changes(caller(node).workspace, IDENTITY);
-    let rows = node.store().view();
+    let rows = node.local.store().view();
     let rows: Vec<(_, FeedChangeRow)> = rows.scan(&range, Order::Ascending, 10_000).unwrap();
     let changes = rows.into_iter().flat_map(|(_, row)| match row.change {
         FeedChange::Profiles { changes, .. } => changes,

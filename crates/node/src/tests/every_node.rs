@@ -6,11 +6,14 @@ use std::sync::Arc;
 use acquaint_api::profiles::{
     ExplanationVerdict, FactRequest, FactStatement, LookupBody, RulesRequest,
 };
+use acquaint_ingest::{Ack, IngestOptions};
+use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_replica::ReadGuarantee;
 use serde_json::{Value, json};
 
 use super::cluster::{Cluster, addresses, member_config, until_done};
 use super::support::{caller, export, ingest, key, lookup, track, try_ingest};
-use crate::{Ack, IngestOptions, LookupOptions, Node, NodeId, ReadGuarantee, TimelineOptions};
+use crate::{Node, NodeId};
 
 const ROUNDS: usize = 20;
 
@@ -54,7 +57,7 @@ async fn every_node_shows_what_it_has_acknowledged() {
             for statement in [block, revoked] {
                 let stated = node.put_fact(&caller(node), &fact(statement)).await.unwrap();
                 let listed = async || {
-                    let facts = node.list_facts(&caller(node)).await.unwrap().facts;
+                    let facts = node.query.list_facts(&caller(node)).await.unwrap().facts;
                     facts.iter().any(|fact| fact.id == stated.id)
                 };
                 assert!(listed().await, "{user}: {stated:?}");
@@ -111,14 +114,14 @@ async fn assert_shown(node: &Arc<Node>, user: &str) {
     let (by_id, by_email) = (format!("user_id:{user}"), format!("email:{user}@example.com"));
     let profile = lookup(node, &by_id).await.unwrap();
     assert_eq!(profile.id, lookup(node, &by_email).await.unwrap().id);
-    let timeline = node.timeline(&caller, key(&by_email), page()).await.unwrap();
+    let timeline = node.query.timeline(&caller, key(&by_email), page()).await.unwrap();
     assert_eq!(timeline.interactions.len(), 1, "{user}");
-    let identifiers = node.identifiers(&caller, key(&by_id)).await.unwrap();
+    let identifiers = node.query.identifiers(&caller, key(&by_id)).await.unwrap();
     assert_eq!(identifiers.identifiers.len(), 2, "{user}");
-    let why = node.explain(&caller, key(&by_id), key(&by_email)).await.unwrap();
+    let why = node.query.explain(&caller, key(&by_id), key(&by_email)).await.unwrap();
     assert_eq!(why.verdict, ExplanationVerdict::SameProfile, "{user}");
     assert_eq!(why.path[0].sample_message_ids.len(), 1, "{user}");
-    let many = node.lookup_many(&caller, vec![by_email], LookupOptions::default());
+    let many = node.query.lookup_many(&caller, vec![by_email], LookupOptions::default());
     let many: LookupBody = serde_json::from_slice(&many.await.unwrap()).unwrap();
     assert!(many.answers[0].profile.is_some(), "{user}");
 }
@@ -132,25 +135,25 @@ async fn a_strong_read_on_any_node_includes_what_another_has_only_stored() {
         if round % 10 == 5 {
             // A new leader delivers the evidence that the old one has not.
             let (group, to) = (["identity-0", "anchors-0", "anchors-1"][round % 3], round % 3);
-            let to = cluster.nodes[to].id();
+            let to = cluster.nodes[to].local.id();
             until_done(async || cluster.nodes[0].transfer_leader(group, to).await).await;
         }
         let user = format!("s-{round}");
         try_ingest(writer, &[login(&user)], &durable).await.unwrap();
-        reader.ensure_fresh(&strong()).await.unwrap();
+        reader.local.ensure_fresh(&strong()).await.unwrap();
         assert_shown(reader, &user).await;
 
         let block = FactStatement::Block { key: format!("phone:+120555501{round:02}") };
         let stated = writer.put_fact(&caller(writer), &fact(block)).await.unwrap();
-        reader.ensure_fresh(&strong()).await.unwrap();
-        let facts = reader.list_facts(&caller(reader)).await.unwrap().facts;
+        reader.local.ensure_fresh(&strong()).await.unwrap();
+        let facts = reader.query.list_facts(&caller(reader)).await.unwrap().facts;
         assert!(facts.iter().any(|fact| fact.id == stated.id), "{stated:?}");
         // Another node can undo it at once, although the request has no position.
         let third = &cluster.nodes[(round + 2) % 3];
         third.undo_fact(&caller(third), &stated.id).await.unwrap();
     }
     let reader = &cluster.nodes[1];
-    reader.ensure_fresh(&strong()).await.unwrap();
+    reader.local.ensure_fresh(&strong()).await.unwrap();
     let lines = export(reader).await;
     for round in 0..3 * ROUNDS {
         assert!(lines.contains(&format!("login-s-{round}\"")), "the export lacks round {round}");

@@ -3,13 +3,18 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use acquaint_access::Caller;
 use acquaint_api::ErrorCode;
 use acquaint_api::tracking::{Message, Report};
+use acquaint_config::Config;
+use acquaint_ingest::{Ack, IngestOptions};
+use acquaint_query::LookupOptions;
+use acquaint_replica::Error;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
 use super::support::{caller, config, key, track};
-use crate::{Ack, Caller, Config, Error, IngestOptions, LookupOptions, Node};
+use crate::Node;
 
 pub(super) const IDENTIFIED: IngestOptions =
     IngestOptions { ack: Ack::Identified, source: None, idempotency_key: None, text_bytes: 0 };
@@ -27,7 +32,7 @@ pub(super) fn two_workspaces(directory: &Path) -> Config {
 
 /// A caller with every scope in another workspace.
 pub(super) fn caller_of(node: &Node, workspace: &str) -> Caller {
-    let workspace = node.workspaces().by_name(workspace).unwrap().id;
+    let workspace = node.local.workspaces().by_name(workspace).unwrap().id;
     Caller { workspace, ..caller(node) }
 }
 
@@ -39,7 +44,7 @@ pub(super) async fn send(
 ) -> Result<Report, Error> {
     let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
-    node.ingest(caller, messages, options).await
+    node.ingest.ingest(caller, messages, options).await
 }
 
 /// Messages about new customers, each with three identifiers that identity has to join.
@@ -65,15 +70,15 @@ async fn a_message_does_not_wait_for_the_backlog_of_another_workspace() {
     let sent = join_all(batches.iter().map(|batch| send(&node, &loud, batch, &DURABLE)));
     assert!(sent.await.iter().all(Result::is_ok));
     let report = send(&node, &quiet, &newcomers(0, 1), &IDENTIFIED).await.unwrap();
-    let waiting = node.replica().waiting_rows(0).unwrap();
+    let waiting = node.local.replica().waiting_rows(0).unwrap();
     assert!(report.position.identified);
     assert!(waiting > 1_000, "{waiting} rows of the loud workspace are left");
-    node.lookup(&quiet, &key("email:u0@x.example"), &LookupOptions::default()).await.unwrap();
+    node.query.lookup(&quiet, &key("email:u0@x.example"), &LookupOptions::default()).await.unwrap();
     // The backlog is taken as well, and everything of it.
     send(&node, &loud, &newcomers(4 * BATCH, 1), &IDENTIFIED).await.unwrap();
     for number in [0, BATCH, 4 * BATCH] {
         let key = key(&format!("email:u{number}@x.example"));
-        node.lookup(&loud, &key, &LookupOptions::default()).await.unwrap();
+        node.query.lookup(&loud, &key, &LookupOptions::default()).await.unwrap();
     }
     node.shutdown().await;
 }
@@ -90,7 +95,7 @@ async fn commands_are_small_while_another_workspace_is_silent() {
     let batches: Vec<_> = (0..BATCHES).map(|batch| newcomers(batch * BATCH, BATCH)).collect();
     let sent = join_all(batches.iter().map(|batch| send(&node, &loud, batch, &IDENTIFIED)));
     assert!(sent.await.iter().all(Result::is_ok));
-    let messages_per_command = BATCHES * BATCH / node.counters().entries.get();
+    let messages_per_command = BATCHES * BATCH / node.local.counters().entries.get();
     assert!(messages_per_command <= 250, "{messages_per_command}");
     node.shutdown().await;
 }
@@ -111,7 +116,7 @@ async fn a_durable_sender_stays_near_identity_and_is_not_refused() {
         // This batch alone exceeds the limit, so all batches before it are identified.
         if let Some(last) = (round * BATCH).checked_sub(1) {
             let key = key(&format!("email:u{last}@x.example"));
-            let found = node.lookup(&loud, &key, &LookupOptions::default()).await;
+            let found = node.query.lookup(&loud, &key, &LookupOptions::default()).await;
             assert!(found.is_ok(), "round {round}: {found:?}");
         }
     }

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement, ProfileBody, RulesRequest};
+use acquaint_derived::{ChangedProfile, Followed, Follower, WorkspaceChanges};
 use acquaint_profile::{IdentifierId, ProfileId};
+use acquaint_query::ReadContext;
 use acquaint_storage::{GroupId, SnapshotFiles};
 use serde_json::{Value, json};
 
@@ -12,8 +14,6 @@ use super::epochs::{has_left, is_ready};
 use super::steps::{messages, settle};
 use super::support::{caller, export, ingest, key, lookup, open, track};
 use crate::Node;
-use crate::read::ReadContext;
-use crate::worker::follower::{ChangedProfile, Followed, Follower, WorkspaceChanges};
 
 /// A copy of all profiles that follows the feed.
 struct Derived {
@@ -55,8 +55,8 @@ struct Resolved {
 }
 
 fn resolve(node: &Node, changes: WorkspaceChanges) -> Resolved {
-    let workspace = node.workspace(caller(node).workspace).unwrap();
-    let context = ReadContext::for_derived_data(node, &workspace).unwrap();
+    let workspace = node.local.workspace(caller(node).workspace).unwrap();
+    let context = ReadContext::for_derived_data(&node.local, &workspace).unwrap();
     let (mut resolved, before) = (Resolved::default(), context.view.spent());
     let add = |profile| {
         match profile {
@@ -73,14 +73,14 @@ fn resolve(node: &Node, changes: WorkspaceChanges) -> Resolved {
 
 impl Derived {
     fn new(node: &Node) -> Self {
-        let follower = Follower::new(node, "test", None);
+        let follower = Follower::new(&node.local, "test", None);
         Self { follower, profiles: BTreeMap::new(), built: 0, read: BTreeSet::new() }
     }
 
     async fn follow(&mut self, node: &Arc<Node>) {
         self.read.clear();
         loop {
-            let changes = match self.follower.next(node).unwrap() {
+            let changes = match self.follower.next(&node.local).unwrap() {
                 Followed::Changes(changes) => changes,
                 Followed::Lost(cursor) => {
                     self.build(node).await;
@@ -113,7 +113,7 @@ impl Derived {
 
     /// The profiles of the next part of the feed, which must be the last one.
     fn last_part(&mut self, node: &Node) -> Resolved {
-        let Followed::Changes(mut part) = self.follower.next(node).unwrap() else {
+        let Followed::Changes(mut part) = self.follower.next(&node.local).unwrap() else {
             panic!("the cursor is lost");
         };
         assert!(!part.more);
@@ -198,8 +198,8 @@ async fn a_copy_is_built_again_after_a_snapshot_with_changes_that_it_missed() {
     copy.follow(&node).await;
     let install = async |name: &str| {
         let files = directory.path().join(name);
-        node.group(GroupId::Anchors(0)).unwrap().export(&files).await.unwrap();
-        node.store().install(&SnapshotFiles::open(&files).unwrap()).unwrap();
+        node.local.group(GroupId::Anchors(0)).unwrap().export(&files).await.unwrap();
+        node.local.store().install(&SnapshotFiles::open(&files).unwrap()).unwrap();
     };
     install("seen").await;
     copy.follow(&node).await;
@@ -248,11 +248,11 @@ async fn a_changed_customer_costs_the_identity_rows_of_one_lookup() {
     copy.follow(&node).await;
     // The rows of lookups by the profile id, and by the id of one more identifier.
     let lookup_bytes = async |also: Option<&str>| {
-        let identifiers = node.identifiers(&caller(&node), key("user_id:u1")).await.unwrap();
+        let identifiers = node.query.identifiers(&caller(&node), key("user_id:u1")).await.unwrap();
         let other = identifiers.identifiers.iter().find(|one| Some(one.value.as_str()) == also);
         let ids = [Some(&identifiers.id), other.and_then(|one| one.profile_id.as_ref())];
-        let workspace = node.workspace(caller(&node).workspace).unwrap();
-        let context = ReadContext::for_derived_data(&node, &workspace).unwrap();
+        let workspace = node.local.workspace(caller(&node).workspace).unwrap();
+        let context = ReadContext::for_derived_data(&node.local, &workspace).unwrap();
         let before = context.view.spent();
         for id in ids.into_iter().flatten() {
             context.profile(&key(id)).unwrap();

@@ -41,10 +41,10 @@ async fn all(node: &Arc<Node>) -> Vec<VerdictKind> {
 async fn requests_share_commands_and_have_answers_of_their_own() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 2).await;
-    let before = node.counters().entries.get();
+    let before = node.local.counters().entries.get();
     let verdicts = all(&node).await;
     assert!(verdicts.iter().all(|one| *one == VerdictKind::Accepted));
-    let commands = node.counters().entries.get() - before;
+    let commands = node.local.counters().entries.get() - before;
     assert!(commands < REQUESTS as u64 / 2, "{commands} commands");
     let known = export(&node).await;
 

@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use acquaint_api::profiles::{FactRequest, FactStatement, InteractionBody, ProfileBody};
+use acquaint_query::{LookupOptions, TimelineOptions};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 
 use super::support::{caller, config, ingest, key, lookup, open, overflow_rows, track};
-use crate::{LookupOptions, Node, TimelineOptions};
+use crate::Node;
 
 const PEOPLE: usize = 6;
 const STEPS: usize = 150;
@@ -45,7 +46,7 @@ fn ids(interactions: Vec<InteractionBody>) -> Vec<String> {
 /// The ids of the latest messages in a lookup.
 async fn latest(node: &Arc<Node>, text: &str, interactions: usize) -> Option<Vec<String>> {
     let options = LookupOptions { interactions, ..LookupOptions::default() };
-    let json = node.lookup(&caller(node), &key(text), &options).await.ok()?;
+    let json = node.query.lookup(&caller(node), &key(text), &options).await.ok()?;
     serde_json::from_slice::<ProfileBody>(&json).unwrap().interactions.map(ids)
 }
 
@@ -69,7 +70,7 @@ async fn assert_equal(keeping: &Arc<Node>, folding: &Arc<Node>, after: &str) {
         }
         for limit in [1, 20] {
             let options = TimelineOptions { limit, ..TimelineOptions::default() };
-            let page = folding.timeline(&caller(folding), key(&text), options).await;
+            let page = folding.query.timeline(&caller(folding), key(&text), options).await;
             let expected = page.ok().map(|page| ids(page.interactions));
             assert_eq!(latest(keeping, &text, limit).await, expected, "{text} after {after}");
         }
@@ -153,6 +154,7 @@ async fn a_reader_never_goes_back_in_time() {
                 // The lookup must include everything that any reader saw before it began.
                 let seen = newest.load(Ordering::SeqCst);
                 let json = node
+                    .query
                     .lookup(&caller(&node), &key("user_id:u1"), &LookupOptions::default())
                     .await
                     .unwrap();
@@ -178,7 +180,7 @@ async fn a_reader_never_goes_back_in_time() {
 async fn the_latest_interactions_of_short_and_long_histories_are_cached() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 1).await;
-    let (hits, mut cached) = (&node.counters().answer_cache_hits, 0);
+    let (hits, mut cached) = (&node.local.counters().answer_cache_hits, 0);
     for number in 0..140_u64 {
         let mut message = track(&format!("m{number}"), "u", "Seen");
         message["timestamp"] =

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use acquaint_api::profiles::{ConsentBody, MoneyBody, ProfileBody};
 use acquaint_api::tracking::{Message, Note, Verdict};
+use acquaint_config::Config;
 use acquaint_identity::Trust;
+use acquaint_ingest::IngestOptions;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{OrderSources, WorkspaceRow};
 use rand::SeedableRng;
@@ -14,7 +16,7 @@ use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 
 use super::support::{assert_same, caller, config, lookup, open, state};
-use crate::{Config, IngestOptions, Node};
+use crate::Node;
 
 const SHOP: (Trust, &str) = (Trust::Public, "web");
 const LOGIN: (Trust, &str) = (Trust::Verified, "web");
@@ -24,7 +26,8 @@ async fn send(node: &Node, (trust, source): (Trust, &str), message: Value) -> Ve
     let mut caller = caller(node);
     (caller.trust, caller.source) = (trust, source.to_owned());
     let message = Message::from_json(message, None);
-    let report = node.ingest(&caller, vec![message], &IngestOptions::default()).await.unwrap();
+    let report =
+        node.ingest.ingest(&caller, vec![message], &IngestOptions::default()).await.unwrap();
     report.verdicts.into_iter().next().unwrap()
 }
 
@@ -74,7 +77,7 @@ async fn a_public_key_changes_no_consent_of_a_server() {
     }
     // A duplicate is not counted again.
     send(&node, SHOP, consent("m3", "u1", 3, false)).await;
-    let metric = &node.counters().facts_kept_apart;
+    let metric = &node.local.counters().facts_kept_apart;
     assert_eq!(metric.with_label_values(&["web"]).get(), 4);
     node.shutdown().await;
 }
@@ -98,7 +101,7 @@ async fn an_order_of_a_website_and_a_server_counts_once() {
     assert_eq!(orders(&node, "u2").await, (0, "0.00".to_owned(), 3));
 
     // The choice survives a repeated definition of the workspace, and a restart.
-    let workspace = node.workspace(caller(&node).workspace).unwrap();
+    let workspace = node.local.workspace(caller(&node).workspace).unwrap();
     let row = WorkspaceRow {
         id: workspace.id,
         name: workspace.name.clone(),
@@ -108,7 +111,7 @@ async fn an_order_of_a_website_and_a_server_counts_once() {
         identity_group: 0,
         order_sources: OrderSources::default(),
     };
-    let outcome = node.register(RegistryCommand::DefineWorkspace(row)).await.unwrap();
+    let outcome = node.local.register(RegistryCommand::DefineWorkspace(row)).await.unwrap();
     assert_eq!(outcome, RegistryOutcome::Done);
     node.shutdown().await;
     drop(node);

@@ -3,13 +3,14 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use acquaint_access::{Caller, Scope};
 use acquaint_api::ErrorCode;
 use acquaint_api::keys::{KeyKind, KeyState, NewKeyBody, RotateKeyBody};
+use acquaint_config::Config;
 
 use super::cluster::Cluster;
 use super::support::{caller, config};
-use crate::config::Scope;
-use crate::{Caller, Config, Node};
+use crate::Node;
 
 /// The time in which a change of a key takes effect on every node.
 const EFFECTIVE_WITHIN: Duration = Duration::from_secs(1);

@@ -7,13 +7,14 @@ use std::time::{Duration, Instant};
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::{BATCH_BYTES_MAX, BATCH_MESSAGES_MAX};
 use acquaint_api::tracking::{Message, Rejection};
+use acquaint_ingest::IngestOptions;
 use futures::future::join_all;
 use futures::poll;
 use serde_json::{Value, json};
 
 use super::fairness::{DURABLE, IDENTIFIED, caller_of, newcomers, send, two_workspaces};
 use super::support::{caller, config, lookup};
-use crate::{IngestOptions, Node};
+use crate::Node;
 
 const LARGEST: u64 = BATCH_MESSAGES_MAX as u64;
 
@@ -66,7 +67,7 @@ async fn other_tasks_run_while_a_request_is_parsed() {
     for (messages, step_max) in [(newcomers(0, 500), 65), (invalid, 65), (heavy(0, 20), 3)] {
         let count = messages.len();
         let (messages, taken) = counted(messages);
-        let mut request = Box::pin(node.ingest(&sender, messages, &IDENTIFIED));
+        let mut request = Box::pin(node.ingest.ingest(&sender, messages, &IDENTIFIED));
         while taken() + step_max < count {
             let before = taken();
             assert!(poll!(&mut request).is_pending());
@@ -94,10 +95,10 @@ async fn requests_between_their_steps_have_a_limit_of_memory() {
     ];
     for (messages, options, taken_max) in cases {
         let (first, _) = counted(newcomers(10_000, 1_000));
-        let mut first = Box::pin(node.ingest(&sender, first, &IDENTIFIED));
+        let mut first = Box::pin(node.ingest.ingest(&sender, first, &IDENTIFIED));
         assert!(poll!(&mut first).is_pending());
         let (second, taken) = counted(messages.clone());
-        let refused = node.ingest(&sender, second, options).await.unwrap_err();
+        let refused = node.ingest.ingest(&sender, second, options).await.unwrap_err();
         assert_eq!(refused.code(), ErrorCode::Overloaded);
         assert!(refused.to_string().contains("all of ingest.in_flight_bytes_max"), "{refused}");
         assert!(taken() <= taken_max, "{} messages were parsed", taken());
@@ -115,11 +116,11 @@ async fn small_members_count_by_their_memory() {
     let context: Value = (0..1_500).map(|number| (number.to_string(), 0)).collect();
     let message = json!({"type": "page", "userId": "u", "context": context});
     let (messages, taken) = counted(vec![message; 220]);
-    let refused = node.ingest(&caller(&node), messages, &IDENTIFIED).await.unwrap_err();
+    let refused = node.ingest.ingest(&caller(&node), messages, &IDENTIFIED).await.unwrap_err();
     assert_eq!(refused.code(), ErrorCode::TooLarge);
     assert!(refused.to_string().contains("fewer members"), "{refused}");
     assert!(taken() < 200, "{} messages were parsed", taken());
-    assert_eq!(node.counters().entries.get(), 0);
+    assert_eq!(node.local.counters().entries.get(), 0);
     node.shutdown().await;
 }
 
@@ -148,7 +149,7 @@ async fn a_large_request_has_small_commands_if_there_is_another_workspace() {
     let node = Node::open(config).await.unwrap();
     let loud = caller_of(&node, "loud");
     send(&node, &loud, &newcomers(0, LARGEST), &IDENTIFIED).await.unwrap();
-    let messages_per_command = LARGEST / node.counters().entries.get();
+    let messages_per_command = LARGEST / node.local.counters().entries.get();
     assert!(messages_per_command <= 250, "{messages_per_command}");
     node.shutdown().await;
 }
@@ -165,7 +166,7 @@ async fn concurrent_durable_requests_are_stored_in_turn() {
     let batches: Vec<_> = (0..6).map(|batch| newcomers(batch * LARGEST, LARGEST)).collect();
     let backlog_after = async |batch: &Vec<Value>| {
         send(&node, &sender, batch, &DURABLE).await.unwrap();
-        node.replica().waiting_rows(0).unwrap()
+        node.local.replica().waiting_rows(0).unwrap()
     };
     let backlogs = join_all(batches.iter().map(backlog_after)).await;
     assert!(backlogs.iter().all(|rows| *rows <= rows_max), "{backlogs:?}");
@@ -182,8 +183,8 @@ async fn a_durable_request_without_a_turn_is_refused_and_stores_nothing() {
     let sender = caller(&node);
     // This request is not polled after its first proposal, so it keeps its turn.
     let (messages, _) = counted(newcomers(0, 2 * LARGEST));
-    let mut admitted = Box::pin(node.ingest(&sender, messages, &DURABLE));
-    while node.counters().entries.get() == 0 {
+    let mut admitted = Box::pin(node.ingest.ingest(&sender, messages, &DURABLE));
+    while node.local.counters().entries.get() == 0 {
         assert!(poll!(&mut admitted).is_pending());
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
@@ -192,7 +193,7 @@ async fn a_durable_request_without_a_turn_is_refused_and_stores_nothing() {
     assert_eq!(refused.code(), ErrorCode::Overloaded);
     let message = refused.to_string();
     assert!(message.contains("limit of 5000") && message.contains("ingest.evidence_rows_max"));
-    assert_eq!(node.counters().undetermined.get(), 0);
+    assert_eq!(node.local.counters().undetermined.get(), 0);
     drop(admitted);
     // A later message is stored after everything in the queue, which can exceed one wait.
     let (later, begun) = (newcomers(3 * LARGEST, 1), Instant::now());

@@ -1,6 +1,8 @@
 //! Another version of the matching keys takes effect by an epoch of the rules.
 
 use acquaint_identity::{Matching, MatchingKey, MatchingRow, Rank};
+use acquaint_replica::matching::{self, MatchingSettings};
+use acquaint_replica::{IDENTITY, rules_row};
 use acquaint_storage::codec;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use serde_json::{Value, json};
@@ -9,9 +11,6 @@ use super::epochs::{has_left, is_ready};
 use super::steps::settle;
 use super::support::{assert_same, caller, ingest, lookup, open, state};
 use crate::Node;
-use crate::replica::IDENTITY;
-use crate::replica::matching::{self, MatchingSettings};
-use crate::replica::serving_rules::rules_row;
 
 /// A later version of the algorithm, which only exists in these tests.
 pub(crate) const LATER: u32 = 2;
@@ -34,14 +33,14 @@ fn seen(number: usize) -> Value {
 
 /// Builds an epoch with the serving rules and the later version, while messages arrive.
 pub(super) async fn upgrade(node: &Node, during: &[Value]) {
-    let workspace = node.workspace(caller(node).workspace).unwrap();
+    let workspace = node.local.workspace(caller(node).workspace).unwrap();
     let mut rules = {
-        let (view, serving) = node.serving(&workspace).unwrap();
+        let (view, serving) = node.local.serving(&workspace).unwrap();
         rules_row(&view, serving.rules.partition).unwrap().unwrap()
     };
     rules.matching.version = LATER;
     let command = IdentityCommand::BuildRules { workspace: workspace.id, rules };
-    let group = node.group(IDENTITY).unwrap();
+    let group = node.local.group(IDENTITY).unwrap();
     let applied = group.propose(codec::encode(&command).into()).await.unwrap();
     let outcome: IdentityOutcome = codec::decode(&applied.outcome).unwrap();
     let IdentityOutcome::Building { epoch } = outcome else { unreachable!("{outcome:?}") };

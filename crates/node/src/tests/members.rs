@@ -5,14 +5,13 @@ use std::sync::Arc;
 use acquaint_api::cluster::AdmissionBody;
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::FeedWriter;
+use acquaint_replica::{RegistryMachine, Workspaces};
 use acquaint_storage::command::{COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::MemberRow;
 use acquaint_storage::{GroupId, Store, StoreOptions, codec};
 
 use super::support::config;
 use crate::admin::admission::checked;
-use crate::machine::RegistryMachine;
-use crate::replica::workspaces::Workspaces;
 use crate::{Node, UnjoinedNode};
 
 fn member(node: u64, commands: u16) -> MemberRow {

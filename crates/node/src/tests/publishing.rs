@@ -2,17 +2,16 @@
 
 use std::sync::Arc;
 
+use acquaint_access::Disclosure;
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::{FeedWriter, Outbox};
+use acquaint_query::{Conversation, Conversations, LookupOptions};
+use acquaint_replica::{AnchorsMachine, OnSettled};
 use acquaint_storage::command::AnchorsCommand;
 use acquaint_storage::{GroupId, codec};
 
 use super::slots::last_ingest;
 use super::support::{caller, ingest, key, open, track};
-use crate::LookupOptions;
-use crate::conversations::{Conversation, Conversations};
-use crate::machine::AnchorsMachine;
-use crate::privacy::Disclosure;
 
 const GROUP: GroupId = GroupId::Anchors(0);
 
@@ -21,12 +20,13 @@ async fn evidence_and_refreshes_wait_until_their_rows_are_readable() {
     let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
     let (sender, node) =
         (open(directories[0].path(), 1).await, open(directories[1].path(), 1).await);
-    let conversations = Arc::new(Conversations::new());
+    let on_settled = Arc::new(OnSettled::new());
+    let conversations = Conversations::listening(&on_settled);
     let feed = FeedWriter::new(GROUP, Arc::default());
-    let machine = AnchorsMachine::new(feed, Arc::clone(&conversations));
-    let outbox = Outbox::with_recent(node.store().clone(), GROUP, machine.recent());
+    let machine = AnchorsMachine::new(feed, on_settled);
+    let outbox = Outbox::with_recent(node.local.store().clone(), GROUP, machine.recent());
     // It is never written, so the node's own machine finds no change.
-    let mut batch = node.store().batch(GROUP);
+    let mut batch = node.local.store().batch(GROUP);
     // The first message is new evidence, and the second one only changes counts.
     for (index, is_evidence) in [(100, true), (101, false)] {
         ingest(&sender, &[track(&format!("m{index}"), "u", "Seen")]).await;

@@ -2,16 +2,17 @@
 
 use acquaint_api::search::SearchRequest;
 use acquaint_api::{ErrorCode, ReadOptions, Service};
+use acquaint_query::LookupOptions;
 use acquaint_storage::command::RegistryCommand;
 use serde_json::json;
 
 use super::support::{caller, ingest, key, open};
-use crate::{LookupOptions, Node, NodeService};
+use crate::{Node, NodeService};
 
 async fn set_policy(node: &Node, field: &str) {
     let text = format!("[purpose.desk]\nfields = [\"{field}\"]\n");
     let workspace = caller(node).workspace;
-    node.register(RegistryCommand::SetPrivacyPolicy { workspace, text }).await.unwrap();
+    node.local.register(RegistryCommand::SetPrivacyPolicy { workspace, text }).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -23,7 +24,7 @@ async fn the_next_read_follows_a_new_policy() {
     ingest(&node, &[message]).await;
     let desk = caller(&node).for_purpose(Some("desk")).unwrap();
     let (key, options) = (key("user_id:u-1"), LookupOptions::default());
-    let error = node.lookup(&desk, &key, &options).await.unwrap_err();
+    let error = node.query.lookup(&desk, &key, &options).await.unwrap_err();
     assert!(error.to_string().contains("unknown purpose `desk`"), "{error}");
     for (field, shown, hidden) in [
         ("traits.plan", "gold", "Turin"),
@@ -33,7 +34,7 @@ async fn the_next_read_follows_a_new_policy() {
         set_policy(&node, field).await;
         // The second answer comes from the cache.
         for _ in 0..2 {
-            let json = node.lookup(&desk, &key, &options).await.unwrap();
+            let json = node.query.lookup(&desk, &key, &options).await.unwrap();
             let text = String::from_utf8_lossy(&json);
             assert!(text.contains(shown) && !text.contains(hidden), "{field}: {text}");
         }
@@ -43,7 +44,7 @@ async fn the_next_read_follows_a_new_policy() {
 
     // A start without a file keeps the policy.
     let node = open(dir.path(), 1).await;
-    let json = node.lookup(&desk, &key, &options).await.unwrap();
+    let json = node.query.lookup(&desk, &key, &options).await.unwrap();
     assert!(!String::from_utf8_lossy(&json).contains("Turin"));
     node.shutdown().await;
 }

@@ -4,13 +4,16 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::QuotasBody;
+use acquaint_config::QuotasConfig;
+use acquaint_ingest::IngestOptions;
+use acquaint_query::LookupOptions;
+use acquaint_replica::Error;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::MemberRow;
 
 use super::fairness::{caller_of, send, two_workspaces};
 use super::support::{key, track};
-use crate::config::QuotasConfig;
-use crate::{Error, IngestOptions, LookupOptions, Node};
+use crate::Node;
 
 fn quotas(messages_per_second: u32, lookups_per_second: u32, stored_bytes: u64) -> QuotasBody {
     QuotasBody { messages_per_second, lookups_per_second, stored_bytes }
@@ -25,7 +28,7 @@ async fn track_many(node: &Node, workspace: &str, first: usize, count: usize) ->
 
 async fn look_up(node: &Arc<Node>, workspace: &str) -> Result<(), Error> {
     let caller = caller_of(node, workspace);
-    node.lookup(&caller, &key("user_id:u"), &LookupOptions::default()).await.map(drop)
+    node.query.lookup(&caller, &key("user_id:u"), &LookupOptions::default()).await.map(drop)
 }
 
 /// Checks a refusal by a rate: it names the quota and the time to wait.
@@ -82,20 +85,20 @@ async fn each_node_allows_an_equal_part_of_a_rate() {
         },
     };
     // The node announces itself in the background, and has to be there before the other.
-    node.register(serving(node.id().0)).await.unwrap();
+    node.local.register(serving(node.local.id().0)).await.unwrap();
     let admit = RegistryCommand::Admit {
         peer_address: "127.0.0.1:9".to_owned(),
         http_address: String::new(),
     };
-    let admitted = node.register(admit).await.unwrap();
+    let admitted = node.local.register(admit).await.unwrap();
     let acquaint_storage::command::RegistryOutcome::Admitted { node: other } = admitted else {
         panic!("{admitted:?}");
     };
-    node.workspaces().reload().unwrap();
-    assert_eq!(node.workspaces().serving_nodes(), 1, "the other has not started");
-    node.register(serving(other)).await.unwrap();
-    node.workspaces().reload().unwrap();
-    assert_eq!(node.workspaces().serving_nodes(), 2);
+    node.local.workspaces().reload().unwrap();
+    assert_eq!(node.local.workspaces().serving_nodes(), 1, "the other has not started");
+    node.local.register(serving(other)).await.unwrap();
+    node.local.workspaces().reload().unwrap();
+    assert_eq!(node.local.workspaces().serving_nodes(), 2);
     look_up(&node, "loud").await.unwrap_err();
     assert_limited(look_up(&node, "loud").await, "lookups_per_second");
     node.shutdown().await;

@@ -5,11 +5,10 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{ExplanationVerdict, FactRequest, FactStatement, LookupBody, Section};
+use acquaint_query::{ExportTimes, LookupOptions, TimelineOptions};
 use serde_json::{Value, json};
 
 use super::support::{caller, export, ingest, key, lookup, lookup_with, open, track};
-use crate::read::ExportTimes;
-use crate::{LookupOptions, TimelineOptions};
 
 /// One customer on three channels, with five identifiers.
 fn customer() -> Vec<Value> {
@@ -93,8 +92,11 @@ async fn what_names_nobody_says_why() {
         assert_eq!(error.code(), code, "{text}: {error}");
     }
     let keys = ["user_id:u-1".to_owned(), "no key".to_owned(), "user_id:nobody".to_owned()];
-    let json =
-        node.lookup_many(&caller(&node), keys.to_vec(), LookupOptions::default()).await.unwrap();
+    let json = node
+        .query
+        .lookup_many(&caller(&node), keys.to_vec(), LookupOptions::default())
+        .await
+        .unwrap();
     let text = std::str::from_utf8(&json).unwrap();
     let body: LookupBody = serde_json::from_str(text).unwrap();
     assert_eq!(serde_json::to_string(&body).unwrap(), text);
@@ -122,8 +124,11 @@ async fn a_shared_thing_is_nobody() {
     assert_eq!(shared.code(), ErrorCode::IdentifierShared);
     let guest = lookup(&node, "user_id:guest-7").await.unwrap();
     assert_eq!(guest.identifiers.unwrap().len(), 1);
-    let why =
-        node.explain(&caller(&node), key("user_id:guest-7"), key("user_id:guest-8")).await.unwrap();
+    let why = node
+        .query
+        .explain(&caller(&node), key("user_id:guest-7"), key("user_id:guest-8"))
+        .await
+        .unwrap();
     assert_eq!(why.verdict, ExplanationVerdict::Refused, "{why:?}");
     assert_eq!(why.refusals[0].rule, "hub", "{why:?}");
     node.shutdown().await;
@@ -155,7 +160,7 @@ async fn a_timeline_pages_through_everything_once() {
     let mut seen = Vec::new();
     loop {
         let page =
-            node.timeline(&caller(&node), key("user_id:u-1"), options.clone()).await.unwrap();
+            node.query.timeline(&caller(&node), key("user_id:u-1"), options.clone()).await.unwrap();
         assert!(page.interactions.len() <= 7);
         seen.extend(page.interactions.into_iter().map(|one| (one.time, one.message_id)));
         match page.next {
@@ -173,12 +178,13 @@ async fn a_timeline_pages_through_everything_once() {
         event: Some("Product Viewed".into()),
         ..TimelineOptions::default()
     };
-    let page = node.timeline(&caller(&node), key("user_id:u-1"), filtered.clone()).await.unwrap();
+    let page =
+        node.query.timeline(&caller(&node), key("user_id:u-1"), filtered.clone()).await.unwrap();
     assert_eq!(page.interactions.len(), (0..230).filter(|n| n % 6 == 0).count());
 
     let other_question = TimelineOptions { page: options.page, ..filtered };
     let error =
-        node.timeline(&caller(&node), key("user_id:u-1"), other_question).await.unwrap_err();
+        node.query.timeline(&caller(&node), key("user_id:u-1"), other_question).await.unwrap_err();
     assert_eq!(error.code(), ErrorCode::InvalidToken);
     node.shutdown().await;
 }
@@ -189,6 +195,7 @@ async fn explain_shows_the_way() {
     let node = open(dir.path(), 4).await;
     ingest(&node, &customer()).await;
     let why = node
+        .query
         .explain(&caller(&node), key("email:mira.vale@example.com"), key("phone:+12055550143"))
         .await
         .unwrap();
@@ -249,7 +256,7 @@ async fn an_export_that_is_not_read_ends_with_an_error() {
         stall_max: Duration::from_millis(100),
         duration_max: Duration::from_secs(60),
     };
-    let mut chunks = node.export_within(&caller(&node), times).await.unwrap();
+    let mut chunks = node.query.export_within(&caller(&node), times).await.unwrap();
     tokio::time::sleep(Duration::from_millis(500)).await;
     let mut last = None;
     while let Some(chunk) = chunks.recv().await {
@@ -277,7 +284,7 @@ async fn facts_list_in_the_order_they_were_stated() {
         tokio::time::sleep(std::time::Duration::from_millis(2)).await;
     }
     node.undo_fact(&caller(&node), &ids.remove(2)).await.unwrap();
-    let listed = node.list_facts(&caller(&node)).await.unwrap();
+    let listed = node.query.list_facts(&caller(&node)).await.unwrap();
     assert!(!listed.truncated);
     assert_eq!(listed.facts.iter().map(|fact| fact.id.clone()).collect::<Vec<_>>(), ids);
     node.shutdown().await;

@@ -2,12 +2,12 @@
 
 use acquaint_api::profiles::RebuildRequest;
 use acquaint_identity::RowKey;
+use acquaint_replica::IDENTITY;
 use acquaint_storage::{Key, Order};
 use serde_json::{Value, json};
 
 use super::support::{assert_same, caller, ingest, open, state};
 use crate::Node;
-use crate::replica::IDENTITY;
 
 fn messages() -> Vec<Value> {
     (0..3_000_u32)
@@ -36,15 +36,15 @@ async fn rebuild(node: &Node) -> u64 {
 /// Deletes the identity graph except for its rules. No command can do this.
 fn lose_identity(node: &Node) {
     let mut keys = Vec::new();
-    let view = node.store().view();
-    for range in node.slot_map().ranges(IDENTITY) {
+    let view = node.local.store().view();
+    for range in node.local.slot_map().ranges(IDENTITY) {
         view.for_each(&range, Order::Ascending, |key, _| {
             keys.push(Key::decode(key).unwrap());
             std::ops::ControlFlow::Continue(())
         })
         .unwrap();
     }
-    let mut batch = node.store().batch(IDENTITY);
+    let mut batch = node.local.store().batch(IDENTITY);
     for key in keys {
         if let Key::Identity { row, .. } = &key
             && !matches!(row, RowKey::Rules { .. } | RowKey::Epochs)

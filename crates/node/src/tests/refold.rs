@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use acquaint_api::profiles::FactStatement;
 use acquaint_identity::FactId;
+use acquaint_ingest::IngestOptions;
 use acquaint_profile::Timestamp;
+use acquaint_replica::members::FIRST_COMMANDS;
 use acquaint_storage::command::{COMMANDS, RevokeStatements};
 use acquaint_storage::{GroupId, Key, Read};
 use serde_json::{Value, json};
@@ -14,8 +16,7 @@ use serde_json::{Value, json};
 use super::cluster::Cluster;
 use super::follower::state;
 use super::support::{assert_same, caller, ingest, lookup, open, state_as, try_ingest, until};
-use crate::machine::members::FIRST_COMMANDS;
-use crate::{IngestOptions, Node};
+use crate::Node;
 
 const GROUP: GroupId = GroupId::Anchors(0);
 
@@ -51,9 +52,9 @@ async fn a_refold_gives_the_rollups_of_never_having_had_the_source() {
         |revoked| Some(RevokeStatements { workspace, source: "bot".into(), fact, revoked });
     let (mut sent, within) = (500, Duration::from_secs(30));
     while sent < 560 {
-        node.replica().refold(GROUP, change(true), within).await.unwrap();
-        assert!(node.replica().has_refolds(GROUP).unwrap(), "the anchor takes several pages");
-        if node.store().view().contains(&Key::RefoldSums { group: GROUP }).unwrap() {
+        node.local.replica().refold(GROUP, change(true), within).await.unwrap();
+        assert!(node.local.replica().has_refolds(GROUP).unwrap(), "the anchor takes several pages");
+        if node.local.store().view().contains(&Key::RefoldSums { group: GROUP }).unwrap() {
             send(&node, "shop", sent..sent + 20).await;
             send(&node, "bot", sent..sent + 20).await;
             sent += 20;
@@ -62,15 +63,15 @@ async fn a_refold_gives_the_rollups_of_never_having_had_the_source() {
     node.shutdown().await;
     drop(node);
     let node = open(directories[0].path(), 1).await;
-    until("the refold", || !node.replica().has_refolds(GROUP).unwrap()).await;
+    until("the refold", || !node.local.replica().has_refolds(GROUP).unwrap()).await;
     send(&model, "shop", 0..sent).await;
     assert_same(&rollups(&node), &rollups(&model), "revoked");
 
     // Each change interrupts the refold of the one before.
     for revoked in [false, false, false, true, true, true, false] {
-        node.replica().refold(GROUP, change(revoked), within).await.unwrap();
+        node.local.replica().refold(GROUP, change(revoked), within).await.unwrap();
     }
-    until("the undo", || !node.replica().has_refolds(GROUP).unwrap()).await;
+    until("the undo", || !node.local.replica().has_refolds(GROUP).unwrap()).await;
     send(&model, "bot", 0..sent).await;
     assert_same(&rollups(&node), &rollups(&model), "undone");
     node.shutdown().await;
@@ -105,8 +106,8 @@ async fn stored_consents_are_ranked_again_when_every_node_knows_the_rule() {
 
     cluster.restart(0, COMMANDS).await;
     let node = &cluster.nodes[1];
-    let has_begun = || node.store().view().contains(&Key::Refolds { group: GROUP }).unwrap();
-    until("the refold", || has_begun() && !node.replica().has_refolds(GROUP).unwrap()).await;
+    let has_begun = || node.local.store().view().contains(&Key::Refolds { group: GROUP }).unwrap();
+    until("the refold", || has_begun() && !node.local.replica().has_refolds(GROUP).unwrap()).await;
     check(&cluster, [false, false, true]).await;
     state(node, FactStatement::RevokeStatements { source: caller(node).source, effect: None })
         .await;

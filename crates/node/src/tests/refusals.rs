@@ -4,11 +4,13 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::tracking::{RejectReason, VerdictKind};
+use acquaint_ingest::IngestOptions;
+use acquaint_replica::Error;
 use acquaint_storage::GroupId;
 use serde_json::{Value, json};
 
 use super::support::{config, ingest, lookup, open, state, track, try_ingest, until};
-use crate::{Error, IngestOptions, Node};
+use crate::Node;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rejected_message_says_why_and_takes_no_other_with_it() {
@@ -107,7 +109,7 @@ async fn what_is_frozen_does_not_change() {
 async fn a_command_that_is_not_known_stops_the_node() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 1).await;
-    let group = node.group(GroupId::Anchors(0)).unwrap();
+    let group = node.local.group(GroupId::Anchors(0)).unwrap();
     assert!(group.propose(vec![99, 0, 1].into()).await.is_err());
     let reason = tokio::time::timeout(Duration::from_secs(10), node.failed()).await;
     assert!(reason.unwrap().contains("AnchorsCommand"));

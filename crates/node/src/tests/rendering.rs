@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::profiles::Section;
+use acquaint_query::LookupOptions;
 use serde_json::{Value, json};
 
 use super::support::{ingest, lookup_with, open};
-use crate::LookupOptions;
 
 /// A customer with data in every section, including strings and numbers that need care in JSON.
 fn customer() -> Vec<Value> {

@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use acquaint_access::{Caller, Scope, now};
 use acquaint_api::profiles::{ExportedLine, FactRequest, FactStatement};
 use acquaint_api::tracking::{Message, RejectReason, Verdict, VerdictKind};
 use acquaint_identity::{RowValue, Trust};
+use acquaint_ingest::IngestOptions;
 use acquaint_profile::Day;
 use acquaint_storage::row::{IdentityRow, StrandRow};
 use acquaint_storage::{Key, codec};
@@ -15,9 +17,7 @@ use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 
 use super::support::{assert_same, caller, comparable, config, export, open, state_as};
-use crate::clock::now;
-use crate::config::Scope;
-use crate::{Caller, IngestOptions, Node};
+use crate::Node;
 
 const SENDERS: [(Trust, &str); 5] = [
     (Trust::Public, "web"),
@@ -29,7 +29,7 @@ const SENDERS: [(Trust, &str); 5] = [
 
 async fn send(node: &Node, caller: &Caller, messages: Vec<Message>) -> Vec<Verdict> {
     let messages: Vec<_> = messages.into_iter().map(Ok).collect();
-    node.ingest(caller, messages, &IngestOptions::default()).await.unwrap().verdicts
+    node.ingest.ingest(caller, messages, &IngestOptions::default()).await.unwrap().verdicts
 }
 
 /// A message of one of a few people, with some of their identifiers.
@@ -207,7 +207,7 @@ async fn an_exported_message_is_checked() {
         message[name] = value.clone();
         let message = Message::from_text(&json!({"interaction": message}).to_string());
         let options = IngestOptions::default();
-        let report = node.ingest(caller, vec![message], &options).await.unwrap();
+        let report = node.ingest.ingest(caller, vec![message], &options).await.unwrap();
         (report.verdicts[0].reason, report.verdicts[0].detail.clone().unwrap_or_default())
     };
     let many: Vec<String> = (0..17).map(|number| format!("user_id:u{number}")).collect();

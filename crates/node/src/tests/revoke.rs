@@ -6,13 +6,14 @@ use std::sync::Arc;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::tracking::VerdictKind;
 use acquaint_identity::RowValue;
+use acquaint_replica::Error;
 use acquaint_storage::command::REVOKE_INTERACTIONS_MAX;
 use acquaint_storage::row::{IdentityRow, StrandRow};
 use acquaint_storage::{Key, codec};
 use serde_json::{Value, json};
 
 use super::support::{assert_same, caller, comparable, ingest, lookup, open, state_as, track};
-use crate::{Error, Node};
+use crate::Node;
 
 /// People with accounts, mailboxes and browsers, and with names.
 fn messages() -> Vec<Value> {
@@ -165,6 +166,6 @@ async fn more_interactions_than_one_command_may_read_are_refused_and_nothing_is_
     let refused = try_revoke(&node, "user_id:u1", "m7").await.unwrap_err();
     assert!(refused.to_string().contains("revoke the source"), "{refused}");
     assert_same(&before, &rows(&node, |_| true), "after a refusal");
-    assert_eq!(node.list_facts(&caller(&node)).await.unwrap().facts.len(), 0);
+    assert_eq!(node.query.list_facts(&caller(&node)).await.unwrap().facts.len(), 0);
     node.shutdown().await;
 }

@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Monoid, Namespaces, Rollup, Timestamp, Trust,
 };
+use acquaint_replica::members::COMMANDS;
+use acquaint_replica::rollups::rollup_of;
 use acquaint_storage::row::{InteractionRow, RollupRow, SettingRow};
 use acquaint_storage::{GroupId, Key, codec};
 
 use super::support::{ingest, lookup, open, state_as, track};
 use crate::Node;
-use crate::machine::members::COMMANDS;
-use crate::replica::rollups::rollup_of;
 
 /// A later version of the function, which only exists in these tests.
 pub(crate) const LATER: u16 = 3;
@@ -55,7 +55,7 @@ async fn messages_have_the_newest_version_that_every_node_knows() {
     // This program knows the later version, and others in the cluster may not.
     assert_eq!(events(&sum_of_interactions(&node)), ["Seen"]);
 
-    let mut batch = node.store().batch(GroupId::Registry);
+    let mut batch = node.local.store().batch(GroupId::Registry);
     let key = Key::Setting { name: COMMANDS.to_owned() };
     batch.put(&key, &SettingRow::Commands(LATER));
     batch.commit().unwrap();

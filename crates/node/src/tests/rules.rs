@@ -1,10 +1,12 @@
 //! A workspace uses the rules of its file at first, and then keeps its own.
 
 use acquaint_api::ErrorCode;
+use acquaint_config::Config;
+use acquaint_replica::Error;
 use serde_json::json;
 
 use super::support::{config, ingest, lookup};
-use crate::{Config, Error, Node};
+use crate::Node;
 
 fn with_rules(directory: &std::path::Path, rules: &str) -> Config {
     let file = directory.join("rules.toml");

@@ -3,24 +3,25 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use acquaint_access::Disclosure;
 use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_query::ReadContext;
+use acquaint_replica::{Error, ReadGuarantee};
 use serde_json::{Value, json};
 
 use super::support::{caller, ingest, open, until};
-use crate::privacy::Disclosure;
-use crate::read::ReadContext;
-use crate::{Error, Node, ReadGuarantee};
+use crate::Node;
 
 /// Searches after everything that was acknowledged.
 async fn search(node: &Arc<Node>, query: &str) -> Result<SearchBody, Error> {
     let at = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
-    node.ensure_fresh(&at).await?;
-    node.ensure_indexed(&at).await?;
+    node.local.ensure_fresh(&at).await?;
+    node.derived.ensure_indexed(&at).await?;
     let facets = vec!["channel".to_owned()];
     let request = SearchRequest { query: query.to_owned(), facets, ..SearchRequest::default() };
-    node.search(&caller(node), request).await
+    node.derived.search(&caller(node), request).await
 }
 
 /// The names of the customers that a search finds.
@@ -180,8 +181,9 @@ async fn texts_are_found_under_every_anchor_and_after_other_messages() {
             "properties": properties})
     };
     let has_texts = |key: &str| {
-        let workspace = node.workspace(caller(&node).workspace).unwrap();
-        let context = ReadContext::new(&node, &workspace, Disclosure::everything(), None).unwrap();
+        let workspace = node.local.workspace(caller(&node).workspace).unwrap();
+        let context =
+            ReadContext::new(&node.local, &workspace, Disclosure::everything(), None).unwrap();
         context.fold(&context.profile(&key.parse().unwrap()).unwrap()).unwrap().has_texts
     };
     let mut login = identify("1", "u-1", &json!({"name": "Mira Vale"}));

@@ -10,8 +10,8 @@ use crate::Node;
 
 /// The last command with interactions in the log of a group.
 pub(super) fn last_ingest(node: &Node, group: GroupId) -> Option<Bytes> {
-    let (last, _) = node.store().last_log(group).unwrap()?;
-    let log = node.store().read_log(group, 0..last + 1, usize::MAX).unwrap();
+    let (last, _) = node.local.store().last_log(group).unwrap()?;
+    let log = node.local.store().read_log(group, 0..last + 1, usize::MAX).unwrap();
     let mut commands = log.into_iter().rev().filter_map(|(_, bytes)| {
         let entry: EntryRow = codec::decode(&bytes).unwrap();
         match entry.payload {
@@ -35,7 +35,7 @@ async fn a_command_for_a_slot_of_another_group_changes_nothing() {
     let (owner, command) =
         groups.into_iter().find_map(|group| Some((group, last_ingest(&node, group)?))).unwrap();
     for group in groups {
-        let applied = node.group(group).unwrap().propose(command.clone()).await.unwrap();
+        let applied = node.local.group(group).unwrap().propose(command.clone()).await.unwrap();
         let outcome: AnchorsOutcome = codec::decode(&applied.outcome).unwrap();
         if group == owner {
             let AnchorsOutcome::Ingested(outcomes) = outcome else {

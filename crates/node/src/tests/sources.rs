@@ -2,18 +2,19 @@
 
 use acquaint_api::tracking::{RemarkBody, SourceBody};
 use acquaint_identity::Trust;
+use acquaint_ingest::IngestOptions;
 use acquaint_profile::Timestamp;
+use acquaint_replica::SOURCES_MAX;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{SourceRow, SourceTotals};
 use futures::future::join_all;
 use serde_json::{Value, json};
 
 use super::support::{caller, ingest, open, track, try_ingest};
-use crate::ingest::SOURCES_MAX;
-use crate::{IngestOptions, Node};
+use crate::Node;
 
 async fn only_source(node: &std::sync::Arc<Node>) -> SourceBody {
-    let body = node.list_sources(&caller(node)).await.unwrap();
+    let body = node.query.list_sources(&caller(node)).await.unwrap();
     assert_eq!((body.sources.len(), body.truncated), (1, false), "{body:?}");
     body.sources.into_iter().next().unwrap()
 }
@@ -43,7 +44,7 @@ fn messages(batch: u32) -> Vec<Value> {
 async fn messages_are_counted_across_restarts() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 2).await;
-    let empty = node.list_sources(&caller(&node)).await.unwrap();
+    let empty = node.query.list_sources(&caller(&node)).await.unwrap();
     assert!(empty.sources.is_empty(), "{empty:?}");
     ingest(&node, &messages(1)).await;
     let first = only_source(&node).await;
@@ -64,7 +65,7 @@ async fn messages_are_counted_across_restarts() {
     assert_eq!(text(&second.notes)[0].split(':').next(), Some("placeholder_dropped 8"));
     assert!(text(&second.reasons)[0].starts_with("missing_identifier 2: 2-lost"));
     assert_eq!(second.first_seen, first.first_seen);
-    node.write_source_counts().await.unwrap();
+    node.local.write_source_counts().await.unwrap();
     assert_eq!(only_source(&node).await, second, "no message counts twice");
     node.shutdown().await;
 }
@@ -83,7 +84,7 @@ async fn the_counts_of_other_nodes_are_added_once() {
     };
     // The last command is a late repetition of the first one.
     for accepted in [10, 30, 30, 10] {
-        node.register(of_other(accepted)).await.unwrap();
+        node.local.register(of_other(accepted)).await.unwrap();
     }
     let source = only_source(&node).await;
     assert_eq!(source.accepted, 31);
@@ -104,13 +105,13 @@ async fn sources_beyond_the_limit_are_counted_together_across_restarts() {
         };
         join_all((0..SOURCES_MAX).map(send)).await;
         join_all((SOURCES_MAX..SOURCES_MAX + 5).map(send)).await;
-        let rows = node.source_counts.of_workspace(caller(&node).workspace);
+        let rows = node.local.source_counts.of_workspace(caller(&node).workspace);
         assert_eq!(rows.len(), SOURCES_MAX + 1);
         for row in rows {
             let each = if row.name == "(others)" { 5 } else { 1 };
             assert_eq!(row.totals.accepted, run * each, "{}", row.name);
         }
-        node.write_source_counts().await.unwrap();
+        node.local.write_source_counts().await.unwrap();
         node.shutdown().await;
     }
 }

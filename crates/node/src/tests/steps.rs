@@ -7,15 +7,14 @@ use std::time::Duration;
 
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_identity::{RowKey, RowValue};
+use acquaint_replica::identity_steps::pending_of_all;
+use acquaint_replica::{FIRST_EPOCH, IDENTITY};
 use acquaint_storage::row::IdentityRow;
 use acquaint_storage::{PartitionId, Read, Store, StoreOptions};
 use serde_json::{Value, json};
 
 use super::support::{assert_same, caller, ingest, lookup, open, state};
 use crate::Node;
-use crate::replica::IDENTITY;
-use crate::replica::serving_rules::FIRST_EPOCH;
-use crate::worker::identity_steps::pending_of_all;
 
 /// Households that share a browser and a phone, so that evidence affects other profiles.
 pub(super) fn messages() -> Vec<Value> {
@@ -59,7 +58,9 @@ fn let_work_be_put_off(directory: &Path) {
 /// Waits until no work is left.
 pub(super) async fn settle(node: &Node) {
     for _ in 0..3_000 {
-        if pending_of_all(node.store(), node.workspaces(), node.epochs()).unwrap() == 0 {
+        if pending_of_all(node.local.store(), node.local.workspaces(), node.local.epochs()).unwrap()
+            == 0
+        {
             return;
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
@@ -79,7 +80,7 @@ async fn say_all(node: &Arc<Node>) {
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
     settle(node).await;
-    let revoked = node.list_facts(&caller(node)).await.unwrap();
+    let revoked = node.query.list_facts(&caller(node)).await.unwrap();
     let listed: Vec<_> = revoked.facts.iter().map(|fact| &fact.statement).collect();
     assert_eq!(listed, facts().iter().collect::<Vec<_>>());
     for fact in &revoked.facts {

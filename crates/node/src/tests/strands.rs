@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::ops::{ControlFlow, RangeInclusive};
 
 use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, StrandId};
+use acquaint_query::Fold;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Order, codec};
 use serde_json::{Value, json};
 
 use super::support::{caller, ingest, open, overflow_rows};
 use crate::Node;
-use crate::read::fold::Fold;
 
 const ROWS_MAX: usize = 10_000;
 
@@ -38,9 +38,9 @@ fn messages() -> Vec<Value> {
 /// The strands under every anchor, with the days of their interactions.
 fn strands(node: &Node) -> BTreeMap<IdentifierId, BTreeMap<StrandId, Vec<Day>>> {
     let mut strands: BTreeMap<_, BTreeMap<_, Vec<Day>>> = BTreeMap::new();
-    let view = node.store().view();
-    for group in node.slot_map().groups() {
-        for range in node.slot_map().ranges(group) {
+    let view = node.local.store().view();
+    for group in node.local.slot_map().groups() {
+        for range in node.local.slot_map().ranges(group) {
             view.for_each(&range, Order::Ascending, |key, value| {
                 if let Key::Interaction { anchor, time, .. } = Key::decode(key).unwrap() {
                     let row: InteractionRow = codec::decode(value).unwrap();
@@ -65,7 +65,7 @@ async fn the_strands_of_an_anchor_add_up_to_it_day_by_day() {
     }
     assert!(overflow_rows(&node) > 6, "six totals, and days");
     let workspace = caller(&node).workspace;
-    let view = node.store().view();
+    let view = node.local.store().view();
     let sum = |add: &dyn Fn(&mut Fold<'_>)| {
         let mut sum = Fold::new(&view, workspace, ROWS_MAX, usize::MAX);
         add(&mut sum);

@@ -8,19 +8,28 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use acquaint_access::Caller;
+use acquaint_api::ProfileKey;
+use acquaint_api::profiles::ProfileBody;
 use acquaint_api::tracking::{Message, Report};
-use acquaint_api::{ProfileKey, profiles::ProfileBody};
-use acquaint_identity::RowKey;
+use acquaint_config::Config;
+use acquaint_identity::{MatchingFunction, RowKey};
+use acquaint_ingest::IngestOptions;
 use acquaint_profile::Timestamp;
+use acquaint_query::LookupOptions;
+use acquaint_replica::{Error, matching, rollups};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{Key, Order, codec};
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
-use crate::{Caller, Config, Error, IngestOptions, LookupOptions, Node};
+use crate::Node;
 
 /// A configuration that gives the same ids in every directory.
 pub(super) fn config(directory: &Path, anchors_groups: u16) -> Config {
+    rollups::LATER.get_or_init(|| (super::rollups::LATER, super::rollups::later));
+    matching::LATER
+        .get_or_init(|| |settings| MatchingFunction::new(super::matching::LaterKeys(settings)));
     let text = format!(
         "data_dir = {:?}\nanchors_groups = {anchors_groups}\ncache_bytes = 8388608\ndisk_free_bytes_min = 67108864\n\
          [[workspace]]\nname = \"test\"\nsecret = \"{}\"\n",
@@ -50,7 +59,7 @@ pub(super) fn try_ingest<'a>(
 ) -> BoxFuture<'a, Result<Report, Error>> {
     let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
-    Box::pin(async move { node.ingest(&caller(node), messages, options).await })
+    Box::pin(async move { node.ingest.ingest(&caller(node), messages, options).await })
 }
 
 pub(super) async fn lookup(node: &Arc<Node>, key: &str) -> Result<ProfileBody, Error> {
@@ -65,7 +74,7 @@ pub(super) fn lookup_with<'a>(
     options: &'a LookupOptions,
 ) -> BoxFuture<'a, Result<ProfileBody, Error>> {
     Box::pin(async move {
-        let json = node.lookup(&caller(node), &self::key(key), options).await?;
+        let json = node.query.lookup(&caller(node), &self::key(key), options).await?;
         let text = std::str::from_utf8(&json).unwrap();
         let body: ProfileBody = serde_json::from_str(text).unwrap();
         assert_eq!(serde_json::to_string(&body).unwrap(), text);
@@ -87,7 +96,7 @@ pub(super) fn key(text: &str) -> ProfileKey {
 
 /// The whole export as text.
 pub(super) async fn export(node: &Arc<Node>) -> String {
-    let mut chunks = node.export(&caller(node)).await.unwrap();
+    let mut chunks = node.query.export(&caller(node)).await.unwrap();
     let mut text = Vec::new();
     while let Some(chunk) = chunks.recv().await {
         text.extend_from_slice(&chunk.unwrap());
@@ -111,9 +120,9 @@ pub(super) fn state_as(
     show: impl Fn(&Key, &[u8]) -> Option<String>,
 ) -> BTreeMap<String, String> {
     let mut rows = BTreeMap::new();
-    let view = node.store().view();
-    for group in node.slot_map().groups() {
-        for range in node.slot_map().ranges(group) {
+    let view = node.local.store().view();
+    for group in node.local.slot_map().groups() {
+        for range in node.local.slot_map().ranges(group) {
             view.for_each(&range, Order::Ascending, |key, value| {
                 let key = Key::decode(key).unwrap();
                 if let Some(value) = show(&key, value) {

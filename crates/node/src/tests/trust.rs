@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_access::now;
 use acquaint_api::tracking::Message;
 use acquaint_identity::{Evidence, RowValue, Trust};
+use acquaint_ingest::IngestOptions;
 use acquaint_profile::Day;
 use acquaint_storage::row::{IdentityRow, StrandRow};
 use acquaint_storage::{Key, codec};
 use serde_json::{Value, json};
 
 use super::support::{caller, open, state_as};
-use crate::clock::now;
-use crate::{IngestOptions, Node};
+use crate::Node;
 
 /// The ages of messages, in days.
 const BACK: [u32; 6] = [200, 3, 120, 45, 7, 60];
@@ -46,7 +47,7 @@ async fn send(node: &Node, trust: Trust, messages: &[Value]) {
     let parsed: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
     let options = IngestOptions::default();
-    let report = node.ingest(&caller, parsed, &options).await.unwrap();
+    let report = node.ingest.ingest(&caller, parsed, &options).await.unwrap();
     assert!(report.verdicts.iter().all(|verdict| verdict.reason.is_none()));
 }
 

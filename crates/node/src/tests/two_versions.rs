@@ -6,13 +6,13 @@
 
 use std::time::{Duration, Instant};
 
+use acquaint_replica::members::FIRST_COMMANDS;
+use acquaint_replica::proposals;
 use serde_json::{Value, json};
 
 use super::cluster::Cluster;
 use super::matching::upgrade;
 use super::support::{ingest, lookup, track};
-use crate::machine::members::FIRST_COMMANDS;
-use crate::replica::proposals;
 use crate::tests::rollups::LATER;
 
 /// The longest time for a change of a version.
@@ -59,7 +59,7 @@ async fn events(cluster: &Cluster, user: &str) -> Vec<Vec<String>> {
 #[tokio::test(flavor = "multi_thread")]
 async fn two_versions_in_one_cluster_have_equal_states() {
     let mut cluster = Cluster::start_with(2, [FIRST_COMMANDS, LATER, LATER]).await;
-    let older = cluster.nodes[0].id();
+    let older = cluster.nodes[0].local.id();
     ingest_everywhere(&cluster, "before").await;
     let newer = &cluster.nodes[1];
     until("the gate names the older node", async || {
@@ -67,12 +67,12 @@ async fn two_versions_in_one_cluster_have_equal_states() {
         problems.iter().any(|text| text.ends_with(&format!("upgrade or remove node {older}")))
     })
     .await;
-    assert_eq!(proposals::allowed(newer.store()).unwrap(), FIRST_COMMANDS);
+    assert_eq!(proposals::allowed(newer.local.store()).unwrap(), FIRST_COMMANDS);
     assert_eq!(events(&cluster, "u1").await, vec![["Seen"]; 3]);
 
     cluster.restart(0, LATER).await;
     until("the later version is allowed on every node", async || {
-        let allowed = |node: &std::sync::Arc<crate::Node>| proposals::allowed(node.store());
+        let allowed = |node: &std::sync::Arc<crate::Node>| proposals::allowed(node.local.store());
         cluster.nodes.iter().all(|node| allowed(node).unwrap() == LATER)
     })
     .await;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use acquaint_access::now;
 use acquaint_api::changes::{DeadLettersBody, NewWebhookBody};
 use acquaint_storage::command::{RegistryCommand, WebhookReport};
 use acquaint_storage::row::WebhookFailure;
@@ -11,7 +12,6 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
 use super::support::{caller, config, ingest, track};
-use crate::clock::now;
 use crate::{Node, Timestamp};
 
 /// A receiver that counts the messages and accepts them once `accepts` is set.
@@ -62,7 +62,7 @@ async fn what_was_not_delivered_in_time_can_be_sent_again() {
     let id = u64::from_str_radix(webhook.id.strip_prefix("wh_").unwrap(), 16).unwrap();
     let report = WebhookReport { failure: Some(failure), ..WebhookReport::default() };
     let workspace = caller.workspace;
-    node.register(RegistryCommand::ReportWebhook { workspace, id, report }).await.unwrap();
+    node.local.register(RegistryCommand::ReportWebhook { workspace, id, report }).await.unwrap();
     ingest(&node, &[track("m1", "u1", "Seen")]).await;
     let letters = dead_letters(&node, &webhook.id, 1).await.dead_letters;
     assert_eq!(letters[0].error, "the response has the status 500");

@@ -4,14 +4,17 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use acquaint_access::Caller;
 use acquaint_api::changes::{ChangeBody, ChangesQuery};
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::tracking::{Message, Report, VerdictKind};
+use acquaint_ingest::IngestOptions;
 use acquaint_profile::WorkspaceId;
+use acquaint_query::{LookupOptions, TimelineOptions};
 use serde_json::{Value, json};
 
 use super::support::{caller, config, key, state, try_ingest};
-use crate::{Caller, IngestOptions, LookupOptions, Node, TimelineOptions};
+use crate::Node;
 
 /// The caller of the second workspace, with the rights of the first.
 fn stranger(node: &Node) -> Caller {
@@ -30,25 +33,25 @@ fn visits(plan: &str) -> Vec<Value> {
 async fn ingest(node: &Node, caller: &Caller, messages: &[Value]) -> Report {
     let messages: Vec<_> =
         messages.iter().map(|message| Message::from_json(message.clone(), None)).collect();
-    node.ingest(caller, messages, &IngestOptions::default()).await.unwrap()
+    node.ingest.ingest(caller, messages, &IngestOptions::default()).await.unwrap()
 }
 
 /// All changes of the caller's workspace.
 async fn changes_since_start(node: &Arc<Node>, caller: &Caller) -> Vec<ChangeBody> {
     let mut query = ChangesQuery { limit: Some(1_000), ..ChangesQuery::default() };
-    let mut cursor = node.changes(caller, &query).await.unwrap().cursor;
+    let mut cursor = node.query.changes(caller, &query).await.unwrap().cursor;
     cursor.groups.clear();
     query.cursor = Some(cursor);
-    node.changes(caller, &query).await.unwrap().changes
+    node.query.changes(caller, &query).await.unwrap().changes
 }
 
 /// Everything that a caller can read, as text.
 async fn visible(node: &Arc<Node>, caller: &Caller) -> BTreeMap<&'static str, String> {
     let ada = || key("email:ada@example.com");
-    let lookup = node.lookup(caller, &ada(), &LookupOptions::default()).await;
+    let lookup = node.query.lookup(caller, &ada(), &LookupOptions::default()).await;
     let options = TimelineOptions { limit: 100, ..TimelineOptions::default() };
-    let timeline = node.timeline(caller, ada(), options).await;
-    let mut export = node.export(caller).await.unwrap();
+    let timeline = node.query.timeline(caller, ada(), options).await;
+    let mut export = node.query.export(caller).await.unwrap();
     let mut exported = Vec::new();
     while let Some(chunk) = export.recv().await {
         exported.extend_from_slice(&chunk.unwrap());
@@ -56,12 +59,12 @@ async fn visible(node: &Arc<Node>, caller: &Caller) -> BTreeMap<&'static str, St
     BTreeMap::from([
         ("lookup", format!("{lookup:?}")),
         ("timeline", format!("{timeline:?}")),
-        ("identifiers", format!("{:?}", node.identifiers(caller, ada()).await)),
-        ("graph", format!("{:?}", node.graph(caller, ada()).await)),
+        ("identifiers", format!("{:?}", node.query.identifiers(caller, ada()).await)),
+        ("graph", format!("{:?}", node.query.graph(caller, ada()).await)),
         ("changes", format!("{:?}", changes_since_start(node, caller).await)),
-        ("facts", format!("{:?}", node.list_facts(caller).await)),
-        ("sources", format!("{:?}", node.list_sources(caller).await)),
-        ("findings", format!("{:?}", node.examine_identity(caller).await)),
+        ("facts", format!("{:?}", node.query.list_facts(caller).await)),
+        ("sources", format!("{:?}", node.query.list_sources(caller).await)),
+        ("findings", format!("{:?}", node.query.examine_identity(caller).await)),
         ("export", String::from_utf8(exported).unwrap()),
     ])
 }

@@ -6,11 +6,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_consensus::{Group, TokioRuntime};
+use acquaint_replica::{Error, Progress, Worker};
 use acquaint_storage::GroupId;
 use tokio::time::Instant;
 
-use super::{Progress, Worker};
-use crate::{Error, Node};
+use crate::Node;
 
 /// The worker that compares replicas.
 pub(crate) struct Comparison {
@@ -25,10 +25,10 @@ pub(crate) struct Comparison {
 impl Comparison {
     /// None where `cluster.compare_interval_s` is zero.
     pub(crate) fn new(node: &Arc<Node>) -> Result<Option<Self>, Error> {
-        let interval = Duration::from_secs(node.config().cluster.compare_interval_s);
+        let interval = Duration::from_secs(node.local.config().cluster.compare_interval_s);
         Ok((!interval.is_zero()).then_some(Self {
             node: Arc::downgrade(node),
-            registry: node.group(GroupId::Registry)?.clone(),
+            registry: node.local.group(GroupId::Registry)?.clone(),
             interval,
             due: Instant::now() + interval,
         }))

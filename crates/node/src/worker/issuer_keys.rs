@@ -4,9 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_oauth::Issuer;
-
-use super::{Progress, Worker};
-use crate::Error;
+use acquaint_replica::{Error, Progress, Worker};
 
 /// The shortest pause between two reads. Anyone can send tokens with unknown keys.
 const PAUSE_MIN: Duration = Duration::from_secs(5);

@@ -20,17 +20,15 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_consensus::{Change, Group, NodeId, TokioRuntime, transfer_target};
+use acquaint_replica::members::members;
+use acquaint_replica::version::PROGRAM;
+use acquaint_replica::{Error, Progress, STOPPING, Worker, proposals};
 use acquaint_storage::command::{COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::MemberRow;
 use acquaint_storage::{GroupId, Key, Read};
 use tokio::sync::watch;
 
-use super::{Progress, Worker};
-use crate::machine::members::members;
-use crate::node::STOPPING;
-use crate::replica::proposals;
-use crate::version::PROGRAM;
-use crate::{Error, Node};
+use crate::Node;
 
 /// The longest pause between two rounds.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -75,29 +73,29 @@ impl MembershipReconciler {
     pub(crate) fn new(node: &Arc<Node>) -> Self {
         Self {
             node: Arc::downgrade(node),
-            registered: node.replica().registered(),
+            registered: node.local.replica().registered(),
             started: Instant::now(),
         }
     }
 
     async fn reconcile(&self, node: &Node) -> Result<(), Error> {
         let known: BTreeMap<NodeId, MemberRow> =
-            members(&node.store().view())?.into_iter().collect();
+            members(&node.local.store().view())?.into_iter().collect();
         node.reach(&known)?;
         if !node.is_ready() {
             return Ok(());
         }
         announce(node).await?;
         let draining = node.draining()?;
-        let drains = draining.contains(&node.id());
-        node.replica().consensus().set_leadership_refusal(match node.is_stopping() {
+        let drains = draining.contains(&node.local.id());
+        node.local.replica().consensus().set_leadership_refusal(match node.local.is_stopping() {
             true => Some(STOPPING),
             false => drains.then_some(DRAINED),
         });
-        if drains || node.is_stopping() {
+        if drains || node.local.is_stopping() {
             node.transfer_leaderships(&draining).await;
         }
-        if !node.group(GroupId::Registry)?.is_leader() {
+        if !node.local.group(GroupId::Registry)?.is_leader() {
             return Ok(());
         }
         allow_commands(node).await?;
@@ -109,19 +107,14 @@ impl MembershipReconciler {
 }
 
 /// The newest version of commands that this program knows.
-#[cfg_attr(not(test), expect(unused_variables, reason = "only tests have several versions"))]
 fn known_commands(node: &Node) -> u16 {
-    #[cfg(test)]
-    if let Some(commands) = node.config().cluster.commands {
-        return commands;
-    }
-    COMMANDS
+    node.local.config().cluster.commands.unwrap_or(COMMANDS)
 }
 
 /// Registers the addresses and the version of this node, if they differ from the registry.
 pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
-    let (id, cluster) = (node.row().node, &node.config().cluster);
-    let known: Option<MemberRow> = node.store().view().get(&Key::Node { node: id })?;
+    let (id, cluster) = (node.local.row().node, &node.local.config().cluster);
+    let known: Option<MemberRow> = node.local.store().view().get(&Key::Node { node: id })?;
     let member = MemberRow {
         peer_address: cluster.peer_address.clone(),
         http_address: cluster.http_address.clone(),
@@ -133,7 +126,7 @@ pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
         return node.announce_certificate().await;
     }
     let command = RegistryCommand::Announce { node: id, member };
-    match node.register(command).await? {
+    match node.local.register(command).await? {
         RegistryOutcome::Done => node.announce_certificate().await,
         RegistryOutcome::Refused { reason } => Err(Error::conflict(reason)),
         RegistryOutcome::UnknownNode => Err(Error::conflict(
@@ -148,12 +141,12 @@ pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
 /// Lets newer commands be proposed once every node that has started can apply them.
 pub(crate) async fn allow_commands(node: &Node) -> Result<(), Error> {
     let version = match node.transport() {
-        Some(_) => known_by_all(&members(&node.store().view())?.into_iter().collect()),
+        Some(_) => known_by_all(&members(&node.local.store().view())?.into_iter().collect()),
         None => Some(known_commands(node)),
     };
     match version {
-        Some(version) if version > proposals::allowed(node.store())? => {
-            node.register(RegistryCommand::AllowCommands(version)).await?;
+        Some(version) if version > proposals::allowed(node.local.store())? => {
+            node.local.register(RegistryCommand::AllowCommands(version)).await?;
             Ok(())
         }
         _ => Ok(()),
@@ -168,14 +161,14 @@ fn known_by_all(members: &BTreeMap<NodeId, MemberRow>) -> Option<u16> {
 /// Moves one leadership, if some node leads two more than another one could.
 async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> {
     let mut led: BTreeMap<NodeId, Vec<&Group<TokioRuntime>>> = BTreeMap::new();
-    let registry = node.group(GroupId::Registry)?;
+    let registry = node.local.group(GroupId::Registry)?;
     let alive = node.alive(registry);
     for voter in registry.members().voters {
         if alive.contains(&voter) && !draining.contains(&voter) {
             led.entry(voter).or_default();
         }
     }
-    for group in node.groups() {
+    for group in node.local.groups() {
         if let Some(leads) = group.leader().and_then(|leader| led.get_mut(&leader)) {
             leads.push(group);
         }
@@ -206,7 +199,7 @@ impl Node {
     /// The voters that have answered the leader of a group lately, with the leader itself.
     fn alive(&self, group: &Group<TokioRuntime>) -> BTreeSet<NodeId> {
         let (status, members) = (group.status(), group.members());
-        let mut alive = BTreeSet::from([self.id()]);
+        let mut alive = BTreeSet::from([self.local.id()]);
         while let Some(node) = transfer_target(&status, &members, &alive) {
             alive.insert(node);
         }

@@ -5,8 +5,9 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use super::{Progress, Worker};
-use crate::{Error, Node};
+use acquaint_replica::{Error, Progress, Worker};
+
+use crate::Node;
 
 /// The worker that ends the startup of a node.
 pub(crate) struct Startup {
@@ -29,7 +30,7 @@ impl Worker for Startup {
     async fn work(&mut self) -> Result<Progress, Error> {
         if let Some(node) = self.node.upgrade() {
             node.provision().await?;
-            tracing::info!(node = node.row().node, "the node is ready");
+            tracing::info!(node = node.local.row().node, "the node is ready");
         }
         Ok(Progress::Finished)
     }

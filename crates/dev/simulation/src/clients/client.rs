@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use acquaint_consensus::{At, NodeId, Runtime};
 use acquaint_history::{Outcome, Position, SetInput, SetOutput, Step, Stepped};
-use acquaint_node::Ack;
+use acquaint_ingest::Ack;
 use acquaint_storage::codec;
 use bytes::Bytes;
 use rand::seq::IndexedRandom;

@@ -5,12 +5,14 @@
 use std::time::Duration;
 
 use acquaint_history::NumberSet;
-use acquaint_node::{Ack, Error, Replica};
+use acquaint_ingest::Ack;
+use acquaint_replica::{Error, Replica};
 
 use super::answers::Answers;
 use super::records::BoardKey;
 use crate::audit::{Audit, Event, Look};
 use crate::cluster::Running;
+use crate::driver::Driver;
 use crate::profiles;
 use crate::runtime::HostRuntime;
 use crate::settings::Settings;
@@ -41,10 +43,11 @@ pub(super) async fn ingest(
     let Message { key, number, padding, ack } = message;
     let batch = profiles::batch(settings.slot_map(), key, number, padding);
     let replica = replica(&node).map_err(|_| false)?;
-    let index = replica.ingest(batch, ack, WAIT_MAX).await.map_err(|error| match error {
-        Error::Consensus(error) => error.outcome_unknown(),
-        _ => true,
-    })?;
+    let index =
+        Driver(replica).ingest(batch, ack, WAIT_MAX).await.map_err(|error| match error {
+            Error::Consensus(error) => error.outcome_unknown(),
+            _ => true,
+        })?;
     answers.answer(node.node, key, number, ack == Ack::Identified);
     Ok(index)
 }
@@ -60,7 +63,7 @@ pub(super) async fn look(
     let replica = replica(&node)?;
     let (answered_here, answered) = answers.messages(node.node, key);
     if is_strong {
-        replica.wait_strong(WAIT_MAX).await.map_err(|error| error.to_string())?;
+        Driver(replica).wait_strong(WAIT_MAX).await.map_err(|error| error.to_string())?;
     }
     // There is no await between these two reads, so they see the same state.
     let index = node.applied(key.0).map_err(|error| error.to_string())?;

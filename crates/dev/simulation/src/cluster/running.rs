@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use acquaint_consensus::{Consensus, Group, NodeId, Options, Runtime};
-use acquaint_node::Replica;
+use acquaint_replica::Replica;
 use acquaint_storage::row::PositionRow;
 use acquaint_storage::{Error, GroupId, StateMeta, Store, codec};
 

@@ -177,7 +177,7 @@ where
         idempotency_key: idempotency_key(&head.headers)?,
         text_bytes: parsed.text_bytes,
     };
-    let report = caller.node().ingest(&caller, parsed.messages, &options).await?;
+    let report = caller.node().ingest.ingest(&caller, parsed.messages, &options).await?;
     let source = app.metrics.sources.with_label_values(&[caller.label()]);
     source.inc_by(report.verdicts.len() as u64);
     Ok(report)

@@ -1,0 +1,145 @@
+//! The use cases, as the audit log names them.
+
+use std::fmt;
+
+use acquaint_storage::AuditClass;
+
+/// Declares the actions with their names.
+macro_rules! actions {
+    ($($action:ident = $name:literal,)*) => {
+        /// A use case in the audit log.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Action {
+            $(#[doc = concat!("`", $name, "`")] $action,)*
+        }
+
+        impl Action {
+            /// All actions, in the order of the documentation.
+            pub const ALL: &[Self] = &[$(Self::$action,)*];
+
+            /// The stable name.
+            pub fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$action => $name,)*
+                }
+            }
+        }
+    };
+}
+
+actions! {
+    ReadProfile = "read_profile",
+    ReadProfiles = "read_profiles",
+    Search = "search",
+    ReadTimeline = "read_timeline",
+    ReadIdentifiers = "read_identifiers",
+    ReadGraph = "read_graph",
+    ExplainIdentity = "explain_identity",
+    ExamineIdentity = "examine_identity",
+    ListCandidates = "list_candidates",
+    ListHubs = "list_hubs",
+    ListMerges = "list_merges",
+    PreviewFact = "preview_fact",
+    ReadChanges = "read_changes",
+    ListFacts = "list_facts",
+    ListSources = "list_sources",
+    ReadRules = "read_rules",
+    ListKeys = "list_keys",
+    ReadPrivacyPolicy = "read_privacy_policy",
+    ListWebhooks = "list_webhooks",
+    ReadDeadLetters = "read_dead_letters",
+    ReadCluster = "read_cluster",
+    ReadNode = "read_node",
+    ListWorkers = "list_workers",
+    ListWorkspaces = "list_workspaces",
+    ExportCustomers = "export_customers",
+    ExportEvidence = "export_evidence",
+    ReadAudit = "read_audit",
+    StateFact = "state_fact",
+    RestoreFact = "restore_fact",
+    UndoFact = "undo_fact",
+    RestoreMessages = "restore_messages",
+    RebuildIdentity = "rebuild_identity",
+    BuildRules = "build_rules",
+    SwitchRules = "switch_rules",
+    CancelRules = "cancel_rules",
+    CreateKey = "create_key",
+    RotateKey = "rotate_key",
+    RevokeKey = "revoke_key",
+    SetPrivacyPolicy = "set_privacy_policy",
+    CreateWebhook = "create_webhook",
+    DeleteWebhook = "delete_webhook",
+    ReplayWebhook = "replay_webhook",
+    RotateWebhook = "rotate_webhook",
+    AdmitNode = "admit_node",
+    AddLearner = "add_learner",
+    PromoteNode = "promote_node",
+    DrainNode = "drain_node",
+    RemoveNode = "remove_node",
+    TransferLeader = "transfer_leader",
+    CompareStates = "compare_states",
+    SetQuotas = "set_quotas",
+    ReloadConfiguration = "reload_configuration",
+}
+
+impl Action {
+    /// The class of its records. Those of the rare class are never sampled.
+    pub fn class(self) -> AuditClass {
+        match self {
+            Self::ReadProfile
+            | Self::ReadProfiles
+            | Self::Search
+            | Self::ReadTimeline
+            | Self::ReadIdentifiers
+            | Self::ReadGraph
+            | Self::ExplainIdentity
+            | Self::ExamineIdentity
+            | Self::ListCandidates
+            | Self::ListHubs
+            | Self::ListMerges
+            | Self::PreviewFact
+            | Self::ReadChanges
+            | Self::ListFacts
+            | Self::ListSources
+            | Self::ReadRules
+            | Self::ListKeys
+            | Self::ReadPrivacyPolicy
+            | Self::ListWebhooks
+            | Self::ReadDeadLetters
+            | Self::ReadCluster
+            | Self::ReadNode
+            | Self::ListWorkers
+            | Self::ListWorkspaces => AuditClass::Frequent,
+            _ => AuditClass::Rare,
+        }
+    }
+
+    /// Whether it shows the state of the cluster. Its answer never waits for a record, because
+    /// operators need it when the registry accepts none.
+    pub fn is_status(self) -> bool {
+        matches!(
+            self,
+            Self::ReadCluster | Self::ReadNode | Self::ListWorkers | Self::ListWorkspaces
+        )
+    }
+
+    /// Whether it shows or changes any customer of the workspace, unless it names some.
+    pub(crate) fn concerns_all_customers(self) -> bool {
+        matches!(
+            self,
+            Self::ExamineIdentity
+                | Self::ListFacts
+                | Self::ExportCustomers
+                | Self::ExportEvidence
+                | Self::RestoreMessages
+                | Self::RebuildIdentity
+                | Self::SwitchRules
+        )
+    }
+}
+
+impl fmt::Display for Action {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}

@@ -1,0 +1,84 @@
+//! The authenticated caller of a use case.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use acquaint_api::ErrorCode;
+use acquaint_identity::Trust;
+use acquaint_profile::WorkspaceId;
+
+use crate::Error;
+use crate::scope::Scope;
+
+/// The start of the source of a caller with an OAuth token.
+pub const ISSUED_PREFIX: &str = "oauth:";
+
+/// A caller with a valid key or token.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Caller {
+    /// The workspace of the key. A caller has no access to others.
+    pub workspace: WorkspaceId,
+    /// The id of the key: the source of its messages, and the author of its facts.
+    pub source: String,
+    /// The trust in evidence from this key.
+    pub trust: Trust,
+    /// The permissions of the key.
+    pub scopes: Arc<BTreeSet<Scope>>,
+    /// The purposes for which the key may read, or the one of this request. Without any, the caller
+    /// reads everything.
+    pub purposes: Arc<BTreeSet<String>>,
+    /// The average number of messages per second. 0 is the limit of the configuration.
+    pub messages_per_second: u32,
+    /// The reason of the request, for the audit log. Empty if the caller gave none.
+    pub reason: String,
+}
+
+impl Caller {
+    /// The source as a label of metrics. The subjects of an issuer have no bound, and share one.
+    pub fn label(&self) -> &str {
+        if self.source.starts_with(ISSUED_PREFIX) { "oauth" } else { &self.source }
+    }
+
+    /// Whether the key is public: anyone can read it in a page.
+    pub fn is_public(&self) -> bool {
+        self.trust == Trust::Public
+    }
+
+    /// Whether the key has this scope, or one that includes it.
+    pub fn may(&self, scope: Scope) -> bool {
+        self.scopes.contains(&scope)
+            || (scope == Scope::KeysAdmin && self.scopes.contains(&Scope::ClusterAdmin))
+            || (scope == Scope::ProfilesRead && self.scopes.contains(&Scope::ProfilesMasked))
+    }
+
+    /// Fails unless the key has this scope, or one that includes it.
+    pub fn require(&self, scope: Scope) -> Result<(), Error> {
+        if self.may(scope) {
+            return Ok(());
+        }
+        Err(Error::refused(ErrorCode::Forbidden, format!("the token lacks the scope `{scope}`")))
+    }
+
+    /// Whether the key sees identifiers in masked form only, in every response.
+    pub fn is_masked(&self) -> bool {
+        !self.scopes.contains(&Scope::ProfilesRead) && self.scopes.contains(&Scope::ProfilesMasked)
+    }
+
+    /// The caller of a read for one purpose. Without one, those of the key remain.
+    pub fn for_purpose(self, purpose: Option<&str>) -> Result<Self, Error> {
+        let Some(purpose) = purpose else {
+            return Ok(self);
+        };
+        if !self.purposes.is_empty() && !self.purposes.contains(purpose) {
+            let names = self.purpose_names();
+            let message = format!("the token lacks the purpose `{purpose}`: it has {names}");
+            return Err(Error::refused(ErrorCode::Forbidden, message));
+        }
+        Ok(Self { purposes: Arc::new(BTreeSet::from([purpose.to_owned()])), ..self })
+    }
+
+    /// The purposes of the key, for messages.
+    pub(crate) fn purpose_names(&self) -> String {
+        self.purposes.iter().map(String::as_str).collect::<Vec<_>>().join(", ")
+    }
+}

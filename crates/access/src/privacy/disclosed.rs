@@ -1,0 +1,259 @@
+//! The visible data of one customer, for one caller. Every renderer of customer data needs it.
+
+use std::borrow::Cow;
+
+use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
+use acquaint_profile::{AsJson, Form, Interaction, Kind, Profile, Timestamp, Value};
+use serde::{Serialize, Serializer};
+
+use super::purpose::Purpose;
+use super::redactor::Redactor;
+use super::{Names, mask};
+use crate::workspace::Workspace;
+
+/// The sections whose data interactions also contain.
+const IN_INTERACTIONS: [Section; 8] = [
+    Section::Identifiers,
+    Section::Traits,
+    Section::Preferences,
+    Section::Consents,
+    Section::Groups,
+    Section::Orders,
+    Section::Surveys,
+    Section::Sentiment,
+];
+
+/// The visible entries of a section without restrictions.
+static ALL: Names = Names::All;
+
+/// The visible data of one customer, for one caller.
+pub struct Disclosed<'a> {
+    workspace: &'a Workspace,
+    /// The purpose of the read. Without one, everything is visible.
+    purpose: Option<&'a Purpose>,
+    is_masked: bool,
+    /// Whether the customer has granted the consent that the purpose needs.
+    has_consent: bool,
+    /// Finds identifiers in texts, if some are not visible.
+    redactor: Option<Redactor>,
+}
+
+impl<'a> Disclosed<'a> {
+    pub(super) fn new<'i>(
+        workspace: &'a Workspace,
+        purpose: Option<&'a Purpose>,
+        is_masked: bool,
+        has_consent: bool,
+        identifiers: impl IntoIterator<Item = &'i str>,
+    ) -> Self {
+        let mut new = Self { workspace, purpose, is_masked, has_consent, redactor: None };
+        if is_masked || !new.shows_all(Section::Identifiers) {
+            new.redactor = Some(Redactor::new(identifiers, is_masked));
+        }
+        new
+    }
+
+    /// The same within an interaction, which can have identifiers that the profile does not list.
+    pub fn within(&self, interaction: &Interaction) -> Self {
+        let identifiers = interaction.identifiers.iter().map(|one| one.value.as_str());
+        Self { redactor: self.redactor.as_ref().map(|known| known.with(identifiers)), ..*self }
+    }
+
+    /// The end of the consent that the purpose needs, if its consents do not list it. A copy of the
+    /// profile must not outlast it.
+    pub fn unlisted_expiry(&self, profile: &Profile) -> Option<Timestamp> {
+        let purpose = self.purpose.filter(|_| self.has_consent)?;
+        let is_unlisted = |consent: &&String| !purpose.shows_entry(Section::Consents, consent);
+        let consent = purpose.consent.as_ref().filter(is_unlisted)?;
+        profile.consents().find(|held| held.subject == consent)?.entry.value.expires()
+    }
+
+    /// Whether the customer has granted the consent that the purpose needs.
+    pub fn has_consent(&self) -> bool {
+        self.has_consent
+    }
+
+    /// Whether identifiers are masked.
+    pub fn is_masked(&self) -> bool {
+        self.is_masked
+    }
+
+    /// The visible entries of a section. None if it is not visible.
+    pub fn names(&self, section: Section) -> Option<&'a Names> {
+        let Some(purpose) = self.purpose else {
+            return Some(&ALL);
+        };
+        let names = purpose.sections.get(&section)?;
+        // A customer without consent is visible by the consents alone.
+        (self.has_consent || section == Section::Consents).then_some(names)
+    }
+
+    /// Whether a section is visible with all its entries.
+    pub fn shows_all(&self, section: Section) -> bool {
+        self.names(section) == Some(&ALL)
+    }
+
+    /// Whether any interaction is visible.
+    pub fn shows_interactions(&self) -> bool {
+        self.purpose.is_none_or(|purpose| self.has_consent && purpose.interactions.is_some())
+    }
+
+    /// Whether some interactions are not visible.
+    pub fn hides_interactions(&self) -> bool {
+        self.purpose
+            .is_some_and(|purpose| !self.has_consent || purpose.interactions.as_ref() != Some(&ALL))
+    }
+
+    /// Whether an interaction is visible, by the name of its event or by its type.
+    pub fn shows(&self, interaction: &Interaction) -> bool {
+        let Some(purpose) = self.purpose else {
+            return true;
+        };
+        self.has_consent
+            && purpose.shows_interaction(interaction.kind, interaction.event.as_deref())
+    }
+
+    /// Whether the number of these events is visible.
+    pub fn shows_event(&self, event: &str) -> bool {
+        self.purpose.is_none_or(|purpose| purpose.shows_event(event))
+    }
+
+    /// The event of an interaction. Of a group message, it is the group.
+    pub fn event<'i>(&self, interaction: &'i Interaction) -> Option<&'i str> {
+        let event = interaction.event.as_deref();
+        event.filter(|_| interaction.kind != Kind::Group || self.shows_all(Section::Groups))
+    }
+
+    /// Whether the properties of a visible interaction are visible.
+    pub fn shows_properties(&self, interaction: &Interaction) -> bool {
+        self.purpose.is_none_or(|purpose| purpose.shows_properties(interaction.fact_event()))
+    }
+
+    /// Whether the context of interactions is visible. It can have every identifier, trait and
+    /// consent, and the IP address.
+    pub fn shows_context(&self) -> bool {
+        let parts = [Section::Traits, Section::Preferences, Section::Consents];
+        self.redactor.is_none() && parts.into_iter().all(|section| self.shows_all(section))
+    }
+
+    /// Whether links between the identifiers of the customer are visible.
+    pub fn shows_links(&self) -> bool {
+        self.shows_all(Section::Identifiers) && self.shows_all(Section::Traits)
+    }
+
+    /// Whether data of other customers is visible beside that of this one. Their consents are not
+    /// known.
+    pub fn shows_others(&self) -> bool {
+        self.purpose.is_none_or(|purpose| purpose.consent.is_none())
+    }
+
+    /// The value of an identifier.
+    pub fn identifier<'v>(&self, namespace: &str, value: &'v str) -> Cow<'v, str> {
+        if !self.is_masked {
+            return Cow::Borrowed(value);
+        }
+        let form = self.workspace.namespaces.get(namespace).map(|(_, spec)| spec.form);
+        Cow::Owned(mask::masked(form.unwrap_or(Form::Verbatim), value))
+    }
+
+    /// A text, without identifiers that are not visible.
+    pub fn text<'t>(&self, text: &'t str) -> Cow<'t, str> {
+        match &self.redactor {
+            None => Cow::Borrowed(text),
+            Some(redactor) => Cow::Owned(redactor.text(text)),
+        }
+    }
+
+    /// The value of the member `name`, without identifiers that are not visible.
+    pub fn value<'v>(&self, name: &str, value: &'v Value) -> DisclosedValue<'v> {
+        DisclosedValue(match &self.redactor {
+            None => Cow::Borrowed(value),
+            Some(redactor) => Cow::Owned(redactor.value(name, value)),
+        })
+    }
+
+    /// The id of a message. If identifiers are not visible, it is a pseudonym: a sender can derive
+    /// the id from them, so that it confirms a guess.
+    pub fn message_id<'t>(&self, id: &'t str) -> Cow<'t, str> {
+        match &self.redactor {
+            None => Cow::Borrowed(id),
+            Some(_) => Cow::Owned(format!("masked-{}", self.workspace.secret.pseudonym(id))),
+        }
+    }
+
+    /// The fields of a response that lack data: of the requested sections, and of the interactions
+    /// if the response has them.
+    ///
+    /// The list does not depend on the data. Otherwise it would reveal what a customer has.
+    pub fn withheld(
+        &self,
+        is_requested: impl Fn(Section) -> bool,
+        has_interactions: bool,
+    ) -> Vec<WithheldBody> {
+        let mut withheld = Vec::new();
+        if self.purpose.is_none() && !self.is_masked {
+            return withheld;
+        }
+        let mut add = |field: &str, reason: Option<WithheldReason>| {
+            withheld.extend(reason.map(|reason| WithheldBody { field: field.to_owned(), reason }));
+        };
+        let shows_interactions = has_interactions && self.shows_interactions();
+        for section in Section::ALL {
+            let is_within = shows_interactions && IN_INTERACTIONS.contains(&section);
+            if is_requested(section) || is_within {
+                add(section.as_str(), self.restriction(section));
+            }
+        }
+        if has_interactions {
+            add("interactions", self.restriction_of_interactions());
+        }
+        if shows_interactions && !self.shows_context() {
+            let is_masked = self.is_masked && self.purpose.is_none();
+            let reason = if is_masked { WithheldReason::Masked } else { WithheldReason::Purpose };
+            add("context", Some(reason));
+        }
+        withheld
+    }
+
+    fn restriction(&self, section: Section) -> Option<WithheldReason> {
+        let is_masked = self.is_masked && section == Section::Identifiers;
+        let masked = is_masked.then_some(WithheldReason::Masked);
+        let Some(purpose) = self.purpose else {
+            return masked;
+        };
+        match purpose.sections.get(&section) {
+            None => Some(WithheldReason::Purpose),
+            Some(_) if self.names(section).is_none() => Some(WithheldReason::Consent),
+            Some(Names::Listed(_)) => Some(WithheldReason::Purpose),
+            Some(Names::All) if section == Section::Events && purpose.events != ALL => {
+                Some(WithheldReason::Purpose)
+            }
+            Some(Names::All) => masked,
+        }
+    }
+
+    fn restriction_of_interactions(&self) -> Option<WithheldReason> {
+        match &self.purpose?.interactions {
+            None => Some(WithheldReason::Purpose),
+            Some(_) if !self.has_consent => Some(WithheldReason::Consent),
+            Some(Names::Listed(_)) => Some(WithheldReason::Purpose),
+            Some(Names::All) => None,
+        }
+    }
+}
+
+/// A value without identifiers that are not visible, as JSON.
+pub struct DisclosedValue<'v>(Cow<'v, Value>);
+
+impl DisclosedValue<'_> {
+    /// The same without a borrow.
+    pub fn into_owned(self) -> DisclosedValue<'static> {
+        DisclosedValue(Cow::Owned(self.0.into_owned()))
+    }
+}
+
+impl Serialize for DisclosedValue<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        AsJson(&self.0).serialize(serializer)
+    }
+}

@@ -1,0 +1,90 @@
+//! The permissions of a token.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// A permission of a token.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Scope {
+    /// Send interactions.
+    #[serde(rename = "ingest")]
+    Ingest,
+    /// Look up profiles.
+    #[serde(rename = "profiles:read")]
+    ProfilesRead,
+    /// Look up profiles with masked identifiers. Without `profiles:read`, identifiers are masked in
+    /// every other response, too.
+    #[serde(rename = "profiles:masked")]
+    ProfilesMasked,
+    /// List operator facts.
+    #[serde(rename = "facts:read")]
+    FactsRead,
+    /// Add and undo operator facts.
+    #[serde(rename = "facts:write")]
+    FactsWrite,
+    /// Export all data.
+    #[serde(rename = "export")]
+    Export,
+    /// Import an export: messages with their source and trust, and facts with their author.
+    #[serde(rename = "restore")]
+    Restore,
+    /// Operate the node.
+    #[serde(rename = "admin")]
+    Admin,
+    /// Read the audit log.
+    #[serde(rename = "audit:read")]
+    AuditRead,
+    /// Create, list, rotate and revoke access keys with any scope of the workspace.
+    #[serde(rename = "keys:admin")]
+    KeysAdmin,
+    /// Form, inspect and change the cluster. Includes `keys:admin`.
+    #[serde(rename = "cluster:admin")]
+    ClusterAdmin,
+}
+
+impl Scope {
+    /// Every scope. Callers on loopback have them if no key is configured.
+    pub const ALL: [Self; 11] = [
+        Self::Ingest,
+        Self::ProfilesRead,
+        Self::ProfilesMasked,
+        Self::FactsRead,
+        Self::FactsWrite,
+        Self::Export,
+        Self::Restore,
+        Self::Admin,
+        Self::AuditRead,
+        Self::KeysAdmin,
+        Self::ClusterAdmin,
+    ];
+
+    /// Whether a token with these scopes can create access keys.
+    pub fn can_create_keys<'a>(scopes: impl IntoIterator<Item = &'a String>) -> bool {
+        let names = [Self::KeysAdmin.as_str(), Self::ClusterAdmin.as_str()];
+        scopes.into_iter().any(|scope| names.contains(&scope.as_str()))
+    }
+
+    /// The name of the scope in the configuration.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Ingest => "ingest",
+            Self::ProfilesRead => "profiles:read",
+            Self::ProfilesMasked => "profiles:masked",
+            Self::FactsRead => "facts:read",
+            Self::FactsWrite => "facts:write",
+            Self::Export => "export",
+            Self::Restore => "restore",
+            Self::Admin => "admin",
+            Self::AuditRead => "audit:read",
+            Self::KeysAdmin => "keys:admin",
+            Self::ClusterAdmin => "cluster:admin",
+        }
+    }
+}
+
+impl fmt::Display for Scope {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}

@@ -1,0 +1,109 @@
+//! A workspace, as requests use it: its secrets, namespaces, quotas and privacy policy.
+
+use std::sync::Arc;
+
+use acquaint_api::ProfileKey;
+use acquaint_identity::{EvidenceIdentifier, Rank};
+use acquaint_profile::{
+    Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, ProfileId, Region,
+    WorkspaceId, WorkspaceSecret,
+};
+use acquaint_storage::GroupId;
+use acquaint_storage::row::{OrderSources, QuotasRow, WorkspaceRow};
+
+use crate::clock::now;
+use crate::privacy::PrivacyPolicy;
+
+/// A secret that verifies the logins of public messages.
+#[derive(Clone, Debug)]
+pub struct LoginSecret {
+    /// The secret.
+    pub secret: IdentitySecret,
+    /// The time from which it proves nothing, in milliseconds since 1970.
+    pub expires_ms: Option<i64>,
+}
+
+impl LoginSecret {
+    /// Whether `hash` proves `user_id` at this time.
+    pub fn proves(&self, user_id: &str, hash: &str) -> bool {
+        self.expires_ms.is_none_or(|expires| now().0 < expires) && self.secret.proves(user_id, hash)
+    }
+}
+
+/// A workspace, which is one tenant.
+#[derive(Clone, Debug)]
+pub struct Workspace {
+    /// The number, which is a part of every key in the store.
+    pub id: WorkspaceId,
+    /// The name.
+    pub name: String,
+    /// The key of the identifier hashes.
+    pub secret: WorkspaceSecret,
+    /// The region of national phone numbers.
+    pub region: Region,
+    /// The namespaces, strongest first.
+    pub namespaces: Namespaces,
+    /// The group of the identity graph.
+    pub identity_group: GroupId,
+    /// The secrets that verify the logins of public messages.
+    pub identity_secrets: Vec<LoginSecret>,
+    /// The sources whose orders count.
+    pub order_sources: OrderSources,
+    /// The quotas in the whole cluster.
+    pub quotas: QuotasRow,
+    /// The purposes of reads.
+    pub privacy: Arc<PrivacyPolicy>,
+}
+
+impl Workspace {
+    /// The workspace of a row of the registry.
+    pub fn of(
+        row: WorkspaceRow,
+        identity_secrets: Vec<LoginSecret>,
+        quotas: QuotasRow,
+        privacy: Arc<PrivacyPolicy>,
+    ) -> Self {
+        Self {
+            id: row.id,
+            name: row.name,
+            secret: row.secret,
+            region: row.region,
+            namespaces: row.namespaces,
+            identity_group: GroupId::Identity(row.identity_group),
+            identity_secrets,
+            order_sources: row.order_sources,
+            quotas,
+            privacy,
+        }
+    }
+
+    /// An identifier, as evidence contains it.
+    pub fn evidence_identifier(&self, identifier: &Identifier, rank: Rank) -> EvidenceIdentifier {
+        EvidenceIdentifier {
+            id: acquaint_identity::IdentifierId(identifier.id(&self.secret).0),
+            rank,
+            canonical: identifier.value.clone(),
+        }
+    }
+
+    /// The id of the identifier in a key, or of the one that a profile id belongs to. None if the
+    /// key is invalid.
+    pub fn identifier_id(&self, key: &ProfileKey) -> Option<IdentifierId> {
+        match key {
+            ProfileKey::Identifier { namespace, value } => {
+                let (_, spec) = self.namespaces.get(namespace)?;
+                Some(Identifier::parse(spec, value).ok()?.id(&self.secret))
+            }
+            ProfileKey::Profile(id) => id.parse::<ProfileId>().ok().map(|id| id.0),
+        }
+    }
+
+    /// The identifiers of an interaction, as evidence contains them.
+    pub fn evidence_identifiers(&self, interaction: &Interaction) -> Vec<EvidenceIdentifier> {
+        let known = interaction.identifiers.iter().filter_map(|identifier| {
+            let (rank, _) = self.namespaces.get(identifier.namespace.as_str())?;
+            Some(self.evidence_identifier(identifier, Rank(rank)))
+        });
+        known.collect()
+    }
+}

@@ -1,0 +1,132 @@
+//! Checks the workspaces of a configuration: unique names and keys, valid secrets, rules and
+//! privacy policies.
+
+use std::collections::BTreeSet;
+
+use acquaint_profile::{Interaction, Namespaces};
+
+use super::access::WorkspaceConfig;
+use crate::secret::Secret;
+
+/// The minimum length of an identity secret. A visitor knows the hash of an own login, and can
+/// search for a short secret offline.
+pub const IDENTITY_SECRET_CHARACTERS_MIN: usize = 32;
+
+/// A key of the configuration, and the reason to reject its value.
+type Problem = (&'static str, String);
+
+/// Checks all workspaces.
+pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
+    let mut names = BTreeSet::new();
+    let mut secrets = BTreeSet::new();
+    for workspace in workspaces {
+        let name = &workspace.name;
+        if !names.insert(name) {
+            return Err(("workspace", format!("two workspaces are named `{name}`")));
+        }
+        check_secrets(workspace)?;
+        check_rules(workspace)?;
+        check_sources(workspace)?;
+        for secret in credentials(workspace) {
+            if !secrets.insert(secret.expose()) {
+                let message = format!(
+                    "a key, token or identity secret of workspace `{name}` is used twice: generate \
+                     a new one, as with `openssl rand -hex 32`"
+                );
+                return Err(("workspace", message));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The secrets of a workspace that the registry distinguishes by their digests.
+fn credentials(workspace: &WorkspaceConfig) -> impl Iterator<Item = &Secret> {
+    let keys = workspace.write_keys.iter().flat_map(|entry| entry.valid_keys());
+    let tokens = workspace.tokens.iter().flat_map(|entry| entry.valid_tokens());
+    keys.chain(tokens).chain(&workspace.identity_secrets)
+}
+
+fn check_secrets(workspace: &WorkspaceConfig) -> Result<(), Problem> {
+    let name = &workspace.name;
+    if workspace.secret.is_some() && workspace.secret_bytes().is_none() {
+        let message = format!(
+            "invalid secret of workspace `{name}`: expected 64 hexadecimal digits, as from `openssl rand -hex 32`"
+        );
+        return Err(("secret", message));
+    }
+    let min = IDENTITY_SECRET_CHARACTERS_MIN;
+    for (number, secret) in (1..).zip(&workspace.identity_secrets) {
+        if secret.expose().chars().count() < min {
+            let message = format!(
+                "identity secret {number} of workspace `{name}` is too short: expected at least {min} characters, as from `openssl rand -hex 32`"
+            );
+            return Err(("identity_secrets", message));
+        }
+    }
+    Ok(())
+}
+
+/// Checks the privacy policy, and the purposes of tokens that it must have.
+fn check_privacy(workspace: &WorkspaceConfig, namespaces: &Namespaces) -> Result<(), Problem> {
+    let Some(file) = &workspace.privacy else {
+        return Ok(());
+    };
+    let invalid = |message: String| {
+        let path = file.path().display();
+        ("privacy", format!("{path} of workspace `{}`: {message}", workspace.name))
+    };
+    let policy = file.policy(namespaces).map_err(invalid)?;
+    let mut purposes = workspace.tokens.iter().flat_map(|token| &token.purposes);
+    purposes.try_for_each(|purpose| policy.check(purpose)).map_err(invalid)
+}
+
+/// Checks the namespaces, and the files that refer to them.
+fn check_rules(workspace: &WorkspaceConfig) -> Result<(), Problem> {
+    let name = &workspace.name;
+    let namespaces = workspace.all_namespaces();
+    let namespaces = namespaces.map_err(|error| {
+        let message = format!("invalid namespaces of workspace `{name}`: {error}");
+        ("workspace", message)
+    })?;
+    check_privacy(workspace, &namespaces)?;
+    let Some(file) = &workspace.identity_rules else {
+        return Ok(());
+    };
+    let rules = file.rules(&namespaces);
+    rules.map(drop).map_err(|error| {
+        let path = file.path().display();
+        let message = format!("{path} of workspace `{name}`: {error}");
+        ("identity_rules", message)
+    })
+}
+
+/// Checks the names of keys and tokens. The name is the source of messages and the author of facts,
+/// so it must stay the same, whatever else is in the configuration.
+fn check_sources(workspace: &WorkspaceConfig) -> Result<(), Problem> {
+    let keys = (1..).zip(&workspace.write_keys);
+    let keys =
+        keys.map(|(number, entry)| ("write_key", number, "previous_keys", entry.name.clone()));
+    let tokens = (1..).zip(&workspace.tokens);
+    let tokens = tokens.map(|(number, entry)| ("token", number, "previous_tokens", entry.author()));
+    let mut names = BTreeSet::new();
+    for (kind, number, previous, name) in keys.chain(tokens) {
+        let max = Interaction::SOURCE_BYTES_MAX;
+        let problem = if name.is_empty() {
+            "has no name: add `name = \"…\"`, the name of the sender, which never changes"
+                .to_owned()
+        } else if name.len() > max {
+            format!("has an invalid name `{name}`: expected 1 to {max} bytes")
+        } else if !names.insert(name.clone()) {
+            format!(
+                "has the name `{name}`, which another key or token has: choose another name, or to \
+                 replace a key, move the old one to `{previous}`"
+            )
+        } else {
+            continue;
+        };
+        let message = format!("{kind} {number} of workspace `{}` {problem}", workspace.name);
+        return Err(("workspace", message));
+    }
+    Ok(())
+}

@@ -1,0 +1,9 @@
+//! The sections of the configuration.
+
+pub(crate) mod access;
+pub(crate) mod access_check;
+pub(crate) mod changes;
+pub(crate) mod cluster;
+pub(crate) mod oauth;
+pub(crate) mod search;
+pub(crate) mod tls;

@@ -1,0 +1,365 @@
+//! Combines the messages of concurrent requests into one command.
+//!
+//! ```text
+//! request ─► no command in flight ─► a command of its own ─► its outcomes
+//!        └─► queue of its workspace ─► the next turn, as one command ─► outcomes by request
+//! ```
+//!
+//! - A request without company is proposed at once, by its own task.
+//! - While a command of a group is in flight, further messages for the group are queued. A task
+//!   proposes them next, within the limits of an entry, and serves workspaces in turn.
+//! - The requests of a cohort are queued together, so an idle group receives one command for them.
+//! - If the queue is full, the workspace with the most bytes in it gives way: its newest request is
+//!   refused. A workspace within its share is therefore never refused because of another.
+//! - If a command fails, all requests in it fail with the same error, because the fate of all
+//!   messages is equally unknown.
+//! - A request that stops waiting cancels nothing: its messages are still proposed.
+//! - The evidence that identity has not taken is known by workspace, for the messages that this
+//!   node has proposed.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use acquaint_consensus::Group;
+use acquaint_consensus::runtime::{Runtime, TokioRuntime};
+use acquaint_feed::Watermarks;
+use acquaint_profile::WorkspaceId;
+use acquaint_replica::proposals::propose_repeatable;
+use acquaint_replica::{Error, FairQueue, Metrics, Replica, Workspaces};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, IngestBatch, MessageOutcome};
+use acquaint_storage::row::FeedPosition;
+use acquaint_storage::{GroupId, Store};
+use acquaint_telemetry::{RequestId, Trace};
+use parking_lot::Mutex;
+use tokio::sync::oneshot;
+
+use super::entries::entry_bytes_max;
+use super::waiting_evidence::WaitingEvidence;
+
+/// The outcomes of messages, with the log index of their command.
+pub(crate) type Outcomes = (u64, Vec<MessageOutcome>);
+
+/// The approximate limit of queued bytes for one group.
+const WAITING_BYTES_MAX: usize = 32 << 20;
+
+type Answer = Result<Outcomes, Arc<Error>>;
+
+/// The messages of a request for one group.
+#[derive(Debug)]
+pub(crate) struct Batch {
+    pub(crate) messages: IngestBatch,
+    /// Their approximate size.
+    pub(crate) bytes: usize,
+}
+
+/// Proposes the messages for one anchors group.
+#[derive(Clone)]
+pub(crate) struct Gather {
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    store: Store,
+    group: Group<TokioRuntime>,
+    /// Messages of one command, at most.
+    messages_max: usize,
+    metrics: Arc<Metrics>,
+    queue: Mutex<Queue>,
+    watermarks: Arc<Watermarks>,
+    workspaces: Arc<Workspaces>,
+    /// The number of the group.
+    number: u16,
+    evidence: Mutex<BTreeMap<WorkspaceId, WaitingEvidence>>,
+}
+
+#[derive(Default)]
+struct Queue {
+    /// Whether a command is in flight. Its task then also proposes the queued messages.
+    is_busy: bool,
+    /// The queued messages, by their approximate size.
+    waiting: FairQueue<Waiting>,
+}
+
+struct Waiting {
+    batch: Batch,
+    request: Option<RequestId>,
+    answer: oneshot::Sender<Answer>,
+}
+
+impl Waiting {
+    /// The messages of the current request, and the wait for their outcomes.
+    fn new(batch: Batch) -> (Self, impl Future<Output = Result<Outcomes, Error>>) {
+        let (answer, answered) = oneshot::channel::<Answer>();
+        let outcomes = async {
+            let gone = |_| Error::Unavailable { message: "the node is stopping".to_owned() };
+            answered.await.map_err(gone)?.map_err(Error::Together)
+        };
+        (Self { batch, request: Trace::current().id(), answer }, outcomes)
+    }
+}
+
+/// The messages of a request for one group, before they are queued.
+pub(crate) struct Held {
+    gather: Gather,
+    waiting: Waiting,
+}
+
+impl Held {
+    /// Queues all requests, and then begins their proposals.
+    pub(crate) fn release(requests: Vec<Self>) {
+        let mut turns = Vec::new();
+        for Self { gather, waiting } in requests {
+            let mut queue = gather.shared.queue.lock();
+            gather.shared.push(&mut queue.waiting, waiting);
+            if !std::mem::replace(&mut queue.is_busy, true) {
+                turns.push(Turn { gather: gather.clone(), has_begun: true });
+            }
+        }
+        // The end of a turn starts the task for its queue.
+        drop(turns);
+    }
+}
+
+/// The right to propose. When it ends, for whatever reason, a new task proposes the queued
+/// messages.
+struct Turn {
+    gather: Gather,
+    /// False until its task runs. A runtime that shuts down drops new tasks at once.
+    has_begun: bool,
+}
+
+impl Drop for Turn {
+    fn drop(&mut self) {
+        let shared = &self.gather.shared;
+        if !self.has_begun {
+            // A further task would be dropped, too. The queued requests fail as unavailable.
+            *shared.queue.lock() = Queue::default();
+        } else if !shared.is_done() {
+            tokio::spawn(Self { gather: self.gather.clone(), has_begun: false }.drain());
+        }
+    }
+}
+
+impl Turn {
+    /// Proposes queued messages until none are left.
+    async fn drain(mut self) {
+        self.has_begun = true;
+        let shared = &self.gather.shared;
+        loop {
+            let next = shared.next();
+            if next.is_empty() {
+                return;
+            }
+            let trace = Trace::of(next.iter().filter_map(|waiting| waiting.request));
+            let (messages, parts) = join(next);
+            let done = trace.scope(shared.propose(messages)).await;
+            answer(parts, done);
+        }
+    }
+}
+
+impl Gather {
+    /// One for each anchors group, in the order of their numbers.
+    pub(crate) fn of_groups(
+        replica: &Replica<TokioRuntime>,
+        messages_max: usize,
+    ) -> Result<Vec<Self>, Error> {
+        let of_group = |number| {
+            let shared = Shared {
+                store: replica.store.clone(),
+                group: replica.group(GroupId::Anchors(number))?.clone(),
+                messages_max,
+                metrics: Arc::clone(&replica.metrics),
+                queue: Mutex::default(),
+                watermarks: Arc::clone(&replica.watermarks),
+                workspaces: Arc::clone(&replica.workspaces),
+                number,
+                evidence: Mutex::default(),
+            };
+            Ok(Self { shared: Arc::new(shared) })
+        };
+        (0..replica.slot_map.anchors_groups).map(of_group).collect()
+    }
+
+    /// Proposes messages, alone or together with those of other requests, and waits until they are
+    /// applied.
+    pub(crate) async fn propose(&self, batch: Batch) -> Result<Outcomes, Error> {
+        let waiting = {
+            let mut queue = self.shared.queue.lock();
+            if queue.is_busy {
+                let (waiting, outcomes) = Waiting::new(batch);
+                self.shared.push(&mut queue.waiting, waiting);
+                Ok(outcomes)
+            } else {
+                queue.is_busy = true;
+                Err(batch)
+            }
+        };
+        match waiting {
+            Err(batch) => {
+                let _turn = Turn { gather: self.clone(), has_begun: true };
+                self.shared.propose(batch.messages).await
+            }
+            Ok(outcomes) => outcomes.await,
+        }
+    }
+
+    /// Like [`propose`](Self::propose), but the messages wait for [`Held::release`].
+    pub(crate) fn hold(
+        &self,
+        batch: Batch,
+    ) -> (Held, impl Future<Output = Result<Outcomes, Error>>) {
+        let (waiting, outcomes) = Waiting::new(batch);
+        (Held { gather: self.clone(), waiting }, outcomes)
+    }
+}
+
+impl Gather {
+    /// The time since which evidence of a workspace waits for identity. `None` if none does.
+    pub(crate) fn evidence_waits_since(&self, workspace: WorkspaceId) -> Option<Instant> {
+        self.shared.read_evidence(workspace, WaitingEvidence::since)
+    }
+
+    /// The outbox row up to which identity must apply the evidence of a workspace, so that about
+    /// `rows_max` rows are left. `None` if no more wait.
+    pub(crate) fn excess_evidence(
+        &self,
+        workspace: WorkspaceId,
+        rows_max: u64,
+    ) -> Option<FeedPosition> {
+        self.shared.read_evidence(workspace, |waiting| waiting.excess(rows_max))
+    }
+}
+
+impl Shared {
+    async fn propose(&self, messages: IngestBatch) -> Result<Outcomes, Error> {
+        self.metrics.entries.inc();
+        let workspace = messages.workspace;
+        let (index, outcomes) = ingest(&self.store, &self.group, messages).await?;
+        self.note_evidence(workspace, &outcomes);
+        Ok((index, outcomes))
+    }
+
+    /// Queues a request. Then refuses the newest requests of the workspace with the most bytes,
+    /// until the queue is within its limit. They were not proposed.
+    fn push(&self, waiting: &mut FairQueue<Waiting>, request: Waiting) {
+        let (workspace, bytes) = (request.batch.messages.workspace, request.batch.bytes);
+        waiting.push(workspace, request, bytes);
+        while waiting.weight() > WAITING_BYTES_MAX {
+            let Some((workspace, refused)) = waiting.pop_heaviest() else {
+                return;
+            };
+            let (group, bytes) = (self.group.id(), waiting.weight_of(workspace));
+            let message = format!(
+                "queue of {group} exceeds the limit of {WAITING_BYTES_MAX} bytes, and this workspace has \
+                 the largest share of it ({bytes} bytes)"
+            );
+            // A request that has stopped waiting needs no answer.
+            let _ = refused.answer.send(Err(Arc::new(Error::Overloaded { message })));
+        }
+    }
+
+    /// Remembers the last outbox row of applied messages until identity has taken it.
+    fn note_evidence(&self, workspace: WorkspaceId, outcomes: &[MessageOutcome]) {
+        let last = outcomes.iter().filter_map(|outcome| outcome.outbox).max();
+        let taken = self.watermarks.at_workspace(self.number, workspace);
+        if let Some(last) = last.filter(|last| *last > taken) {
+            let mut evidence = self.evidence.lock();
+            let waiting = evidence.entry(workspace).or_default();
+            waiting.remove_through(taken);
+            waiting.add(last, Instant::now());
+        }
+    }
+
+    /// Reads the evidence of a workspace that still waits.
+    fn read_evidence<T>(
+        &self,
+        workspace: WorkspaceId,
+        read: impl FnOnce(&WaitingEvidence) -> Option<T>,
+    ) -> Option<T> {
+        let taken = self.watermarks.at_workspace(self.number, workspace);
+        let mut evidence = self.evidence.lock();
+        let waiting = evidence.get_mut(&workspace)?;
+        waiting.remove_through(taken);
+        if waiting.since().is_none() {
+            evidence.remove(&workspace);
+            return None;
+        }
+        read(waiting)
+    }
+
+    /// Ends the right to propose if the queue is empty.
+    fn is_done(&self) -> bool {
+        let mut queue = self.queue.lock();
+        queue.is_busy = !queue.waiting.is_empty();
+        !queue.is_busy
+    }
+
+    /// The requests of the next command: those of one workspace, as many as fit.
+    fn next(&self) -> Vec<Waiting> {
+        let bytes_max = entry_bytes_max(&self.workspaces);
+        let mut queue = self.queue.lock();
+        let (mut count, mut bytes) = (0_usize, 0_usize);
+        queue.waiting.turn(bytes_max, |waiting, weight| {
+            count = count.saturating_add(waiting.batch.messages.messages.len());
+            bytes = bytes.saturating_add(weight);
+            count <= self.messages_max && bytes <= bytes_max
+        })
+    }
+}
+
+/// Proposes messages of one group. Their ids make a repeated proposal safe.
+pub async fn ingest<R: Runtime>(
+    store: &Store,
+    group: &Group<R>,
+    messages: IngestBatch,
+) -> Result<Outcomes, Error> {
+    let command = AnchorsCommand::Ingest(messages);
+    let committed = propose_repeatable(store, group, &command).await?;
+    let group = group.id();
+    match committed.outcome {
+        AnchorsOutcome::Ingested(outcomes) => Ok((committed.index, outcomes)),
+        AnchorsOutcome::NotOwner { version } => Err(Error::Unavailable {
+            message: format!(
+                "{group} has version {version} of the slot map, and this node another one"
+            ),
+        }),
+        other => Err(Error::Inconsistent(format!(
+            "unexpected outcome of messages for {group}: {other:?}"
+        ))),
+    }
+}
+
+/// The messages of a command, with the number of messages of each request.
+fn join(requests: Vec<Waiting>) -> (IngestBatch, Vec<(usize, oneshot::Sender<Answer>)>) {
+    let mut workspace = WorkspaceId(0);
+    let mut messages = Vec::new();
+    let mut parts = Vec::with_capacity(requests.len());
+    for Waiting { batch, answer, .. } in requests {
+        workspace = batch.messages.workspace;
+        parts.push((batch.messages.messages.len(), answer));
+        messages.extend(batch.messages.messages);
+    }
+    let messages = IngestBatch { workspace, messages };
+    (messages, parts)
+}
+
+/// Sends each request the outcomes of its messages. A request that has stopped waiting is skipped.
+fn answer(parts: Vec<(usize, oneshot::Sender<Answer>)>, done: Result<Outcomes, Error>) {
+    match done {
+        Ok((index, outcomes)) => {
+            let mut outcomes = outcomes.into_iter();
+            for (count, answer) in parts {
+                let own = outcomes.by_ref().take(count).collect();
+                let _ = answer.send(Ok((index, own)));
+            }
+        }
+        Err(error) => {
+            let error = Arc::new(error);
+            for (_, answer) in parts {
+                let _ = answer.send(Err(Arc::clone(&error)));
+            }
+        }
+    }
+}

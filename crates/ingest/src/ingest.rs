@@ -1,0 +1,455 @@
+//! The steps of a request with messages.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use acquaint_access::{Action, Caller, Scope, now};
+use acquaint_api::Position;
+use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictKind};
+use acquaint_config::IngestConfig;
+use acquaint_profile::{Interaction, WorkspaceId};
+use acquaint_query::Query;
+use acquaint_replica::{Error, IDENTITY, LastEvidence, LocalReplica, rollups, source_counts};
+use acquaint_storage::command::MessageOutcome;
+use arc_swap::ArcSwap;
+use futures::future::try_join_all;
+
+use crate::admission::rates::Rates;
+use crate::admission::shares::{InProgress, Shares};
+use crate::batcher::cohorts::{Cohorts, Member};
+use crate::batcher::entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
+use crate::batcher::gather::{Gather, Held};
+use crate::normalize::Normalizer;
+use crate::normalize::consents::Consents;
+use crate::normalize::message_id::{self, Delivery};
+use crate::statements::Refusal;
+
+/// The approximate size of the messages that are normalized without a pause: 64 at most.
+const STEP_BYTES: usize = 32 << 10;
+
+/// The messages of a request, with the rejections of those that cannot be parsed.
+type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
+
+/// The condition for a response.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Ack {
+    /// The messages are durable, and visible to every lookup.
+    #[default]
+    Identified,
+    /// The messages are durable. The position says that identity may still process them. The
+    /// request is delayed while the workspace is far ahead of identity: see
+    /// `ingest.evidence_rows_max`.
+    Durable,
+}
+
+/// Options of an ingest request.
+#[derive(Clone, Debug, Default)]
+pub struct IngestOptions {
+    /// The condition for the response.
+    pub ack: Ack,
+    /// The name of the import that this request belongs to. By default the source is the key.
+    pub source: Option<String>,
+    /// A text that the sender repeats when it retries the request. Without it, messages without an
+    /// id count again in a retry.
+    pub idempotency_key: Option<String>,
+    /// The size of the JSON that the iterator of the messages keeps in memory. It counts against
+    /// the share of the workspace.
+    pub text_bytes: usize,
+}
+
+/// A request before its proposal.
+pub(crate) struct NormalizedRequest {
+    pub(crate) entries: Vec<Entry>,
+    pub(crate) verdicts: Vec<Verdict>,
+    /// Whether one of the messages comes from an export.
+    pub(crate) has_recorded: bool,
+    /// The refusals that may have to be stated again.
+    pub(crate) refusals: Vec<Refusal>,
+}
+
+/// An applied entry.
+struct Done {
+    indexes: Vec<usize>,
+    outcomes: Vec<MessageOutcome>,
+    number: u16,
+    group: u16,
+    index: u64,
+    /// The place of the request in its cohort, which includes the wait for identity.
+    _member: Option<Member<Held>>,
+}
+
+/// The write path of a node, with its queues and limits.
+pub struct Ingest {
+    pub(crate) local: Arc<LocalReplica>,
+    /// The reads that find the customers of statements.
+    pub(crate) query: Arc<Query>,
+    /// Whether the node can have peers.
+    is_member: bool,
+    /// The queues of messages, one for each anchors group.
+    pub(crate) gathers: Vec<Gather>,
+    /// The single messages that wait to be proposed together.
+    pub(crate) cohorts: Cohorts<Held>,
+    /// Whether the last measurement of the load found no idle cores.
+    pub is_saturated: AtomicBool,
+    /// The rate limits of access keys.
+    pub(crate) rates: ArcSwap<Rates>,
+    /// The messages in progress by workspace.
+    pub(crate) shares: Shares,
+}
+
+impl Ingest {
+    /// The write path of a single node, or of a member of a cluster.
+    pub fn new(
+        local: &Arc<LocalReplica>,
+        query: &Arc<Query>,
+        is_member: bool,
+    ) -> Result<Self, Error> {
+        let config = local.config();
+        Ok(Self {
+            local: Arc::clone(local),
+            query: Arc::clone(query),
+            is_member,
+            gathers: Gather::of_groups(local.replica(), config.ingest.entry_messages_max)?,
+            cohorts: Cohorts::new(Held::release),
+            is_saturated: AtomicBool::new(false),
+            rates: ArcSwap::from_pointee(Rates::new(&config.ingest)),
+            shares: Shares::default(),
+        })
+    }
+
+    /// Replaces the rate limits of access keys.
+    pub fn set_rates(&self, config: &IngestConfig) {
+        self.rates.store(Arc::new(Rates::new(config)));
+    }
+
+    /// Ingests messages, and returns a verdict for each.
+    ///
+    /// They are their own record, except for those of an export: the audit log says who restored
+    /// them.
+    pub async fn ingest<M>(
+        &self,
+        caller: &Caller,
+        messages: M,
+        options: &IngestOptions,
+    ) -> Result<Report, Error>
+    where
+        M: IntoIterator<Item = Result<Message, Rejection>>,
+        M::IntoIter: ExactSizeIterator + Send + 'static,
+    {
+        self.ingest_all(caller, Box::new(messages.into_iter()), options).await
+    }
+
+    async fn ingest_all(
+        &self,
+        caller: &Caller,
+        messages: Messages,
+        options: &IngestOptions,
+    ) -> Result<Report, Error> {
+        self.local.check_space()?;
+        let workspace = self.local.workspace(caller.workspace)?;
+        self.local.check_message_quotas(&workspace, messages.len()).await?;
+        self.check_messages(&workspace, caller, messages.len())?;
+        if options.ack == Ack::Durable {
+            self.check_evidence_age(&workspace)?;
+        }
+        let bytes = messages.len().saturating_mul(MESSAGE_BYTES).max(options.text_bytes);
+        let mut in_progress = self.take_share(&workspace, bytes)?;
+        let source = options.source.as_deref().unwrap_or(&caller.source);
+        let delivery = Delivery::new(options.idempotency_key.as_deref());
+        let normalizer = Normalizer {
+            workspace: &workspace,
+            source: stored_source(source),
+            trust: caller.trust,
+            may_restore: caller.may(Scope::Restore),
+            received: now(),
+            delivery: &delivery,
+            rollup_version: rollups::version_of_new(self.local.store())?,
+        };
+        let mut request = self.normalize_all(&normalizer, messages, &mut in_progress).await?;
+        let refusals = std::mem::take(&mut request.refusals);
+        let mut report = if normalizer.may_restore && request.has_recorded {
+            // It is boxed to keep the future of other requests small.
+            let restored =
+                Box::pin(self.commit(caller, &normalizer, request, in_progress, options));
+            self.local.audited_change(caller, Action::RestoreMessages, restored).await?
+        } else {
+            self.commit(caller, &normalizer, request, in_progress, options).await?
+        };
+        if !refusals.is_empty() {
+            Box::pin(self.pass_on(caller, &normalizer, refusals, &mut report)).await?;
+        }
+        Ok(report)
+    }
+
+    /// Stores the entries of a request, and completes its verdicts.
+    pub(crate) async fn commit(
+        &self,
+        caller: &Caller,
+        normalizer: &Normalizer<'_>,
+        request: NormalizedRequest,
+        mut in_progress: InProgress<'_>,
+        options: &IngestOptions,
+    ) -> Result<Report, Error> {
+        let NormalizedRequest { entries, mut verdicts, .. } = request;
+        let workspace = normalizer.workspace;
+        let deadline = tokio::time::Instant::now() + self.local.wait_max();
+        if options.ack == Ack::Durable {
+            let messages = entries.iter().map(|entry| entry.indexes.len()).sum();
+            in_progress.admit_durable(messages).await?;
+        }
+        self.check_backlogs(&entries).await?;
+        // It is the last check, because a refused request would pay for its strands in each retry.
+        self.check_new_strands(workspace, caller, &entries).await?;
+        let taken = async {
+            self.see_server_order(workspace, &entries).await?;
+            self.take(workspace.id, entries, options).await
+        };
+        let (done, position) = match tokio::time::timeout_at(deadline, taken).await {
+            Ok(Ok(taken)) => taken,
+            Ok(Err(error)) => return Err(self.undetermined(error)),
+            Err(_) => {
+                return Err(self.undetermined(Error::Unavailable {
+                    message: "the messages did not become durable and visible in time".to_owned(),
+                }));
+            }
+        };
+        for entry in done {
+            for (index, outcome) in entry.indexes.into_iter().zip(entry.outcomes) {
+                conclude(&mut verdicts[index], outcome);
+            }
+        }
+        self.count(&verdicts, caller.label());
+        let counts = source_counts::of_request(&verdicts, normalizer.received, caller.trust);
+        if let Err(error) = self.local.count_source(workspace.id, normalizer.source, &counts).await
+        {
+            // The messages are stored. Only their counts are lost.
+            tracing::error!(%error, "cannot count the messages of a source");
+        }
+        if options.ack == Ack::Durable {
+            self.pace(workspace.id, deadline).await;
+        }
+        Ok(Report { verdicts, position })
+    }
+
+    /// Takes and normalizes the messages of a request, in steps.
+    async fn normalize_all(
+        &self,
+        normalizer: &Normalizer<'_>,
+        messages: Messages,
+        in_progress: &mut InProgress<'_>,
+    ) -> Result<NormalizedRequest, Error> {
+        let (workspace, slot_map) = (normalizer.workspace.id, *self.local.slot_map());
+        let messages_max = self.local.config().ingest.entry_messages_max;
+        let bytes_max = entry_bytes_max(self.local.workspaces());
+        let mut entries = Entries::new(workspace, slot_map, messages_max, bytes_max);
+        let mut verdicts = Vec::with_capacity(messages.len());
+        let (mut step_bytes, mut has_recorded, mut refusals) = (0, false, Vec::new());
+        for (index, message) in messages.enumerate() {
+            if step_bytes >= STEP_BYTES {
+                step_bytes = 0;
+                // Any number of requests can be between two steps, so their memory needs a limit.
+                in_progress.grow_to(entries.memory_bytes())?;
+                tokio::task::yield_now().await;
+            }
+            has_recorded |= message.as_ref().is_ok_and(|message| message.recorded.is_some());
+            let before = entries.bytes();
+            verdicts.push(normalize(normalizer, message, index, &mut entries, &mut refusals));
+            // A message without an entry takes time as well.
+            step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
+        }
+        in_progress.grow_to(entries.memory_bytes())?;
+        Ok(NormalizedRequest { entries: entries.finish(), verdicts, has_recorded, refusals })
+    }
+
+    /// Rejects messages of a group whose outbox is full, because the identity group cannot keep up.
+    async fn check_backlogs(&self, entries: &[Entry]) -> Result<(), Error> {
+        let rows_max = self.local.config().ingest.outbox_rows_max;
+        for entry in entries {
+            let (backlog, delivered) = self.local.replica().backlog(entry.number)?;
+            let rows = match backlog.rows_in_memory(delivered) {
+                Some(rows) => rows,
+                None => {
+                    let backlog = Arc::clone(backlog);
+                    self.local.read_disk(move || Ok(backlog.rows(delivered)?)).await?
+                }
+            };
+            if rows >= rows_max {
+                return Err(Error::Overloaded {
+                    message: format!(
+                        "outbox of {} exceeds the limit of {rows_max} rows ({rows} waiting, see ingest.outbox_rows_max)",
+                        entry.group
+                    ),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Proposes every entry, and waits for the condition of the response.
+    async fn take(
+        &self,
+        workspace: WorkspaceId,
+        entries: Vec<Entry>,
+        options: &IngestOptions,
+    ) -> Result<(Vec<Done>, Position), Error> {
+        let start = Instant::now();
+        let any = !entries.is_empty();
+        let cohort_wait = self.cohort_wait(&entries, options.ack);
+        let proposals = entries.into_iter().map(|entry| self.propose_entry(entry, cohort_wait));
+        let done = try_join_all(proposals).await?;
+        let mut position = self.local.start_of_position();
+        for entry in &done {
+            let index = position.groups.entry(entry.group).or_default();
+            *index = entry.index.max(*index);
+        }
+        if !any {
+            return Ok((done, position));
+        }
+        let durable = Instant::now();
+        let metrics = self.local.counters();
+        metrics.durable_seconds.observe(durable.duration_since(start).as_secs_f64());
+        if options.ack == Ack::Durable {
+            position.identified = false;
+            return Ok((done, position));
+        }
+        let mut evidence = LastEvidence::new(workspace);
+        for entry in &done {
+            evidence.add(entry.number, &entry.outcomes);
+        }
+        self.local.replica().wait_identified(evidence).await;
+        metrics.identity_seconds.observe(durable.elapsed().as_secs_f64());
+        let identity = self.local.group(IDENTITY)?;
+        position.groups.insert(IDENTITY.number(), identity.applied());
+        Ok((done, position))
+    }
+
+    /// The longest wait of a request for its cohort. `None` if it joins none.
+    ///
+    /// A cohort saves processor time in replication, and can add latency.
+    fn cohort_wait(&self, entries: &[Entry], ack: Ack) -> Option<Duration> {
+        let is_single = matches!(entries, [entry] if entry.indexes.len() == 1);
+        let saves_time = self.is_member && self.is_saturated.load(Ordering::Relaxed);
+        if !(is_single && saves_time && ack == Ack::Identified) {
+            return None;
+        }
+        let wait = Duration::from_millis(self.local.config().ingest.cohort_wait_ms_max);
+        (!wait.is_zero()).then(|| wait.min(self.local.wait_max() / 2))
+    }
+
+    async fn propose_entry(
+        &self,
+        entry: Entry,
+        cohort_wait: Option<Duration>,
+    ) -> Result<Done, Error> {
+        let gather = self.gathers.get(usize::from(entry.number));
+        let missing = || Error::Inconsistent(format!("{} is not on this node", entry.group));
+        let gather = gather.ok_or_else(missing)?;
+        let (member, (index, outcomes)) = match cohort_wait {
+            None => (None, gather.propose(entry.batch).await?),
+            Some(wait_max) => {
+                self.local.counters().cohort_requests.inc();
+                let workspace = entry.batch.messages.workspace;
+                let (held, outcomes) = gather.hold(entry.batch);
+                (Some(self.cohorts.join(workspace, held, wait_max)), outcomes.await?)
+            }
+        };
+        self.local.wait_applied(entry.group, index).await?;
+        Ok(Done {
+            indexes: entry.indexes,
+            outcomes,
+            number: entry.number,
+            group: entry.group.number(),
+            index,
+            _member: member,
+        })
+    }
+
+    fn undetermined(&self, error: Error) -> Error {
+        self.local.counters().undetermined.inc();
+        error
+    }
+
+    fn count(&self, verdicts: &[Verdict], key: &str) {
+        let metrics = self.local.counters();
+        for verdict in verdicts {
+            let label = match verdict.verdict {
+                VerdictKind::Accepted => "accepted",
+                VerdictKind::Duplicate => "duplicate",
+                VerdictKind::Rejected => "rejected",
+            };
+            metrics.messages.with_label_values(&[label]).inc();
+            if let Some(reason) = verdict.reason {
+                metrics.rejections.with_label_values(&[reason.as_str()]).inc();
+            }
+            // The original of a duplicate has been counted.
+            if verdict.verdict != VerdictKind::Accepted {
+                continue;
+            }
+            for note in &verdict.notes {
+                metrics.notes.with_label_values(&[note.as_str()]).inc();
+            }
+            if verdict.notes.contains(&Note::KeptApart) {
+                metrics.facts_kept_apart.with_label_values(&[key]).inc();
+            }
+        }
+    }
+}
+
+/// The verdict on a message before its proposal.
+fn normalize(
+    normalizer: &Normalizer<'_>,
+    message: Result<Message, Rejection>,
+    index: usize,
+    entries: &mut Entries,
+    refusals: &mut Vec<Refusal>,
+) -> Verdict {
+    let message = match message {
+        Ok(message) => message,
+        Err(rejection) => return rejection.into(),
+    };
+    if message.is_no_op() {
+        let id = match &message.message_id {
+            Some(given) => given.clone(),
+            None => message_id::derive(&message, index, normalizer.delivery).to_string(),
+        };
+        let mut verdict = Verdict::accepted(id);
+        verdict.notes.push(Note::NoOp);
+        return verdict;
+    }
+    // An export has the copies of its refusals.
+    let has_refusal = message.recorded.is_none() && Consents::of(&message).has_refusal;
+    match normalizer.normalize(message, index) {
+        Ok(normalized) => {
+            if has_refusal {
+                refusals.extend(Refusal::of(index, &normalized.message.interaction));
+            }
+            let id = normalized.message.interaction.message_id.as_str();
+            let mut verdict = Verdict::accepted(id);
+            verdict.notes = normalized.notes;
+            let facts: Vec<String> =
+                normalized.facts_not_taken.iter().map(ToString::to_string).collect();
+            verdict.detail = (!facts.is_empty()).then(|| facts.join("; "));
+            entries.push(index, normalized.message);
+            verdict
+        }
+        Err(rejection) => rejection.into(),
+    }
+}
+
+fn conclude(verdict: &mut Verdict, outcome: MessageOutcome) {
+    if outcome.duplicate {
+        verdict.verdict = VerdictKind::Duplicate;
+    }
+    if outcome.id_reused {
+        verdict.notes.push(Note::IdReused);
+    }
+    if outcome.kept_apart && !verdict.notes.contains(&Note::KeptApart) {
+        verdict.notes.push(Note::KeptApart);
+    }
+}
+
+/// The name of a source in its interactions.
+pub fn stored_source(name: &str) -> &str {
+    source_counts::bounded(name, Interaction::SOURCE_BYTES_MAX)
+}

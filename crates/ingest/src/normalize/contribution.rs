@@ -1,0 +1,117 @@
+//! The contribution of one message to the identity evidence.
+//!
+//! - The day is that of the interaction. For a public key it is the day of receipt: distinct days
+//!   make a link strong, and a browser must not be able to invent them.
+//! - First names and birth dates come from the traits of a person, never from those of a group.
+//! - Names are stored in the spelling in which they are compared. Stand-ins and default dates are
+//!   left out.
+//! - A statement about a known customer has the least authority. With that of a server, it would
+//!   end the links that only public keys have made.
+
+use std::collections::BTreeMap;
+
+use acquaint_identity::{Contribution, Day, NameFields, NameRules, PersonName, Trust};
+use acquaint_profile::{Interaction, Kind, MessageId, Value};
+
+/// Traits with a first name.
+pub const FIRST_NAME_TRAITS: [&str; 4] = ["firstName", "first_name", "givenName", "given_name"];
+/// Traits with a last name.
+pub const LAST_NAME_TRAITS: [&str; 5] =
+    ["lastName", "last_name", "familyName", "family_name", "surname"];
+/// Traits with a full name.
+pub const FULL_NAME_TRAITS: [&str; 3] = ["name", "fullName", "full_name"];
+/// Traits with a birth date.
+const BIRTH_DATE_TRAITS: [&str; 4] = ["birthday", "birthDate", "birth_date", "dateOfBirth"];
+
+type Traits = BTreeMap<String, Value>;
+
+/// The contribution of a normalized interaction.
+pub(crate) fn of(interaction: &Interaction, trust: Trust) -> Contribution {
+    let day = match trust {
+        Trust::Public | Trust::Verified => interaction.received.day(),
+        Trust::Server => interaction.time.day(),
+    };
+    let own = (interaction.kind != Kind::Group).then_some(&interaction.traits);
+    let of_context = context_traits(interaction);
+    let traits: Vec<&Traits> = own.into_iter().chain(&of_context).collect();
+    let is_statement = interaction.message_id.is(MessageId::STATEMENT)
+        && interaction.identifiers.iter().count() == 1;
+    Contribution {
+        trust: if is_statement { Trust::Public } else { trust },
+        alias: interaction.kind == Kind::Alias,
+        from_mail: interaction.is_from_mail(),
+        day: Day(day.0),
+        first_name: comparable_name(&traits),
+        birth_date: birth_date(&traits),
+    }
+}
+
+/// The traits in the context. Those of the message take precedence.
+fn context_traits(interaction: &Interaction) -> Option<Traits> {
+    match interaction.context.get("traits") {
+        Some(Value::Map(traits)) => Some(traits.unpack()),
+        _ => None,
+    }
+}
+
+fn text<'a>(traits: &[&'a Traits], names: &[&str]) -> Option<&'a str> {
+    traits
+        .iter()
+        .flat_map(|traits| names.iter().filter_map(|name| traits.get(*name)))
+        .filter_map(Value::as_str)
+        .map(str::trim)
+        .find(|text| !text.is_empty())
+}
+
+fn comparable_name(traits: &[&Traits]) -> Option<String> {
+    let name = person_name(traits)?;
+    (!name.first().is_empty()).then(|| name.as_str().to_owned())
+}
+
+fn person_name(traits: &[&Traits]) -> Option<PersonName> {
+    NameRules::standard().read(&NameFields {
+        first: text(traits, &FIRST_NAME_TRAITS),
+        last: text(traits, &LAST_NAME_TRAITS),
+        full: text(traits, &FULL_NAME_TRAITS),
+    })
+}
+
+/// `YYYY-MM-DD`, from a date or a time. An invalid date and a default one are ignored.
+fn birth_date(traits: &[&Traits]) -> Option<String> {
+    let given = text(traits, &BIRTH_DATE_TRAITS)?;
+    let date: jiff::civil::Date = given.get(..10)?.parse().ok()?;
+    Some(date.to_string()).filter(|date| NameRules::standard().is_birth_date(date))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn names_and_dates_are_read_as_senders_write_them() {
+        for (traits, name, date) in [
+            (
+                json!({"firstName": "Dr. Zoë", "birthday": "1984-05-06"}),
+                Some("zoe"),
+                Some("1984-05-06"),
+            ),
+            (
+                json!({"given_name": "Mary Holt", "birthDate": "1984-05-06T00:00:00Z"}),
+                Some("mary|holt"),
+                Some("1984-05-06"),
+            ),
+            (json!({"name": "Holt, Mary", "birthday": "1900-01-01"}), Some("mary|holt"), None),
+            (json!({"first_name": "Guest", "birthday": "6.5.1984"}), None, None),
+            (json!({"lastName": "Holt"}), None, None),
+            (json!({"name": "Hale Tools Ltd"}), None, None),
+        ] {
+            let traits = Value::map_from_json("traits", traits).unwrap();
+            let read = (comparable_name(&[&traits]), birth_date(&[&traits]));
+            assert_eq!((read.0.as_deref(), read.1.as_deref()), (name, date), "{traits:?}");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! The values of an interaction that depend on the sender and on the time of receipt.
+//!
+//! - A tracking message gets them from the key of its sender, the clock and the settings of the
+//!   workspace.
+//! - A message of an export has them already ([`Recorded`]). They are used unchanged, so that the
+//!   interaction is the same on another node. This needs the scope `restore`.
+
+use acquaint_access::Scope;
+use acquaint_api::tracking::{Message, Recorded, RejectReason};
+use acquaint_identity::Trust;
+use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, Timestamp};
+
+use super::{Normalizer, Refused, invalid, time};
+
+/// The values of one interaction.
+pub(crate) struct Receipt {
+    pub(crate) time: Timestamp,
+    pub(crate) received: Timestamp,
+    pub(crate) identifiers: Identifiers,
+    pub(crate) source: String,
+    pub(crate) trust: Trust,
+    pub(crate) flags: Flags,
+}
+
+impl Receipt {
+    /// The receipt of a message from its sender.
+    pub(crate) fn new(normalizer: &Normalizer<'_>, message: &Message) -> Result<Self, Refused> {
+        let resolved = time::resolve(message, normalizer.received);
+        let mut flags = resolved.flags;
+        let identifiers = normalizer.identifiers(message, &mut flags)?;
+        let trust = normalizer.trust_of(message, &identifiers, &mut flags);
+        Ok(Self {
+            time: resolved.time,
+            received: normalizer.received,
+            identifiers,
+            source: normalizer.source.to_owned(),
+            trust,
+            flags,
+        })
+    }
+
+    /// The first receipt of a message of an export.
+    pub(crate) fn recorded(
+        normalizer: &Normalizer<'_>,
+        message: &Message,
+        recorded: &Recorded,
+    ) -> Result<Self, Refused> {
+        if !normalizer.may_restore {
+            let detail = format!(
+                "a message of an export requires a token with the scopes `{}` and `{}`",
+                Scope::Ingest,
+                Scope::Restore
+            );
+            return Err((RejectReason::NotAllowed, detail));
+        }
+        let trust = match recorded.trust.as_str() {
+            "public" => Trust::Public,
+            "verified" => Trust::Verified,
+            "server" => Trust::Server,
+            _ => return Err(member("trust", "public, verified or server")),
+        };
+        let received = match (trust, &recorded.received_on) {
+            // The day is no evidence, because that of the message is.
+            (Trust::Server, _) => normalizer.received,
+            (_, Some(day)) => time_of("receivedOn", &format!("{day}T00:00:00Z"))?,
+            (_, None) => return Err(member("receivedOn", "a day such as 2026-01-31")),
+        };
+        if !(1..=Interaction::SOURCE_BYTES_MAX).contains(&recorded.source.len()) {
+            let expected = format!("1 to {} bytes", Interaction::SOURCE_BYTES_MAX);
+            return Err(member("source", &expected));
+        }
+        Ok(Self {
+            time: time_of("time", message.timestamp.as_deref().unwrap_or_default())?,
+            received,
+            identifiers: identifiers(normalizer, &recorded.identifiers)?,
+            source: recorded.source.clone(),
+            trust,
+            flags: match recorded.order_source {
+                Some(true) => Flags::ORDER_SOURCE,
+                Some(false) => Flags::NO_ORDER_SOURCE,
+                None => Flags::NONE,
+            },
+        })
+    }
+}
+
+/// The identifiers of an export. A value in another form shows that the workspace has other
+/// settings, under which it could not be looked up.
+fn identifiers(normalizer: &Normalizer<'_>, texts: &[String]) -> Result<Identifiers, Refused> {
+    let namespaces = &normalizer.workspace.namespaces;
+    let read = |text: &String| {
+        let given: Identifier = text.parse()?;
+        let (_, spec) = namespaces.require(given.namespace.as_str())?;
+        match Identifier::parse(spec, &given.value)? == given {
+            true => Ok(given),
+            false => Err(acquaint_profile::Error::Invalid {
+                what: format!("identifier `{text}`"),
+                expected: "in canonical form: the workspace needs the settings of the export",
+            }),
+        }
+    };
+    let found: Result<Vec<Identifier>, _> = texts.iter().map(read).collect();
+    found
+        .and_then(|found| Identifiers::new(namespaces, found))
+        .map_err(invalid(RejectReason::InvalidIdentifier))
+}
+
+fn time_of(name: &str, text: &str) -> Result<Timestamp, Refused> {
+    Timestamp::parse_rfc3339(text).map_err(|_| member(name, "a time of an export"))
+}
+
+fn member(name: &str, expected: &str) -> Refused {
+    let detail = format!("invalid `{name}` of an exported message: expected {expected}");
+    (RejectReason::InvalidMember, detail)
+}

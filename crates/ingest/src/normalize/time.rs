@@ -1,0 +1,194 @@
+//! The time of an interaction.
+//!
+//! - `timestamp` is used unchanged, unless `sentAt` shows that the sender's clock is wrong. A
+//!   difference to our clock of up to [`CLOCK_TOLERANCE_MS`] is latency and changes nothing, so a
+//!   retry gets the same time. A larger difference is added to the time, with a flag.
+//! - The [`QUEUEING_LIBRARIES`] write `sentAt` once. For them an earlier one is a delay.
+//! - `originalTimestamp` is the uncorrected time in Segment's format. If a message has both,
+//!   `timestamp` is already corrected.
+//! - A time later than receipt by more than [`FUTURE_TOLERANCE_MS`] is replaced by the time of
+//!   receipt, and the interaction gets a flag.
+//! - A time in another format is ignored, with a flag. So is one before [`TIME_MIN`]: zero times of
+//!   other systems, and seconds that were read as milliseconds. It is never read as another time.
+//! - Without any of them, the time is that of receipt.
+//! - A consent is never later than its receipt. A grant whose time is guessed, corrected or in the
+//!   future gets a flag, and lifts no refusal.
+
+use acquaint_api::tracking::Message;
+use acquaint_profile::{Flags, Timestamp};
+
+use super::consents::Consents;
+
+/// The difference between the clocks of sender and receiver that is ignored.
+const CLOCK_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
+/// The maximum distance of a time in the future.
+const FUTURE_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
+/// The distance in the future up to which a grant is certain: synchronized clocks differ by less.
+const CONSENT_TOLERANCE_MS: i64 = 2_000;
+
+/// The libraries that write `sentAt` when they close a batch, and keep it while they are offline.
+const QUEUEING_LIBRARIES: [&str; 3] = ["analytics-swift", "analytics-kotlin", "analytics-csharp"];
+
+/// The earliest time of an interaction, 1970-02-01. Until the year 2054, seconds since 1970 that
+/// were read as milliseconds are earlier.
+const TIME_MIN: Timestamp = Timestamp(31 * 86_400_000);
+
+/// The time of an interaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Resolved {
+    pub(crate) time: Timestamp,
+    /// The flags of the corrections.
+    pub(crate) flags: Flags,
+}
+
+/// The time of a message that was received at `received`.
+pub(crate) fn resolve(message: &Message, received: Timestamp) -> Resolved {
+    let mut flags = Flags::NONE;
+    let mut read = |text: &Option<String>| {
+        let time = Timestamp::parse_rfc3339(text.as_ref()?).ok().filter(|time| *time >= TIME_MIN);
+        if time.is_none() {
+            flags |= Flags::TIME_DROPPED;
+        }
+        time
+    };
+    let sent = read(&message.sent_at);
+    let given = read(&message.timestamp);
+    let original = read(&message.original_timestamp);
+    let stated = given.or(original);
+    // Even an original time that cannot be read shows that the other one is corrected.
+    let is_final = given.is_some() && message.original_timestamp.is_some();
+    let delay = sent.map_or(0, |sent| received.0.saturating_sub(sent.0));
+    let is_prompt = delay.saturating_abs() <= CLOCK_TOLERANCE_MS;
+    let mut time = stated.unwrap_or(received);
+    if stated.is_some() && !is_final && !is_prompt && (delay < 0 || !is_queued(message)) {
+        time = Timestamp(time.0.saturating_add(delay));
+        flags |= Flags::TIME_CORRECTED;
+    }
+    let consents = Consents::of(message);
+    let tolerance = if consents.has_any() { CONSENT_TOLERANCE_MS } else { FUTURE_TOLERANCE_MS };
+    if time.0 > received.0.saturating_add(tolerance) {
+        (time, flags) = (received, flags | Flags::TIME_CLAMPED);
+    } else if time < TIME_MIN {
+        (time, flags) = (received, flags | Flags::TIME_DROPPED);
+    }
+    let is_certain = match stated {
+        Some(stated) => {
+            let moved = original.map_or(0, |original| stated.0 - original.0);
+            time == stated && moved <= CLOCK_TOLERANCE_MS && delay >= -CONSENT_TOLERANCE_MS
+        }
+        None => consents.are_live && is_prompt && flags == Flags::NONE,
+    };
+    flags.set(Flags::TIME_DOUBTFUL, consents.has_grant && !is_certain);
+    Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
+}
+
+fn is_queued(message: &Message) -> bool {
+    let name = message.context.get("library").and_then(|library| library["name"].as_str());
+    name.is_some_and(|name| QUEUEING_LIBRARIES.iter().any(|one| one.eq_ignore_ascii_case(name)))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    const RECEIVED: &str = "2026-01-31T12:00:00.000Z";
+
+    fn resolved(members: &Value) -> Resolved {
+        let mut message = json!({"type": "page", "userId": "u"});
+        for (name, value) in members.as_object().unwrap() {
+            message[name] = value.clone();
+        }
+        let message = Message::from_json(message, None).unwrap();
+        resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap())
+    }
+
+    fn check(members: Value, expected: &str, flags: Flags) {
+        let resolved = resolved(&members);
+        assert_eq!(resolved.time.to_string(), expected, "{members}");
+        assert_eq!(resolved.flags, flags, "{members}");
+    }
+
+    #[test]
+    fn times() {
+        check(json!({}), RECEIVED, Flags::NONE);
+        check(
+            json!({"timestamp": "2025-06-01T10:00:00+02:00"}),
+            "2025-06-01T08:00:00.000Z",
+            Flags::NONE,
+        );
+        // A retry a minute later has the same time.
+        check(
+            json!({"timestamp": "2026-01-31T11:58:00Z", "sentAt": "2026-01-31T11:59:00Z"}),
+            "2026-01-31T11:58:00.000Z",
+            Flags::NONE,
+        );
+        // A clock that is one day slow.
+        check(
+            json!({"timestamp": "2026-01-30T11:59:50Z", "sentAt": "2026-01-30T12:00:00Z"}),
+            "2026-01-31T11:59:50.000Z",
+            Flags::TIME_CORRECTED,
+        );
+        check(
+            json!({"originalTimestamp": "2026-02-01T11:59:50Z", "sentAt": "2026-02-01T12:00:00Z"}),
+            "2026-01-31T11:59:50.000Z",
+            Flags::TIME_CORRECTED,
+        );
+        // Both: the time is already corrected.
+        check(
+            json!({"timestamp": "2026-01-31T11:00:00Z", "originalTimestamp": "2026-01-30T11:00:00Z",
+                "sentAt": "2026-01-30T11:00:01Z"}),
+            "2026-01-31T11:00:00.000Z",
+            Flags::NONE,
+        );
+        check(
+            json!({"timestamp": "2026-01-31T12:05:00Z"}),
+            "2026-01-31T12:05:00.000Z",
+            Flags::NONE,
+        );
+        check(json!({"timestamp": "2026-01-31T12:05:01Z"}), RECEIVED, Flags::TIME_CLAMPED);
+    }
+
+    #[test]
+    fn a_time_that_cannot_be_read_is_never_read_as_another() {
+        for value in [
+            json!("yesterday"),
+            json!("1735689600"),
+            json!("1735689600000"),
+            json!(1_735_689_600),
+            json!(1_735_689_600_000_i64),
+            json!(1_735_689_600.5),
+            json!(0),
+            json!("0"),
+            json!(true),
+            json!([]),
+            json!({"seconds": 1_735_689_600}),
+            json!("2025-01-01T12:00:00"),
+            json!("2025-01-01 12:00:00"),
+            json!("2025-01-01"),
+            json!("01/02/2025 10:00"),
+            json!("2025-01-01T12:00:00.029:Z"),
+            json!("2025-02-30T12:00:00Z"),
+            json!("0000-00-00 00:00:00"),
+            json!("0001-01-01T00:00:00Z"),
+            json!("1899-12-30T00:00:00Z"),
+            json!("1969-12-31T23:59:59Z"),
+            json!("1970-01-01T00:00:00Z"),
+            // `new Date(1735689600)`
+            json!("1970-01-21T02:08:09.600Z"),
+        ] {
+            for name in ["timestamp", "originalTimestamp"] {
+                let resolved = resolved(&json!({ name: value }));
+                let expected = (RECEIVED.to_owned(), Flags::TIME_DROPPED);
+                assert_eq!((resolved.time.to_string(), resolved.flags), expected, "{value}");
+            }
+            // The other members are read.
+            let resolved = resolved(&json!({"sentAt": value, "timestamp": "2026-01-31T11:00:00Z"}));
+            assert_eq!(resolved.time.to_string(), "2026-01-31T11:00:00.000Z", "{value}");
+            assert_eq!(resolved.flags, Flags::TIME_DROPPED, "{value}");
+        }
+    }
+}

@@ -1,0 +1,241 @@
+//! Statements: preferences, consents and notes about the customer of a key.
+//!
+//! ```text
+//! event ─► valid? ─► its customers ─► interactions that rank after the values in force ─► effect
+//! ```
+//!
+//! - A statement shows at its key and at no other customer, or the response has the reason.
+//! - Everything is checked before the first interaction is proposed.
+//! - A statement is an interaction with one identifier, so it links nothing.
+
+mod plan;
+mod refusals;
+
+use std::sync::Arc;
+
+use acquaint_access::{Caller, Scope, now};
+use acquaint_api::profiles::{PreferenceBody, PreferencesBody, StatedBody, StatementRequest};
+use acquaint_api::tracking::{Message, Note, Report, Verdict};
+use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_profile::rollup::facts_not_taken;
+use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, MessageId, Trust};
+use acquaint_query::{Addressee, LookupOptions, ReadContext};
+use acquaint_replica::{Error, rollups};
+use futures::future::BoxFuture;
+use serde_json::json;
+
+use crate::Ingest;
+use crate::batcher::entries::{Entries, entry_bytes_max};
+use crate::ingest::{IngestOptions, NormalizedRequest, stored_source};
+use crate::normalize::Normalizer;
+use crate::normalize::message_id::Delivery;
+use plan::{NoEffect, Plan};
+
+pub(crate) use refusals::Refusal;
+
+/// The prefix of the id of a statement that creates its customer.
+const FIRST_STATEMENT: &str = "first-statement-";
+/// The namespace of `userId`.
+const LOGIN: &str = "user_id";
+
+/// The receivers of a statement.
+enum Receivers {
+    Known(Addressee),
+    New(Addressee),
+    /// A shared address, and its customers.
+    Sharing(Addressee, Vec<Addressee>),
+}
+
+impl Ingest {
+    /// Stores a statement about the customer with this key.
+    // Boxed, so that it is compiled once: see `Node::open`.
+    #[inline(never)]
+    pub fn state<'a>(
+        self: &'a Arc<Self>,
+        caller: &'a Caller,
+        key: ProfileKey,
+        request: &'a StatementRequest,
+    ) -> BoxFuture<'a, Result<StatedBody, Error>> {
+        Box::pin(self.state_unboxed(caller, key, request))
+    }
+
+    async fn state_unboxed(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+        request: &StatementRequest,
+    ) -> Result<StatedBody, Error> {
+        self.local.check_space()?;
+        let workspace = self.local.workspace(caller.workspace)?;
+        self.local.check_message_quotas(&workspace, 1).await?;
+        self.check_messages(&workspace, caller, 1)?;
+        let normalizer = Normalizer {
+            workspace: &workspace,
+            source: stored_source(&caller.source),
+            trust: caller.trust,
+            may_restore: false,
+            received: now(),
+            delivery: &Delivery::new(None),
+            rollup_version: rollups::version_of_new(self.local.store())?,
+        };
+        let mut draft = draft(&normalizer, &key, request)?;
+        let renamed = draft.event.as_ref().filter(|event| **event != request.event);
+        let renamed = renamed
+            .map(|event| format!("a statement is never an order: it is stored as `{event}`"));
+        // Another node may have acknowledged the customer, or the value that this one replaces.
+        self.local.barrier().await?;
+        // A public key must not learn who is a customer.
+        let creates = request.create || caller.is_public();
+        let (own_key, own_draft) = (key.clone(), draft.clone());
+        let read =
+            move |context: &ReadContext<'_>| receivers(context, &own_key, &own_draft, creates);
+        let (first, others, created) = match self.query.read_for_write(caller, read).await? {
+            Receivers::Known(one) => (one, None, false),
+            Receivers::New(one) => (one, None, !caller.is_public()),
+            Receivers::Sharing(address, customers) => (address, Some(customers), false),
+        };
+        draft.message_id = new_id(if created { FIRST_STATEMENT } else { MessageId::STATEMENT });
+        let mut plan = Plan::default();
+        for addressee in [&first].into_iter().chain(others.iter().flatten()) {
+            plan.add(&draft, addressee)?;
+        }
+        let replaced = self.visible_preferences(caller, &key, &plan.replaced).await;
+        let report = self.store_statements(caller, &normalizer, plan.interactions).await?;
+        let is_kept_apart =
+            report.verdicts.first().is_some_and(|one| one.notes.contains(&Note::KeptApart));
+        // Nothing else keeps a trusted statement apart.
+        let is_revoked = is_kept_apart && !caller.is_public();
+        let no_effect = match is_revoked {
+            true => Some(NoEffect::Revoked),
+            false => plan.no_effect.or(is_kept_apart.then_some(NoEffect::KeptApart)),
+        };
+        Ok(StatedBody {
+            message_id: draft.message_id.to_string(),
+            position: report.position,
+            effective: no_effect.is_none(),
+            detail: no_effect.map(|reason| reason.to_string()).or(renamed),
+            notes: no_effect.and_then(NoEffect::note).into_iter().collect(),
+            created,
+            customers: others.map(|others| u32::try_from(others.len()).unwrap_or(u32::MAX)),
+            replaced: if is_revoked { Vec::new() } else { replaced },
+        })
+    }
+
+    /// The preferences with these topics and times, as a lookup of the caller shows them.
+    async fn visible_preferences(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: &ProfileKey,
+        wanted: &[plan::Replaced],
+    ) -> Vec<PreferenceBody> {
+        if wanted.is_empty() || !caller.may(Scope::ProfilesRead) {
+            return Vec::new();
+        }
+        // A refused lookup is no reason to refuse the statement.
+        let read = async {
+            let options = LookupOptions::new(Some(["preferences", "consents"]), false, 0).ok()?;
+            let json = self.query.lookup(caller, key, &options).await.ok()?;
+            serde_json::from_slice::<PreferencesBody>(&self.query.reduce_for_parsing(json).ok()?)
+                .ok()
+        };
+        let mut visible = read.await.unwrap_or_default().preferences;
+        visible.retain(|body| wanted.iter().any(|one| one.is(body)));
+        visible
+    }
+
+    async fn store_statements(
+        &self,
+        caller: &Caller,
+        normalizer: &Normalizer<'_>,
+        interactions: Vec<Interaction>,
+    ) -> Result<Report, Error> {
+        let messages_max = self.local.config().ingest.entry_messages_max;
+        let bytes_max = entry_bytes_max(self.local.workspaces());
+        let mut entries =
+            Entries::new(caller.workspace, *self.local.slot_map(), messages_max, bytes_max);
+        let mut verdicts = Vec::new();
+        for (index, interaction) in interactions.into_iter().enumerate() {
+            verdicts.push(Verdict::accepted(interaction.message_id.as_str()));
+            entries.push(index, normalizer.command(interaction, caller.trust).message);
+        }
+        let in_progress = self.take_share(normalizer.workspace, entries.bytes())?;
+        let (entries, refusals) = (entries.finish(), Vec::new());
+        let request = NormalizedRequest { entries, verdicts, has_recorded: false, refusals };
+        self.commit(caller, normalizer, request, in_progress, &IngestOptions::default()).await
+    }
+}
+
+fn new_id(prefix: &'static str) -> MessageId {
+    MessageId::derived_as(prefix, &rand::random::<[u8; 16]>())
+}
+
+/// The interaction of a valid statement, with the identifiers of a new customer.
+fn draft(
+    normalizer: &Normalizer<'_>,
+    key: &ProfileKey,
+    request: &StatementRequest,
+) -> Result<Interaction, Error> {
+    let invalid = |detail: String| Error::refused(ErrorCode::InvalidRequest, detail);
+    let mut message = json!({"type": "track", "userId": "draft", "event": request.event, "properties": request.properties});
+    if let Some(channel) = &request.channel {
+        message["context"] = json!({ "channel": channel });
+    }
+    let mut message =
+        Message::from_text(&message.to_string()).map_err(|one| invalid(one.detail))?;
+    let identifiers = identifiers(normalizer, key)?;
+    // The rules of a message apply to a login, which can also be an address.
+    let login =
+        identifiers.iter().map(Identifiers::anchor).find(|one| one.namespace.as_str() == LOGIN);
+    let is_login = login.is_some();
+    message.user_id = login.map(|login| login.value.clone()).or(message.user_id);
+    let (mut draft, _) =
+        normalizer.interaction(message, 0).map_err(|(_, detail)| invalid(detail))?;
+    draft.identifiers = identifiers.filter(|_| !is_login).unwrap_or(draft.identifiers);
+    draft.flags = Flags::NONE.with_rollup_version(normalizer.rollup_version);
+    if draft.is_purchase() {
+        draft.event = Some(format!("Note: {}", request.event));
+    }
+    let facts: Vec<String> = facts_not_taken(&draft).iter().map(ToString::to_string).collect();
+    if facts.is_empty() { Ok(draft) } else { Err(invalid(facts.join("; "))) }
+}
+
+/// The identifier in a key. A profile id has none.
+fn identifiers(
+    normalizer: &Normalizer<'_>,
+    key: &ProfileKey,
+) -> Result<Option<Identifiers>, Error> {
+    let ProfileKey::Identifier { namespace, value } = key else {
+        return Ok(None);
+    };
+    let namespaces = &normalizer.workspace.namespaces;
+    let parsed = namespaces.require(namespace).and_then(|(_, spec)| Identifier::parse(spec, value));
+    let identifiers = parsed.and_then(|one| Identifiers::new(namespaces, vec![one]));
+    identifiers.map(Some).map_err(|error| Error::refused(ErrorCode::InvalidKey, error.to_string()))
+}
+
+fn receivers(
+    context: &ReadContext<'_>,
+    key: &ProfileKey,
+    draft: &Interaction,
+    creates: bool,
+) -> Result<Receivers, Error> {
+    let (is_id, is_public) = (matches!(key, ProfileKey::Profile(_)), draft.trust == Trust::Public);
+    if is_id && is_public {
+        let message = "cannot write to a profile id with a public key: use an identifier";
+        return Err(Error::refused(ErrorCode::Forbidden, message));
+    }
+    let itself = || Addressee::alone(draft.identifiers.clone());
+    match context.addressee(key) {
+        Err(error) if error.code() == ErrorCode::ProfileNotFound && !is_id => {
+            context.check_unblocked(draft.identifiers.anchor())?;
+            let message = format!(
+                "{error}: nothing is stored; correct the key, or set `create` for a new customer"
+            );
+            creates.then(|| Receivers::New(itself())).ok_or(Error::refused(error.code(), message))
+        }
+        Err(error @ Error::Shared { .. }) if draft.is_refusal() && !is_public => {
+            Ok(Receivers::Sharing(itself(), context.sharers(key)?.ok_or(error)?))
+        }
+        found => found.map(Receivers::Known),
+    }
+}

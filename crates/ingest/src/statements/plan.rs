@@ -1,0 +1,199 @@
+//! The interactions of a statement, and their effect. This is a function of the profiles so far.
+
+use std::collections::BTreeSet;
+
+use acquaint_api::profiles::PreferenceBody;
+use acquaint_api::tracking::Note;
+use acquaint_profile::rollup::{
+    CONSENTS_MAX, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
+    facts_not_taken, folded_name,
+};
+use acquaint_profile::{Interaction, MessageId, Monoid, Profile, Timestamp, Value};
+use acquaint_query::Addressee;
+use acquaint_replica::Error;
+use acquaint_replica::rollups::rollup_of;
+
+/// The reason why a stored statement is not in force.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub(super) enum NoEffect {
+    #[error("a public key cannot change what a server has stated")]
+    KeptApart,
+    #[error("the statements of this source are revoked")]
+    Revoked,
+    #[error("the customer has stated a value, which an inferred one does not replace")]
+    Stated,
+    #[error("the time of expiry is in the past")]
+    Expired,
+    #[error(
+        "the profile has {PREFERENCES_MAX} preferences or {CONSENTS_MAX} consents that rank higher"
+    )]
+    Full,
+}
+
+impl NoEffect {
+    pub(super) fn note(self) -> Option<Note> {
+        match self {
+            Self::KeptApart => Some(Note::KeptApart),
+            Self::Revoked => Some(Note::Revoked),
+            Self::Stated | Self::Expired | Self::Full => None,
+        }
+    }
+}
+
+/// A preference that is in force until the statement is stored.
+pub(super) struct Replaced {
+    key: PreferenceKey,
+    time: Timestamp,
+    /// The value, if another one of the same time stays.
+    value: Option<Value>,
+}
+
+impl Replaced {
+    /// Whether a response shows this preference, possibly with a masked value.
+    pub(super) fn is(&self, body: &PreferenceBody) -> bool {
+        body.topic == self.key.name()
+            && body.scope == self.key.scope
+            && body.time == self.time.to_string()
+            && self.value.as_ref().is_none_or(|value| value.to_json() == body.value)
+    }
+}
+
+/// The interactions to store. The first one has the id of the statement.
+#[derive(Default)]
+pub(super) struct Plan {
+    pub(super) interactions: Vec<Interaction>,
+    pub(super) no_effect: Option<NoEffect>,
+    pub(super) replaced: Vec<Replaced>,
+}
+
+impl Plan {
+    /// Adds the interactions for one customer.
+    pub(super) fn add(&mut self, draft: &Interaction, addressee: &Addressee) -> Result<(), Error> {
+        let mut own = Interaction { identifiers: addressee.identifiers.clone(), ..draft.clone() };
+        let mut stated = rollup_of(draft)?;
+        if let Some((key, entry)) = stated.consents.entries.pop_first() {
+            self.note_expiry(entry.value.expires(), draft);
+            self.add_consent(&mut own, &key, addressee)
+        } else if let Some((key, entry)) = stated.preferences.entries.pop_first() {
+            self.note_expiry(entry.value.expires, draft);
+            self.add_preference(own, &key, &entry, &addressee.profile)
+        } else {
+            self.push(own);
+            Ok(())
+        }
+    }
+
+    fn add_consent(
+        &mut self,
+        own: &mut Interaction,
+        key: &StatementKey<String>,
+        addressee: &Addressee,
+    ) -> Result<(), Error> {
+        let mut after = addressee.profile.clone();
+        let known = &addressee.profile.rollup.consents.entries;
+        // A refusal covers every spelling of its purpose, a grant only its own.
+        let spellings = known
+            .keys()
+            .map(|known| &known.subject)
+            .filter(|known| own.is_refusal() && folded_name(known) == folded_name(&key.subject));
+        let purposes: BTreeSet<&String> = spellings.chain([&key.subject]).collect();
+        for purpose in purposes {
+            let key = StatementKey { subject: purpose.clone(), public: key.public };
+            own.properties.insert("purpose".to_owned(), Value::String(purpose.clone()));
+            own.time = after_all(own.time, known.get(&key));
+            after.rollup.absorb(rollup_of(self.push(own.clone()))?);
+            if let Some(login) = addressee.login.clone().filter(|_| own.is_refusal() && !key.public)
+            {
+                self.push(Interaction { identifiers: login, ..own.clone() });
+            }
+            if key.public && known.contains_key(&StatementKey { public: false, ..key.clone() }) {
+                self.no_effect = Some(NoEffect::KeptApart);
+            } else if !after.rollup.consents.entries.contains_key(&key) {
+                self.no_effect = Some(NoEffect::Full);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_preference(
+        &mut self,
+        mut own: Interaction,
+        key: &StatementKey<PreferenceKey>,
+        entry: &Entry<Preference>,
+        before: &Profile,
+    ) -> Result<(), Error> {
+        let (at, topic) = (own.received, key.subject.folded());
+        let known = before.rollup.preferences.entries.iter();
+        let known: Vec<_> = known.filter(|(known, _)| known.subject.folded() == topic).collect();
+        own.time = after_all(own.time, known.iter().map(|(_, entry)| *entry));
+        let peers = known.iter().filter(|(known, _)| known.public <= key.public);
+        if let Some((latest, _)) = peers.max_by_key(|(_, entry)| entry.time) {
+            own = respelled(own, &latest.subject);
+        }
+        let mut after = before.clone();
+        after.rollup.absorb(rollup_of(self.push(own.clone()))?);
+        let is_stated = key.subject.origin == Origin::Stated;
+        if is_stated && own.properties.get("removed") == Some(&Value::Bool(true)) {
+            // The inferred value would otherwise take the place of the stated one.
+            let event = Some("Preference Inferred".to_owned());
+            after.rollup.absorb(rollup_of(self.push(Interaction { event, ..own.clone() }))?);
+        }
+        let (old, mut new) = (before.preferences(at), after.preferences(at));
+        new.retain(|held| held.subject.folded() == topic);
+        let has_trusted = key.public && known.iter().any(|(known, _)| !known.public);
+        let holds = match entry.value.value {
+            // The values of a server do not matter: a public key could find them by trying.
+            Value::Null => {
+                !has_trusted && (is_stated || new.is_empty() || key.subject.is_one_of_several())
+            }
+            _ => new.iter().any(|held| held.entry.message_id == own.message_id),
+        };
+        let reason = match (has_trusted, is_stated || new.is_empty()) {
+            (true, _) => NoEffect::KeptApart,
+            (false, false) => NoEffect::Stated,
+            (false, true) => NoEffect::Full,
+        };
+        self.no_effect = self.no_effect.or((!holds).then_some(reason));
+        for held in old.iter().filter(|held| held.subject.folded() == topic) {
+            let (time, value) = (held.entry.time, &held.entry.value.value);
+            if new.iter().all(|kept| kept.entry.value.value != *value) {
+                let value = new.iter().any(|kept| kept.entry.time == time).then(|| value.clone());
+                self.replaced.push(Replaced { key: held.subject.clone(), time, value });
+            }
+        }
+        Ok(())
+    }
+
+    fn note_expiry(&mut self, expires: Option<Timestamp>, draft: &Interaction) {
+        if expires.is_some_and(|expires| expires <= draft.received) {
+            self.no_effect = Some(NoEffect::Expired);
+        }
+    }
+
+    fn push(&mut self, mut interaction: Interaction) -> &Interaction {
+        let index = self.interactions.len();
+        if index > 0 {
+            let origin = format!("{index} {}", interaction.message_id);
+            interaction.message_id = MessageId::derived_as(MessageId::COPY, origin.as_bytes());
+        }
+        self.interactions.push(interaction);
+        &self.interactions[index]
+    }
+}
+
+/// The first time from `now` on that is later than these entries, whose clocks may be ahead.
+pub(super) fn after_all<'a, V: 'a>(
+    now: Timestamp,
+    entries: impl IntoIterator<Item = &'a Entry<V>>,
+) -> Timestamp {
+    entries.into_iter().map(|entry| Timestamp(entry.time.0.saturating_add(1))).fold(now, Ord::max)
+}
+
+/// A preference with the spelling that the readers of this customer know, unless that is too long.
+fn respelled(preference: Interaction, known: &PreferenceKey) -> Interaction {
+    let mut own = preference.clone();
+    own.properties.insert("topic".to_owned(), Value::String(known.name().to_owned()));
+    own.properties
+        .extend(known.scope.clone().map(|scope| ("scope".to_owned(), Value::String(scope))));
+    if facts_not_taken(&own).is_empty() { own } else { preference }
+}

@@ -1,0 +1,86 @@
+//! Sets the gauges for a scrape.
+//!
+//! A node with a hung disk must report this, and not appear to be down. Gauges that need the store
+//! are therefore read on another thread, and keep their last values if that takes too long.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use acquaint_api::cluster::WorkerState;
+use acquaint_replica::{Error, Metrics, identity_steps, signed, stored_bytes};
+use acquaint_storage::GroupId;
+
+use crate::Node;
+
+/// The longest wait of a scrape for the store.
+const STORE_TIME_MAX: Duration = Duration::from_millis(500);
+
+impl Node {
+    /// The metrics, with current gauges.
+    pub async fn metrics(self: &Arc<Self>) -> &Metrics {
+        // At most one thread waits for the disk.
+        if let Ok(turn) = Arc::clone(&self.local.counters().reading_store).try_lock_owned() {
+            let read = self.local.run_blocking(self, move |node| {
+                let _turn = turn;
+                node.read_store_gauges()
+            });
+            if let Ok(Err(error) | Ok(Err(error))) =
+                tokio::time::timeout(STORE_TIME_MAX, read).await
+            {
+                tracing::warn!(%error, "cannot read the metrics of the store");
+            }
+        }
+        self.read_memory_gauges();
+        self.local.counters()
+    }
+
+    fn read_memory_gauges(&self) {
+        let (metrics, consensus) = (self.local.counters(), self.local.replica().consensus());
+        metrics.cluster.read(consensus);
+        if let Some(transport) = self.transport() {
+            metrics.cluster.read_transport(transport);
+        }
+        for group in self.local.groups() {
+            metrics
+                .applied_index
+                .with_label_values(&[group.id().to_string()])
+                .set(signed(group.applied()));
+        }
+        for worker in self.workers().workers {
+            let is_retrying = worker.state == WorkerState::Retrying;
+            metrics.worker_retrying.with_label_values(&[worker.name]).set(is_retrying.into());
+        }
+        metrics.disk_stall_seconds.set(consensus.disk_stalled().unwrap_or_default().as_secs_f64());
+        metrics.reads_waiting.set(signed(self.query.reads().waiting()));
+        metrics.audit_waiting.set(signed(self.local.audit().buffer.unwritten()));
+        metrics.answer_cache_bytes.set(signed(self.query.answers().bytes()));
+        metrics.outbox_limit_rows.set(signed(self.local.config().ingest.outbox_rows_max));
+    }
+
+    fn read_store_gauges(&self) -> Result<(), Error> {
+        let (metrics, replica, store) =
+            (self.local.counters(), self.local.replica(), self.local.store());
+        metrics.store.read(&store.statistics()?);
+        metrics.disk_free_bytes.set(signed(store.disk_space()?.free_bytes));
+        self.derived.read_search_metrics();
+        for number in 0..self.local.slot_map().anchors_groups {
+            let gauge = metrics
+                .outbox_waiting_rows
+                .with_label_values(&[GroupId::Anchors(number).to_string()]);
+            gauge.set(signed(replica.waiting_rows(number)?));
+        }
+        for (reader, entries) in replica.feed_holds.lags(&replica.feed.end(&store.view())?) {
+            metrics.feed_lag_entries.with_label_values(&[reader]).set(signed(entries));
+        }
+        let mut workspaces = Vec::new();
+        for workspace in self.local.workspaces().all() {
+            let bytes = stored_bytes(&store.view(), self.local.slot_map(), workspace.id)?;
+            workspaces.push((workspace.name.clone(), bytes, workspace.quotas));
+        }
+        metrics.set_workspaces(workspaces);
+        let pending =
+            identity_steps::pending_of_all(store, self.local.workspaces(), self.local.epochs())?;
+        metrics.identity_pending.set(signed(pending));
+        Ok(())
+    }
+}

@@ -1,0 +1,52 @@
+//! The queries about customers.
+//!
+//! ```text
+//! lookup ─► cached answer? ─┬─► small, and in memory? ─► on the thread of the request
+//! short page of a timeline ─┘       └ no ─┐
+//! every other read ───────────────────────┴─► pool: fair between workspaces, bounded
+//! ```
+//!
+//! - Every query reads one consistent view. A lookup uses point reads and short ranges
+//!   ([`ReadContext`]).
+//! - Every query has a budget of bytes (`read.bytes_max`), for the rows and for the response. A
+//!   profile or a page that exceeds its part of it is truncated and marked as such. Everything else
+//!   fails.
+//! - A query ends when its caller has gone.
+//! - Every query names its action in the audit log.
+//! - Every query has a `Disclosure`: what its caller may see.
+
+mod addressee;
+mod audit;
+pub mod changes;
+mod context;
+mod disclosed;
+mod doctor;
+mod explain;
+mod export;
+mod facts;
+mod fold;
+mod identity_rows;
+mod lookup;
+mod options;
+pub mod parsed;
+mod pool;
+mod query;
+mod render;
+mod review;
+mod sources;
+pub mod timeline;
+
+pub use addressee::Addressee;
+pub use changes::ChangesPage;
+pub use context::ReadContext;
+pub use disclosed::is_complete;
+pub use export::chunks::ExportTimes;
+pub use fold::Fold;
+pub use fold::attribution::Attribution;
+pub use lookup::answer_cache::REFRESHES_MAX;
+pub use lookup::answer_refresher::AnswerRefresher;
+pub use lookup::conversations::{Conversation, Conversations};
+pub use lookup::one;
+pub use options::{AuditFilters, LookupOptions, TimelineOptions, profile_key};
+pub use query::Query;
+pub use render::notes::{self, notes};

@@ -1,0 +1,180 @@
+//! Lookups of one key or of many, as JSON.
+
+pub(crate) mod answer_cache;
+pub(crate) mod answer_refresher;
+pub(crate) mod conversations;
+mod refresh;
+
+use std::sync::Arc;
+
+use acquaint_access::{Disclosed, now};
+use acquaint_api::{ErrorCode, ErrorDetail, ProfileKey};
+use acquaint_identity::ProfileView;
+use acquaint_replica::Error;
+use bytes::Bytes;
+use serde::Serialize;
+use serde_json::value::RawValue;
+
+use self::answer_cache::{Answer, AnswerCache};
+use crate::context::ReadContext;
+use crate::fold::Folded;
+use crate::options::LookupOptions;
+use crate::render::{self, ProfileJson, unwritten};
+use crate::timeline;
+
+/// The initial capacity, sufficient for the JSON of most profiles.
+const JSON_BYTES: usize = 2_048;
+
+/// The JSON of interactions.
+type Interactions = Vec<Box<RawValue>>;
+
+/// A response without a profile, among those of many keys: see
+/// [`LookupAnswer`](acquaint_api::profiles::LookupAnswer).
+#[derive(Serialize)]
+struct Refused<'a> {
+    key: &'a str,
+    error: ErrorDetail,
+}
+
+/// The profile of a key as JSON. It reuses the profile view of the last response if that is still
+/// valid, and caches the new one.
+pub fn one(
+    context: &ReadContext<'_>,
+    kept: &AnswerCache,
+    key: &ProfileKey,
+    options: &LookupOptions,
+) -> Result<Bytes, Error> {
+    let last = kept.last(context.workspace, &context.disclosure, key, options);
+    let (json, answer) = compute(context, last, key, options)?;
+    if let Some(answer) = answer {
+        kept.keep(context.workspace, &context.disclosure, key, options, answer);
+    }
+    Ok(json)
+}
+
+/// The JSON of a key's profile, with its entry for the cache if it can have one.
+pub(crate) fn compute(
+    context: &ReadContext<'_>,
+    last: Option<Arc<Answer>>,
+    key: &ProfileKey,
+    options: &LookupOptions,
+) -> Result<(Bytes, Option<Answer>), Error> {
+    context.begin_footprint();
+    let last = last.filter(|last| context.view.reuse(&last.identity));
+    let view = match &last {
+        Some(last) => {
+            context.note(key, &last.view);
+            Arc::clone(&last.view)
+        }
+        None => Arc::new(context.profile(key)?),
+    };
+    let identity = context.view.footprint();
+    let folded = &context.fold(&view)?;
+
+    let at = now();
+    let disclosed = context.disclosed_of(&view, folded);
+    let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
+    let mut json = Vec::with_capacity(JSON_BYTES);
+    let profile = ProfileJson {
+        context,
+        disclosed: &disclosed,
+        view: &view,
+        folded,
+        options,
+        at,
+        interactions,
+        interactions_truncated: !is_complete,
+        withheld: disclosed.withheld(|section| options.has(section), options.interactions > 0),
+    };
+    write(&mut json, &profile)?;
+    context.view.spend(json.len())?;
+    // A copy has no spare capacity, which the cache would not count.
+    let json = Bytes::copy_from_slice(&json);
+    // A page that ended early depends on the limits in the configuration.
+    let footprints = context.view.footprint().zip(identity).filter(|_| is_complete);
+    let answer = footprints.map(|(footprint, identity)| Answer {
+        json: json.clone(),
+        footprint,
+        valid_until: folded.profile.valid_until(at),
+        view,
+        identity,
+        refreshes: 0.into(),
+    });
+    Ok((json, answer))
+}
+
+/// The latest interactions, if they were requested and are visible, and whether these are all of
+/// them.
+fn latest(
+    context: &ReadContext<'_>,
+    disclosed: &Disclosed<'_>,
+    view: &ProfileView,
+    folded: &Folded,
+    options: &LookupOptions,
+) -> Result<(Option<Interactions>, bool), Error> {
+    if options.interactions == 0 || !disclosed.shows_interactions() {
+        return Ok((None, true));
+    }
+    let mut written = Vec::new();
+    let next = timeline::latest(context, disclosed, view, folded, options.interactions, |one| {
+        let json = render::interaction(disclosed, one)?;
+        let bytes = json.get().len();
+        written.push(json);
+        Ok(bytes)
+    })?;
+    let is_complete = next.is_none() || written.len() == options.interactions;
+    Ok((Some(written), is_complete))
+}
+
+/// The profile or the error of each key, in the order of the keys.
+pub(crate) fn many(
+    context: &ReadContext<'_>,
+    kept: &AnswerCache,
+    keys: &[String],
+    options: &LookupOptions,
+) -> Result<Bytes, Error> {
+    let mut json = Vec::with_capacity(JSON_BYTES);
+    json.extend_from_slice(b"{\"answers\":[");
+    for (index, key) in keys.iter().enumerate() {
+        if index > 0 {
+            json.push(b',');
+        }
+        let parsed = key
+            .parse::<ProfileKey>()
+            .map_err(|error| Error::refused(ErrorCode::InvalidKey, error.to_string()));
+        let found = parsed.and_then(|parsed| {
+            let known = kept.last(context.workspace, &context.disclosure, &parsed, options);
+            let known =
+                known.filter(|known| context.view.reuse(&known.footprint) && known.is_valid());
+            known.map_or_else(
+                || one(context, kept, &parsed, options),
+                |known| {
+                    context.note(&parsed, &known.view);
+                    context.view.spend(known.json.len())?;
+                    Ok(known.serve())
+                },
+            )
+        });
+        match found {
+            Ok(profile) => {
+                json.extend_from_slice(b"{\"key\":");
+                write(&mut json, key)?;
+                json.extend_from_slice(b",\"profile\":");
+                json.extend_from_slice(&profile);
+                json.push(b'}');
+            }
+            // An error of one key belongs to its response. An error of the node fails the whole
+            // request.
+            Err(error @ (Error::Refused { .. } | Error::Shared { .. })) => {
+                write(&mut json, &Refused { key, error: error.detail() })?;
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    json.extend_from_slice(b"]}");
+    Ok(json.into())
+}
+
+fn write(json: &mut Vec<u8>, value: &impl Serialize) -> Result<(), Error> {
+    serde_json::to_writer(json, value).map_err(unwritten)
+}

@@ -1,0 +1,173 @@
+//! The options of queries, and the checks of requests for them.
+
+use std::collections::BTreeSet;
+
+use acquaint_access::Action;
+use acquaint_api::audit::AuditQuery;
+use acquaint_api::limits::{
+    LOOKUP_INTERACTIONS_MAX, LOOKUP_KEYS_MAX, PROFILE_INTERACTIONS_MAX, TIMELINE_PAGE_DEFAULT,
+    TIMELINE_PAGE_MAX,
+};
+use acquaint_api::profiles::{LookupRequest, Section, TimelineQuery};
+use acquaint_api::{ErrorCode, PageToken, ProfileKey};
+use acquaint_profile::Timestamp;
+use acquaint_replica::Error;
+
+/// Options of a lookup.
+#[derive(Clone, Debug, Default)]
+pub struct LookupOptions {
+    /// The sections. None for all.
+    pub sections: Option<BTreeSet<Section>>,
+    /// Whether to include the source and the time of every trait.
+    pub verbose: bool,
+    /// The number of latest interactions.
+    pub interactions: usize,
+}
+
+impl LookupOptions {
+    /// Whether a section is requested.
+    pub(crate) fn has(&self, section: Section) -> bool {
+        self.sections.as_ref().is_none_or(|sections| sections.contains(&section))
+    }
+}
+
+/// The filters of a timeline.
+#[derive(Clone, Debug, Default)]
+pub struct TimelineOptions {
+    /// The only channel.
+    pub channel: Option<String>,
+    /// The only event.
+    pub event: Option<String>,
+    /// The earliest time.
+    pub from: Option<Timestamp>,
+    /// The end of the period, exclusive.
+    pub to: Option<Timestamp>,
+    /// The maximum number of interactions.
+    pub limit: usize,
+    /// The end of the previous page.
+    pub page: Option<PageToken>,
+}
+
+/// The filters of the audit log.
+#[derive(Clone, Debug, Default)]
+pub struct AuditFilters {
+    /// The only customer.
+    pub customer: Option<ProfileKey>,
+    /// The id of the only access key.
+    pub key: Option<String>,
+    /// The only action.
+    pub action: Option<Action>,
+    /// The earliest time.
+    pub from: Option<Timestamp>,
+    /// The end of the period, exclusive.
+    pub to: Option<Timestamp>,
+}
+
+impl LookupOptions {
+    /// Validates the options of a lookup. Without `fields`, it returns every section.
+    pub fn new<'a>(
+        fields: Option<impl IntoIterator<Item = &'a str>>,
+        verbose: bool,
+        interactions: usize,
+    ) -> Result<Self, Error> {
+        if interactions > PROFILE_INTERACTIONS_MAX {
+            let message = format!(
+                "`interactions` exceeds the limit of {PROFILE_INTERACTIONS_MAX}: use the timeline to read more"
+            );
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        Ok(Self { sections: fields.map(sections).transpose()?, verbose, interactions })
+    }
+
+    /// Validates a batch lookup.
+    pub fn of_many(request: &LookupRequest) -> Result<Self, Error> {
+        let names = request.fields.as_ref().map(|names| names.iter().map(String::as_str));
+        let options = Self::new(names, request.verbose, request.interactions)?;
+        let message = if request.keys.len() > LOOKUP_KEYS_MAX {
+            format!("`keys` exceeds the limit of {LOOKUP_KEYS_MAX}")
+        } else if request.keys.len() * options.interactions > LOOKUP_INTERACTIONS_MAX {
+            format!(
+                "the lookup exceeds the limit of {LOOKUP_INTERACTIONS_MAX} interactions in total: \
+                 request fewer keys, or fewer interactions per key"
+            )
+        } else {
+            return Ok(options);
+        };
+        Err(Error::refused(ErrorCode::TooLarge, message))
+    }
+}
+
+fn sections<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<BTreeSet<Section>, Error> {
+    let names = names.into_iter().map(str::trim).filter(|name| !name.is_empty());
+    let section = |name| {
+        Section::parse(name).ok_or_else(|| {
+            let known = Section::ALL.map(Section::as_str).join(", ");
+            let message = format!("unknown field `{name}`: expected one of {known}");
+            Error::refused(ErrorCode::InvalidRequest, message)
+        })
+    };
+    names.map(section).collect()
+}
+
+impl TryFrom<&TimelineQuery> for TimelineOptions {
+    type Error = Error;
+
+    fn try_from(query: &TimelineQuery) -> Result<Self, Error> {
+        Ok(Self {
+            // Channels are stored in lower case.
+            channel: query.channel.as_ref().map(|channel| channel.to_lowercase()),
+            event: query.event.clone(),
+            from: time("from", query.from.as_deref())?,
+            to: time("to", query.to.as_deref())?,
+            limit: page_size(query.limit, TIMELINE_PAGE_DEFAULT, TIMELINE_PAGE_MAX)?,
+            page: query.page,
+        })
+    }
+}
+
+impl TryFrom<&AuditQuery> for AuditFilters {
+    type Error = Error;
+
+    fn try_from(query: &AuditQuery) -> Result<Self, Error> {
+        let action = |name: &String| {
+            let action = Action::ALL.iter().find(|action| action.as_str() == name);
+            action.copied().ok_or_else(|| {
+                let known: Vec<&str> = Action::ALL.iter().map(|action| action.as_str()).collect();
+                let message =
+                    format!("unknown action `{name}`: expected one of {}", known.join(", "));
+                Error::refused(ErrorCode::InvalidRequest, message)
+            })
+        };
+        Ok(Self {
+            customer: query.customer.as_deref().map(profile_key).transpose()?,
+            key: query.key.clone(),
+            action: query.action.as_ref().map(action).transpose()?,
+            from: time("from", query.from.as_deref())?,
+            to: time("to", query.to.as_deref())?,
+        })
+    }
+}
+
+/// Validates the `limit` of a request for a page.
+pub(crate) fn page_size(limit: Option<usize>, default: usize, max: usize) -> Result<usize, Error> {
+    match limit.unwrap_or(default) {
+        limit if (1..=max).contains(&limit) => Ok(limit),
+        _ => {
+            let message = format!("`limit` must be between 1 and {max}");
+            Err(Error::refused(ErrorCode::InvalidRequest, message))
+        }
+    }
+}
+
+fn time(name: &str, text: Option<&str>) -> Result<Option<Timestamp>, Error> {
+    text.map(Timestamp::parse_rfc3339)
+        .transpose()
+        .map_err(|error| Error::refused(ErrorCode::InvalidRequest, format!("`{name}`: {error}")))
+}
+
+/// Parses the key of a customer.
+pub fn profile_key(text: &str) -> Result<ProfileKey, Error> {
+    text.parse().map_err(|error: acquaint_api::ProfileKeyError| {
+        Error::refused(ErrorCode::InvalidKey, error.to_string())
+    })
+}

@@ -1,0 +1,487 @@
+//! The entry points of reads, and the threads on which they run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::future::ready;
+use std::sync::Arc;
+use std::time::Duration;
+
+use acquaint_access::{Action, Caller, Disclosure, Operation, Scope, Trail, Workspace, now};
+use acquaint_api::profiles::{
+    DoctorBody, ExplanationBody, FactStatement, FactsBody, GraphBody, IdentifiersBody, Section,
+    TimelinePage,
+};
+use acquaint_api::tracking::SourcesBody;
+use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_profile::WorkspaceId;
+use acquaint_replica::{Error, LocalReplica, test_delays};
+use acquaint_storage::{Error as StorageError, ReadBudget};
+use acquaint_telemetry::Trace;
+use bytes::Bytes;
+use serde_json::Value;
+use tokio::sync::mpsc::{Receiver, channel};
+use tokio::sync::oneshot;
+
+use crate::context::ReadContext;
+use crate::explain::{self, graph};
+use crate::export::chunks::{Chunks, ExportTimes};
+use crate::export::{self, evidence};
+use crate::lookup::answer_cache::AnswerCache;
+use crate::lookup::conversations::Conversations;
+use crate::options::{AuditFilters, LookupOptions, TimelineOptions};
+use crate::pool::ReadPool;
+use crate::{audit, doctor, facts, lookup, parsed, render, sources, timeline};
+
+/// The longest page of a timeline that is tried on the thread of its request. A longer one would
+/// mostly be read twice.
+const INLINE_INTERACTIONS_MAX: usize = 100;
+
+/// Chunks of an export that are buffered for a slow receiver.
+const EXPORT_CHUNKS_MAX: usize = 4;
+
+/// The longest wait for the latest records of the audit log.
+const AUDIT_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The longest time without a read by the receiver. An export keeps old rows on disk.
+const EXPORT_STALL_MAX: Duration = Duration::from_secs(60);
+
+/// The reads of a node, with their cache and their threads.
+pub struct Query {
+    pub(crate) local: Arc<LocalReplica>,
+    /// The cache of lookup responses.
+    answers: AnswerCache,
+    /// The threads for large reads.
+    reads: ReadPool,
+    /// The customers whose cached responses are refreshed after a message.
+    pub(crate) conversations: Arc<Conversations>,
+}
+
+impl Query {
+    /// Starts the threads for large reads.
+    pub fn new(local: &Arc<LocalReplica>) -> Result<Self, Error> {
+        let config = local.config();
+        Ok(Self {
+            local: Arc::clone(local),
+            answers: AnswerCache::new(config.answers_bytes_max),
+            reads: ReadPool::start(config.read.waiting_max).map_err(Error::Thread)?,
+            conversations: Conversations::listening(&local.replica().on_settled),
+        })
+    }
+
+    /// The cache of responses.
+    pub fn answers(&self) -> &AnswerCache {
+        &self.answers
+    }
+
+    /// The threads for large reads.
+    pub fn reads(&self) -> &ReadPool {
+        &self.reads
+    }
+
+    /// The customer with this key, as the JSON of a
+    /// [`ProfileBody`](acquaint_api::profiles::ProfileBody).
+    pub async fn lookup(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: &ProfileKey,
+        options: &LookupOptions,
+    ) -> Result<Bytes, Error> {
+        if let Some(delay) = *test_delays::LOOKUP {
+            tokio::time::sleep(delay).await;
+        }
+        let workspace = self.local.workspace(caller.workspace)?;
+        self.local.check_lookup_quota(&workspace, 1)?;
+        let read = |trail| self.look_up(caller, &workspace, key, options, trail);
+        self.local.recorded_read(caller, &workspace, Action::ReadProfile, read).await
+    }
+
+    /// The same for the customer who asks, with the proof of the login: see
+    /// `docs/guides/preferences.md`.
+    pub async fn lookup_own(
+        self: &Arc<Self>,
+        caller: &Caller,
+        user_id: &str,
+        identity_hash: &str,
+        options: &LookupOptions,
+    ) -> Result<Bytes, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let mut secrets = workspace.identity_secrets.iter();
+        if !secrets.any(|secret| secret.proves(user_id, identity_hash)) {
+            let message = "the identity hash does not prove the login: your server computes it with \
+                           an identity secret of the workspace";
+            return Err(Error::refused(ErrorCode::Forbidden, message));
+        }
+        let reader = Caller {
+            scopes: Arc::new(BTreeSet::from([Scope::ProfilesRead])),
+            purposes: Arc::default(),
+            ..caller.clone()
+        };
+        let (namespace, value) = ("user_id".to_owned(), user_id.to_owned());
+        self.lookup(&reader, &ProfileKey::Identifier { namespace, value }, options).await
+    }
+
+    /// The preferences of customers who have none, from the configuration.
+    pub fn default_preferences(&self, workspace: WorkspaceId) -> BTreeMap<String, Value> {
+        let Some(workspace) = self.local.workspaces().get(workspace) else {
+            return BTreeMap::new();
+        };
+        let config = self.local.config();
+        let configured = config.workspaces.iter().find(|one| one.name == workspace.name);
+        configured.map(|one| one.default_preferences.clone()).unwrap_or_default()
+    }
+
+    async fn look_up(
+        self: &Arc<Self>,
+        caller: &Caller,
+        workspace: &Workspace,
+        key: &ProfileKey,
+        options: &LookupOptions,
+        trail: Option<Trail>,
+    ) -> Result<Bytes, Error> {
+        let disclosure = Disclosure::to(caller, workspace)?;
+        let kept = self.answers();
+        let last = kept.last(workspace, &disclosure, key, options);
+        if let Some(answer) = last.as_ref().filter(|last| last.is_current(self.local.store())) {
+            if let Some(trail) = trail {
+                trail.note(workspace, key, &answer.view);
+            }
+            self.local.counters().answer_cache_hits.inc();
+            return Ok(answer.serve());
+        }
+        self.local.counters().answer_cache_misses.inc();
+        let read = |_: &Query, context: &ReadContext<'_>| lookup::one(context, kept, key, options);
+        if let Some(json) = self.read_inline(caller, workspace, disclosure.clone(), &trail, read)? {
+            if let Some(stale) = last {
+                self.watch_conversation(workspace, disclosure, key, options, &stale);
+            }
+            return Ok(json);
+        }
+        let (key, options) = (key.clone(), options.clone());
+        let read = move |query: &Query, context: &ReadContext<'_>| {
+            lookup::one(context, query.answers(), &key, &options)
+        };
+        self.read_in_pool(caller, self.local.config().read.bytes_max, trail, read).await
+    }
+
+    /// The customers with these keys in the same order, all from one view, as the JSON of a
+    /// [`LookupBody`](acquaint_api::profiles::LookupBody).
+    pub async fn lookup_many(
+        self: &Arc<Self>,
+        caller: &Caller,
+        keys: Vec<String>,
+        options: LookupOptions,
+    ) -> Result<Bytes, Error> {
+        self.local.check_lookups(caller, keys.len())?;
+        self.read(caller, Action::ReadProfiles, move |query, context| {
+            lookup::many(context, query.answers(), &keys, &options)
+        })
+        .await
+    }
+
+    /// A page of a customer's interactions, latest first.
+    pub async fn timeline(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+        options: TimelineOptions,
+    ) -> Result<TimelinePage, Error> {
+        parsed::body(&self.weighed_timeline(caller, key, options, parsed::page_weight).await?)
+    }
+
+    /// The same as JSON. It needs less memory, so a page can have more interactions.
+    pub async fn timeline_json(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+        options: TimelineOptions,
+    ) -> Result<Bytes, Error> {
+        self.weighed_timeline(caller, key, options, <[u8]>::len).await
+    }
+
+    async fn weighed_timeline(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+        options: TimelineOptions,
+        weight: timeline::Weight,
+    ) -> Result<Bytes, Error> {
+        if options.page.is_some_and(|page| page.query != timeline::question(&options)) {
+            let message =
+                "the page token belongs to other filters: repeat the request without `page`";
+            return Err(Error::refused(ErrorCode::InvalidToken, message));
+        }
+        let workspace = self.local.workspace(caller.workspace)?;
+        self.local.check_lookup_quota(&workspace, 1)?;
+        let read = |trail| self.read_page(caller, &workspace, key, options, weight, trail);
+        self.local.recorded_read(caller, &workspace, Action::ReadTimeline, read).await
+    }
+
+    async fn read_page(
+        self: &Arc<Self>,
+        caller: &Caller,
+        workspace: &Workspace,
+        key: ProfileKey,
+        options: TimelineOptions,
+        weight: timeline::Weight,
+        trail: Option<Trail>,
+    ) -> Result<Bytes, Error> {
+        let is_short = options.limit <= INLINE_INTERACTIONS_MAX;
+        let read = move |_: &Query, context: &ReadContext<'_>| {
+            timeline::json(context, &key, &options, weight)
+        };
+        if is_short {
+            let disclosure = Disclosure::to(caller, workspace)?;
+            if let Some(page) = self.read_inline(caller, workspace, disclosure, &trail, &read)? {
+                return Ok(page);
+            }
+        }
+        self.read_in_pool(caller, self.local.config().read.bytes_max, trail, read).await
+    }
+
+    /// All identifiers of a customer.
+    pub async fn identifiers(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+    ) -> Result<IdentifiersBody, Error> {
+        self.local.check_lookups(caller, 1)?;
+        self.read(caller, Action::ReadIdentifiers, move |_, context| {
+            let view = context.profile(&key)?;
+            context.extent(&view)?;
+            let disclosed = context.disclosed(&view)?;
+            context.count_json(IdentifiersBody {
+                id: render::profile_id(view.canonical),
+                identifiers: render::identifiers(context, &disclosed, &view),
+                withheld: disclosed.withheld(|section| section == Section::Identifiers, false),
+                pending: view.pending,
+            })
+        })
+        .await
+    }
+
+    /// The identity graph of a customer: accepted and refused links.
+    pub async fn graph(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: ProfileKey,
+    ) -> Result<GraphBody, Error> {
+        self.local.check_lookups(caller, 1)?;
+        let read = move |_: &Query, context: &ReadContext<'_>| {
+            context.count_json(graph::graph(context, &key)?)
+        };
+        self.read(caller, Action::ReadGraph, read).await
+    }
+
+    /// Explains why two identifiers do, or do not, belong to one customer.
+    pub async fn explain(
+        self: &Arc<Self>,
+        caller: &Caller,
+        a: ProfileKey,
+        b: ProfileKey,
+    ) -> Result<ExplanationBody, Error> {
+        self.local.check_lookups(caller, 2)?;
+        self.read(caller, Action::ExplainIdentity, move |_, context| {
+            context.count_json(explain::explain(context, &a, &b)?)
+        })
+        .await
+    }
+
+    /// The sources of the workspace, with the messages that all nodes have counted.
+    pub async fn list_sources(self: &Arc<Self>, caller: &Caller) -> Result<SourcesBody, Error> {
+        self.read(caller, Action::ListSources, |query, context| {
+            context.count_json(sources::list(query, context)?)
+        })
+        .await
+    }
+
+    /// The facts of the workspace, in the order in which they were added.
+    pub async fn list_facts(self: &Arc<Self>, caller: &Caller) -> Result<FactsBody, Error> {
+        self.read(caller, Action::ListFacts, |query, context| {
+            let mut list = facts::list(context)?;
+            for fact in &mut list.facts {
+                if let FactStatement::RevokeStatements { source, effect } = &mut fact.statement {
+                    *effect = Some(query.local.replica().revocation(context.workspace.id, source)?);
+                }
+            }
+            context.count_json(list)
+        })
+        .await
+    }
+
+    /// The problems of senders and identifiers that keep customers apart.
+    pub async fn examine_identity(self: &Arc<Self>, caller: &Caller) -> Result<DoctorBody, Error> {
+        let examine =
+            |query: &Query, context: &ReadContext<'_>| doctor::examine(query, context, now());
+        self.read_within(caller, Action::ExamineIdentity, doctor::BYTES_MAX, examine).await
+    }
+
+    /// All data of the workspace as NDJSON in canonical order, in chunks of whole lines. The
+    /// channel is bounded. Dropping the receiver ends the export.
+    pub async fn export(
+        self: &Arc<Self>,
+        caller: &Caller,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        self.export_within(caller, self.export_times()).await
+    }
+
+    /// The same, with other time limits. An early end sends an error last, so an export that ends
+    /// without an error is complete.
+    pub async fn export_within(
+        self: &Arc<Self>,
+        caller: &Caller,
+        times: ExportTimes,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        self.stream(caller, Action::ExportCustomers, times, |context, chunks| {
+            export::Export::new(context, chunks).run()
+        })
+        .await
+    }
+
+    /// The inputs of the partition of the workspace as NDJSON, sent as by `export`.
+    pub async fn evidence(
+        self: &Arc<Self>,
+        caller: &Caller,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        // A part of the evidence would give another partition.
+        let workspace = self.local.workspace(caller.workspace)?;
+        Disclosure::to(caller, &workspace)?.require_everything("the identity evidence")?;
+        self.stream(caller, Action::ExportEvidence, self.export_times(), |context, chunks| {
+            evidence::write(&context, chunks)
+        })
+        .await
+    }
+
+    /// The records of the audit log that pass the filters as NDJSON, oldest first, sent as by
+    /// `export`. They include all earlier requests to this node.
+    pub async fn audit_log(
+        self: &Arc<Self>,
+        caller: &Caller,
+        filters: AuditFilters,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        // If the registry has no leader, the older records are still there.
+        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.local.audit().buffer.flush()).await;
+        let workspace = self.local.workspace(caller.workspace)?;
+        let customer = filters.customer.as_ref();
+        let customer = customer.and_then(|key| workspace.identifier_id(key));
+        let operation = Operation::from(Action::ReadAudit).about(customer);
+        self.stream(caller, operation, self.export_times(), move |context, chunks| {
+            audit::write(&context, chunks, &filters)
+        })
+        .await
+    }
+
+    fn export_times(&self) -> ExportTimes {
+        let duration_max = Duration::from_secs(self.local.config().read.export_s_max);
+        ExportTimes { stall_max: EXPORT_STALL_MAX, duration_max }
+    }
+
+    async fn stream(
+        self: &Arc<Self>,
+        caller: &Caller,
+        operation: impl Into<Operation>,
+        times: ExportTimes,
+        write: impl FnOnce(ReadContext<'_>, Chunks<'_>) -> Result<(), Error> + Send + 'static,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let disclosure = Disclosure::to(caller, &workspace)?;
+        // Its record is written before the first line.
+        self.local.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
+        let (sender, receiver) = channel(EXPORT_CHUNKS_MAX);
+        let last = sender.clone();
+        let (begin, begun) = oneshot::channel();
+        let query = Arc::clone(self);
+        // An export has a thread of its own, because it can take hours. The server limits their
+        // number.
+        let written = tokio::task::spawn_blocking(move || {
+            let chunks = Chunks::new(&sender, times);
+            let context = ReadContext::new(&query.local, &workspace, disclosure, None)?;
+            // This fails only if the request is gone.
+            let _ = begin.send(());
+            write(context, chunks)
+        });
+        tokio::spawn(async move {
+            let written = written.await.unwrap_or_else(|error| {
+                Err(Error::Inconsistent(format!("an export panicked: {error}")))
+            });
+            if let Err(error) = written {
+                // This fails only if the receiver is gone.
+                let _ = last.send(Err(error)).await;
+            }
+        });
+        // The position of the response is taken after the view. Without a view, the channel has the
+        // error.
+        let _ = begun.await;
+        Ok(receiver)
+    }
+
+    /// Runs a read in the pool, within the budget of a request.
+    pub(crate) async fn read<T: Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        action: Action,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        self.read_within(caller, action, self.local.config().read.bytes_max, read).await
+    }
+
+    async fn read_within<T: Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        action: Action,
+        bytes_max: u64,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let read = |trail| self.read_in_pool(caller, bytes_max, trail, read);
+        self.local.recorded_read(caller, &workspace, action, read).await
+    }
+
+    /// Runs a read on the thread of its request. `None` if it is too large, or needs the disk.
+    fn read_inline<T>(
+        &self,
+        caller: &Caller,
+        workspace: &Workspace,
+        disclosure: Disclosure,
+        trail: &Option<Trail>,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        let answer = ReadContext::inline(&self.local, workspace, disclosure).and_then(|context| {
+            let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
+            traced(&context, read(self, &context))
+        });
+        match answer {
+            Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => Ok(None),
+            answer => answer.map(Some),
+        }
+    }
+
+    async fn read_in_pool<T: Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        bytes_max: u64,
+        trail: Option<Trail>,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let disclosure = Disclosure::to(caller, &workspace)?;
+        let names = names_sharers(caller);
+        let query = Arc::clone(self);
+        let run = move |cancelled| {
+            let budget = ReadBudget { bytes_max, memory_only: false, cancelled: Some(cancelled) };
+            let context = ReadContext::new(&query.local, &workspace, disclosure, Some(budget))?;
+            let context = context.naming_sharers(names).with_trail(trail);
+            traced(&context, read(&query, &context))
+        };
+        self.reads().run(caller.workspace, run).await
+    }
+}
+
+/// Passes the result of a read on, and counts its bytes in the trace of the request.
+fn traced<T>(context: &ReadContext<'_>, result: T) -> T {
+    Trace::current().count_bytes(context.view.spent());
+    result
+}
+
+/// Whether errors may name the profiles that share an identifier.
+pub(crate) fn names_sharers(caller: &Caller) -> bool {
+    caller.may(Scope::FactsRead)
+}

@@ -1,0 +1,33 @@
+//! Profiles and interactions as JSON.
+//!
+//! - Lists are sorted and times have the form of RFC 3339, so equal profiles give equal bytes.
+//! - A renderer needs to know what the caller may see: a
+//!   [`Disclosed`](acquaint_access::Disclosed) customer.
+
+mod identifiers;
+mod interaction;
+pub mod notes;
+mod profile;
+mod statements;
+
+use acquaint_profile::{Day, IdentifierId, ProfileId};
+use acquaint_replica::Error;
+
+pub(crate) use identifiers::identifiers;
+pub(crate) use interaction::{exported, interaction};
+pub(crate) use profile::{ProfileJson, ProfileLine};
+
+/// The text of a profile id.
+pub(crate) fn profile_id(id: acquaint_identity::IdentifierId) -> String {
+    ProfileId(IdentifierId(id.0)).to_string()
+}
+
+/// A day as a date, `2026-01-31`.
+pub(crate) fn date(day: Day) -> String {
+    day.to_string()
+}
+
+/// The error for a response that cannot be serialized.
+pub(crate) fn unwritten(error: serde_json::Error) -> Error {
+    Error::Inconsistent(format!("cannot write a response: {error}"))
+}

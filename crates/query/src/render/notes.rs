@@ -1,0 +1,30 @@
+//! The notes of a verdict.
+
+use acquaint_api::tracking::Note;
+use acquaint_profile::Flags;
+
+/// The notes that the flags of an interaction keep.
+const NOTES: [(Flags, Note); 11] = [
+    (Flags::TIME_CLAMPED, Note::TimeClamped),
+    (Flags::TIME_DROPPED, Note::TimeDropped),
+    (Flags::VALUE_DROPPED, Note::ValueDropped),
+    (Flags::FACT_NOT_TAKEN, Note::FactNotTaken),
+    (Flags::ID_DERIVED, Note::IdDerived),
+    (Flags::ID_REUSED, Note::IdReused),
+    (Flags::PLACEHOLDER_DROPPED, Note::PlaceholderDropped),
+    (Flags::IDENTITY_UNVERIFIED, Note::IdentityUnverified),
+    (Flags::TIME_CORRECTED, Note::TimeCorrected),
+    (Flags::TIME_DOUBTFUL, Note::TimeDoubtful),
+    (Flags::REVOKED, Note::Revoked),
+];
+
+/// The flags of an interaction as the notes of the API.
+pub fn notes(flags: Flags) -> Vec<Note> {
+    NOTES.into_iter().filter(|(flag, _)| flags.contains(*flag)).map(|(_, note)| note).collect()
+}
+
+/// The notes of the parser as flags.
+pub fn flags(notes: &[Note]) -> Flags {
+    let given = NOTES.into_iter().filter(|(_, note)| notes.contains(note));
+    given.fold(Flags::NONE, |flags, (flag, _)| flags | flag)
+}

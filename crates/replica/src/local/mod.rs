@@ -1,0 +1,197 @@
+//! The replica of a running node, with the state that all its use cases share.
+//!
+//! Every change of state goes through the log of a group. No code here writes rows.
+
+pub(crate) mod disk;
+pub(crate) mod freshness;
+pub(crate) mod limiter;
+mod positions;
+mod propose;
+pub(crate) mod quotas;
+mod rows;
+pub mod source_counts;
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use acquaint_access::Workspace;
+use acquaint_config::Config;
+use acquaint_consensus::{Group, NodeId, TokioRuntime};
+use acquaint_profile::WorkspaceId;
+use acquaint_storage::row::NodeRow;
+use acquaint_storage::{GroupId, SlotMap, Store, View};
+use arc_swap::ArcSwap;
+use tokio_util::task::TaskTracker;
+
+use crate::Error;
+use crate::audit::Audit;
+use crate::local::quotas::QuotaRates;
+use crate::local::source_counts::SourceCounts;
+use crate::metrics::Metrics;
+use crate::replica::Replica;
+use crate::serving_rules::{Epochs, ServingState};
+use crate::workspaces::Workspaces;
+
+/// The reason of a stopping node to refuse leaderships.
+pub const STOPPING: &str = "it is about to stop";
+
+/// The replica on this node, with the configuration in force, the quotas and the audit log.
+pub struct LocalReplica {
+    config: ArcSwap<Config>,
+    row: NodeRow,
+    replica: Arc<Replica<TokioRuntime>>,
+    /// The used parts of the quotas of workspaces.
+    pub(crate) quota_rates: QuotaRates,
+    /// The messages of each source that this node has received.
+    pub source_counts: SourceCounts,
+    /// The audit log.
+    audit: Audit,
+    /// Whether the node is about to stop, and refuses leaderships.
+    stopping: AtomicBool,
+    /// The background work that a shutdown waits for.
+    background: TaskTracker,
+}
+
+impl LocalReplica {
+    /// The replica of a node with this identity.
+    pub fn new(config: Config, row: NodeRow, replica: Replica<TokioRuntime>) -> Self {
+        Self {
+            audit: Audit::new(&config.audit, &config.workspaces),
+            config: ArcSwap::from_pointee(config),
+            row,
+            replica: Arc::new(replica),
+            quota_rates: QuotaRates::new(),
+            source_counts: SourceCounts::default(),
+            stopping: AtomicBool::new(false),
+            background: TaskTracker::new(),
+        }
+    }
+
+    /// Runs a piece of background work that reads or writes files. The work is not dropped with the
+    /// worker that awaits it, so a shutdown waits for it.
+    pub async fn run_blocking<P: Send + Sync + 'static, T: Send + 'static>(
+        &self,
+        part: &Arc<P>,
+        work: impl FnOnce(&Arc<P>) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let part = Arc::clone(part);
+        // The thread drops the part before the work counts as done: a shutdown releases the store.
+        let running = self.background.spawn_blocking(move || work(&part));
+        running
+            .await
+            .map_err(|error| Error::Inconsistent(format!("background work panicked: {error}")))
+    }
+
+    /// Ends the waits of all followers, for a request that needs an index without changes.
+    pub fn wake_followers(&self) {
+        self.replica().feed_news.wake_all();
+    }
+
+    /// Ends streams, and refuses leaderships from now on.
+    pub fn set_stopping(&self) {
+        self.stopping.store(true, Ordering::Release);
+        // Requests that wait for changes end.
+        self.wake_followers();
+        let consensus = &self.replica.consensus;
+        consensus.set_leadership_refusal(Some(STOPPING));
+    }
+
+    /// Whether the node is about to stop. Streams end then, so that their clients continue
+    /// elsewhere.
+    pub fn is_stopping(&self) -> bool {
+        self.stopping.load(Ordering::Acquire)
+    }
+
+    /// The id of this node.
+    pub fn id(&self) -> NodeId {
+        NodeId(self.row.node)
+    }
+
+    /// The identity of this node: its id and its cluster.
+    pub fn row(&self) -> &NodeRow {
+        &self.row
+    }
+
+    /// The store and the groups.
+    pub fn replica(&self) -> &Arc<Replica<TokioRuntime>> {
+        &self.replica
+    }
+
+    /// The replicas of all groups on this node.
+    pub fn groups(&self) -> impl Iterator<Item = &Group<TokioRuntime>> {
+        self.replica.consensus.groups()
+    }
+
+    /// The configuration in force.
+    pub fn config(&self) -> Arc<Config> {
+        self.config.load_full()
+    }
+
+    /// Replaces the configuration in force.
+    pub fn set_config(&self, config: Config) {
+        self.config.store(Arc::new(config));
+    }
+
+    /// The store.
+    pub fn store(&self) -> &Store {
+        &self.replica.store
+    }
+
+    /// The groups of the slots.
+    pub fn slot_map(&self) -> &SlotMap {
+        &self.replica.slot_map
+    }
+
+    /// The workspaces with their access keys.
+    pub fn workspaces(&self) -> &Workspaces {
+        &self.replica.workspaces
+    }
+
+    /// A view of the store, with the serving rules of a workspace.
+    pub fn serving(&self, workspace: &Workspace) -> Result<(View<'_>, Arc<ServingState>), Error> {
+        self.replica.serving(workspace, None)
+    }
+
+    /// The background work that a shutdown waits for.
+    pub fn background(&self) -> &TaskTracker {
+        &self.background
+    }
+
+    /// The audit log.
+    pub fn audit(&self) -> &Audit {
+        &self.audit
+    }
+
+    /// The serving rules of the workspaces.
+    pub fn epochs(&self) -> &Epochs {
+        &self.replica.epochs
+    }
+
+    /// Wakes the worker for deferred identity work.
+    pub fn wake_identity_steps(&self) {
+        self.replica.steps.notify_one();
+    }
+
+    /// The metrics.
+    pub fn counters(&self) -> &Metrics {
+        &self.replica.metrics
+    }
+
+    /// The longest wait of a request.
+    pub fn wait_max(&self) -> Duration {
+        Duration::from_millis(self.config.load().ingest.wait_ms_max)
+    }
+
+    /// The workspace of a caller.
+    pub fn workspace(&self, id: WorkspaceId) -> Result<Arc<Workspace>, Error> {
+        self.replica.workspaces.get(id).ok_or_else(|| {
+            Error::Inconsistent(format!("access key refers to missing workspace {}", id.0))
+        })
+    }
+
+    /// The replica of a group on this node.
+    pub fn group(&self, id: GroupId) -> Result<&Group<TokioRuntime>, Error> {
+        self.replica.group(id)
+    }
+}

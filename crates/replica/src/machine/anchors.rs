@@ -1,0 +1,174 @@
+//! The state machine of an anchors group: interactions, rollups, strands, and the outbox.
+
+use std::sync::{Arc, OnceLock};
+
+use acquaint_consensus::{At, Machine};
+use acquaint_feed::{FeedWriter, Recent};
+use acquaint_profile::{IdentifierId, WorkspaceId};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome};
+use acquaint_storage::row::{FeedPosition, OutboxRow};
+use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, codec};
+use bytes::Bytes;
+use parking_lot::Mutex;
+use tokio::sync::watch;
+
+use super::ingest::{Ingest, Ingested};
+use super::reemit::reemit;
+use super::refold;
+use super::revoke::revoke;
+use super::slots::Slots;
+
+/// The listener for anchors with new interactions and no new evidence, once these are readable.
+pub type OnSettled = OnceLock<Box<dyn Fn(WorkspaceId, IdentifierId) + Send + Sync>>;
+
+/// Rows that one trim deletes. A longer command would delay the group; the next trim continues.
+const TRIM_ROWS_MAX: usize = 10_000;
+
+/// The state machine of one anchors group.
+pub struct AnchorsMachine {
+    /// The applied index of the last evidence. A change wakes its delivery.
+    applied: watch::Sender<u64>,
+    /// The last trimmed outbox row. It is no state, only the start of the next scan: earlier keys
+    /// may still have tombstones, which a scan would have to skip.
+    trimmed: Mutex<Option<Key>>,
+    slots: Slots,
+    feed: FeedWriter,
+    /// The latest outbox rows, for the delivery.
+    recent: Arc<Recent>,
+    on_settled: Arc<OnSettled>,
+    written: Mutex<Written>,
+}
+
+/// Changes that are applied but not readable yet.
+#[derive(Default)]
+struct Written {
+    /// The index of the first command with such changes.
+    first: Option<u64>,
+    rows: Vec<(FeedPosition, OutboxRow)>,
+    /// The anchors with new interactions and no new evidence.
+    settled: Vec<(WorkspaceId, IdentifierId)>,
+}
+
+impl AnchorsMachine {
+    /// The machine of the group with this feed.
+    pub fn new(feed: FeedWriter, on_settled: Arc<OnSettled>) -> Self {
+        Self {
+            applied: watch::Sender::new(0),
+            trimmed: Mutex::default(),
+            slots: Slots::default(),
+            feed,
+            recent: Arc::default(),
+            on_settled,
+            written: Mutex::default(),
+        }
+    }
+
+    /// The latest outbox rows.
+    pub fn recent(&self) -> Arc<Recent> {
+        Arc::clone(&self.recent)
+    }
+
+    /// Changes when there may be new outbox rows.
+    pub fn hints(&self) -> watch::Receiver<u64> {
+        self.applied.subscribe()
+    }
+}
+
+impl Machine for AnchorsMachine {
+    fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
+        let mut rows = Vec::new();
+        let outcome = match codec::decode::<AnchorsCommand>(command)? {
+            AnchorsCommand::Ingest(messages) => match self.slots.not_owned(at, &messages, batch)? {
+                Some(version) => AnchorsOutcome::NotOwner { version },
+                None => {
+                    let workspace = messages.workspace;
+                    let Ingested { outcomes, outbox, added, settled } =
+                        Ingest::new(at, workspace).run(messages, batch)?;
+                    rows = outbox;
+                    let settled = settled.into_iter().map(|anchor| (workspace, anchor));
+                    self.written.lock().settled.extend(settled);
+                    self.feed.put(at.index, added, batch)?;
+                    AnchorsOutcome::Ingested(outcomes)
+                }
+            },
+            AnchorsCommand::SetSlots(map) => self.slots.set(at, map, batch)?,
+            AnchorsCommand::TrimOutbox { applied } => {
+                let FeedPosition { index, seq } = applied;
+                let end = Key::Outbox { group: at.group, index, seq };
+                trim(batch, KeyRange::outbox(at.group), &end, &mut self.trimmed.lock())?
+            }
+            // Nothing writes the rows of this feed any more.
+            AnchorsCommand::TrimChanges { .. } => AnchorsOutcome::Trimmed,
+            AnchorsCommand::Revoke(message) => revoke(at, &message, &mut rows, batch)?,
+            AnchorsCommand::Refold(change) => refold::apply(at, change, &self.feed, batch)?,
+            AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
+        };
+        self.written(at, rows);
+        Ok(codec::encode(&outcome).into())
+    }
+
+    fn is_brief(&self, command: &[u8]) -> bool {
+        AnchorsCommand::is_ingest(command)
+    }
+
+    fn refresh(&self) -> Result<(), Error> {
+        // Not in `apply`, which precedes the write of its rows: strong reads would wait for it.
+        if let Some((last, _)) = self.written.lock().rows.last() {
+            self.recent.announce(*last);
+        }
+        self.feed.publish();
+        Ok(())
+    }
+
+    fn published(&self, index: u64) {
+        let Written { first, rows, settled } = std::mem::take(&mut *self.written.lock());
+        let has_evidence = !rows.is_empty();
+        if let Some(first) = first {
+            self.recent.publish(first, rows);
+        }
+        if has_evidence {
+            self.applied.send_replace(index);
+        }
+        if let Some(listener) = self.on_settled.get() {
+            settled.into_iter().for_each(|(workspace, anchor)| listener(workspace, anchor));
+        }
+    }
+
+    fn restored(&self) -> Result<(), Error> {
+        *self.trimmed.lock() = None;
+        *self.written.lock() = Written::default();
+        self.slots.forget();
+        self.recent.forget();
+        self.feed.restored();
+        self.applied.send_modify(|_| ());
+        Ok(())
+    }
+}
+
+impl AnchorsMachine {
+    /// Keeps the outbox rows of a command until they are readable.
+    fn written(&self, at: At, mut rows: Vec<(FeedPosition, OutboxRow)>) {
+        rows.sort_unstable_by_key(|(position, _)| *position);
+        let mut written = self.written.lock();
+        written.first.get_or_insert(at.index);
+        written.rows.append(&mut rows);
+    }
+}
+
+fn trim(
+    batch: &mut Batch<'_>,
+    mut range: KeyRange,
+    end: &Key,
+    trimmed: &mut Option<Key>,
+) -> Result<AnchorsOutcome, Error> {
+    if let Some(last) = trimmed.as_ref() {
+        range = range.after(last);
+    }
+    let rows = batch.scan_bytes(&range.before(end), Order::Ascending, TRIM_ROWS_MAX)?;
+    for (key, _) in rows {
+        let key = Key::decode(&key)?;
+        batch.delete(&key);
+        *trimmed = Some(key);
+    }
+    Ok(AnchorsOutcome::Trimmed)
+}

@@ -1,0 +1,270 @@
+//! The state machine of an identity group: the graphs of its workspaces, and a watermark for each
+//! outbox.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use acquaint_consensus::{At, Machine};
+use acquaint_feed::{FeedWriter, Watermarks};
+use acquaint_identity::{Effects, Evidence, Refusal, Resolver};
+use acquaint_profile::WorkspaceId;
+use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
+use acquaint_storage::row::{AllChanged, FeedChange, FeedPosition, WatermarkRow};
+use acquaint_storage::{Batch, Error, Graph, GroupId, Key, KeyRange, Order, Read, Store, codec};
+use bytes::Bytes;
+use parking_lot::Mutex;
+
+use super::rules;
+use super::writing::{Decided, Writing, follow};
+use crate::serving_rules::{Epochs, ServingRules};
+
+/// The state machine of one identity group.
+pub(crate) struct IdentityMachine {
+    group: GroupId,
+    store: Store,
+    watermarks: Arc<Watermarks>,
+    /// Watermarks that are applied but not readable yet.
+    raised: Mutex<Vec<Raised>>,
+    epochs: Arc<Epochs>,
+    feed: FeedWriter,
+}
+
+/// The progress of one command in the outbox of an anchors group.
+struct Raised {
+    number: u16,
+    watermark: FeedPosition,
+    /// The last rows of the workspaces that are ahead of the watermark.
+    ahead: BTreeMap<WorkspaceId, FeedPosition>,
+}
+
+impl IdentityMachine {
+    /// The state machine of `group`. It publishes readable watermarks in `watermarks`.
+    pub(crate) fn new(
+        group: GroupId,
+        store: Store,
+        watermarks: Arc<Watermarks>,
+        epochs: Arc<Epochs>,
+        feed: FeedWriter,
+    ) -> Self {
+        Self { group, store, watermarks, raised: Mutex::default(), epochs, feed }
+    }
+
+    /// Reads and publishes the watermark rows at the start.
+    pub(crate) fn reload(&self) -> Result<(), Error> {
+        for (number, position) in self.stored_watermarks()? {
+            self.watermarks.raise(number, position);
+        }
+        Ok(())
+    }
+
+    /// The watermarks in the rows.
+    fn stored_watermarks(&self) -> Result<Vec<(u16, FeedPosition)>, Error> {
+        let mut watermarks = Vec::new();
+        let range = KeyRange::watermarks(self.group);
+        let limit = usize::from(GroupId::PER_KIND_MAX);
+        let view = self.store.view();
+        for (key, row) in view.scan::<WatermarkRow>(&range, Order::Ascending, limit)? {
+            if let Key::Watermark { from: GroupId::Anchors(number), .. } = key {
+                watermarks.push((number, row.position));
+            }
+        }
+        Ok(watermarks)
+    }
+}
+
+impl Machine for IdentityMachine {
+    fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
+        let command = codec::decode::<IdentityCommand>(command)?;
+        let outcome = match command {
+            IdentityCommand::DefineWorkspace { workspace, rules } => {
+                rules::define(at, workspace, rules, batch)?
+            }
+            IdentityCommand::Observe { from, rows } => self.observe(at, from, rows, None, batch)?,
+            IdentityCommand::Overtake { from, rows, through } => {
+                self.observe(at, from, rows, Some(through), batch)?
+            }
+            IdentityCommand::State { workspace, fact } => {
+                self.with_rules(at, workspace, batch, |resolver| resolver.fact(&fact))?
+            }
+            IdentityCommand::UndoFact { workspace, fact, undo } => {
+                self.with_rules(at, workspace, batch, |resolver| resolver.undo(fact, &undo))?
+            }
+            IdentityCommand::Step { workspace } => self.step(at, workspace, batch)?,
+            IdentityCommand::BuildRules { workspace, rules: new } => {
+                self.serving_rules(at, workspace, batch, |serving_rules, batch| {
+                    Ok(rules::build(serving_rules, new, batch))
+                })?
+            }
+            IdentityCommand::SwitchRules { workspace, epoch } => {
+                self.switch(at, workspace, epoch, batch)?
+            }
+            IdentityCommand::CancelRules { workspace, epoch } => {
+                self.serving_rules(at, workspace, batch, |serving_rules, batch| {
+                    Ok(rules::cancel(serving_rules, epoch, batch))
+                })?
+            }
+        };
+        Ok(codec::encode(&outcome).into())
+    }
+
+    fn is_brief(&self, command: &[u8]) -> bool {
+        IdentityCommand::is_observe(command)
+    }
+
+    fn refresh(&self) -> Result<(), Error> {
+        self.feed.publish();
+        Ok(())
+    }
+
+    fn restored(&self) -> Result<(), Error> {
+        self.feed.restored();
+        let raised = |(number, watermark)| Raised { number, watermark, ahead: BTreeMap::new() };
+        *self.raised.lock() = self.stored_watermarks()?.into_iter().map(raised).collect();
+        Ok(())
+    }
+
+    /// Publishes the watermarks after the applied index, so that a waiter also finds the index that
+    /// covers its watermark.
+    fn published(&self, _index: u64) {
+        for Raised { number, watermark, ahead } in std::mem::take(&mut *self.raised.lock()) {
+            self.watermarks.raise(number, watermark);
+            for (workspace, position) in ahead {
+                self.watermarks.raise_workspace(number, workspace, position);
+            }
+        }
+    }
+}
+
+type Decision = Result<Result<Effects, Refusal>, Error>;
+
+impl IdentityMachine {
+    /// Runs `act` with the serving rules of a workspace, which must be defined.
+    fn serving_rules<'a>(
+        &self,
+        at: At,
+        workspace: WorkspaceId,
+        batch: &mut Batch<'a>,
+        act: impl FnOnce(ServingRules, &mut Batch<'a>) -> Result<IdentityOutcome, Error>,
+    ) -> Result<IdentityOutcome, Error> {
+        match self.epochs.serving_rules(batch, at.group, workspace)? {
+            Some(serving_rules) => act(serving_rules, batch),
+            None => Ok(IdentityOutcome::UnknownWorkspace),
+        }
+    }
+
+    /// Makes the rules of another epoch serve.
+    fn switch(
+        &self,
+        at: At,
+        workspace: WorkspaceId,
+        epoch: u32,
+        batch: &mut Batch<'_>,
+    ) -> Result<IdentityOutcome, Error> {
+        let outcome = self.serving_rules(at, workspace, batch, |serving_rules, batch| {
+            rules::switch(serving_rules, epoch, &self.epochs, batch)
+        })?;
+        if outcome == IdentityOutcome::Settled {
+            let change = FeedChange::All(AllChanged::Rules(epoch));
+            self.feed.put(at.index, [(workspace, change)], batch)?;
+        }
+        Ok(outcome)
+    }
+
+    /// Applies the evidence after the watermark. A row of an undefined workspace rejects the whole
+    /// command, so that no row is skipped; the delivery repeats it.
+    ///
+    /// The new watermark is `through`, or that of the last row. The order of evidence does not
+    /// matter, and a row that comes twice changes nothing.
+    fn observe(
+        &self,
+        at: At,
+        from: GroupId,
+        rows: Vec<ObserveRow>,
+        through: Option<FeedPosition>,
+        batch: &mut Batch<'_>,
+    ) -> Result<IdentityOutcome, Error> {
+        let key = Key::Watermark { identity: at.group, from };
+        let known = batch.get::<WatermarkRow>(&key)?.unwrap_or_default().position;
+        let last = || rows.iter().map(|row| row.position).max().unwrap_or_default();
+        let watermark = through.unwrap_or_else(last).max(known);
+        let mut ahead = BTreeMap::new();
+        let mut by_workspace: BTreeMap<WorkspaceId, Vec<Evidence>> = BTreeMap::new();
+        for row in rows.into_iter().filter(|row| row.position > known) {
+            if row.position > watermark {
+                let last = ahead.entry(row.workspace).or_insert(row.position);
+                *last = row.position.max(*last);
+            }
+            by_workspace.entry(row.workspace).or_default().push(row.evidence);
+        }
+        let mut decisions: Vec<Decided> = Vec::with_capacity(by_workspace.len());
+        for (workspace, evidence) in by_workspace {
+            let Some(serving_rules) = self.epochs.serving_rules(batch, at.group, workspace)? else {
+                return Ok(IdentityOutcome::UnknownWorkspace);
+            };
+            let effects = {
+                let graph = Graph::new(&*batch, serving_rules.partition);
+                Resolver::new(&graph, &serving_rules.rules).observe(&evidence)?
+            };
+            decisions.push(follow(effects, &serving_rules, &self.epochs, batch)?);
+        }
+        let pending = decisions.iter().any(Decided::is_pending);
+        let mut writing = Writing::new(at);
+        for decided in decisions {
+            writing.write(decided, batch);
+        }
+        writing.finish(&self.feed, batch)?;
+        batch.put(&key, &WatermarkRow { position: watermark });
+        if let GroupId::Anchors(number) = from {
+            self.raised.lock().push(Raised { number, watermark, ahead });
+        }
+        Ok(IdentityOutcome::Observed { watermark, pending })
+    }
+
+    /// Applies a fact or its withdrawal.
+    fn with_rules(
+        &self,
+        at: At,
+        workspace: WorkspaceId,
+        batch: &mut Batch<'_>,
+        fact: impl FnOnce(&Resolver<'_, Graph<'_, Batch<'_>>>) -> Decision,
+    ) -> Result<IdentityOutcome, Error> {
+        self.serving_rules(at, workspace, batch, |serving_rules, batch| {
+            let decision = {
+                let graph = Graph::new(&*batch, serving_rules.partition);
+                fact(&Resolver::new(&graph, &serving_rules.rules))?
+            };
+            let effects = match decision {
+                Ok(effects) => effects,
+                Err(refusal) => return Ok(IdentityOutcome::Refused(refusal)),
+            };
+            let decided = follow(effects, &serving_rules, &self.epochs, batch)?;
+            let pending = decided.is_pending();
+            let mut writing = Writing::new(at);
+            writing.write(decided, batch);
+            writing.finish(&self.feed, batch)?;
+            Ok(IdentityOutcome::Taken { pending })
+        })
+    }
+
+    /// Does a bounded part of the deferred work: of the serving partition, of the one that is being
+    /// built, or of the removal of an old one. The rows hold the progress.
+    fn step(
+        &self,
+        at: At,
+        workspace: WorkspaceId,
+        batch: &mut Batch<'_>,
+    ) -> Result<IdentityOutcome, Error> {
+        self.serving_rules(at, workspace, batch, |serving_rules, batch| {
+            let mut writing = Writing::new(at);
+            let effects = {
+                let graph = Graph::new(&*batch, serving_rules.partition);
+                Resolver::new(&graph, &serving_rules.rules).step()?
+            };
+            writing.write(follow(effects, &serving_rules, &self.epochs, batch)?, batch);
+            rules::advance(&serving_rules, &self.epochs, &mut writing, batch)?;
+            writing.finish(&self.feed, batch)?;
+            let left = rules::left(batch, &self.epochs, at.group, workspace, 1)?;
+            Ok(IdentityOutcome::Stepped { pending: !left.is_empty() })
+        })
+    }
+}

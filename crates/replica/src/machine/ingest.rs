@@ -1,0 +1,415 @@
+//! Applies interactions to the state of an anchors group.
+//!
+//! ```text
+//! message ─► seen? ─ yes ─► duplicate: the outcome names the strand's last outbox row
+//!              │ no
+//!              ├─► seen mark, interaction row, index row of the strand, part of the feed row
+//!              ├─► rollup of the anchor; for a weak anchor, that of its day too
+//!              └─► strand: evidence changed? ─► outbox row
+//! ```
+//!
+//! - The key of a message is (message id, strand). The same id under other identifiers of the same
+//!   anchor is another message. Both rows get a flag, so that they do not depend on the order.
+//! - Rollups and strands are read once per command, and written once, at its end.
+//! - A command writes one outbox row for each changed (strand, source), with the evidence at its
+//!   end.
+//! - All rows that a command needs are fetched together, before its first message is applied.
+//! - The size of the new interaction rows is added to that of the workspace in this group.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_consensus::At;
+use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
+use acquaint_profile::{
+    Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
+};
+use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
+use acquaint_storage::row::{
+    AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, OutboxRow,
+    RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+};
+use acquaint_storage::{
+    Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
+};
+
+use super::seen::{MessageAt, Seen};
+use super::{outbox, refold};
+use crate::rollups::rollup_of;
+
+/// The number of messages from which on rows are fetched together.
+const FETCHED_MESSAGES_MIN: usize = 4;
+
+/// The result of a command.
+pub(super) struct Ingested {
+    /// The outcomes of its messages.
+    pub(super) outcomes: Vec<MessageOutcome>,
+    /// The outbox rows that it wrote.
+    pub(super) outbox: Vec<(FeedPosition, OutboxRow)>,
+    /// The interactions that it added, for the local feed.
+    pub(super) added: Option<(WorkspaceId, FeedChange)>,
+    /// The anchors with new interactions and no new evidence, so that the command has no later
+    /// effect on their customers.
+    pub(super) settled: BTreeSet<IdentifierId>,
+}
+
+/// A command that is being applied.
+pub(super) struct Ingest {
+    at: At,
+    workspace: WorkspaceId,
+    /// The added interactions by anchor, strand and day, with the sections that they change.
+    added: BTreeMap<(IdentifierId, StrandId, Day), FactSections>,
+    rollups: BTreeMap<RollupId, RollupUpdate>,
+    strands: BTreeMap<Key, StrandRow>,
+    /// The (strand, source) pairs with changed evidence, and the sequence numbers of their outbox
+    /// rows.
+    outbox: BTreeMap<(Key, String), u32>,
+    /// The size of the new interaction rows.
+    stored_bytes: usize,
+    /// `None` while the group ranks consents by the first rule.
+    refolds: Option<RefoldsRow>,
+}
+
+/// The location of an interaction.
+#[derive(Clone, Copy)]
+struct InteractionLocation {
+    slot: Slot,
+    anchor: IdentifierId,
+    strand: StrandId,
+    message: MessageHash,
+    row: InteractionId,
+}
+
+impl Ingest {
+    pub(super) fn new(at: At, workspace: WorkspaceId) -> Self {
+        Self {
+            at,
+            workspace,
+            added: BTreeMap::new(),
+            rollups: BTreeMap::new(),
+            strands: BTreeMap::new(),
+            outbox: BTreeMap::new(),
+            stored_bytes: 0,
+            refolds: None,
+        }
+    }
+
+    /// Applies every message, in order, and returns their outcomes.
+    pub(super) fn run(
+        mut self,
+        command: IngestBatch,
+        batch: &mut Batch<'_>,
+    ) -> Result<Ingested, Error> {
+        self.refolds = batch.get(&Key::Refolds { group: self.at.group })?;
+        let locations: Vec<InteractionLocation> =
+            command.messages.iter().map(InteractionLocation::of).collect();
+        if locations.len() >= FETCHED_MESSAGES_MIN {
+            self.fetch(&locations, &command.messages, batch)?;
+        }
+        let mut outcomes = Vec::with_capacity(locations.len());
+        for (location, message) in locations.iter().zip(command.messages) {
+            outcomes.push(self.message(*location, message, batch)?);
+        }
+        for (outcome, location) in outcomes.iter_mut().zip(&locations) {
+            let strand = self.strands.get(&self.strand_key(location));
+            outcome.outbox = strand.and_then(|row| row.last_outbox);
+        }
+        self.count_bytes(batch)?;
+        let mut settled: BTreeSet<_> = self.added.keys().map(|(anchor, ..)| *anchor).collect();
+        let added = self.added();
+        let outbox = self.write(batch);
+        for (_, row) in &outbox {
+            settled.remove(&IdentifierId(row.evidence.anchor.0));
+        }
+        Ok(Ingested { outcomes, outbox, added, settled })
+    }
+
+    /// The added interactions, for the local feed.
+    fn added(&mut self) -> Option<(WorkspaceId, FeedChange)> {
+        let added = std::mem::take(&mut self.added).into_iter();
+        let added: Vec<AddedInteractions> = added
+            .map(|((anchor, strand, day), facts)| AddedInteractions { anchor, strand, day, facts })
+            .collect();
+        (!added.is_empty()).then_some((self.workspace, FeedChange::Interactions(added)))
+    }
+
+    /// Adds the size of the new rows to that of the workspace.
+    fn count_bytes(&self, batch: &mut Batch<'_>) -> Result<(), Error> {
+        if self.stored_bytes > 0 {
+            let key = Key::StoredBytes { group: self.at.group, workspace: self.workspace };
+            let known = batch.get::<StoredBytesRow>(&key)?.unwrap_or_default();
+            let bytes = known.bytes.saturating_add(self.stored_bytes as u64);
+            batch.put(&key, &StoredBytesRow { bytes });
+        }
+        Ok(())
+    }
+
+    /// Fetches all rows that the messages need.
+    fn fetch(
+        &self,
+        locations: &[InteractionLocation],
+        messages: &[IngestMessage],
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
+        let mut keys = BTreeSet::new();
+        for (location, message) in locations.iter().zip(messages) {
+            keys.insert(self.strand_key(location));
+            keys.insert(self.message_at(location).key(None));
+            let rollups = self.rollup_ids(location, &message.interaction, message.by_day);
+            keys.extend(rollups.map(RollupId::key));
+        }
+        batch.fetch(keys.iter())
+    }
+
+    fn message(
+        &mut self,
+        location: InteractionLocation,
+        message: IngestMessage,
+        batch: &mut Batch<'_>,
+    ) -> Result<MessageOutcome, Error> {
+        let IngestMessage { mut interaction, by_day, identifiers, contribution, .. } = message;
+        self.load_strand(&location, batch)?;
+        let met = self.message_at(&location).seen(location.strand, batch)?;
+        if matches!(met, Seen::Duplicate(_)) {
+            return Ok(MessageOutcome { duplicate: true, ..MessageOutcome::default() });
+        }
+        let time = interaction.time;
+        let id_reused = self.mark_seen(&location, time, met, batch)?;
+        if id_reused {
+            interaction.flags |= Flags::ID_REUSED;
+        }
+        self.follow_refolds(&location, &mut interaction, batch)?;
+        let kept_apart =
+            self.roll_up(&location, &interaction, by_day, batch)? || interaction.is_taken_back();
+        self.observe(&location, &interaction, identifiers, &contribution);
+        self.stored_bytes += batch.put_measured(
+            &self.interaction_key(&location, time),
+            &InteractionRow {
+                interaction,
+                strand: location.strand,
+                contribution,
+                revoked_by: BTreeSet::new(),
+            },
+        );
+        batch.put(&self.strand_interaction_key(&location, time), &StrandInteractionRow);
+        Ok(MessageOutcome { duplicate: false, id_reused, kept_apart, outbox: None })
+    }
+
+    /// Flags an interaction of a revoked source, and adds it to a refold of its anchor.
+    fn follow_refolds(
+        &self,
+        location: &InteractionLocation,
+        interaction: &mut Interaction,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
+        let Some(refolds) = &self.refolds else {
+            return Ok(());
+        };
+        let is_revoked = refolds.revocation(self.workspace, &interaction.source).is_some();
+        interaction.flags.set(Flags::REVOKED, is_revoked);
+        let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
+        if refolding == Some((self.workspace, Some(location.anchor))) {
+            refold::add_late(interaction, location.row, batch)?;
+        }
+        Ok(())
+    }
+
+    /// Marks a message as seen. Returns whether the anchor has the same id under other identifiers.
+    /// Then both interactions get the flag, so that the flags do not depend on the order.
+    fn mark_seen(
+        &self,
+        location: &InteractionLocation,
+        time: Timestamp,
+        met: Seen,
+        batch: &mut Batch<'_>,
+    ) -> Result<bool, Error> {
+        let at = self.message_at(location);
+        let own = SeenRow { strand: location.strand, reused: false, time, row: location.row };
+        let Seen::IdReused(first) = met else {
+            batch.put(&at.key(None), &own);
+            return Ok(false);
+        };
+        let (front, behind) = if own.strand < first.strand { (own, first) } else { (first, own) };
+        let row = |row: SeenRow, reused| SeenRow { reused, ..row };
+        batch.put(&at.key(None), &row(front, true));
+        batch.put(&at.key(Some(behind.strand)), &row(behind, false));
+        // With two of them already, the first one has its flag.
+        if !first.reused {
+            let met = InteractionLocation { row: first.row, ..*location };
+            let key = self.interaction_key(&met, first.time);
+            if let Some(mut row) = batch.get::<InteractionRow>(&key)? {
+                row.interaction.flags |= Flags::ID_REUSED;
+                batch.put(&key, &row);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Adds an interaction to its rollups. Returns whether a fact has no effect, because a server's
+    /// statement in the rollup of the anchor takes precedence.
+    fn roll_up(
+        &mut self,
+        location: &InteractionLocation,
+        interaction: &Interaction,
+        by_day: bool,
+        batch: &Batch<'_>,
+    ) -> Result<bool, Error> {
+        let own = rollup_of(interaction)?;
+        let place = (location.anchor, location.strand, interaction.time.day());
+        let facts = self.added.entry(place).or_default();
+        *facts = facts.with(sections(&own));
+        let own = RollupRow::new(own, interaction.has_texts());
+        let merge =
+            if self.refolds.is_some() { Rollup::merge } else { Rollup::merge_by_first_rule };
+        let mut kept_apart = false;
+        for id in self.rollup_ids(location, interaction, by_day) {
+            let rollup = match self.rollups.entry(id) {
+                Entry::Occupied(rollup) => rollup.into_mut(),
+                Entry::Vacant(empty) => empty.insert(RollupUpdate::begin(id, batch)?),
+            };
+            // The rollup of a day is a part of that of the anchor.
+            kept_apart |= rollup.add_by(&own, merge, batch)?;
+        }
+        Ok(kept_apart)
+    }
+
+    /// The rollups of an interaction: that of its anchor, and for a weak anchor that of its day.
+    fn rollup_ids(
+        &self,
+        location: &InteractionLocation,
+        interaction: &Interaction,
+        by_day: bool,
+    ) -> impl Iterator<Item = RollupId> + use<> {
+        let of_day = by_day.then(|| Some(interaction.time.day()));
+        let (workspace, anchor) = (self.workspace, location.anchor);
+        [None].into_iter().chain(of_day).map(move |day| RollupId { workspace, anchor, day })
+    }
+
+    fn load_strand(
+        &mut self,
+        location: &InteractionLocation,
+        batch: &Batch<'_>,
+    ) -> Result<(), Error> {
+        if let Entry::Vacant(strand) = self.strands.entry(self.strand_key(location)) {
+            let row = batch.get::<StrandRow>(strand.key())?;
+            strand.insert(row.unwrap_or_default());
+        }
+        Ok(())
+    }
+
+    fn observe(
+        &mut self,
+        location: &InteractionLocation,
+        interaction: &Interaction,
+        identifiers: Vec<EvidenceIdentifier>,
+        contribution: &Contribution,
+    ) {
+        let key = self.strand_key(location);
+        let strand = self.strands.entry(key.clone()).or_default();
+        let source = &interaction.source;
+        if !strand.sources.contains_key(source) {
+            let silent = Evidence::new(
+                acquaint_identity::StrandId(location.strand.0),
+                Source(source.clone()),
+                acquaint_identity::IdentifierId(location.anchor.0),
+                identifiers,
+            );
+            strand.sources.insert(source.clone(), silent);
+        }
+        let Some(evidence) = strand.sources.get_mut(source) else {
+            return;
+        };
+        let changed = evidence.add(contribution);
+        if changed {
+            let next = u32::try_from(self.outbox.len()).unwrap_or(u32::MAX);
+            let seq = *self.outbox.entry((key, source.clone())).or_insert(next);
+            let position = FeedPosition { index: self.at.index, seq };
+            strand.last_outbox = strand.last_outbox.max(Some(position));
+        }
+    }
+
+    /// Writes rollups, changed strands and the outbox. Returns the outbox rows.
+    fn write(self, batch: &mut Batch<'_>) -> Vec<(FeedPosition, OutboxRow)> {
+        for rollup in self.rollups.into_values() {
+            rollup.write(batch);
+        }
+        let mut rows = Vec::with_capacity(self.outbox.len());
+        let mut written = None;
+        for ((key, source), seq) in &self.outbox {
+            let strand = &self.strands[key];
+            // The sources of a strand are adjacent.
+            if written.replace(key) != Some(key) {
+                batch.put(key, strand);
+            }
+            let evidence = strand.sources[source].clone();
+            rows.push(outbox::put(self.at, *seq, self.workspace, evidence, batch));
+        }
+        rows
+    }
+
+    fn message_at(&self, location: &InteractionLocation) -> MessageAt {
+        MessageAt { workspace: self.workspace, anchor: location.anchor, message: location.message }
+    }
+
+    fn interaction_key(&self, location: &InteractionLocation, time: Timestamp) -> Key {
+        Key::Interaction {
+            slot: location.slot,
+            workspace: self.workspace,
+            anchor: location.anchor,
+            time,
+            row: location.row,
+        }
+    }
+
+    fn strand_interaction_key(&self, location: &InteractionLocation, time: Timestamp) -> Key {
+        Key::StrandInteraction {
+            slot: location.slot,
+            workspace: self.workspace,
+            anchor: location.anchor,
+            strand: location.strand,
+            time,
+            row: location.row,
+        }
+    }
+
+    fn strand_key(&self, location: &InteractionLocation) -> Key {
+        Key::Strand {
+            slot: location.slot,
+            workspace: self.workspace,
+            anchor: location.anchor,
+            strand: location.strand,
+        }
+    }
+}
+
+impl InteractionLocation {
+    fn of(message: &IngestMessage) -> Self {
+        let (anchor, strand) = (message.anchor, message.strand);
+        let hash = MessageHash::of(message.interaction.message_id.as_str());
+        Self {
+            slot: Slot::of(&anchor),
+            anchor,
+            strand,
+            message: hash,
+            row: InteractionId::of(hash, &strand),
+        }
+    }
+}
+
+/// The sections of a profile that the rollup of an interaction states something for.
+fn sections(rollup: &Rollup) -> FactSections {
+    let has_orders =
+        !rollup.purchases.entries.is_empty() || !rollup.claimed_purchases.entries.is_empty();
+    let stated = [
+        (!rollup.traits.entries.is_empty(), FactSections::TRAITS),
+        (!rollup.preferences.entries.is_empty(), FactSections::PREFERENCES),
+        (!rollup.consents.entries.is_empty(), FactSections::CONSENTS),
+        (!rollup.events.entries.is_empty(), FactSections::EVENTS),
+        (!rollup.groups.entries.is_empty(), FactSections::GROUPS),
+        (has_orders, FactSections::ORDERS),
+        (!rollup.surveys.entries.is_empty(), FactSections::SURVEYS),
+        (rollup.sentiment.count > 0, FactSections::SENTIMENT),
+    ];
+    let stated = stated.into_iter().filter(|(is_stated, _)| *is_stated);
+    stated.fold(FactSections::default(), |all, (_, section)| all.with(section))
+}

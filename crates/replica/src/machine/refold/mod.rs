@@ -1,0 +1,149 @@
+//! Computes rollups again from their interactions, after a change of what counts.
+//!
+//! ```text
+//! first command of the group ──┐
+//! source revoked, or restored ─┴─► queue of sweeps ─► anchor by anchor ─► page by page
+//! ```
+//!
+//! - The progress is a row of the group. Any leader continues, and a command without work changes
+//!   nothing.
+//! - An interaction of a revoked source has a flag, so readers need no list of sources. Ingest
+//!   sets it for later ones.
+
+mod anchor;
+mod page;
+mod sweep;
+
+use acquaint_consensus::At;
+use acquaint_feed::FeedWriter;
+use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
+use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
+use acquaint_storage::row::{RefoldsRow, Selection, StoredBytesRow, Sweep};
+use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot, SlotMap};
+
+use crate::rollups::rollup_of;
+use page::Page;
+
+pub(super) use anchor::add_late;
+
+/// Applies the command.
+pub(super) fn apply(
+    at: At,
+    change: Option<RevokeStatements>,
+    feed: &FeedWriter,
+    batch: &mut Batch<'_>,
+) -> Result<AnchorsOutcome, Error> {
+    let map = batch.get::<SlotMap>(&Key::Slots { group: at.group })?;
+    let Some(slots) = map.and_then(|map| map.slots(at.group)) else {
+        return Ok(AnchorsOutcome::NotOwner { version: 0 });
+    };
+    let key = Key::Refolds { group: at.group };
+    let mut refolds = match batch.get(&key)? {
+        Some(refolds) => refolds,
+        None => first_refolds(batch)?,
+    };
+    if let Some(change) = change
+        && !revoke(&mut refolds, change, batch)
+    {
+        return Ok(AnchorsOutcome::TooManyRevocations);
+    }
+    if let Some(mut sweep) = refolds.sweeps.pop_front() {
+        let (workspace, mut page) = (sweep.workspace, Page::default());
+        if !advance(&mut sweep, &mut refolds, slots, &mut page, batch)? {
+            refolds.sweeps.push_front(sweep);
+        }
+        feed.put(at.index, page.change().map(|change| (workspace, change)), batch)?;
+    }
+    batch.put(&key, &refolds);
+    Ok(AnchorsOutcome::Refolded)
+}
+
+/// The work of a group that has ranked consents by the first rule until now.
+fn first_refolds(batch: &Batch<'_>) -> Result<RefoldsRow, Error> {
+    let range = KeyRange::stored_bytes(batch.group());
+    let mut refolds = RefoldsRow::default();
+    for (key, _) in batch.scan::<StoredBytesRow>(&range, Order::Ascending, usize::MAX)? {
+        if let Key::StoredBytes { workspace, .. } = key {
+            refolds.sweeps.push_back(new_sweep(workspace, Selection::DoubtfulGrants));
+        }
+    }
+    Ok(refolds)
+}
+
+fn new_sweep(workspace: WorkspaceId, selection: Selection) -> Sweep {
+    Sweep { workspace, selection, slot: 0, after: None, anchor: None }
+}
+
+/// Adds a fact to a source, or removes it. Returns false if the workspace has too many.
+fn revoke(refolds: &mut RefoldsRow, change: RevokeStatements, batch: &mut Batch<'_>) -> bool {
+    let RevokeStatements { workspace, source, fact, revoked } = change;
+    let sources = refolds.revoked.entry(workspace).or_default();
+    let was_revoked = sources.contains_key(&source);
+    let facts = &mut sources.entry(source.clone()).or_default().facts;
+    match revoked {
+        true => facts.insert(fact),
+        false => facts.remove(&fact),
+    };
+    sources.retain(|_, revocation| !revocation.facts.is_empty());
+    if sources.values().map(|revocation| revocation.facts.len()).sum::<usize>() > REVOCATIONS_MAX {
+        return false;
+    }
+    if was_revoked != sources.contains_key(&source) {
+        // The new sweep covers all anchors of an earlier one for this source.
+        let new = new_sweep(workspace, Selection::Source(source));
+        let is_same = |old: &Sweep| old.workspace == workspace && old.selection == new.selection;
+        if refolds.sweeps.front().is_some_and(is_same) {
+            batch.delete(&Key::RefoldSums { group: batch.group() });
+        }
+        refolds.sweeps.retain(|old| !is_same(old));
+        refolds.sweeps.push_back(new);
+    }
+    refolds.revoked.retain(|_, sources| !sources.is_empty());
+    true
+}
+
+/// Continues a sweep until the page is full. Returns whether it is complete.
+fn advance(
+    sweep: &mut Sweep,
+    refolds: &mut RefoldsRow,
+    (first, last): (Slot, Slot),
+    page: &mut Page,
+    batch: &mut Batch<'_>,
+) -> Result<bool, Error> {
+    sweep.slot = sweep.slot.max(first.number());
+    while !page.is_full() {
+        let Some(slot) = Slot::new(sweep.slot).filter(|slot| *slot <= last) else {
+            return Ok(true);
+        };
+        let Some(anchor) = sweep.anchor else {
+            sweep::search(sweep, slot, page, batch)?;
+            continue;
+        };
+        let revise = |interaction: &mut Interaction| mark(interaction, sweep, refolds);
+        if anchor::refold(sweep.workspace, anchor, page, batch, revise)? {
+            sweep.anchor = None;
+        }
+    }
+    Ok(false)
+}
+
+/// Sets or clears the flag of an interaction of the sweep's source, and counts it. Returns whether
+/// the flag has changed.
+fn mark(
+    interaction: &mut Interaction,
+    sweep: &Sweep,
+    refolds: &mut RefoldsRow,
+) -> Result<bool, Error> {
+    if !matches!(&sweep.selection, Selection::Source(source) if *source == interaction.source) {
+        return Ok(false);
+    }
+    let sources = refolds.revoked.get_mut(&sweep.workspace);
+    let revocation = sources.and_then(|sources| sources.get_mut(&interaction.source));
+    let before = interaction.flags;
+    interaction.flags.set(Flags::REVOKED, revocation.is_some());
+    if let Some(revocation) = revocation.filter(|_| !interaction.message_id.is(MessageId::COPY)) {
+        revocation.interactions += u64::from(interaction.is_taken_back());
+        revocation.refusals += rollup_of(interaction)?.refused().count() as u64;
+    }
+    Ok(interaction.flags != before)
+}

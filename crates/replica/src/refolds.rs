@@ -1,0 +1,70 @@
+//! The refolds of the anchors groups, as this node has applied them.
+
+use std::time::Duration;
+
+use acquaint_api::profiles::RevocationBody;
+use acquaint_consensus::Runtime;
+use acquaint_profile::WorkspaceId;
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Command, RevokeStatements};
+use acquaint_storage::row::{RefoldsRow, Selection};
+use acquaint_storage::{GroupId, Key, Read};
+
+use crate::replica::Replica;
+use crate::{Error, proposals};
+
+impl<R: Runtime> Replica<R> {
+    /// The ids of the anchors groups.
+    pub fn anchors_groups(&self) -> impl Iterator<Item = GroupId> + use<R> {
+        (0..self.slot_map.anchors_groups).map(GroupId::Anchors)
+    }
+
+    /// Whether a group has a refold left, or can begin to rank consents by their certainty.
+    pub fn has_refolds(&self, group: GroupId) -> Result<bool, Error> {
+        Ok(match self.store.view().get::<RefoldsRow>(&Key::Refolds { group })? {
+            Some(refolds) => !refolds.sweeps.is_empty(),
+            None => proposals::allowed(&self.store)? >= AnchorsCommand::Refold(None).since(),
+        })
+    }
+
+    /// Proposes a page of a group's refolds, and returns once this node has applied it.
+    pub async fn refold(
+        &self,
+        group: GroupId,
+        change: Option<RevokeStatements>,
+        within: Duration,
+    ) -> Result<AnchorsOutcome, Error> {
+        let command = AnchorsCommand::Refold(change);
+        let committed =
+            proposals::propose_repeatable(&self.store, self.group(group)?, &command).await?;
+        self.wait_applied(group, committed.index, within).await?;
+        match committed.outcome {
+            AnchorsOutcome::NotOwner { .. } => {
+                Err(Error::Unavailable { message: format!("{group} has no slots yet") })
+            }
+            outcome => Ok(outcome),
+        }
+    }
+
+    /// The progress of taking back the statements of a source, or of restoring them.
+    pub fn revocation(
+        &self,
+        workspace: WorkspaceId,
+        source: &str,
+    ) -> Result<RevocationBody, Error> {
+        let (view, selection) = (self.store.view(), Selection::Source(source.to_owned()));
+        let (mut body, mut revoked) = (RevocationBody::default(), 0);
+        for group in self.anchors_groups() {
+            let refolds: RefoldsRow = view.get(&Key::Refolds { group })?.unwrap_or_default();
+            let mut sweeps = refolds.sweeps.iter();
+            body.pending |=
+                sweeps.any(|one| one.workspace == workspace && one.selection == selection);
+            if let Some(revocation) = refolds.revocation(workspace, source) {
+                body.interactions += revocation.interactions;
+                body.refusals_kept += revocation.refusals;
+                revoked += 1;
+            }
+        }
+        body.pending |= (1..self.slot_map.anchors_groups).contains(&revoked);
+        Ok(body)
+    }
+}

@@ -1,0 +1,246 @@
+//! The store and the groups of a node, on any runtime.
+
+use std::sync::Arc;
+
+use acquaint_access::Workspace;
+use acquaint_consensus::{Consensus, Group, Machine, NodeId, Options, Runtime};
+use acquaint_feed::{Backlog, Feed, FeedHolds, FeedNews, FeedWriter, Outbox, Watermarks};
+use acquaint_storage::row::FeedPosition;
+use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
+use tokio::sync::{Notify, watch};
+
+use crate::Error;
+use crate::machine::{AnchorsMachine, IdentityMachine, OnSettled, RegistryMachine};
+use crate::metrics::Metrics;
+use crate::resolve::evidence_delivery::{self, EvidenceDelivery};
+use crate::resolve::identity_steps::{self, IdentitySteps};
+use crate::serving_rules::{Epochs, ServingState};
+use crate::worker::RunningWorker;
+use crate::workspaces::Workspaces;
+
+/// The only identity group of this release.
+pub const IDENTITY: GroupId = GroupId::Identity(0);
+
+/// The replicated state of a node.
+pub struct Replica<R: Runtime> {
+    /// The store.
+    pub store: Store,
+    /// The groups of the slots.
+    pub slot_map: SlotMap,
+    /// The groups.
+    pub consensus: Consensus<R>,
+    /// The workspaces with their access keys.
+    pub workspaces: Arc<Workspaces>,
+    /// The serving rules of the workspaces.
+    pub epochs: Arc<Epochs>,
+    /// The evidence that identity has applied.
+    pub watermarks: Arc<Watermarks>,
+    /// The outbox backlog of each anchors group.
+    backlogs: Vec<Arc<Backlog>>,
+    /// What each log entry changed, on this node.
+    pub feed: Feed,
+    /// The hints that the feed has grown.
+    pub feed_news: Arc<FeedNews>,
+    /// The positions of the readers of the feed.
+    pub feed_holds: Arc<FeedHolds>,
+    /// The listener for changed anchors.
+    pub on_settled: Arc<OnSettled>,
+    /// The metrics.
+    pub metrics: Arc<Metrics>,
+    /// Notified when the identity group has deferred work.
+    pub steps: Arc<Notify>,
+    /// The applied index of the registry at the last change of its copies in memory.
+    registered: watch::Receiver<u64>,
+    workers: Vec<RunningWorker<R>>,
+}
+
+/// The state machines of the groups.
+struct Machines {
+    registry: Arc<RegistryMachine>,
+    identity: Arc<IdentityMachine>,
+    anchors: Vec<Arc<AnchorsMachine>>,
+}
+
+impl Machines {
+    fn groups(&self) -> Vec<(GroupId, Arc<dyn Machine>)> {
+        let mut groups: Vec<(GroupId, Arc<dyn Machine>)> = vec![
+            (GroupId::Registry, Arc::clone(&self.registry) as _),
+            (IDENTITY, Arc::clone(&self.identity) as _),
+        ];
+        for (number, machine) in (0..).zip(&self.anchors) {
+            groups.push((GroupId::Anchors(number), Arc::clone(machine) as _));
+        }
+        groups
+    }
+}
+
+/// The outbox of an anchors group, with its latest rows in memory.
+fn outbox(store: &Store, number: u16, machine: &AnchorsMachine) -> Outbox {
+    Outbox::with_recent(store.clone(), GroupId::Anchors(number), machine.recent())
+}
+
+impl<R: Runtime> Replica<R> {
+    /// Starts the groups of a store and their workers. `adjust` changes the default options:
+    /// transport, first members, times and limits.
+    pub async fn start(
+        node_id: NodeId,
+        store: Store,
+        slot_map: SlotMap,
+        adjust: impl FnOnce(&mut Options),
+    ) -> Result<Self, Error> {
+        let workspaces = Arc::new(Workspaces::open(store.clone())?);
+        let watermarks = Arc::new(Watermarks::new(slot_map.anchors_groups));
+        let epochs = Arc::new(Epochs::default());
+        let feed_news = Arc::new(FeedNews::default());
+        let feed = |group| FeedWriter::new(group, Arc::clone(&feed_news));
+        let on_settled = Arc::new(OnSettled::new());
+        let anchors = |group| AnchorsMachine::new(feed(group), Arc::clone(&on_settled));
+        let machines = Machines {
+            registry: Arc::new(RegistryMachine::new(
+                Arc::clone(&workspaces),
+                feed(GroupId::Registry),
+            )),
+            identity: Arc::new(IdentityMachine::new(
+                IDENTITY,
+                store.clone(),
+                Arc::clone(&watermarks),
+                Arc::clone(&epochs),
+                feed(IDENTITY),
+            )),
+            anchors: (0..slot_map.anchors_groups)
+                .map(|number| Arc::new(anchors(GroupId::Anchors(number))))
+                .collect(),
+        };
+        let groups = machines.groups();
+        let feed = Feed::new(groups.iter().map(|(group, _)| *group).collect());
+        let mut options = Options::new(node_id, store.clone(), slot_map, groups);
+        adjust(&mut options);
+        let outboxes = (0..).zip(&machines.anchors);
+        let outboxes = outboxes.map(|(number, machine)| outbox(&store, number, machine));
+        let mut replica = Self {
+            backlogs: outboxes.map(Backlog::new).map(Arc::new).collect(),
+            store,
+            slot_map,
+            consensus: Consensus::start(options).await?,
+            workspaces,
+            epochs,
+            watermarks,
+            feed,
+            feed_news,
+            feed_holds: Arc::default(),
+            on_settled,
+            metrics: Arc::new(Metrics::new()?),
+            steps: Arc::new(Notify::new()),
+            registered: machines.registry.hints(),
+            workers: Vec::new(),
+        };
+        if let Err(error) = replica.start_workers(&machines) {
+            replica.shutdown().await;
+            return Err(error);
+        }
+        Ok(replica)
+    }
+
+    fn start_workers(&mut self, machines: &Machines) -> Result<(), Error> {
+        machines.identity.reload()?;
+        let steps = IdentitySteps::new(identity_steps::Parts {
+            identity: self.group(IDENTITY)?.clone(),
+            store: self.store.clone(),
+            workspaces: Arc::clone(&self.workspaces),
+            epochs: Arc::clone(&self.epochs),
+            wake: Arc::clone(&self.steps),
+        });
+        self.workers.push(RunningWorker::start(steps, &self.metrics));
+        for (number, machine) in (0..).zip(&machines.anchors) {
+            let group = GroupId::Anchors(number);
+            let delivery = EvidenceDelivery::new(evidence_delivery::Parts {
+                store: self.store.clone(),
+                outbox: outbox(&self.store, number, machine),
+                number,
+                anchors_groups: self.slot_map.anchors_groups,
+                anchors: self.group(group)?.clone(),
+                identity: self.group(IDENTITY)?.clone(),
+                watermarks: Arc::clone(&self.watermarks),
+                workspaces: Arc::clone(&self.workspaces),
+                hints: machine.hints(),
+                steps: Arc::clone(&self.steps),
+                metrics: Arc::clone(&self.metrics),
+            });
+            self.workers.push(RunningWorker::start(delivery, &self.metrics));
+        }
+        Ok(())
+    }
+
+    /// Stops the workers, then the groups. All acknowledged writes are already on disk.
+    pub async fn shutdown(&self) {
+        for worker in &self.workers {
+            worker.stop().await;
+        }
+        self.consensus.shutdown().await;
+    }
+
+    /// The store of the node.
+    pub fn store(&self) -> &Store {
+        &self.store
+    }
+
+    /// The workers of the groups.
+    pub fn workers(&self) -> &[RunningWorker<R>] {
+        &self.workers
+    }
+
+    /// The groups of the node.
+    pub fn consensus(&self) -> &Consensus<R> {
+        &self.consensus
+    }
+
+    /// The watermarks of the identity group, as this node has applied them.
+    pub fn watermarks(&self) -> &Watermarks {
+        &self.watermarks
+    }
+
+    /// The outbox of each anchors group.
+    pub(crate) fn outboxes(&self) -> impl Iterator<Item = &Outbox> {
+        self.backlogs.iter().map(|backlog| backlog.outbox())
+    }
+
+    /// Undelivered rows in the outbox of anchors group `number`, as this node has applied them.
+    pub fn waiting_rows(&self, number: u16) -> Result<u64, Error> {
+        let (backlog, delivered) = self.backlog(number)?;
+        Ok(backlog.rows(delivered)?)
+    }
+
+    /// The backlog of anchors group `number`, with the position of the last delivered row.
+    pub fn backlog(&self, number: u16) -> Result<(&Arc<Backlog>, FeedPosition), Error> {
+        let missing = || Error::Inconsistent(format!("anchors group {number} is not on this node"));
+        let backlog = self.backlogs.get(usize::from(number)).ok_or_else(missing)?;
+        Ok((backlog, self.watermarks.at(number)))
+    }
+
+    /// Changes after each write of the registry that changes workspaces, access keys or nodes.
+    pub fn registered(&self) -> watch::Receiver<u64> {
+        self.registered.clone()
+    }
+
+    /// A view of the store, with the serving rules of a workspace. `budget` limits all reads
+    /// through the view.
+    pub fn serving(
+        &self,
+        workspace: &Workspace,
+        budget: Option<ReadBudget>,
+    ) -> Result<(View<'_>, Arc<ServingState>), Error> {
+        let group = workspace.identity_group;
+        let (view, serving) = self.epochs.serving(&self.store, group, workspace.id, budget)?;
+        let serving = serving.ok_or_else(|| Error::Unavailable {
+            message: "this node has not applied the identity rules of the workspace yet".to_owned(),
+        })?;
+        Ok((view, serving))
+    }
+
+    /// The replica of a group on this node.
+    pub fn group(&self, id: GroupId) -> Result<&Group<R>, Error> {
+        self.consensus
+            .group(id)
+            .ok_or_else(|| Error::Inconsistent(format!("{id} is not on this node")))
+    }
+}

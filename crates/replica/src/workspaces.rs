@@ -1,0 +1,275 @@
+//! Workspaces and access keys: a copy of the registry's rows in memory.
+//!
+//! - The copy is replaced as a whole after each write of the registry.
+//! - Write keys and tokens are stored as digests only. The lookup compares digests, so its duration
+//!   reveals nothing about a key.
+//! - Each start creates the workspaces of the configuration that are missing, with their keys.
+//!   Secret, region and namespaces of a workspace are fixed, and a difference is an error.
+//! - Each key records the hour of its latest use. A worker writes it to the registry.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
+
+use acquaint_access::{Caller, LoginSecret, PrivacyPolicy, Scope, Workspace, now};
+use acquaint_identity::Trust;
+use acquaint_profile::WorkspaceId;
+use acquaint_storage::row::{
+    AccessKeyRow, AccessRight, PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceRow,
+};
+use acquaint_storage::{Key, KeyDigest, KeyRange, Order, Read, Store};
+use arc_swap::ArcSwap;
+use parking_lot::Mutex;
+
+use crate::machine::access_keys::access_keys;
+use crate::machine::members::members;
+
+/// Workspaces of a cluster, at most.
+pub const WORKSPACES_MAX: usize = 10_000;
+/// Settings of a cluster, at most: one for each workspace and node, and a few others.
+const SETTINGS_MAX: usize = 2 * WORKSPACES_MAX;
+
+/// The precision of the time at which a key was used.
+const HOUR_MS: i64 = 3_600_000;
+
+/// The rows of the registry in one view.
+#[derive(Debug, Default)]
+struct Table {
+    workspaces: BTreeMap<WorkspaceId, Arc<Workspace>>,
+    keys: BTreeMap<KeyDigest, Holder>,
+    /// See [`Workspaces::are_open`].
+    is_open: bool,
+    /// The nodes that have started and do not drain.
+    serving_nodes: usize,
+}
+
+/// An access key, with the caller that it authenticates. An identity secret authenticates none.
+#[derive(Debug)]
+struct Holder {
+    row: AccessKeyRow,
+    caller: Caller,
+    /// The hour of the latest use, in milliseconds since 1970.
+    used_ms: AtomicI64,
+}
+
+/// The copy in memory.
+pub struct Workspaces {
+    store: Store,
+    table: ArcSwap<Table>,
+    /// Held during a reload, so that an older view never replaces a newer one.
+    reloading: Mutex<()>,
+}
+
+impl Workspaces {
+    /// Reads the rows of the registry.
+    pub fn open(store: Store) -> Result<Self, acquaint_storage::Error> {
+        let workspaces = Self { store, table: ArcSwap::default(), reloading: Mutex::new(()) };
+        workspaces.reload()?;
+        Ok(workspaces)
+    }
+
+    /// Reads the rows of the registry again.
+    pub fn reload(&self) -> Result<(), acquaint_storage::Error> {
+        let _reloading = self.reloading.lock();
+        let view = self.store.view();
+        let (before, mut table) = (self.table.load(), Table::default());
+        let mut identity_secrets: BTreeMap<WorkspaceId, Vec<LoginSecret>> = BTreeMap::new();
+        for (digest, row) in access_keys(&view)? {
+            if let AccessRight::VerifyLogins(secret) = &row.right
+                && row.revoked_ms.is_none()
+            {
+                let secret = LoginSecret { secret: secret.clone(), expires_ms: row.expires_ms };
+                identity_secrets.entry(row.workspace).or_default().push(secret);
+            }
+            // The registry has a use only later.
+            let holder = Holder::of(row);
+            if let Some(known) = before.keys.get(&digest) {
+                holder.used_ms.fetch_max(known.used_ms.load(Ordering::Relaxed), Ordering::Relaxed);
+            }
+            table.keys.insert(digest, holder);
+        }
+        table.is_open = !table.keys.values().any(Holder::closes);
+        let mut quotas = BTreeMap::new();
+        let range = KeyRange::quotas();
+        for (key, row) in view.scan::<QuotasRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
+            if let Key::Quotas { workspace } = key {
+                quotas.insert(workspace, row);
+            }
+        }
+        let mut policies = privacy_policies(&view)?;
+        let range = KeyRange::workspaces();
+        for (_, row) in view.scan::<WorkspaceRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
+            let secrets = identity_secrets.remove(&row.id).unwrap_or_default();
+            let quotas = quotas.remove(&row.id).unwrap_or_default();
+            let privacy = self.privacy_policy(&row, &mut policies);
+            let workspace = Workspace::of(row, secrets, quotas, privacy);
+            table.workspaces.insert(workspace.id, Arc::new(workspace));
+        }
+        let members = members(&view)?;
+        let serving = members.iter().filter(|(_, row)| row.commands > 0 && !row.draining);
+        table.serving_nodes = serving.count();
+        self.table.store(Arc::new(table));
+        Ok(())
+    }
+
+    /// The policy of a workspace. It is read again only if it has changed.
+    fn privacy_policy(
+        &self,
+        workspace: &WorkspaceRow,
+        rows: &mut BTreeMap<String, PrivacyPolicyRow>,
+    ) -> Arc<PrivacyPolicy> {
+        let Some(row) = rows.remove(&PrivacyPolicyRow::setting(workspace.id)) else {
+            return Arc::default();
+        };
+        if let Some(known) = self.get(workspace.id)
+            && known.privacy.version() == row.version
+        {
+            return Arc::clone(&known.privacy);
+        }
+        let policy = PrivacyPolicy::parse(&row.text, row.version, &workspace.namespaces);
+        Arc::new(policy.unwrap_or_else(|error| {
+            // Another version of the program has stored it. Reads with a purpose then fail.
+            tracing::error!(workspace = %workspace.name, error, "cannot read the privacy policy");
+            PrivacyPolicy::without_purposes(row.version)
+        }))
+    }
+
+    /// The workspace with this id.
+    pub fn get(&self, id: WorkspaceId) -> Option<Arc<Workspace>> {
+        self.table.load().workspaces.get(&id).cloned()
+    }
+
+    /// The workspace with this name.
+    pub fn by_name(&self, name: &str) -> Option<Arc<Workspace>> {
+        let table = self.table.load();
+        let mut workspaces = table.workspaces.values();
+        workspaces.find(|workspace| workspace.name == name).cloned()
+    }
+
+    /// All workspaces, in order of their numbers.
+    pub fn all(&self) -> Vec<Arc<Workspace>> {
+        self.table.load().workspaces.values().cloned().collect()
+    }
+
+    /// Whether the cluster has several workspaces, which then share the nodes.
+    pub fn are_several(&self) -> bool {
+        self.table.load().workspaces.len() > 1
+    }
+
+    /// The number of nodes among which the rates of a workspace are divided.
+    pub fn serving_nodes(&self) -> usize {
+        self.table.load().serving_nodes.max(1)
+    }
+
+    /// The number of the next workspace.
+    pub fn next_id(&self) -> WorkspaceId {
+        let table = self.table.load();
+        let last = table.workspaces.last_key_value();
+        WorkspaceId(last.map_or(1, |(id, _)| id.0 + 1))
+    }
+
+    /// Whether callers need no key: there never was one of the configuration, nor one that can
+    /// create others.
+    pub fn are_open(&self) -> bool {
+        self.table.load().is_open
+    }
+
+    /// The secrets of the access keys of a workspace.
+    pub fn access_keys(&self, workspace: WorkspaceId) -> Vec<(KeyDigest, AccessKeyRow)> {
+        let table = self.table.load();
+        let keys = table.keys.iter().filter(|(_, holder)| holder.row.workspace == workspace);
+        keys.map(|(digest, holder)| (*digest, holder.current())).collect()
+    }
+
+    /// The hours in which keys were used, if the registry does not have them yet.
+    pub(crate) fn unwritten_uses(&self, max: usize) -> Vec<(KeyDigest, i64)> {
+        let table = self.table.load();
+        let used = table.keys.iter().filter_map(|(digest, holder)| {
+            let used_ms = holder.current().used_ms;
+            (used_ms > holder.row.used_ms).then_some((*digest, used_ms?))
+        });
+        used.take(max).collect()
+    }
+
+    /// The caller with this write key.
+    pub fn holder_of_write_key(&self, key: &str) -> Option<Caller> {
+        self.holder(key, |right| matches!(right, AccessRight::Write(_)))
+    }
+
+    /// The caller with this token.
+    pub fn holder_of_token(&self, token: &str) -> Option<Caller> {
+        self.holder(token, |right| matches!(right, AccessRight::Token(_)))
+    }
+
+    fn holder(&self, key: &str, is_of_kind: fn(&AccessRight) -> bool) -> Option<Caller> {
+        let table = self.table.load();
+        let holder = table.keys.get(&KeyDigest::of(key))?;
+        let now = now().0;
+        if !is_of_kind(&holder.row.right) || !holder.row.is_valid(now) {
+            return None;
+        }
+        let hour = now - now.rem_euclid(HOUR_MS);
+        // A plain load first: the hour rarely changes, and many threads read it.
+        if holder.used_ms.load(Ordering::Relaxed) < hour {
+            holder.used_ms.fetch_max(hour, Ordering::Relaxed);
+        }
+        Some(holder.caller.clone())
+    }
+}
+
+/// The privacy policies by the names of their settings.
+fn privacy_policies(
+    rows: &impl Read,
+) -> Result<BTreeMap<String, PrivacyPolicyRow>, acquaint_storage::Error> {
+    let range = KeyRange::settings();
+    let settings = rows.scan::<SettingRow>(&range, Order::Ascending, SETTINGS_MAX)?;
+    let policies = settings.into_iter().filter_map(|(key, setting)| match (key, setting) {
+        (Key::Setting { name }, SettingRow::PrivacyPolicy(policy)) => Some((name, policy)),
+        _ => None,
+    });
+    Ok(policies.collect())
+}
+
+impl Holder {
+    fn of(row: AccessKeyRow) -> Self {
+        let (trust, scopes) = match &row.right {
+            AccessRight::Write(trust) => (*trust, BTreeSet::from([Scope::Ingest])),
+            AccessRight::Token(names) => {
+                let scopes = Scope::ALL.into_iter();
+                let scopes = scopes.filter(|scope| names.contains(scope.as_str()));
+                (Trust::Server, scopes.collect())
+            }
+            AccessRight::VerifyLogins(_) => (Trust::Public, BTreeSet::new()),
+        };
+        let caller = Caller {
+            workspace: row.workspace,
+            source: row.id.clone(),
+            trust,
+            scopes: Arc::new(scopes),
+            purposes: Arc::new(row.purposes.clone()),
+            messages_per_second: row.messages_per_second,
+            reason: String::new(),
+        };
+        let used_ms = AtomicI64::new(row.used_ms.unwrap_or(i64::MIN));
+        Self { row, caller, used_ms }
+    }
+
+    /// Whether callers need keys from this one on. A write key for a first test page does not lock
+    /// its author out.
+    fn closes(&self) -> bool {
+        match &self.row.right {
+            AccessRight::Write(_) => self.row.created_ms.is_none(),
+            AccessRight::Token(scopes) => {
+                self.row.created_ms.is_none() || Scope::can_create_keys(scopes)
+            }
+            AccessRight::VerifyLogins(_) => false,
+        }
+    }
+
+    /// The row with the latest use.
+    fn current(&self) -> AccessKeyRow {
+        let used_ms = self.used_ms.load(Ordering::Relaxed);
+        let used_ms = (used_ms > i64::MIN).then_some(used_ms);
+        AccessKeyRow { used_ms, ..self.row.clone() }
+    }
+}
