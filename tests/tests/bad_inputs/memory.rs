@@ -125,7 +125,7 @@ fn objects(count: usize) -> Value {
 }
 
 fn members(count: usize) -> Value {
-    (0..count).map(|number| (format!("{number:x}"), 0)).collect()
+    (0..count).map(|number| (format!("{number:x}"), "")).collect()
 }
 
 fn track(user: &str, event: &str, properties: Value) -> Value {
