@@ -34,7 +34,7 @@ impl Capped {
     }
 
     fn cap(&mut self) {
-        let cap = format!("--data={}", (self.status_mib("VmData:") + CAP_MIB) << 20);
+        let cap = format!("--data={}:", (self.status_mib("VmData:") + CAP_MIB) << 20);
         let pid = self.server.pid();
         let capped = Command::new("prlimit").args([format!("--pid={pid}"), cap]).status();
         assert!(capped.expect("util-linux has prlimit").success());
@@ -139,6 +139,7 @@ async fn reads_stay_within_their_budgets() {
     let promise = |number: usize| format!("Promise Made{}", " ".repeat(number % 20));
     let properties = json!({"text": "a call", "a": vec![json!({"": 0}); 1_500]});
     node.store(600, |number| track("events", &promise(number), properties.clone())).await;
+    node.store(1, |_| track("small", "Seen", json!({}))).await;
     node.store(150, |_| track("members", "Seen", members(3_500))).await;
     node.store(100, |number| {
         let mut traits = json!({format!("t{number}"): objects(1_800)});
@@ -158,6 +159,11 @@ async fn reads_stay_within_their_budgets() {
         ("profiles/user_id:traits/preferences?topic=t1", 1),
         ("export", 1),
     ] {
+        if path.ends_with("context") {
+            // The first context of a process loads the tokenizer, whatever it reads.
+            send(&node.get("/v1/profiles/user_id:small/context"), 1, &[200]).await;
+            node.cap();
+        }
         send(&node.get(&format!("/v1/{path}")), copies, &[200]).await;
         node.check(&format!("{copies} × {path}"), copies * READ_MIB).await;
     }
