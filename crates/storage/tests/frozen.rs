@@ -209,9 +209,10 @@ fn rows_of_the_feed_are_frozen() {
         ("profiles", row(FeedChange::Profiles { changes: vec![change], members: vec![id] })),
         ("rules", row(FeedChange::All(AllChanged::Rules(300)))),
         ("order-sources", row(FeedChange::All(AllChanged::OrderSources))),
-        ("policy", row(FeedChange::All(AllChanged::Policy))),
         ("too-many", row(FeedChange::All(AllChanged::TooMany))),
     ]);
+    let policy = row(FeedChange::All(AllChanged::Policy));
+    check_file("FeedChangeRow.v1.policy.txt", &[("policy", policy)]);
     let groups = [(GroupId::Registry, 12), (GroupId::Anchors(2), 300)];
     check(&[("cursor", groups.into_iter().collect::<FeedCursor>())]);
 }
