@@ -25,7 +25,7 @@ fn the_sum_of_rollups_is_frozen() {
     let mut first = Rollup::empty();
     interactions.iter().for_each(|one| first.merge_by_first_rule(&Rollup::of(one)));
     assert_eq!(digest(&[first]), "163e8dacaa4e6648975b76f6ffd64c23");
-    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "TODO");
+    assert_eq!(digest(&[sum(&draw::doubted(interactions))]), "b7c298a3f305d0c4ece40f9fc9251dc6");
 }
 
 #[test]
