@@ -81,13 +81,16 @@ impl ReadContext<'_> {
         self.addressee_at(&view, holder)
     }
 
+    /// Whether a known key is an address, a number or a card.
+    pub fn is_address(&self, key: &ProfileKey) -> Result<bool, Error> {
+        let rule = self.serving_rules().rules.namespace(self.vertex_row(self.vertex(key)?)?.rank);
+        Ok(matches!(key, ProfileKey::Identifier { .. }) && rule.describes && !rule.exclusive)
+    }
+
     /// The customers whose messages name a shared address, number or card. `None` for a device, a
     /// browser or a profile id. More than [`SHARERS_MAX`] are an error.
     pub fn sharers(&self, key: &ProfileKey) -> Result<Option<Vec<Addressee>>, Error> {
-        let vertex = self.vertex(key)?;
-        let row = self.vertex_row(vertex)?;
-        let rule = self.serving_rules().rules.namespace(row.rank);
-        if matches!(key, ProfileKey::Profile(_)) || !rule.describes || rule.exclusive {
+        if !self.is_address(key)? {
             return Ok(None);
         }
         let too_many = |what: &str, limit: usize| Error::Shared {
@@ -97,7 +100,8 @@ impl ReadContext<'_> {
             successors: None,
         };
         // Less trusted evidence is left out: anybody could exceed the limits with it.
-        let prefix = RowPrefix::VertexEvidenceOf(vertex, row.trust());
+        let vertex = self.vertex(key)?;
+        let prefix = RowPrefix::VertexEvidenceOf(vertex, self.vertex_row(vertex)?.trust());
         let found = self.rows().scan(&prefix, None, EVIDENCE_ROWS_MAX + 1)?;
         if found.len() > EVIDENCE_ROWS_MAX {
             return Err(too_many("combinations of identifiers", EVIDENCE_ROWS_MAX));

@@ -1,9 +1,10 @@
-//! The refusals in messages of servers that their anchors alone would not put in force.
+//! The refusals in messages that their anchors alone would not put in force.
 //!
 //! - A refusal by a shared address is copied to its customers. The ids of the copies follow from
 //!   the message, so a retry adds none.
 //! - An undated line of an import has the id of every equal line before it. Its refusal is stated
 //!   again if the customer has granted the consent since.
+//! - The refusal of a public key gets no copy, but a note if it has no effect.
 
 use std::collections::BTreeMap;
 
@@ -49,7 +50,8 @@ impl Refusal {
         let is_by_address = message.identifiers.anchor().namespace.as_str() != LOGIN
             && (message.is_refusal() || is_contact);
         let is_renewable = is_line && message.time == message.received;
-        if message.trust != Trust::Server || !(is_by_address || is_renewable) {
+        let is_of_server = message.trust == Trust::Server && (is_by_address || is_renewable);
+        if !(is_of_server || message.trust == Trust::Public && message.is_refusal()) {
             return None;
         }
         let purposes = rollup_of(message).ok()?.refused().map(str::to_owned).collect();
@@ -65,11 +67,29 @@ impl Refusal {
         Some(Self { index, draft, purposes, is_by_address, is_renewable })
     }
 
-    /// The interactions that put the refusals in force.
-    fn copies(&self, context: &ReadContext<'_>) -> Result<Vec<Interaction>, Error> {
+    fn key(&self) -> ProfileKey {
         let anchor = self.draft.identifiers.anchor();
         let (namespace, value) = (anchor.namespace.as_str().to_owned(), anchor.value.clone());
-        let key = ProfileKey::Identifier { namespace, value };
+        ProfileKey::Identifier { namespace, value }
+    }
+
+    /// Whether the refusal of a public key meets a server's decision under any anchor, or is by a
+    /// shared address.
+    fn is_kept_apart(&self, context: &ReadContext<'_>) -> Result<bool, Error> {
+        match context.addressee(&self.key()) {
+            Ok(customer) => {
+                let mut known = customer.profile.rollup.consents.entries.keys();
+                Ok(known.any(|key| !key.public && self.purposes.contains(&key.subject)))
+            }
+            Err(Error::Shared { .. }) => context.is_address(&self.key()),
+            Err(Error::Refused { .. }) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The interactions that put the refusals in force.
+    fn copies(&self, context: &ReadContext<'_>) -> Result<Vec<Interaction>, Error> {
+        let key = self.key();
         let customers = match context.profile(&key) {
             Ok(_) if self.is_renewable => vec![context.addressee(&key)?],
             Err(Error::Shared { .. }) if self.is_by_address => {
@@ -116,6 +136,8 @@ struct Copies {
     indexes: Vec<usize>,
     /// The messages whose address has too many customers, with the limit in words.
     failures: Vec<(usize, String)>,
+    /// The messages of a public key without effect.
+    kept_apart: Vec<usize>,
     /// The refusals for the next read.
     rest: Vec<Refusal>,
 }
@@ -126,6 +148,10 @@ impl Copies {
         for _ in 0..READ_MESSAGES_MAX {
             let has_room = found.interactions.len() < READ_COPIES_MAX;
             let Some(refusal) = found.rest.pop_if(|_| has_room) else { break };
+            if refusal.draft.trust == Trust::Public {
+                found.kept_apart.extend(refusal.is_kept_apart(context)?.then_some(refusal.index));
+                continue;
+            }
             match refusal.copies(context) {
                 Err(Error::Shared { message, .. }) => found.failures.push((refusal.index, message)),
                 copies => found.interactions.extend(copies?),
@@ -146,21 +172,28 @@ impl Ingest {
         report: &mut Report,
     ) -> Result<(), Error> {
         refusals.retain_mut(|refusal| {
-            refusal.is_renewable &=
-                report.verdicts[refusal.index].verdict == VerdictKind::Duplicate;
-            refusal.is_renewable || refusal.is_by_address
+            let verdict = &report.verdicts[refusal.index];
+            refusal.is_renewable &= verdict.verdict == VerdictKind::Duplicate;
+            match caller.is_public() {
+                true => !verdict.notes.contains(&Note::KeptApart),
+                false => refusal.is_renewable || refusal.is_by_address,
+            }
         });
         // The messages are stored, so the error must be one that asks for a retry.
         let unknown = |error: Error| Error::Unavailable {
             message: format!("cannot pass a refusal on to its customers: {error}"),
         };
-        if !refusals.is_empty() {
+        if !refusals.is_empty() && !caller.is_public() {
             self.local.barrier().await.map_err(unknown)?;
         }
         while !refusals.is_empty() {
             let read = self.query.read_for_write(caller, |context| Copies::read(context, refusals));
-            let Copies { interactions, indexes, failures, rest } = read.await.map_err(unknown)?;
+            let Copies { interactions, indexes, failures, kept_apart, rest } =
+                read.await.map_err(unknown)?;
             refusals = rest;
+            kept_apart
+                .into_iter()
+                .for_each(|index| report.verdicts[index].notes.push(Note::KeptApart));
             for (index, reason) in failures {
                 let verdict = &mut report.verdicts[index];
                 match &mut verdict.detail {

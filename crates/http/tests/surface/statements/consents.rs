@@ -179,5 +179,8 @@ async fn a_public_key_is_told_that_a_server_takes_precedence() {
             );
         }
     }
+    let form = json!({"anonymousId": "form", "context": {"traits": {"email": "ada@example.com"}}});
+    let verdicts = surface.batch(PUBLIC, &[decision(false, form)]).await;
+    assert!(verdicts.to_string().contains("kept_apart"), "under another anchor: {verdicts}");
     assert_eq!(surface.granted("user_id:ada").await, true);
 }
