@@ -140,9 +140,18 @@ pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
 
 /// Lets newer commands be proposed once every node that has started can apply them.
 pub(crate) async fn allow_commands(node: &Node) -> Result<(), Error> {
+    let mut known = BTreeMap::from_iter(members(&node.local.store().view())?);
     let version = match node.transport() {
-        Some(_) => known_by_all(&members(&node.local.store().view())?.into_iter().collect()),
-        None => Some(known_commands(node)),
+        Some(_) => known_by_all(&known),
+        None => {
+            let (id, commands) = (node.local.id(), known_commands(node));
+            // A single node that once had a peer address still has its row as a member.
+            if let Some(old) = known.remove(&id).filter(|old| old.commands < commands) {
+                let member = MemberRow { commands, program: PROGRAM.to_owned(), ..old };
+                node.local.register(RegistryCommand::Announce { node: id.0, member }).await?;
+            }
+            Some(commands)
+        }
     };
     match version {
         Some(version) if version > proposals::allowed(node.local.store())? => {
