@@ -72,6 +72,11 @@ const authProvider = new (sdk("auth-extensions").ClientCredentialsProvider)(cred
 const client = new (sdk("index").Client)({ name: "test", version: "1" });
 const { StreamableHTTPClientTransport } = sdk("streamableHttp");
 await client.connect(new StreamableHTTPClientTransport(new URL(resource), { authProvider }));
+await fetch(new URL("/v1/identify", resource), {
+  method: "POST",
+  headers: { authorization: `Bearer ${token({ scope: "ingest" })}` },
+  body: JSON.stringify({ userId: "ada" }),
+});
 const preference = { customer: "user_id:ada", topic: "size", value: "m" };
 await client.callTool({ name: "set_preference", arguments: preference });
 for (const alg of Object.keys(keys)) {
