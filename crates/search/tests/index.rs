@@ -264,7 +264,7 @@ fn a_damaged_build_is_discarded() {
     let index = open(directory.path());
     index.begin_build(Vec::new()).unwrap();
     index.update_build(update(vec![document(1, "Anna")], b"")).unwrap();
-    std::fs::remove_file(file_with(directory.path(), ".term")).unwrap();
+    damage(&file_with(directory.path(), ".term"), Vec::clear);
     assert!(matches!(index.finish_build(Update::default()), Err(Error::Damaged)));
     assert!(index.discard_damaged() && index.build_cursor().is_none());
 }
