@@ -7,7 +7,7 @@
 #
 # The library for development is the package of conda-forge where micromamba is installed. It is a
 # shared library, so its programs run on this machine only. Elsewhere, or with ROCKSDB=compiled, it
-# is a lightly optimised unity build, which then stays in use. The script writes .cargo/config.toml,
+# is the optimised library, too, which then stays in use. The script writes .cargo/config.toml,
 # which names this library to cargo and editors. A build without this file compiles RocksDB itself.
 set -eu
 
@@ -48,12 +48,10 @@ machine="$(uname -m)"
 features="$(sed -n 's/^rocksdb = .*features = \[\(.*\)\].*/\1/p' Cargo.toml | tr -dc 'a-z0-9,-' | tr ',' '-')"
 library="$cache/rocksdb/$version-$machine-$features"
 
-# compile PROFILE [VARIABLE=VALUE...]: compiles $library, unless it is there.
+# Compiles $library, unless it is there.
 compile() {
     [ ! -f "$library/librocksdb.a" ] || return 0
-    profile="$1"
-    shift
-    echo "rocksdb: compiling $version once for all $profile builds"
+    echo "rocksdb: compiling $version once for all builds"
     building="$library.building"
     checksums="$(sh deploy/release/checksum-flags.sh)"
     begun="$(date +%s)"
@@ -61,8 +59,8 @@ compile() {
     progress &
     reporter=$!
     trap 'kill "$reporter" 2>/dev/null || true' EXIT
-    env CXXFLAGS="${CXXFLAGS:-} $checksums" ROCKSDB_COMPILE=1 "$@" \
-        "$cargo" build --profile "$profile" --locked --package librocksdb-sys --target-dir "$building"
+    env CXXFLAGS="${CXXFLAGS:-} $checksums" ROCKSDB_COMPILE=1 \
+        "$cargo" build --release --locked --package librocksdb-sys --target-dir "$building"
     kill "$reporter" 2>/dev/null || true
     trap - EXIT
     # Moved, not copied, so that a run that is cut short leaves no half of a library.
@@ -71,17 +69,16 @@ compile() {
 }
 
 if [ $# -gt 0 ]; then
-    compile release
+    compile
     # These variables replace the settings of .cargo/config.toml, also an empty RUSTFLAGS.
     exec env ROCKSDB_LIB_DIR="$library" ROCKSDB_STATIC=1 RUSTFLAGS="${RUSTFLAGS:-}" "$@"
 fi
-library="$library-unity"
 
 # The shared library of the same version of the engine.
 engine="${version#*+}"
 shared="$cache/rocksdb/conda-forge-$engine-$machine"
 is_shared=no
-if [ "${ROCKSDB:-}" != compiled ] && ! [ -f "$library/librocksdb.a" ]; then
+if [ "${ROCKSDB:-}" != compiled ] && ! [ -f "$library/for-development" ]; then
     if ! [ -d "$shared" ] && command -v micromamba >/dev/null 2>&1; then
         echo "rocksdb: installing $engine from conda-forge"
         if micromamba create --yes --quiet --prefix "$shared.new" --channel conda-forge "rocksdb=$engine"; then
@@ -93,7 +90,10 @@ if [ "${ROCKSDB:-}" != compiled ] && ! [ -f "$library/librocksdb.a" ]; then
     fi
     [ ! -d "$shared" ] || is_shared=yes
 fi
-[ "$is_shared" = yes ] || compile dev UNITY_CXX="${CXX:-c++}" CXX="$PWD/deploy/unity-c++.sh"
+if [ "$is_shared" = no ]; then
+    compile
+    touch "$library/for-development"
+fi
 
 if [ -f "$config" ] && ! grep -qF "$header" "$config"; then
     echo "rocksdb: $config is yours and stays as it is; set ROCKSDB_LIB_DIR=$library and ROCKSDB_STATIC=1 there"
