@@ -262,6 +262,8 @@ class PreferencesBody(_PreferencesBody, total=False):
 
     defaults: dict[str, Any]  # The values of the workspace for topics without a preference.
     id: Optional[str]  # The profile id.
+    truncated: list[str]
+    withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
 class _ProfileBody(TypedDict):
@@ -277,6 +279,7 @@ class ProfileBody(_ProfileBody, total=False):
     channels: Optional[dict[str, int]]  # The number of interactions by channel.
     consents: Optional[list[ConsentBody]]  # The granted and refused purposes.
     events: Optional[dict[str, int]]  # The number of interactions by event.
+    expiresAt: Optional[str]  # The end of the consent that the purpose needs, RFC 3339.
     groups: Optional[dict[str, dict[str, Any]]]
     identifiers: Optional[list[IdentifierBody]]  # The identifiers, strongest namespace first.
     interactions: Optional[list[InteractionBody]]
@@ -358,11 +361,20 @@ class SpanBody(TypedDict):
     last: str  # The last time.
 
 
-class StatedBody(TypedDict):
-    """A statement about a customer that was stored."""
-
+class _StatedBody(TypedDict):
     messageId: str  # The id of the interaction that has the statement.
     position: str  # The position that a read must include to see the statement.
+
+
+class StatedBody(_StatedBody, total=False):
+    """A statement about a customer that was stored."""
+
+    created: bool  # Whether the identifier was unknown.
+    customers: Optional[int]
+    detail: Optional[str]
+    effective: bool  # Whether the statement is in force.
+    notes: list[Note]
+    replaced: list[PreferenceBody]
 
 
 class SurveyBody(TypedDict):
@@ -431,7 +443,8 @@ Matching = Literal["exact", "similar", "partial"]
 # A correction that the node made to an accepted message, or a part without effect.
 Note = Literal[
     "time_clamped", "time_dropped", "value_dropped", "fact_not_taken", "id_derived", "id_reused",
-    "placeholder_dropped", "identity_unverified", "no_op", "kept_apart",
+    "placeholder_dropped", "identity_unverified", "no_op", "kept_apart", "time_corrected",
+    "time_doubtful", "revoked",
 ]
 # The reason of a rejection.
 RejectReason = Literal[

@@ -304,7 +304,7 @@ export interface components {
          * @description A correction that the node made to an accepted message, or a part without effect.
          * @enum {string}
          */
-        Note: "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived" | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart";
+        Note: "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived" | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart" | "time_corrected" | "time_doubtful" | "revoked";
         /** @description A preference of a customer. */
         PreferenceBody: {
             claimed?: components["schemas"]["ClaimedPreference"] | null;
@@ -364,6 +364,10 @@ export interface components {
             pending: boolean;
             /** @description The preferences by topic and scope. */
             preferences: components["schemas"]["PreferenceBody"][];
+            /** @description The names of the sections of the profile that are incomplete because they reached a limit. */
+            truncated?: string[];
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
         };
         /** @description The profile of a customer. */
         ProfileBody: {
@@ -383,6 +387,11 @@ export interface components {
             events?: {
                 [key: string]: number;
             } | null;
+            /**
+             * @description The end of the consent that the purpose needs, RFC 3339. Only for a purpose that does not
+             *     see this consent in `consents`.
+             */
+            expiresAt?: string | null;
             /** @description The groups of the customer, such as companies, with their newest traits. */
             groups?: {
                 [key: string]: {
@@ -530,10 +539,25 @@ export interface components {
         };
         /** @description A statement about a customer that was stored. */
         StatedBody: {
-            /** @description The id of the interaction that has the statement. A fact `revoke` takes it back. */
+            /** @description Whether the identifier was unknown. A public key is not told. */
+            created?: boolean;
+            /**
+             * Format: int32
+             * @description The number of customers that a refusal by a shared address has reached.
+             */
+            customers?: number | null;
+            /** @description The reason why the statement has no effect, or the change that the node made to it. */
+            detail?: string | null;
+            /** @description Whether the statement is in force. If not, `detail` has the reason. */
+            effective?: boolean;
+            /** @description The id of the interaction that has the statement. */
             messageId: string;
+            /** @description `kept_apart` if a server's statement takes precedence, `revoked` if the source is revoked. */
+            notes?: components["schemas"]["Note"][];
             /** @description The position that a read must include to see the statement. */
             position: string;
+            /** @description The preferences that the statement has replaced or removed, if the caller may read them. */
+            replaced?: components["schemas"]["PreferenceBody"][];
         };
         /** @description The answers to a survey. */
         SurveyBody: {
