@@ -2,6 +2,8 @@
 //!
 //! - A refusal by a shared address is copied to its customers. The ids of the copies follow from
 //!   the message, so a retry adds none.
+//! - A past visit speaks for its visitor alone. Copies depend on the customers that are known at
+//!   arrival, so they would make the history of a site depend on the order of its import.
 //! - An undated line of an import has the id of every equal line before it. Its refusal is stated
 //!   again if the customer has granted the consent since.
 //! - The refusal of a public key gets no copy, but a note if it has no effect.
@@ -28,6 +30,10 @@ const READ_MESSAGES_MAX: usize = 128;
 const READ_COPIES_MAX: usize = 256;
 /// The prefix of the anonymous id that an import gives to a line with addresses only.
 const CONTACT: &str = "contact-";
+/// The channels on which an anonymous id names a visitor.
+const VISIT_CHANNELS: [&str; 2] = ["web", "app"];
+/// The age at arrival beyond which a visit is past.
+const VISIT_AGE_MS_MAX: i64 = 86_400_000;
 
 /// The refusals of one message.
 pub(crate) struct Refusal {
@@ -47,8 +53,10 @@ impl Refusal {
     pub(crate) fn of(index: usize, message: &Interaction) -> Option<Self> {
         let is_line = message.message_id.is(MessageId::LINE);
         let is_contact = message.identifiers.iter().any(|one| one.value.starts_with(CONTACT));
+        let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())
+            && message.received.0 - message.time.0 > VISIT_AGE_MS_MAX;
         let is_by_address = message.identifiers.anchor().namespace.as_str() != LOGIN
-            && (message.is_refusal() || is_contact);
+            && (message.is_refusal() && !is_past_visit || is_contact);
         let is_renewable = is_line && message.time == message.received;
         let is_of_server = message.trust == Trust::Server && (is_by_address || is_renewable);
         if !(is_of_server || message.trust == Trust::Public && message.is_refusal()) {

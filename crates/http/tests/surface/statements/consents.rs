@@ -152,6 +152,27 @@ async fn a_refusal_by_a_shared_address_reaches_its_customers() {
 }
 
 #[tokio::test]
+async fn a_past_visit_refuses_for_its_visitor_alone() {
+    for (channel, age, is_copied) in
+        [("web", 9, true), ("web", 2 * DAY, false), ("sms", 2 * DAY, true)]
+    {
+        let surface = Surface::open().await;
+        let email = "home@example.com";
+        for name in ["Greta", "Paul"] {
+            let login = json!({"userId": name, "anonymousId": format!("browser-{name}"),
+                "timestamp": ago(3 * DAY)});
+            let traits = json!({"type": "identify", "traits": {"firstName": name, "email": email}});
+            surface.batch(BASIC, &[with(traits, login.clone()), decision(true, login)]).await;
+        }
+        let visit = json!({"anonymousId": "browser-Greta", "timestamp": ago(age),
+            "context": {"channel": channel, "traits": {"email": email}}});
+        surface.batch(BASIC, &[decision(false, visit)]).await;
+        assert_eq!(surface.granted("user_id:Greta").await, false, "{channel} {age}");
+        assert_eq!(surface.granted("user_id:Paul").await, !is_copied, "{channel} {age}");
+    }
+}
+
+#[tokio::test]
 async fn a_refusal_stays_when_its_address_becomes_shared() {
     let surface = Surface::open().await;
     surface.identify("greta", json!({"firstName": "Greta", "email": "home@example.com"})).await;
