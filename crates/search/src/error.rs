@@ -1,5 +1,8 @@
 //! The errors of the search.
 
+use tantivy::TantivyError;
+use tantivy::directory::error::OpenReadError;
+
 use crate::query::QueryError;
 
 /// The reason why a search or an update failed.
@@ -40,7 +43,7 @@ pub enum Error {
 
     /// The index failed.
     #[error("the search index failed")]
-    Index(#[from] tantivy::TantivyError),
+    Index(#[from] TantivyError),
 
     /// A directory of the index cannot be read or written.
     #[error("cannot access the search directory {path}")]
@@ -65,6 +68,22 @@ impl Error {
     /// Whether the request has caused the error.
     pub(crate) fn is_of_request(&self) -> bool {
         matches!(self, Self::Query(_) | Self::Invalid(_) | Self::Page(_) | Self::OtherPage)
+    }
+
+    /// Whether the operating system has refused an access. This says nothing about the content.
+    pub(crate) fn is_of_system(&self) -> bool {
+        let cause: &std::io::Error = match self {
+            Self::Index(TantivyError::LockFailure(..) | TantivyError::OpenDirectoryError(_)) => {
+                return true;
+            }
+            Self::Index(
+                TantivyError::IoError(cause)
+                | TantivyError::OpenReadError(OpenReadError::IoError { io_error: cause, .. }),
+            ) => cause,
+            Self::Directory { source, .. } => source,
+            _ => return false,
+        };
+        cause.raw_os_error().is_some() && cause.kind() != std::io::ErrorKind::NotFound
     }
 
     /// Converts an error of the file system in this directory.

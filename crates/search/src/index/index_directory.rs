@@ -226,6 +226,9 @@ impl IndexDirectory {
             return Err(Error::Damaged);
         }
         Error::catch(check).map_err(|error| {
+            if error.is_of_system() {
+                return error;
+            }
             log_damage(&self.path, &error);
             self.is_damaged.store(true, Ordering::Relaxed);
             Error::Damaged
