@@ -72,11 +72,19 @@ pub fn recent_problems() -> Vec<String> {
     PROBLEMS.lock().iter().cloned().collect()
 }
 
+/// The crates that `acquaint_node` assembles.
+const NODE_PARTS: [&str; 6] = ["access", "config", "derived", "ingest", "query", "replica"];
+
 /// The filter of a level. The consensus library logs every step of an election at `info`, so only
 /// its errors are logged unless the level names it.
 fn filter(level: &str) -> Result<EnvFilter, Error> {
     let quiet = format!("openraft=error,{level}");
     let whole = if level.contains("openraft") { level } else { &quiet };
+    // The level of the node is also that of its parts, unless they have their own.
+    let of_node = level.rsplit(',').find_map(|part| part.trim().strip_prefix("acquaint_node="));
+    let parts =
+        of_node.map(|own| NODE_PARTS.map(|part| format!("acquaint_{part}={own},")).concat());
+    let whole = parts.unwrap_or_default() + whole;
     // The library takes a misspelt level for the name of a module, and then logs nothing.
     let is_valid = |part: &str| part.contains('=') || part.trim().parse::<LevelFilter>().is_ok();
     let filter = EnvFilter::try_new(whole).ok().filter(|_| level.split(',').all(is_valid));
@@ -159,6 +167,13 @@ mod tests {
         }
         let named = filter("info,openraft=debug").unwrap().to_string();
         assert!(named.contains("openraft=debug") && !named.contains("error"), "{named}");
+    }
+
+    #[test]
+    fn the_level_of_the_node_holds_for_its_parts() {
+        let filter = filter("info,acquaint_query=warn,acquaint_node=debug").unwrap().to_string();
+        assert!(filter.contains("acquaint_ingest=debug"), "{filter}");
+        assert!(filter.contains("query=warn") && !filter.contains("query=debug"), "{filter}");
     }
 
     #[test]
