@@ -118,7 +118,8 @@ fn schemas() -> utoipa::openapi::Components {
 fn secure(document: &mut OpenApi) {
     for (path, item) in &mut document.paths.paths {
         // A statement about a customer is a message.
-        let is_statement = path.ends_with("/preferences/{topic}") || path.ends_with("/{purpose}");
+        let endings = ["/preferences/{topic}", "/{purpose}", "/statements"];
+        let is_statement = endings.iter().any(|ending| path.ends_with(ending));
         let schemes: &[&str] = if tracking::is_endpoint(path) || is_statement {
             &["writeKey", "token"]
         } else if path.starts_with("/v1/") && !path.starts_with("/v1/projects/") {
