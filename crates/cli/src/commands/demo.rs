@@ -76,12 +76,14 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     prepare(&arguments.data_dir, arguments.fresh)?;
     let listener = listen(arguments.port).await?;
     let address = listener.local_addr()?;
-    let config = Config {
+    let mut config = Config {
         data_dir: arguments.data_dir.clone(),
         listen: address,
         disk_free_bytes_min: DISK_FREE_BYTES_MIN,
         ..Config::default()
     };
+    // The batches of the import take seconds in a build for development.
+    config.log.slow_request_ms = 60_000;
     let exits = std::env::var_os(EXIT_VARIABLE).is_some_and(|set| set == "1");
     // A node that stops at once has no address to open.
     let place = if exits { String::new() } else { format!(" on http://{address}") };
