@@ -50,7 +50,9 @@ impl Pair {
     async fn send(&mut self, mut message: Value, day: usize) {
         self.messages += 1;
         message["messageId"] = json!(format!("m{:04}", self.messages));
-        message["timestamp"] = json!(format!("2026-01-{day:02}T10:00:00Z"));
+        // A grant lifts only an earlier refusal.
+        let ms = if message["event"] == "Consent Updated" { self.messages } else { 0 };
+        message["timestamp"] = json!(format!("2026-01-{day:02}T10:00:00.{ms:03}Z"));
         for node in &self.nodes {
             ingest(node, std::slice::from_ref(&message)).await;
         }

@@ -8,7 +8,7 @@ use acquaint_config::QuotasConfig;
 use acquaint_ingest::IngestOptions;
 use acquaint_query::LookupOptions;
 use acquaint_replica::Error;
-use acquaint_storage::command::RegistryCommand;
+use acquaint_storage::command::{COMMANDS, RegistryCommand};
 use acquaint_storage::row::MemberRow;
 
 use super::fairness::{caller_of, send, two_workspaces};
@@ -80,7 +80,7 @@ async fn each_node_allows_an_equal_part_of_a_rate() {
             peer_address: format!("127.0.0.1:{node}"),
             http_address: String::new(),
             program: String::new(),
-            commands: 1,
+            commands: COMMANDS,
             draining: false,
         },
     };
