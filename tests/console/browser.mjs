@@ -52,8 +52,18 @@ export async function api(method, path, body, token = process.env.CONSOLE_TOKEN)
 }
 
 export const send = (...batch) => api("POST", "/v1/batch", { batch });
-export const indexed = () =>
-  Promise.all(NODES.map((node) => api("GET", `${node}/v1/search?consistency=strong`)));
+
+/** Waits for the search index of each node. After an import, this can outlast one request. */
+export async function indexed() {
+  const end = Date.now() + 120_000;
+  for (const node of NODES) {
+    const isCurrent = () =>
+      api("GET", `${node}/v1/search?consistency=strong`).catch((error) => {
+        if (!error.message.includes('"unavailable"') || Date.now() > end) throw error;
+      });
+    while (!(await isCurrent())) await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+}
 export const profileId = async (key) =>
   (await api("GET", `/v1/profiles/${encodeURIComponent(key)}?consistency=strong`)).id;
 export const createToken = (name, scopes, purposes = []) =>
