@@ -232,6 +232,13 @@ impl Ingest {
         Ok(Report { verdicts, position })
     }
 
+    /// The entries of a new request, with the limits in force.
+    pub(crate) fn new_entries(&self, workspace: WorkspaceId) -> Entries {
+        let messages_max = self.local.config().ingest.entry_messages_max;
+        let bytes_max = entry_bytes_max(self.local.workspaces());
+        Entries::new(workspace, *self.local.slot_map(), messages_max, bytes_max)
+    }
+
     /// Takes and normalizes the messages of a request, in steps.
     async fn normalize_all(
         &self,
@@ -239,10 +246,7 @@ impl Ingest {
         messages: Messages,
         in_progress: &mut InProgress<'_>,
     ) -> Result<NormalizedRequest, Error> {
-        let (workspace, slot_map) = (normalizer.workspace.id, *self.local.slot_map());
-        let messages_max = self.local.config().ingest.entry_messages_max;
-        let bytes_max = entry_bytes_max(self.local.workspaces());
-        let mut entries = Entries::new(workspace, slot_map, messages_max, bytes_max);
+        let mut entries = self.new_entries(normalizer.workspace.id);
         let mut verdicts = Vec::with_capacity(messages.len());
         let (mut step_bytes, mut has_recorded, mut refusals) = (0, false, Vec::new());
         for (index, message) in messages.enumerate() {

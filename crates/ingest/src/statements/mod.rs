@@ -25,7 +25,6 @@ use futures::future::BoxFuture;
 use serde_json::json;
 
 use crate::Ingest;
-use crate::batcher::entries::{Entries, entry_bytes_max};
 use crate::ingest::{IngestOptions, NormalizedRequest, stored_source};
 use crate::normalize::Normalizer;
 use crate::normalize::message_id::Delivery;
@@ -149,10 +148,7 @@ impl Ingest {
         normalizer: &Normalizer<'_>,
         interactions: Vec<Interaction>,
     ) -> Result<Report, Error> {
-        let messages_max = self.local.config().ingest.entry_messages_max;
-        let bytes_max = entry_bytes_max(self.local.workspaces());
-        let mut entries =
-            Entries::new(caller.workspace, *self.local.slot_map(), messages_max, bytes_max);
+        let mut entries = self.new_entries(caller.workspace);
         let mut verdicts = Vec::new();
         for (index, interaction) in interactions.into_iter().enumerate() {
             verdicts.push(Verdict::accepted(interaction.message_id.as_str()));
