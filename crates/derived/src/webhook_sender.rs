@@ -10,8 +10,8 @@
 //!
 //! - The leader of a workspace's identity group sends its messages, one after the other. Changes of
 //!   a customer therefore arrive in order.
-//! - A message is in the registry before it is sent, so a new leader repeats it with the same id and
-//!   body. While a node of the cluster does not know this command, it is only in memory.
+//! - A message is in the registry before it is sent, so a new leader repeats it with the same id
+//!   and body. While a node of the cluster does not know this command, it is only in memory.
 //! - The status 410 disables a webhook. It keeps its message and its progress.
 //! - If the changes after the progress are deleted, the webhook receives one change of everything.
 
