@@ -32,6 +32,7 @@ actions! {
     ReadProfiles = "read_profiles",
     Search = "search",
     ReadTimeline = "read_timeline",
+    ReadStory = "read_story",
     ReadIdentifiers = "read_identifiers",
     ReadGraph = "read_graph",
     ExplainIdentity = "explain_identity",
@@ -90,6 +91,7 @@ impl Action {
             | Self::ReadProfiles
             | Self::Search
             | Self::ReadTimeline
+            | Self::ReadStory
             | Self::ReadIdentifiers
             | Self::ReadGraph
             | Self::ExplainIdentity

@@ -1,15 +1,16 @@
 //! A workspace, as requests use it: its secrets, namespaces, quotas and privacy policy.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
 use acquaint_api::ProfileKey;
 use acquaint_identity::{EvidenceIdentifier, Rank};
 use acquaint_profile::{
-    Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, ProfileId, Region,
-    WorkspaceId, WorkspaceSecret,
+    Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules, ProfileId,
+    Region, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_storage::GroupId;
-use acquaint_storage::row::{OrderSources, QuotasRow, WorkspaceRow};
+use acquaint_storage::row::{OrderSources, QuotasRow, StoryRules, WorkspaceRow};
 
 use crate::clock::now;
 use crate::privacy::PrivacyPolicy;
@@ -49,6 +50,10 @@ pub struct Workspace {
     pub identity_secrets: Vec<LoginSecret>,
     /// The sources whose orders count.
     pub order_sources: OrderSources,
+    /// The rules for stories.
+    pub story: StoryRules,
+    /// A hash of the two settings above, on which responses depend.
+    pub settings_hash: u64,
     /// The quotas in the whole cluster.
     pub quotas: QuotasRow,
     /// The purposes of reads.
@@ -62,8 +67,12 @@ impl Workspace {
         identity_secrets: Vec<LoginSecret>,
         quotas: QuotasRow,
         privacy: Arc<PrivacyPolicy>,
+        story: StoryRules,
     ) -> Self {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
         Self {
+            settings_hash: hasher.hash_one((&row.order_sources, &story)),
+            story,
             id: row.id,
             name: row.name,
             secret: row.secret,
@@ -74,6 +83,20 @@ impl Workspace {
             order_sources: row.order_sources,
             quotas,
             privacy,
+        }
+    }
+
+    /// The pseudonym of an id, for callers who do not see identifiers.
+    pub fn masked_id(&self, id: &str) -> String {
+        format!("masked-{}", self.secret.pseudonym(id))
+    }
+
+    /// The rules for orders.
+    pub fn order_rules(&self) -> OrderRules<'_> {
+        OrderRules {
+            sources: &self.order_sources.names,
+            separate: &self.story.separate_orders,
+            servers_only: self.order_sources.server_seen,
         }
     }
 

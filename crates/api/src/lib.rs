@@ -6,6 +6,7 @@
 //! - [`tracking`] has messages and their verdicts. A [`tracking::Message`] accepts the variations
 //!   between the SDKs.
 //! - [`profiles`] has profiles, timelines, explanations and facts.
+//! - [`story`] has orders, matters and conversations.
 //! - [`review`] has the open cases of identity, recent merges, and the preview of a fact.
 //! - [`context`] has the context of a customer for a conversation.
 //! - [`search`] has the search for customers, and [`changes`] their changes and webhooks.
@@ -43,6 +44,7 @@ pub mod review;
 pub mod search;
 mod service;
 mod service_error;
+pub mod story;
 mod token;
 pub mod tracking;
 

@@ -80,3 +80,7 @@ pub const CONTEXT_TOKENS_MIN: usize = 100;
 pub const CONTEXT_TOKENS_MAX: usize = 8_000;
 /// The default budget of a context.
 pub const CONTEXT_TOKENS_DEFAULT: usize = 600;
+/// The default number of entries in a page of orders, matters or conversations.
+pub const STORY_PAGE_DEFAULT: usize = 50;
+/// The maximum number of entries in such a page.
+pub const STORY_PAGE_MAX: usize = 200;

@@ -22,6 +22,7 @@ use crate::profiles::{
 };
 use crate::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use crate::search::{SearchBody, SearchRequest};
+use crate::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use crate::tracking::{Report, SourcesBody};
 use crate::{ReadOptions, ServiceError};
 
@@ -32,6 +33,12 @@ impl<T, F: Future<Output = Result<T, ServiceError>> + Send> Reply<T> for F {}
 
 /// Lines of JSON in chunks of any size. Only a stream that ends without an error is complete.
 pub type NdjsonStream = Pin<Box<dyn Stream<Item = Result<Bytes, ServiceError>> + Send>>;
+
+/// The reply of a service that was written before one of the methods.
+fn unsupported<T: Send>(action: &'static str) -> impl Reply<T> {
+    let message = format!("cannot {action}: the service does not support it");
+    std::future::ready(Err(ServiceError::refused(crate::ErrorCode::NotFound, message)))
+}
 
 /// The use cases of Acquaint for one caller.
 ///
@@ -49,8 +56,7 @@ pub trait Service: Send + Sync {
     /// Stores a statement about the customer with this key, and about no other. An error stores
     /// nothing.
     fn state(&self, _key: &str, _statement: &StatementRequest) -> impl Reply<StatedBody> {
-        let message = "cannot store a statement: the service does not support it";
-        std::future::ready(Err(ServiceError::refused(crate::ErrorCode::NotFound, message)))
+        unsupported("store a statement")
     }
 
     /// Returns the sources with their messages by verdict, reason and note.
@@ -64,6 +70,21 @@ pub trait Service: Send + Sync {
 
     /// Returns a page of the interactions of a customer, latest first.
     fn timeline(&self, key: &str, query: &TimelineQuery) -> impl Reply<TimelinePage>;
+
+    /// Returns a page of the orders of a customer.
+    fn orders(&self, _key: &str, _query: &StoryQuery) -> impl Reply<OrdersPage> {
+        unsupported("read orders")
+    }
+
+    /// Returns a page of the matters of a customer.
+    fn matters(&self, _key: &str, _query: &StoryQuery) -> impl Reply<MattersPage> {
+        unsupported("read matters")
+    }
+
+    /// Returns a page of the conversations of a customer.
+    fn conversations(&self, _key: &str, _query: &StoryQuery) -> impl Reply<ConversationsPage> {
+        unsupported("read conversations")
+    }
 
     /// Returns all identifiers of a customer.
     fn identifiers(&self, key: &str, at: &ReadOptions) -> impl Reply<IdentifiersBody>;
@@ -119,8 +140,7 @@ pub trait Service: Send + Sync {
         _id: &str,
         _rotation: &RotateKeyBody,
     ) -> impl Reply<WebhookSecretBody> {
-        let message = "this service cannot rotate the secret of a webhook";
-        std::future::ready(Err(ServiceError::refused(crate::ErrorCode::NotFound, message)))
+        unsupported("rotate the secret of a webhook")
     }
 
     /// Sends the dead letters of a webhook again.

@@ -18,6 +18,7 @@ use acquaint_api::profiles::{
     TimelinePage, TimelineQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody};
 use reqwest::{Method, RequestBuilder, Response};
 
@@ -90,6 +91,36 @@ impl Client {
             ("page", query.page.map(|page| page.to_string())),
         ];
         self.read(request.query(&given).query(&parameters(&query.at))).await
+    }
+
+    /// Returns a page of the orders of a customer.
+    pub async fn orders(&self, key: &str, query: &StoryQuery) -> Result<OrdersPage, ClientError> {
+        self.read(self.story_request(key, "orders", query)).await
+    }
+
+    /// Returns a page of the matters of a customer.
+    pub async fn matters(&self, key: &str, query: &StoryQuery) -> Result<MattersPage, ClientError> {
+        self.read(self.story_request(key, "matters", query)).await
+    }
+
+    /// Returns a page of the conversations of a customer.
+    pub async fn conversations(
+        &self,
+        key: &str,
+        query: &StoryQuery,
+    ) -> Result<ConversationsPage, ClientError> {
+        self.read(self.story_request(key, "conversations", query)).await
+    }
+
+    fn story_request(&self, key: &str, part: &str, query: &StoryQuery) -> reqwest::RequestBuilder {
+        let given = [
+            ("id", query.id.clone()),
+            ("state", query.state.clone()),
+            ("limit", query.limit.map(|limit| limit.to_string())),
+            ("page", query.page.map(|page| page.to_string())),
+        ];
+        let request = self.authorized(Method::GET, &["v1", "profiles", key, part]);
+        request.query(&given).query(&parameters(&query.at))
     }
 
     /// Returns all identifiers of a customer.

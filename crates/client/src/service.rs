@@ -17,6 +17,7 @@ use acquaint_api::profiles::{
 };
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody};
 use acquaint_api::{NdjsonStream, ReadOptions, Service, ServiceError};
 use futures::TryStreamExt;
@@ -62,6 +63,9 @@ service! {
     fn profile(key: &str, query: &ProfileQuery) -> ProfileBody;
     fn profiles(request: &LookupRequest) -> LookupBody;
     fn timeline(key: &str, query: &TimelineQuery) -> TimelinePage;
+    fn orders(key: &str, query: &StoryQuery) -> OrdersPage;
+    fn matters(key: &str, query: &StoryQuery) -> MattersPage;
+    fn conversations(key: &str, query: &StoryQuery) -> ConversationsPage;
     fn identifiers(key: &str, at: &ReadOptions) -> IdentifiersBody;
     fn graph(key: &str, at: &ReadOptions) -> GraphBody;
     fn explain(a: &str, b: &str, at: &ReadOptions) -> ExplanationBody;

@@ -36,6 +36,7 @@ pub use sections::access::{
     QuotasConfig, TokenConfig, TrustClass, WorkspaceConfig, WriteKeyConfig,
 };
 pub use sections::access_check::IDENTITY_SECRET_CHARACTERS_MIN;
+pub use sections::aliases::AliasesConfig;
 pub use sections::changes::ChangesConfig;
 pub use sections::cluster::ClusterConfig;
 pub use sections::oauth::OAuthConfig;

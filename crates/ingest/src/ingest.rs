@@ -431,6 +431,7 @@ fn normalize(
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);
             verdict.notes = normalized.notes;
+            verdict.matter_id = normalized.matter_id;
             let facts: Vec<String> =
                 normalized.facts_not_taken.iter().map(ToString::to_string).collect();
             verdict.detail = (!facts.is_empty()).then(|| facts.join("; "));

@@ -33,7 +33,7 @@ pub use acquaint_config::Config;
 pub use acquaint_consensus::NodeId;
 pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_profile::{Timestamp, WorkspaceId};
-pub use acquaint_query::{AuditFilters, LookupOptions, TimelineOptions};
+pub use acquaint_query::{AuditFilters, LookupOptions, StoryPart, TimelineOptions};
 pub use acquaint_replica::{Error, Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
 pub use admin::admission::AdmittedNode;
 pub use node::Node;

@@ -26,10 +26,13 @@ use acquaint_api::profiles::{
 };
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
 use acquaint_api::{ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError};
 use acquaint_ingest::IngestOptions;
-use acquaint_query::{AuditFilters, LookupOptions, TimelineOptions, parsed, profile_key};
+use acquaint_query::{
+    AuditFilters, LookupOptions, StoryPart, TimelineOptions, parsed, profile_key,
+};
 use acquaint_replica::{Error, ReadGuarantee};
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
@@ -44,6 +47,18 @@ pub struct NodeService {
 }
 
 impl NodeService {
+    async fn story_page(
+        &self,
+        key: &str,
+        part: StoryPart,
+        query: &StoryQuery,
+    ) -> Result<bytes::Bytes, ServiceError> {
+        let caller = self.reader(Scope::ProfilesRead, query.at.purpose.as_deref())?;
+        let key = profile_key(key)?;
+        self.wait_for(&query.at).await?;
+        Ok(self.node.query.story_page(&caller, key, part, query.clone()).await?)
+    }
+
     /// Creates the service of a caller.
     pub fn new(node: Arc<Node>, caller: Caller) -> Self {
         Self { node, caller }
@@ -144,6 +159,22 @@ impl Service for NodeService {
         let options = TimelineOptions::try_from(query)?;
         self.wait_for(&query.at).await?;
         Ok(self.node.query.timeline(&caller, key, options).await?)
+    }
+
+    async fn orders(&self, key: &str, query: &StoryQuery) -> Result<OrdersPage, ServiceError> {
+        Ok(parsed::body(&self.story_page(key, StoryPart::Orders, query).await?)?)
+    }
+
+    async fn matters(&self, key: &str, query: &StoryQuery) -> Result<MattersPage, ServiceError> {
+        Ok(parsed::body(&self.story_page(key, StoryPart::Matters, query).await?)?)
+    }
+
+    async fn conversations(
+        &self,
+        key: &str,
+        query: &StoryQuery,
+    ) -> Result<ConversationsPage, ServiceError> {
+        Ok(parsed::body(&self.story_page(key, StoryPart::Conversations, query).await?)?)
     }
 
     async fn identifiers(

@@ -12,6 +12,7 @@
 //!   together.
 //! - [`Rollup`]: the sum of interactions, a commutative [`Monoid`]. Order, batching and grouping do
 //!   not change it.
+//! - [`reading`]: the role of an interaction in the story of its customer.
 //! - [`fold`]: adds rollups up to a [`Profile`].
 //!
 //! ```text
@@ -34,7 +35,9 @@ mod interaction;
 mod monoid;
 mod preferences_in_force;
 mod profile;
+pub mod reading;
 pub mod rollup;
+mod settlement;
 mod value;
 mod workspace;
 
@@ -49,5 +52,6 @@ pub use interaction::{Channel, FactEvent, Flags, Interaction, Kind, MessageId, T
 pub use monoid::{Monoid, Semilattice};
 pub use profile::{Orders, Profile, fold};
 pub use rollup::Rollup;
+pub use settlement::{OrderRules, Settlement};
 pub use value::{AsJson, Currency, Day, List, Map, Money, Thousandths, Timestamp, Value};
 pub use workspace::{Region, WorkspaceId, WorkspaceSecret};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::rollup::{Consent, Entry, InForce, Purchases, Rollup};
-use crate::{Currency, Map, Monoid, Timestamp, Value};
+use crate::{Currency, Map, Monoid, OrderRules, Timestamp, Value};
 
 /// Everything known about one person.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,12 +64,14 @@ pub fn fold(rollups: impl IntoIterator<Item = Rollup>) -> Profile {
 }
 
 /// The orders in one currency.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Orders {
     /// The sums of the orders and refunds that count.
     pub counted: Purchases,
     /// The number of orders that do not count, because other sources count.
     pub claimed: u64,
+    /// The number of cancelled orders, which are in no sum.
+    pub cancelled: u64,
 }
 
 impl Profile {
@@ -110,20 +112,37 @@ impl Profile {
         consents.any(|held| held.subject == purpose && held.entry.value.is_granted(at))
     }
 
-    /// The orders by currency. `apart` is whether only the orders of sources that count are added
-    /// up. This is always so if the customer has such an order.
-    pub fn orders(&self, apart: bool) -> BTreeMap<Currency, Orders> {
+    /// The rules of a workspace for this customer, whose own order of a server is enough for only
+    /// those of servers to count.
+    pub fn order_rules<'a>(&self, rules: OrderRules<'a>) -> OrderRules<'a> {
+        let servers_only = rules.servers_only || self.rollup.story.ledger.has_server_order();
+        OrderRules { servers_only, ..rules }
+    }
+
+    /// The orders by currency, each counted once. Without a complete ledger they are sums.
+    pub fn orders(&self, rules: OrderRules<'_>) -> BTreeMap<Currency, Orders> {
+        let ledger = &self.rollup.story.ledger;
+        match self.rollup.has_story() && !ledger.lacks_senders {
+            true => ledger.totals(&self.order_rules(rules)),
+            false => self.order_sums(rules.servers_only || !rules.sources.is_empty()),
+        }
+    }
+
+    /// The sums of the messages about orders. `apart` is whether only those of sources that counted
+    /// at their arrival are added up. This is always so if the customer has such an order.
+    pub fn order_sums(&self, apart: bool) -> BTreeMap<Currency, Orders> {
         let apart = apart || self.rollup.has_counted_orders();
         let counted = self.rollup.purchases.entries.iter();
         let mut orders: BTreeMap<Currency, Orders> = counted
-            .map(|(currency, counted)| (*currency, Orders { counted: *counted, claimed: 0 }))
+            .map(|(currency, counted)| {
+                (*currency, Orders { counted: *counted, ..Orders::default() })
+            })
             .collect();
         for (currency, other) in &self.rollup.claimed_purchases.entries {
             if apart && other.orders == 0 {
                 continue;
             }
-            let none = || Orders { counted: Purchases::empty(), claimed: 0 };
-            let sum = orders.entry(*currency).or_insert_with(none);
+            let sum = orders.entry(*currency).or_default();
             if apart {
                 sum.claimed = other.orders;
             } else {

@@ -333,7 +333,7 @@ impl<'a> ReadContext<'a> {
 
     /// A sum without rows, with the limits of a fold.
     pub(crate) fn empty_fold(&self) -> Fold<'_> {
-        Fold::new(&self.view, self.workspace.id, FOLD_ROWS_MAX, self.part_bytes_max)
+        Fold::new(&self.view, self.workspace, FOLD_ROWS_MAX, self.part_bytes_max)
     }
 
     /// The parts of a profile, which this node has at least in part.

@@ -9,6 +9,7 @@ use acquaint_api::limits::{
     TIMELINE_PAGE_MAX,
 };
 use acquaint_api::profiles::{LookupRequest, Section, TimelineQuery};
+use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ErrorCode, PageToken, ProfileKey};
 use acquaint_profile::Timestamp;
 use acquaint_replica::Error;
@@ -22,9 +23,16 @@ pub struct LookupOptions {
     pub verbose: bool,
     /// The number of latest interactions.
     pub interactions: usize,
+    /// Whether to include the recent part of the story.
+    pub story: bool,
 }
 
 impl LookupOptions {
+    /// Whether the response has the content of interactions.
+    pub(crate) fn has_interactions(&self) -> bool {
+        self.interactions > 0 || self.story
+    }
+
     /// Whether a section is requested.
     pub(crate) fn has(&self, section: Section) -> bool {
         self.sections.as_ref().is_none_or(|sections| sections.contains(&section))
@@ -76,7 +84,13 @@ impl LookupOptions {
             );
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
-        Ok(Self { sections: fields.map(sections).transpose()?, verbose, interactions })
+        let mut story = false;
+        let is_section = |name: &&str| {
+            story |= name.trim() == STORY_FIELD;
+            name.trim() != STORY_FIELD
+        };
+        let sections = fields.map(|names| sections(names.into_iter().filter(is_section)));
+        Ok(Self { sections: sections.transpose()?, verbose, interactions, story })
     }
 
     /// Validates a batch lookup.
@@ -102,7 +116,7 @@ fn sections<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<BTreeSet<Sec
     let section = |name| {
         Section::parse(name).ok_or_else(|| {
             let known = Section::ALL.map(Section::as_str).join(", ");
-            let message = format!("unknown field `{name}`: expected one of {known}");
+            let message = format!("unknown field `{name}`: expected one of {known}, {STORY_FIELD}");
             Error::refused(ErrorCode::InvalidRequest, message)
         })
     };
@@ -146,6 +160,15 @@ impl TryFrom<&AuditQuery> for AuditFilters {
             to: time("to", query.to.as_deref())?,
         })
     }
+}
+
+/// Refuses the token of a page with another digest of its filters.
+pub(crate) fn check_page(page: Option<PageToken>, digest: u32) -> Result<(), Error> {
+    if page.is_some_and(|page| page.query != digest) {
+        let message = "the page token belongs to other filters: repeat the request without `page`";
+        return Err(Error::refused(ErrorCode::InvalidToken, message));
+    }
+    Ok(())
 }
 
 /// Validates the `limit` of a request for a page.

@@ -27,7 +27,7 @@ use crate::export::chunks::{Chunks, ExportTimes};
 use crate::export::{self, evidence};
 use crate::lookup::answer_cache::AnswerCache;
 use crate::lookup::conversations::Conversations;
-use crate::options::{AuditFilters, LookupOptions, TimelineOptions};
+use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
 use crate::pool::ReadPool;
 use crate::{audit, doctor, facts, lookup, parsed, render, sources, timeline};
 
@@ -204,11 +204,7 @@ impl Query {
         options: TimelineOptions,
         weight: timeline::Weight,
     ) -> Result<Bytes, Error> {
-        if options.page.is_some_and(|page| page.query != timeline::question(&options)) {
-            let message =
-                "the page token belongs to other filters: repeat the request without `page`";
-            return Err(Error::refused(ErrorCode::InvalidToken, message));
-        }
+        check_page(options.page, timeline::question(&options))?;
         let workspace = self.local.workspace(caller.workspace)?;
         self.local.check_lookup_quota(&workspace, 1)?;
         let read = |trail| self.read_page(caller, &workspace, key, options, weight, trail);

@@ -123,6 +123,16 @@ pub fn latest(
     page(context, disclosed, &parts, &options, order, add)
 }
 
+/// The keys of the latest interactions of these parts, up to the limit of the options.
+pub(crate) fn latest_keys(
+    context: &ReadContext<'_>,
+    parts: &[Part],
+    options: &TimelineOptions,
+) -> Result<Vec<Key>, Error> {
+    let taken = Merge::new(context, parts, options, Order::Descending)?.take(options.limit)?;
+    Ok(taken.into_iter().map(|(_, key)| key).collect())
+}
+
 /// Calls `add` with a page of the visible interactions of these parts, and returns the token of the
 /// next one. `add` returns the size of what it keeps. The order of the reads affects only speed.
 fn page(
@@ -205,7 +215,7 @@ impl<'a> Merge<'a> {
         order: Order,
     ) -> Result<Self, Error> {
         let below = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
-        let chunk = (CHUNK_KEYS_MAX / parts.len().max(1)).max(1);
+        let chunk = (CHUNK_KEYS_MAX / parts.len().max(1)).clamp(1, options.limit + 1);
         let cursors =
             parts.iter().map(|part| Cursor::new(context, part, options, below, chunk, order));
         let mut merge = Self { context, cursors: cursors.collect(), heads: BinaryHeap::new() };

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use acquaint_access::Workspace;
 use acquaint_api::profiles::RevocationBody;
 use acquaint_consensus::Runtime;
 use acquaint_profile::WorkspaceId;
@@ -24,6 +25,27 @@ impl<R: Runtime> Replica<R> {
             Some(refolds) => !refolds.sweeps.is_empty(),
             None => proposals::allowed(&self.store)? >= AnchorsCommand::Refold(None).since(),
         })
+    }
+
+    /// Has a group index a workspace under its present aliases, once every node knows the command.
+    pub async fn index_stories(
+        &self,
+        group: GroupId,
+        workspace: &Workspace,
+        within: Duration,
+    ) -> Result<(), Error> {
+        let (workspace, aliases) = (workspace.id, &workspace.story.aliases);
+        if self.store.view().get(&Key::Aliases { group, workspace })?.as_ref() == Some(aliases) {
+            return Ok(());
+        }
+        let command = AnchorsCommand::IndexStories { workspace, aliases: aliases.clone() };
+        if proposals::allowed(&self.store)? < command.since() {
+            return Ok(());
+        }
+        let committed =
+            proposals::propose_repeatable(&self.store, self.group(group)?, &command).await?;
+        self.wait_applied(group, committed.index, within).await?;
+        Ok(())
     }
 
     /// Proposes a page of a group's refolds, and returns once this node has applied it.

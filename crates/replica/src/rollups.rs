@@ -9,8 +9,9 @@
 
 use std::sync::OnceLock;
 
-use acquaint_profile::{Interaction, Rollup};
-use acquaint_storage::{Error, Store};
+use acquaint_profile::reading::{Aliases, Reading, Shelf};
+use acquaint_profile::{IdentifierId, Interaction, Rollup, Trust, WorkspaceId};
+use acquaint_storage::{Error, InteractionId, Key, Slot, Store};
 
 use crate::machine::members::FIRST_COMMANDS;
 use crate::proposals;
@@ -31,6 +32,29 @@ pub fn rollup_of(interaction: &Interaction) -> Result<Rollup, Error> {
             Err(Error::UnknownRollup { version, known: later.map_or(1, |(later, _)| *later) })
         }
     }
+}
+
+/// The rollup of one interaction with its part in the story, and its shelf if it is notable. A
+/// group that has no index yet has no aliases.
+pub fn indexed(
+    interaction: &Interaction,
+    aliases: Option<&Aliases>,
+) -> Result<(Rollup, Option<Shelf>), Error> {
+    let rollup = rollup_of(interaction)?;
+    Ok(match aliases.map(|aliases| Reading::of(interaction, aliases)) {
+        Some(reading) => (rollup.with_story(&reading), reading.role.shelf()),
+        None => (rollup, None),
+    })
+}
+
+/// The key of an interaction on a shelf of the index.
+pub(crate) fn notable_key(
+    (workspace, anchor, row): (WorkspaceId, IdentifierId, InteractionId),
+    interaction: &Interaction,
+    shelf: Shelf,
+) -> Key {
+    let (public, time) = (interaction.trust != Trust::Server, interaction.time);
+    Key::Notable { slot: Slot::of(&anchor), workspace, anchor, public, shelf, time, row }
 }
 
 /// The version for new messages.

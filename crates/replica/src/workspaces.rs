@@ -15,7 +15,7 @@ use acquaint_access::{Caller, LoginSecret, PrivacyPolicy, Scope, Workspace, now}
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::{
-    AccessKeyRow, AccessRight, PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceRow,
+    AccessKeyRow, AccessRight, PrivacyPolicyRow, QuotasRow, SettingRow, StoryRules, WorkspaceRow,
 };
 use acquaint_storage::{Key, KeyDigest, KeyRange, Order, Read, Store};
 use arc_swap::ArcSwap;
@@ -26,8 +26,8 @@ use crate::machine::members::members;
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
-/// Settings of a cluster, at most: one for each workspace and node, and a few others.
-const SETTINGS_MAX: usize = 2 * WORKSPACES_MAX;
+/// Settings of a cluster, at most: two for each workspace, one for each node, and a few others.
+const SETTINGS_MAX: usize = 3 * WORKSPACES_MAX;
 
 /// The precision of the time at which a key was used.
 const HOUR_MS: i64 = 3_600_000;
@@ -96,13 +96,22 @@ impl Workspaces {
                 quotas.insert(workspace, row);
             }
         }
-        let mut policies = privacy_policies(&view)?;
+        let (mut policies, mut stories) = (BTreeMap::new(), BTreeMap::new());
+        for (key, row) in view.scan(&KeyRange::settings(), Order::Ascending, SETTINGS_MAX)? {
+            let Key::Setting { name } = key else { continue };
+            match row {
+                SettingRow::PrivacyPolicy(policy) => policies.extend([(name, policy)]),
+                SettingRow::StoryRules(rules) => stories.extend([(name, rules)]),
+                _ => {}
+            }
+        }
         let range = KeyRange::workspaces();
         for (_, row) in view.scan::<WorkspaceRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
             let secrets = identity_secrets.remove(&row.id).unwrap_or_default();
             let quotas = quotas.remove(&row.id).unwrap_or_default();
             let privacy = self.privacy_policy(&row, &mut policies);
-            let workspace = Workspace::of(row, secrets, quotas, privacy);
+            let story = stories.remove(&StoryRules::setting(row.id)).unwrap_or_default();
+            let workspace = Workspace::of(row, secrets, quotas, privacy, story);
             table.workspaces.insert(workspace.id, Arc::new(workspace));
         }
         let members = members(&view)?;
@@ -215,19 +224,6 @@ impl Workspaces {
         }
         Some(holder.caller.clone())
     }
-}
-
-/// The privacy policies by the names of their settings.
-fn privacy_policies(
-    rows: &impl Read,
-) -> Result<BTreeMap<String, PrivacyPolicyRow>, acquaint_storage::Error> {
-    let range = KeyRange::settings();
-    let settings = rows.scan::<SettingRow>(&range, Order::Ascending, SETTINGS_MAX)?;
-    let policies = settings.into_iter().filter_map(|(key, setting)| match (key, setting) {
-        (Key::Setting { name }, SettingRow::PrivacyPolicy(policy)) => Some((name, policy)),
-        _ => None,
-    });
-    Ok(policies.collect())
 }
 
 impl Holder {

@@ -34,6 +34,12 @@ pub trait Stored: Serialize + DeserializeOwned {
     /// The version to write.
     const VERSION: u8;
 
+    /// The version of this value. One without the newest part keeps the earlier version, which
+    /// replicas with an earlier program write and read too.
+    fn version(&self) -> u8 {
+        Self::VERSION
+    }
+
     /// Decodes a body of an earlier version.
     fn decode_old(version: u8, _body: &[u8]) -> Result<Self, Error> {
         Err(broken::<Self>(version, format!("expected version {}", Self::VERSION)))
@@ -43,10 +49,22 @@ pub trait Stored: Serialize + DeserializeOwned {
 /// Encodes a value.
 pub fn encode<T: Stored>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
-    bytes.extend([T::VERSION, PLAIN]);
+    bytes.extend([value.version(), PLAIN]);
     bincode::serde::encode_into_std_write(value, &mut bytes, bincode::config::standard())
         .expect("a stored type has only sequences of known length, and memory takes every write");
     bytes
+}
+
+/// Serializes the body of an earlier version, and after it the part that a later one has added.
+pub(crate) fn extended<S: serde::Serializer>(
+    earlier: impl Serialize,
+    added: Option<impl Serialize>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    match added {
+        Some(added) => (earlier, added).serialize(serializer),
+        None => earlier.serialize(serializer),
+    }
 }
 
 /// The size that a part of a stored value has in its body.

@@ -7,6 +7,7 @@
 
 use std::{fmt::Debug, ops::ControlFlow};
 
+use acquaint_profile::reading::Aliases;
 use rocksdb::ReadOptions;
 
 use crate::{
@@ -17,10 +18,10 @@ use crate::{
     row::{
         AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
         DeliveryRow, EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, IdentityRow,
-        InteractionRow, MemberRow, MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow,
-        ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow,
-        SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow,
-        WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
+        InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow, OutboxRow, PayloadRow,
+        PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow,
+        RollupRow, SeenRow, SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+        VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
     },
     snapshot::InstallRow,
     store::{
@@ -147,6 +148,8 @@ fn describe_row(key: &Key, value: &[u8]) -> String {
         Key::Source { .. } => show::<SourceRow>(value),
         Key::Slots { .. } => show::<SlotMap>(value),
         Key::Quotas { .. } => show::<QuotasRow>(value),
+        Key::Notable { .. } => show::<NotableRow>(value),
+        Key::Aliases { .. } => show::<Aliases>(value),
         Key::Refolds { .. } => show::<RefoldsRow>(value),
         Key::RefoldSums { .. } => show::<RefoldSumsRow>(value),
         Key::StoredBytes { .. } => show::<StoredBytesRow>(value),

@@ -2,14 +2,14 @@
 //!
 //! ```text
 //! main row       counts, orders, scores, consents, days, the newest traits    every message
-//! overflow row   preferences, groups, the other traits                        only if it changes
+//! overflow row   preferences, groups, the other traits, the ledger            only if it changes
 //! ```
 //!
 //! - Both rows are rollups, and the whole one is their sum.
 //! - A reader gets both or neither. The main row can hold the claim of a public key that a
 //!   statement in the overflow row overrules.
-//! - The division depends on the traits, preferences and groups alone. Equal rollups therefore have
-//!   equal rows, whatever the order of their interactions.
+//! - The division depends on the traits, preferences, groups and the ledger alone. Equal rollups
+//!   therefore have equal rows, whatever the order of their interactions.
 //! - The main row is written whenever the overflow row is, so its footprint covers both.
 //! - The limits here are a part of the stored format: replicas must divide alike.
 
@@ -19,7 +19,7 @@ use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, WorkspaceId};
 
 use crate::{Batch, Error, Key, Read, Slot, View, codec, row::RollupRow};
 
-/// The encoded size of traits, preferences and groups up to which a rollup has one row.
+/// The encoded size of traits, preferences, groups and ledger up to which a rollup has one row.
 const UNDIVIDED_BYTES_MAX: usize = 4 << 10;
 /// The encoded size of the traits that stay in the main row. Many sources repeat a few traits, such
 /// as the email address, in every message.
@@ -142,22 +142,27 @@ impl RollupUpdate {
     }
 }
 
-/// Whether a rollup has traits, preferences or groups, or has dropped one.
+/// Whether a rollup has traits, preferences, groups or orders, or has dropped one.
 fn can_change_overflow(added: &Rollup) -> bool {
     added.traits != Monoid::empty()
         || added.preferences != Monoid::empty()
         || added.groups != Monoid::empty()
+        || !added.story.ledger.is_empty()
 }
 
 /// Removes the content of the overflow row from a whole rollup. `None` if it is small.
 fn take_overflow(main: &mut Rollup) -> Option<Rollup> {
-    if codec::body_bytes(&(&main.traits, &main.preferences, &main.groups)) <= UNDIVIDED_BYTES_MAX {
+    let ledger = &main.story.ledger;
+    let ledger_bytes = if ledger.is_empty() { 0 } else { codec::body_bytes(ledger) };
+    let other_bytes = codec::body_bytes(&(&main.traits, &main.preferences, &main.groups));
+    if ledger_bytes + other_bytes <= UNDIVIDED_BYTES_MAX {
         return None;
     }
     let mut overflow = Rollup::empty();
     mem::swap(&mut overflow.traits, &mut main.traits);
     mem::swap(&mut overflow.preferences, &mut main.preferences);
     mem::swap(&mut overflow.groups, &mut main.groups);
+    mem::swap(&mut overflow.story.ledger, &mut main.story.ledger);
 
     let mut newest: Vec<_> = overflow.traits.entries.iter().collect();
     // The sort is stable, so the key breaks a tie.

@@ -55,7 +55,7 @@ fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {
 
 /// The samples encode to the frozen bytes, and the frozen bytes decode to the samples.
 fn check<T: Stored + PartialEq + Debug>(samples: &[(&str, T)]) {
-    check_file(&format!("{}.v{}.txt", T::NAME, T::VERSION), samples);
+    check_file(&format!("{}.v{}.txt", T::NAME, samples[0].1.version()), samples);
 }
 
 /// Like [`check`], for variants that were added after the file of their version was frozen.

@@ -126,7 +126,36 @@ impl<'a> Disclosed<'a> {
 
     /// Whether the properties of a visible interaction are visible.
     pub fn shows_properties(&self, interaction: &Interaction) -> bool {
-        self.purpose.is_none_or(|purpose| purpose.shows_properties(interaction.fact_event()))
+        let event = interaction.event.as_deref().filter(|_| interaction.kind == Kind::Track);
+        let fact = || self.workspace.story.aliases.fact_event(event?);
+        self.purpose.is_none_or(|purpose| purpose.shows_properties(fact()))
+    }
+
+    /// The visible properties of a visible interaction.
+    pub fn properties<'i>(
+        &self,
+        interaction: &'i Interaction,
+    ) -> impl Iterator<Item = (&'i String, &'i Value)> {
+        let is_visible = self.shows_properties(interaction);
+        let shows_sentiment = self.shows_all(Section::Sentiment);
+        let aliases = &self.workspace.story.aliases;
+        interaction.properties.iter().filter(move |(name, _)| {
+            is_visible && (shows_sentiment || aliases.property(name) != "sentiment")
+        })
+    }
+
+    /// A visible interaction, with its event and its properties as the caller sees them. `None` if
+    /// they are unchanged. Its other members are not for the caller.
+    pub fn redacted(&self, interaction: &Interaction) -> Option<Interaction> {
+        if self.purpose.is_none() && self.redactor.is_none() {
+            return None;
+        }
+        let own = self.within(interaction);
+        let properties = own.properties(interaction).map(|(name, value)| {
+            (own.text(name).into_owned(), own.value(name, value).0.into_owned())
+        });
+        let event = own.event(interaction).map(|event| own.text(event).into_owned());
+        Some(Interaction { event, properties: properties.collect(), ..interaction.clone() })
     }
 
     /// Whether the context of interactions is visible. It can have every identifier, trait and
@@ -177,7 +206,7 @@ impl<'a> Disclosed<'a> {
     pub fn message_id<'t>(&self, id: &'t str) -> Cow<'t, str> {
         match &self.redactor {
             None => Cow::Borrowed(id),
-            Some(_) => Cow::Owned(format!("masked-{}", self.workspace.secret.pseudonym(id))),
+            Some(_) => Cow::Owned(self.workspace.masked_id(id)),
         }
     }
 

@@ -119,6 +119,9 @@ pub struct StatedBody {
     /// The preferences that the statement has replaced or removed, if the caller may read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub replaced: Vec<PreferenceBody>,
+    /// The id of the matter that the statement has opened, or that it names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub matter_id: Option<String>,
 }
 
 fn yes() -> bool {

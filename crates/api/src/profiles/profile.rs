@@ -16,6 +16,7 @@ use super::{
     ActiveDaysBody, InteractionBody, MoneyBody, SeenBody, SentimentBody, SurveyBody, Thousandths,
     WithheldBody,
 };
+use crate::story::StoryBody;
 
 /// A section of a profile, which `fields` can select.
 #[derive(
@@ -143,6 +144,9 @@ pub struct ProfileBody {
     /// The days with interactions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub active_days: Option<ActiveDaysBody>,
+    /// The recent part of the story, if `fields` has `story`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub story: Option<StoryBody>,
     /// The latest interactions, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interactions: Option<Vec<InteractionBody>>,

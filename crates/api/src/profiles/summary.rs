@@ -23,7 +23,7 @@ pub struct SeenBody {
     /// The time of the first interaction, RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first: Option<String>,
-    /// The time of the last interaction, RFC 3339.
+    /// The time of the last act of the customer, RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<String>,
     /// The first and last time by channel.
@@ -48,6 +48,9 @@ pub struct MoneyBody {
     /// The number of further orders that do not count, because the orders of other sources count.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub claimed: u64,
+    /// The number of cancelled orders, which are in no other figure.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub cancelled: u64,
 }
 
 fn is_zero(count: &u64) -> bool {

@@ -176,6 +176,9 @@ pub struct Verdict {
     /// The corrections that the node made.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<Note>,
+    /// The id that the node has made for a matter without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub matter_id: Option<String>,
 }
 
 impl Verdict {
@@ -205,6 +208,7 @@ impl Verdict {
             reason: None,
             detail: None,
             notes: Vec::new(),
+            matter_id: None,
         }
     }
 }
@@ -217,6 +221,7 @@ impl From<Rejection> for Verdict {
             reason: Some(rejection.reason),
             detail: Some(rejection.detail),
             notes: Vec::new(),
+            matter_id: None,
         }
     }
 }

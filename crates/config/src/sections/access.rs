@@ -6,9 +6,11 @@ use acquaint_access::Scope;
 use acquaint_identity::{Rules, RulesError, STANDARD_RULES};
 use acquaint_profile::{CustomNamespace, Form, NamespaceSpec, Namespaces, Strength};
 use acquaint_storage::KeyDigest;
+use acquaint_storage::row::StoryRules;
 use data_encoding::HEXLOWER;
 use serde::Deserialize;
 
+use super::aliases::AliasesConfig;
 use crate::bounds::{name, region, share};
 use crate::privacy::PrivacyFile;
 use crate::rules::{RulesFile, standard_rules};
@@ -57,6 +59,9 @@ pub struct WorkspaceConfig {
     /// The orders that count.
     #[serde(default)]
     pub orders: OrdersConfig,
+    /// The workspace's own names of events and properties.
+    #[serde(default)]
+    pub aliases: AliasesConfig,
     /// The first quotas.
     #[serde(default)]
     pub quotas: QuotasConfig,
@@ -103,6 +108,9 @@ pub struct OrdersConfig {
     /// soon as one has sent an order.
     #[serde(default)]
     pub sources: BTreeSet<String>,
+    /// The names of the keys and tokens whose order ids are their own.
+    #[serde(default)]
+    pub separate: BTreeSet<String>,
 }
 
 fn default_region() -> String {
@@ -114,6 +122,11 @@ fn default_login_addresses() -> bool {
 }
 
 impl WorkspaceConfig {
+    /// The rules for stories.
+    pub fn story_rules(&self) -> StoryRules {
+        StoryRules { aliases: self.aliases.plain(), separate_orders: self.orders.separate.clone() }
+    }
+
     /// The bytes of the secret, if it is configured.
     pub fn secret_bytes(&self) -> Option<[u8; 32]> {
         hexadecimal_32(self.secret.as_ref()?.expose())

@@ -27,6 +27,9 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
         check_secrets(workspace)?;
         check_rules(workspace)?;
         check_sources(workspace)?;
+        let invalid =
+            |reason| ("aliases", format!("invalid aliases of workspace `{name}`: {reason}"));
+        workspace.aliases.check().map_err(invalid)?;
         for secret in credentials(workspace) {
             if !secrets.insert(secret.expose()) {
                 let message = format!(

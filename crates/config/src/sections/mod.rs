@@ -2,6 +2,7 @@
 
 pub(crate) mod access;
 pub(crate) mod access_check;
+pub(crate) mod aliases;
 pub(crate) mod changes;
 pub(crate) mod cluster;
 pub(crate) mod oauth;

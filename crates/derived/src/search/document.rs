@@ -124,7 +124,7 @@ fn add_counts(document: &mut ProfileDocument, context: &ReadContext<'_>, profile
     document.first_seen = rollup.seen.first;
     document.last_seen = rollup.seen.last;
     document.interactions = rollup.seen.count;
-    for orders in profile.orders(context.workspace.order_sources.are_known()).values() {
+    for orders in profile.orders(context.workspace.order_rules()).values() {
         document.orders += orders.counted.orders;
         let revenue = i64::try_from(orders.counted.revenue.0).unwrap_or(i64::MAX);
         document.revenue = document.revenue.max(revenue);

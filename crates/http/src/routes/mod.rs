@@ -24,6 +24,7 @@ mod rules;
 mod search;
 pub(crate) mod service;
 mod sources;
+mod story;
 mod timeline;
 pub(crate) mod tracking;
 pub(crate) mod undocumented;
@@ -51,6 +52,9 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(context::read))
         .routes(routes!(lookup::lookup))
         .routes(routes!(timeline::timeline))
+        .routes(routes!(story::orders))
+        .routes(routes!(story::matters))
+        .routes(routes!(story::conversations))
         .routes(routes!(search::find, search::find_with_body))
         .routes(routes!(graph::graph))
         .routes(routes!(explain::explain))

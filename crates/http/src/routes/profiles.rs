@@ -17,7 +17,7 @@ use crate::request::{NoParameters, ReadParameters, ReadQuery, Segment, extract};
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ProfileParameters {
-    /// The sections to return, separated by commas; by default all of them.
+    /// The sections to return, separated by commas; by default all of them, except `story`.
     fields: Option<String>,
     /// Whether to return the source and time of each trait.
     #[serde(default, deserialize_with = "extract::boolean")]

@@ -1,7 +1,7 @@
 //! The interactions of a customer.
 
 use acquaint_api::profiles::{TimelinePage, TimelineQuery};
-use acquaint_api::{ErrorBody, ErrorCode, TokenError};
+use acquaint_api::{ErrorBody, ErrorCode, PageToken, TokenError};
 use acquaint_node::TimelineOptions;
 use axum::response::Response;
 use serde::Deserialize;
@@ -57,12 +57,17 @@ pub(crate) async fn timeline(
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
     let TimelineParameters { channel, event, from, to, limit, page } = parameters;
-    let page = page.as_deref().map(str::parse).transpose().map_err(|error: TokenError| {
-        Failure::new(ErrorCode::InvalidToken, format!("`page`: {error}"))
-    })?;
+    let page = page_token(page)?;
     let query = TimelineQuery { channel, event, from, to, limit, page, ..TimelineQuery::default() };
     let options = TimelineOptions::try_from(&query)?;
     let freshness = caller.wait_for(&at).await?;
     let page = caller.node().query.timeline_json(&caller, key, options).await;
     Ok(freshness.with(page.map(|json| known.json_text(json))))
+}
+
+/// Parses the parameter `page`.
+pub(super) fn page_token(page: Option<String>) -> Result<Option<PageToken>, Failure> {
+    page.as_deref().map(str::parse).transpose().map_err(|error: TokenError| {
+        Failure::new(ErrorCode::InvalidToken, format!("`page`: {error}"))
+    })
 }

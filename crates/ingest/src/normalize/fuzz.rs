@@ -29,6 +29,8 @@ fn workspace() -> Workspace {
         identity_group: GroupId::Identity(0),
         identity_secrets: Vec::new(),
         order_sources: OrderSources::default(),
+        story: Default::default(),
+        settings_hash: 0,
         quotas: QuotasRow::default(),
         privacy: Arc::default(),
     }

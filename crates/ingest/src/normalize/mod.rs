@@ -20,6 +20,7 @@ use std::collections::BTreeMap;
 use acquaint_access::Workspace;
 use acquaint_api::tracking::{Message, MessageKind, Note, RejectReason, Rejection};
 use acquaint_identity::Trust;
+use acquaint_profile::reading::Reading;
 use acquaint_profile::rollup::{self, FactNotTaken};
 use acquaint_profile::{
     Channel, Error as ValueError, Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind,
@@ -27,6 +28,7 @@ use acquaint_profile::{
 };
 use acquaint_query::notes;
 use acquaint_storage::command::IngestMessage;
+use acquaint_story::{Due, made_matter_id};
 use serde_json::{Map, Value as Json};
 
 use self::candidates::{Role, candidates};
@@ -56,6 +58,8 @@ pub(crate) struct Normalized {
     pub(crate) notes: Vec<Note>,
     /// The facts of the message that are invalid.
     pub(crate) facts_not_taken: Vec<FactNotTaken>,
+    /// The id of the matter that it opens without naming one.
+    pub(crate) matter_id: Option<String>,
 }
 
 impl Normalizer<'_> {
@@ -179,14 +183,14 @@ impl Normalizer<'_> {
     }
 
     pub(crate) fn command(&self, mut interaction: Interaction, trust: Trust) -> Normalized {
-        let facts_not_taken = rollup::facts_not_taken(&interaction);
+        let reading = Reading::of(&interaction, &self.workspace.story.aliases);
+        let (facts_not_taken, matter_id) = (facts_not_taken(&reading), made_matter_id(&reading));
+        let is_kept_apart = order_sources::is_kept_apart(self.workspace.order_rules(), &reading);
         if !facts_not_taken.is_empty() {
             interaction.flags |= Flags::FACT_NOT_TAKEN;
         }
         let mut notes = notes(interaction.flags);
-        if order_sources::is_kept_apart(&self.workspace.order_sources, &interaction) {
-            notes.push(Note::KeptApart);
-        }
+        notes.extend(is_kept_apart.then_some(Note::KeptApart));
         let anchor = interaction.identifiers.anchor();
         let strength =
             self.workspace.namespaces.get(anchor.namespace.as_str()).map(|(_, spec)| spec.strength);
@@ -205,8 +209,16 @@ impl Normalizer<'_> {
             },
             notes,
             facts_not_taken,
+            matter_id,
         }
     }
+}
+
+/// The facts of an interaction that neither its profile nor its story has.
+pub(crate) fn facts_not_taken(reading: &Reading<'_>) -> Vec<FactNotTaken> {
+    let mut facts = rollup::facts_not_taken(reading.interaction);
+    facts.extend(Due::of(reading).err());
+    facts
 }
 
 /// The reason of a rejection, and its detail.

@@ -1,10 +1,13 @@
 //! The sources of orders at ingest. A website and a shop system often report the same order, so
 //! only some sources count ([`OrderSources`]).
 //!
-//! - If the sources are configured, each order gets a flag with the decision.
+//! - If the sources are configured, each order gets a flag with the decision at its arrival. Only
+//!   a profile without a complete ledger still uses it.
 //! - Otherwise servers are the sources ([`crate::server_orders`]).
 
-use acquaint_profile::{Flags, Interaction};
+use acquaint_profile::reading::{OrderStep, Reading, Role};
+use acquaint_profile::rollup::Sender;
+use acquaint_profile::{Flags, Interaction, OrderRules};
 use acquaint_storage::row::OrderSources;
 
 /// The flag of an order or refund, if the sources are configured.
@@ -12,13 +15,17 @@ pub(crate) fn flags(sources: &OrderSources, interaction: &Interaction) -> Flags 
     if sources.names.is_empty() || !interaction.is_purchase() {
         return Flags::NONE;
     }
-    match sources.names.contains(&interaction.source) {
+    match sources.names.contains(&interaction.source)
+        || sources.names.contains(OrderRules::ALL_SOURCES)
+    {
         true => Flags::ORDER_SOURCE,
         false => Flags::NO_ORDER_SOURCE,
     }
 }
 
-/// Whether it is an order or refund that does not count.
-pub(crate) fn is_kept_apart(sources: &OrderSources, interaction: &Interaction) -> bool {
-    sources.are_known() && !interaction.is_of_order_source() && interaction.is_purchase()
+/// Whether it is an order, a refund or a cancellation that does not count at present.
+pub(crate) fn is_kept_apart(rules: OrderRules<'_>, reading: &Reading<'_>) -> bool {
+    use OrderStep::{Cancelled, Placed, Refunded};
+    matches!(reading.role, Role::Order(Placed | Cancelled | Refunded))
+        && !rules.counts(&Sender::of(reading))
 }

@@ -8,6 +8,7 @@
 //! - Everything is checked before the first interaction is proposed.
 //! - A statement is an interaction with one identifier, so it links nothing.
 
+mod matters;
 mod plan;
 mod refusals;
 
@@ -17,7 +18,7 @@ use acquaint_access::{Caller, Scope, now};
 use acquaint_api::profiles::{PreferenceBody, PreferencesBody, StatedBody, StatementRequest};
 use acquaint_api::tracking::{Message, Note, Report, Verdict};
 use acquaint_api::{ErrorCode, ProfileKey};
-use acquaint_profile::rollup::facts_not_taken;
+use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, MessageId, Trust};
 use acquaint_query::{Addressee, LookupOptions, ReadContext};
 use acquaint_replica::{Error, rollups};
@@ -26,14 +27,12 @@ use serde_json::json;
 
 use crate::Ingest;
 use crate::ingest::{IngestOptions, NormalizedRequest, stored_source};
-use crate::normalize::Normalizer;
 use crate::normalize::message_id::Delivery;
+use crate::normalize::{Normalizer, facts_not_taken};
 use plan::{NoEffect, Plan};
 
 pub(crate) use refusals::Refusal;
 
-/// The prefix of the id of a statement that creates its customer.
-const FIRST_STATEMENT: &str = "first-statement-";
 /// The namespace of `userId`.
 const LOGIN: &str = "user_id";
 
@@ -93,7 +92,9 @@ impl Ingest {
             Receivers::New(one) => (one, None, !caller.is_public()),
             Receivers::Sharing(address, customers) => (address, Some(customers), false),
         };
-        draft.message_id = new_id(if created { FIRST_STATEMENT } else { MessageId::STATEMENT });
+        draft.message_id =
+            new_id(if created { MessageId::FIRST_STATEMENT } else { MessageId::STATEMENT });
+        let matter_id = self.name_matter(caller, &workspace, &key, &mut draft).await?;
         let mut plan = Plan::default();
         for addressee in [&first].into_iter().chain(others.iter().flatten()) {
             plan.add(&draft, addressee)?;
@@ -117,6 +118,7 @@ impl Ingest {
             created,
             customers: others.map(|others| u32::try_from(others.len()).unwrap_or(u32::MAX)),
             replaced: if is_revoked { Vec::new() } else { replaced },
+            matter_id,
         })
     }
 
@@ -188,10 +190,12 @@ fn draft(
         normalizer.interaction(message, 0).map_err(|(_, detail)| invalid(detail))?;
     draft.identifiers = identifiers.filter(|_| !is_login).unwrap_or(draft.identifiers);
     draft.flags = Flags::NONE.with_rollup_version(normalizer.rollup_version);
-    if draft.is_purchase() {
+    let aliases = &normalizer.workspace.story.aliases;
+    if matches!(Reading::of(&draft, aliases).role, Role::Order(_)) {
         draft.event = Some(format!("Note: {}", request.event));
     }
-    let facts: Vec<String> = facts_not_taken(&draft).iter().map(ToString::to_string).collect();
+    let facts = facts_not_taken(&Reading::of(&draft, aliases));
+    let facts: Vec<String> = facts.iter().map(ToString::to_string).collect();
     if facts.is_empty() { Ok(draft) } else { Err(invalid(facts.join("; "))) }
 }
 

@@ -26,6 +26,7 @@ use crate::worker::comparison::Comparison;
 use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::{MembershipReconciler, allow_commands, announce};
 use crate::worker::startup::Startup;
+use crate::worker::story_rules::{StoryRulesWriter, configure_stories, index_stories};
 
 /// Applied entries that a single node keeps in the log of a group. No follower needs them. They
 /// help to investigate incidents.
@@ -93,6 +94,7 @@ impl Node {
         if node.transport().is_some() {
             node.start_worker(LoadMonitor::new(&node.ingest));
             node.start_worker(MembershipReconciler::new(node));
+            node.start_worker(StoryRulesWriter::new(node));
             if let Some(comparison) = Comparison::new(node)? {
                 node.start_worker(comparison);
             }
@@ -141,6 +143,8 @@ impl Node {
     /// refolds of a large store continue in the background.
     async fn begin_current_rules(&self) -> Result<(), Error> {
         allow_commands(self).await?;
+        configure_stories(self).await?;
+        index_stories(self).await?;
         for group in self.local.replica().anchors_groups() {
             for _ in 0..START_REFOLD_PAGES_MAX {
                 if self.local.replica().has_refolds(group)? {

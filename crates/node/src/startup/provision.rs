@@ -13,7 +13,9 @@ use acquaint_config::{
     AuditReadsConfig, OrdersConfig, QuotasConfig, Secret, TrustClass, WorkspaceConfig,
 };
 use acquaint_identity::{Rules, RulesRow, Trust};
-use acquaint_profile::{IdentitySecret, Namespaces, Region, WorkspaceId, WorkspaceSecret};
+use acquaint_profile::{
+    IdentitySecret, Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret,
+};
 use acquaint_replica::proposals::propose_repeatable;
 use acquaint_replica::{Error, IDENTITY, SLOT_MAP, ServingRules, matching};
 use acquaint_storage::command::{
@@ -105,6 +107,7 @@ fn default_workspace() -> WorkspaceConfig {
         tokens: Vec::new(),
         default_preferences: BTreeMap::new(),
         orders: OrdersConfig::default(),
+        aliases: Default::default(),
         quotas: QuotasConfig::default(),
         audit: AuditReadsConfig::default(),
     }
@@ -365,12 +368,12 @@ fn warn_of_other_rules(
 fn warn_of_unknown_sources(node: &Node, configured: &WorkspaceConfig) {
     let Some(workspace) = node.local.workspaces().by_name(&configured.name) else { return };
     let known = node.local.workspaces().access_keys(workspace.id);
-    for source in &configured.orders.sources {
-        if !known.iter().any(|(_, key)| key.id == *source) {
+    for source in configured.orders.sources.union(&configured.orders.separate) {
+        if source != OrderRules::ALL_SOURCES && !known.iter().any(|(_, key)| key.id == *source) {
             tracing::warn!(
                 workspace = %configured.name,
                 source,
-                "orders.sources names a key that does not exist: `acquaint key list` lists the ids"
+                "workspace.orders names a key that does not exist: `acquaint key list` lists the ids"
             );
         }
     }

@@ -159,7 +159,11 @@ async fn any_anchor_can_change_between_lookups() {
         }
         let only = |section| Some([section].into());
         for (verbose, sections) in [(false, None), (true, None), (false, only(Section::Seen))] {
-            pair.compare(None, &LookupOptions { verbose, sections, interactions: 0 }).await;
+            pair.compare(
+                None,
+                &LookupOptions { verbose, sections, interactions: 0, story: verbose },
+            )
+            .await;
         }
     }
     pair.shutdown().await;

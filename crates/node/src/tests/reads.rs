@@ -58,6 +58,7 @@ async fn sections_and_sources_are_sent_on_request() {
     let node = open(dir.path(), 4).await;
     ingest(&node, &customer()).await;
     let options = LookupOptions {
+        story: false,
         sections: Some(BTreeSet::from([Section::Traits])),
         verbose: true,
         interactions: 2,

@@ -9,7 +9,7 @@ use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Monoid, Namespaces, Rollup, Timestamp, Trust,
 };
 use acquaint_replica::members::COMMANDS;
-use acquaint_replica::rollups::rollup_of;
+use acquaint_replica::rollups::{indexed, rollup_of};
 use acquaint_storage::row::{InteractionRow, RollupRow, SettingRow};
 use acquaint_storage::{GroupId, Key, codec};
 
@@ -17,7 +17,7 @@ use super::support::{ingest, lookup, open, state_as, track};
 use crate::Node;
 
 /// A later version of the function, which only exists in these tests.
-pub(crate) const LATER: u16 = 3;
+pub(crate) const LATER: u16 = 4;
 
 /// It writes the names of events in capital letters.
 pub(crate) fn later(interaction: &Interaction) -> Rollup {
@@ -32,7 +32,8 @@ fn sum_of_interactions(node: &Node) -> Rollup {
         match key {
             Key::Interaction { .. } => {
                 let row: InteractionRow = codec::decode(value).unwrap();
-                single.borrow_mut().merge(&rollup_of(&row.interaction).unwrap());
+                let (own, _) = indexed(&row.interaction, Some(&Default::default())).unwrap();
+                single.borrow_mut().merge(&own);
             }
             Key::Rollup { day: None, .. } | Key::RollupOverflow { day: None, .. } => {
                 let row: RollupRow = codec::decode(value).unwrap();

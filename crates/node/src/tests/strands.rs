@@ -67,7 +67,8 @@ async fn the_strands_of_an_anchor_add_up_to_it_day_by_day() {
     let workspace = caller(&node).workspace;
     let view = node.local.store().view();
     let sum = |add: &dyn Fn(&mut Fold<'_>)| {
-        let mut sum = Fold::new(&view, workspace, ROWS_MAX, usize::MAX);
+        let settings = node.local.workspace(workspace).unwrap();
+        let mut sum = Fold::new(&view, &settings, ROWS_MAX, usize::MAX);
         add(&mut sum);
         sum.rollup
     };

@@ -153,6 +153,7 @@ pub(super) fn comparable(key: &Key, value: &[u8]) -> Option<String> {
         | Key::Source { .. }
         | Key::Slots { .. }
         | Key::Refolds { .. }
+        | Key::Aliases { .. }
         | Key::StoredBytes { .. }
         | Key::AuditRecord { .. }
         | Key::AuditedCustomer { .. }

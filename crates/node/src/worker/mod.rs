@@ -4,3 +4,4 @@ pub(crate) mod comparison;
 pub(crate) mod issuer_keys;
 pub(crate) mod membership;
 pub(crate) mod startup;
+pub(crate) mod story_rules;

@@ -15,6 +15,8 @@ impl MessageId {
     pub const CHARACTERS_MAX: usize = 100;
     /// The prefix of a statement about a known customer. It says nothing on who the customer is.
     pub const STATEMENT: &str = "statement-";
+    /// The prefix of the id of a statement that creates its customer.
+    pub const FIRST_STATEMENT: &str = "first-statement-";
     /// The prefix of a further copy of a refusal, under another identifier.
     pub const COPY: &str = "statement-copy-";
     /// The prefix of an id that an import has derived from the content of a line.

@@ -222,25 +222,13 @@ impl<'a> Facts<'a> {
 
     fn order(&mut self) {
         let (amount, currency) = self.amount(["revenue", "total", "value"]);
-        let time = Some(self.interaction.time);
-        let order = Purchases {
-            orders: 1,
-            revenue: amount,
-            // A negative order is a correction and never the largest order.
-            largest: amount.max(Money(0)),
-            first_order: time,
-            last_order: time,
-            ..Purchases::empty()
-        };
-        self.purchase(currency, &order);
+        self.purchase(currency, &Purchases::order(amount, self.interaction.time));
     }
 
     fn refund(&mut self) {
         // Some senders write the refunded amount as a negative number.
         let (amount, currency) = self.amount(["total", "revenue", "value"]);
-        let refund =
-            Purchases { refunds: 1, refunded: Money(amount.0.abs()), ..Purchases::empty() };
-        self.purchase(currency, &refund);
+        self.purchase(currency, &Purchases::refunds(1, Money(amount.0.abs())));
     }
 
     fn purchase(&mut self, currency: Currency, purchase: &Purchases) {
@@ -277,12 +265,8 @@ impl<'a> Facts<'a> {
             let Some(value) = self.property(name) else {
                 continue;
             };
-            let amount = Amount::parse(value);
-            // An amount in euros is none in dollars.
-            let fits = |amount: &Amount| {
-                stated.is_none() || amount.currency.is_none_or(|own| Some(own) == stated)
-            };
-            if let Some(Amount { money, currency }) = amount.filter(fits) {
+            let amount = Amount::parse(value).filter(|amount| amount.fits(stated));
+            if let Some(Amount { money, currency }) = amount {
                 return (money, stated.or(currency).unwrap_or(Currency::NONE));
             }
             self.refuse(name, "an amount with one meaning, such as 1234.50");

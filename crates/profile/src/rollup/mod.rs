@@ -16,11 +16,13 @@ mod consent;
 mod days;
 mod facts;
 mod latest;
+mod ledger;
 mod not_taken;
 mod preference;
 mod purchases;
 mod sample;
 mod scores;
+mod story_sum;
 mod tally;
 
 use serde::{Deserialize, Serialize};
@@ -28,11 +30,13 @@ use serde::{Deserialize, Serialize};
 pub use consent::Consent;
 pub use days::Days;
 pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
+pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX, Sender};
 pub use not_taken::{FactNotTaken, facts_not_taken};
 pub use preference::{Origin, Preference, PreferenceKey, folded_name};
 pub use purchases::Purchases;
 pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, Survey};
+pub use story_sum::StorySum;
 pub use tally::Tally;
 
 use crate::{Channel, Currency, Flags, Interaction, Kind, Map, Monoid, Value};
@@ -91,6 +95,9 @@ pub struct Rollup {
     pub sentiment: Scores,
     /// The UTC days with at least one interaction.
     pub active_days: Days,
+    /// The part for the story. Rows store it after the rest, whose bytes earlier programs read.
+    #[serde(skip)]
+    pub story: StorySum,
 }
 
 impl Rollup {
@@ -128,7 +135,9 @@ impl Rollup {
             || self.consents.overrules(&other.consents)
             || self.preferences.overrules(&other.preferences)
             || self.groups.overrules(&other.groups)
-            || !other.claimed_purchases.entries.is_empty() && self.has_counted_orders()
+            || other.story.ledger.is_empty()
+                && !other.claimed_purchases.entries.is_empty()
+                && self.has_counted_orders()
     }
 
     /// Whether it has an order of a source that counts.
@@ -138,6 +147,7 @@ impl Rollup {
 
     /// The parts in which data was dropped, by their names in the API.
     pub fn truncated(&self) -> impl Iterator<Item = &'static str> {
+        let has_lost_sums = self.purchases.truncated || self.claimed_purchases.truncated;
         let parts = [
             ("channels", self.channels.truncated),
             ("events", self.events.truncated),
@@ -145,7 +155,7 @@ impl Rollup {
             ("preferences", self.preferences.truncated),
             ("consents", self.consents.truncated),
             ("groups", self.groups.truncated),
-            ("orders", self.purchases.truncated || self.claimed_purchases.truncated),
+            ("orders", has_lost_sums || self.story.ledger.is_truncated()),
             ("activeDays", self.active_days.truncated),
         ];
         parts.into_iter().filter(|(_, truncated)| *truncated).map(|(name, _)| name)
@@ -168,6 +178,7 @@ impl Monoid for Rollup {
             surveys: Sample::empty(),
             sentiment: Scores::empty(),
             active_days: Days::empty(),
+            story: StorySum::empty(),
         }
     }
 
@@ -185,6 +196,7 @@ impl Monoid for Rollup {
         self.surveys.merge(&other.surveys);
         self.sentiment.merge(&other.sentiment);
         self.active_days.merge(&other.active_days);
+        self.story.merge(&other.story);
     }
 
     fn absorb(&mut self, other: Self) {
@@ -201,5 +213,6 @@ impl Monoid for Rollup {
         self.surveys.absorb(other.surveys);
         self.sentiment.absorb(other.sentiment);
         self.active_days.absorb(other.active_days);
+        self.story.absorb(other.story);
     }
 }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Money, Monoid, Timestamp, rollup::tally::earliest};
 
 /// Sums of orders and refunds.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Purchases {
     /// The number of orders, including those without an amount.
     pub orders: u64,
@@ -23,17 +23,29 @@ pub struct Purchases {
     pub last_order: Option<Timestamp>,
 }
 
+impl Purchases {
+    /// The sums of one order.
+    pub(crate) fn order(amount: Money, time: Timestamp) -> Self {
+        Self {
+            orders: 1,
+            revenue: amount,
+            // A negative order is a correction and never the largest order.
+            largest: amount.max(Money(0)),
+            first_order: Some(time),
+            last_order: Some(time),
+            ..Self::empty()
+        }
+    }
+
+    /// The sums of refunds.
+    pub(crate) fn refunds(refunds: u64, refunded: Money) -> Self {
+        Self { refunds, refunded, ..Self::empty() }
+    }
+}
+
 impl Monoid for Purchases {
     fn empty() -> Self {
-        Purchases {
-            orders: 0,
-            revenue: Money(0),
-            refunds: 0,
-            refunded: Money(0),
-            largest: Money(0),
-            first_order: None,
-            last_order: None,
-        }
+        Self::default()
     }
 
     fn merge(&mut self, other: &Self) {

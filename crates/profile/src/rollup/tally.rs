@@ -11,7 +11,7 @@ pub struct Tally {
     pub count: u64,
     /// The first time. `None` if the count is 0.
     pub first: Option<Timestamp>,
-    /// The last time. `None` if the count is 0.
+    /// The last time. Of a customer or a channel, only the visits of the customer set it.
     pub last: Option<Timestamp>,
 }
 

@@ -53,6 +53,11 @@ const CODES: &str = "AED ARS AUD BGN BHD BRL CAD CHF CLP CNY COP CZK DKK EGP EUR
                      QAR RON RSD RUB SAR SEK SGD THB TND TRY TWD UAH USD VND XOF ZAR";
 
 impl Amount {
+    /// Whether it can be in the currency of its message. An amount in euros is none in dollars.
+    pub(crate) fn fits(&self, stated: Option<Currency>) -> bool {
+        stated.is_none() || self.currency.is_none_or(|own| Some(own) == stated)
+    }
+
     /// Reads a number, or text with a number and a mark or code of its currency on either side.
     pub(crate) fn parse(value: &Value) -> Option<Self> {
         let Value::String(text) = value else {

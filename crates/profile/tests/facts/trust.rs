@@ -152,7 +152,7 @@ fn purchase(trust: &str, currency: &str, amount: i64) -> Interaction {
 #[test]
 fn orders_of_servers_count_in_place_of_others() {
     let lines = |messages: &[Interaction], apart: bool| {
-        let orders = profile(messages).orders(apart).into_iter();
+        let orders = profile(messages).order_sums(apart).into_iter();
         let line = orders.map(|(currency, of)| {
             let counted = of.counted;
             format!(
@@ -196,7 +196,7 @@ fn a_configured_source_decides_before_trust() {
     };
     let listed = of("public", Flags::ORDER_SOURCE);
     let missing = of("server", Flags::NO_ORDER_SOURCE);
-    let orders = profile(&[listed.clone(), listed, missing]).orders(false);
+    let orders = profile(&[listed.clone(), listed, missing]).order_sums(false);
     let orders = orders.values().next().unwrap();
     assert_eq!((orders.counted.orders, orders.claimed), (2, 1));
 }

@@ -91,6 +91,7 @@ impl<'a> Export<'a> {
                     folded: &folded,
                     options: &options,
                     at,
+                    story: None,
                     interactions: None,
                     interactions_truncated: false,
                     withheld,

@@ -18,6 +18,7 @@ use acquaint_profile::{Day, IdentifierId, Namespaces, StrandId, Strength, Worksp
 use acquaint_storage::{Key, RollupId, Slot};
 
 /// Some of the interactions under an anchor.
+#[derive(Clone)]
 pub(crate) struct Part {
     pub(crate) anchor: IdentifierId,
     /// The strength of the anchor, which determines its rollups.

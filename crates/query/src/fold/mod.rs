@@ -17,11 +17,13 @@ pub(crate) mod extent;
 
 use std::ops::{ControlFlow, RangeInclusive};
 
+use acquaint_access::Workspace;
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::{
     Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
 };
 use acquaint_replica::Error;
-use acquaint_replica::rollups::rollup_of;
+use acquaint_replica::rollups::indexed;
 use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 
@@ -61,6 +63,7 @@ impl From<Fold<'_>> for Folded {
 pub struct Fold<'a> {
     view: &'a View<'a>,
     workspace: WorkspaceId,
+    aliases: &'a Aliases,
     /// The sum so far.
     pub rollup: Rollup,
     /// Whether an added interaction may have a note or a text.
@@ -74,13 +77,14 @@ impl<'a> Fold<'a> {
     /// An empty sum.
     pub fn new(
         view: &'a View<'a>,
-        workspace: WorkspaceId,
+        workspace: &'a Workspace,
         rows_max: usize,
         bytes_max: usize,
     ) -> Self {
         Self {
             view,
-            workspace,
+            workspace: workspace.id,
+            aliases: &workspace.story.aliases,
             rollup: Rollup::empty(),
             has_texts: false,
             rows_left: rows_max,
@@ -172,7 +176,8 @@ impl<'a> Fold<'a> {
     ) -> Result<(), Error> {
         let (from, to) = (days.start().start(), after(*days.end()));
         let range = KeyRange::interactions_between(self.workspace, &anchor, Some(from), Some(to));
-        self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?)?, row.len())))
+        let aliases = self.aliases;
+        self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?, aliases)?, row.len())))
     }
 
     /// Adds the rows of a range, one after the other, until a limit is reached. `rollup` turns a
@@ -226,7 +231,7 @@ impl<'a> Fold<'a> {
             for row in self.view.multi_get_encoded(&keys)? {
                 let row = row.ok_or_else(astray)?;
                 if !self.is_full() {
-                    self.add(sum_of_one(codec::decode(&row)?)?, row.len());
+                    self.add(sum_of_one(codec::decode(&row)?, self.aliases)?, row.len());
                 }
             }
         }
@@ -248,8 +253,11 @@ impl<'a> Fold<'a> {
 }
 
 /// The rollup of a single interaction.
-fn sum_of_one(row: InteractionRow) -> Result<RollupRow, acquaint_storage::Error> {
-    Ok(RollupRow::new(rollup_of(&row.interaction)?, row.interaction.has_texts()))
+fn sum_of_one(
+    row: InteractionRow,
+    aliases: &Aliases,
+) -> Result<RollupRow, acquaint_storage::Error> {
+    Ok(RollupRow::new(indexed(&row.interaction, Some(aliases))?.0, row.interaction.has_texts()))
 }
 
 /// The number of rows in one read, so that large ones exceed `bytes_max` at most twice.

@@ -51,12 +51,13 @@ struct Question {
     workspace: WorkspaceId,
     /// The id of the [`Disclosure`].
     disclosure: u64,
-    /// Whether only the orders of certain sources count. The registry can change it at any time.
-    orders_apart: bool,
+    /// The hash of the settings for orders and stories. The registry can change them at any time.
+    settings: u64,
     key: ProfileKey,
     sections: Option<BTreeSet<Section>>,
     verbose: bool,
     interactions: usize,
+    story: bool,
 }
 
 /// The same key, borrowed from a request. Its fields have the same order, so that its hash is
@@ -65,11 +66,12 @@ struct Question {
 struct Asked<'a> {
     workspace: WorkspaceId,
     disclosure: u64,
-    orders_apart: bool,
+    settings: u64,
     key: &'a ProfileKey,
     sections: &'a Option<BTreeSet<Section>>,
     verbose: bool,
     interactions: usize,
+    story: bool,
 }
 
 /// A response, with the rows that it depends on.
@@ -152,18 +154,19 @@ impl AnswerCache {
         options: &LookupOptions,
         answer: Answer,
     ) {
-        if options.interactions > 0 && answer.json.len() > WITH_INTERACTIONS_BYTES_MAX {
+        if options.has_interactions() && answer.json.len() > WITH_INTERACTIONS_BYTES_MAX {
             return;
         }
         let sections = options.sections.clone();
         let question = Question {
             workspace: workspace.id,
             disclosure: disclosure.id(),
-            orders_apart: workspace.order_sources.are_known(),
+            settings: workspace.settings_hash,
             key: key.clone(),
             sections,
             verbose: options.verbose,
             interactions: options.interactions,
+            story: options.story,
         };
         // A response that arrives between the two calls is replaced, which only costs a miss.
         let kept = self.0.peek(&question);
@@ -183,11 +186,12 @@ impl<'a> Asked<'a> {
         Self {
             workspace: workspace.id,
             disclosure: disclosure.id(),
-            orders_apart: workspace.order_sources.are_known(),
+            settings: workspace.settings_hash,
             key,
             sections: &options.sections,
             verbose: options.verbose,
             interactions: options.interactions,
+            story: options.story,
         }
     }
 }
@@ -196,11 +200,12 @@ impl Equivalent<Question> for Asked<'_> {
     fn equivalent(&self, question: &Question) -> bool {
         self.workspace == question.workspace
             && self.disclosure == question.disclosure
-            && self.orders_apart == question.orders_apart
+            && self.settings == question.settings
             && *self.key == question.key
             && *self.sections == question.sections
             && self.verbose == question.verbose
             && self.interactions == question.interactions
+            && self.story == question.story
     }
 }
 
@@ -227,20 +232,22 @@ mod tests {
                 let asked = Asked {
                     workspace: WorkspaceId(7),
                     disclosure: 3,
-                    orders_apart: true,
+                    settings: 9,
                     key: &key,
                     sections: &options.sections,
                     verbose: false,
                     interactions: 5,
+                    story: true,
                 };
                 let question = Question {
                     workspace: WorkspaceId(7),
                     disclosure: 3,
-                    orders_apart: true,
+                    settings: 9,
                     key: key.clone(),
                     sections: sections.clone(),
                     verbose: false,
                     interactions: 5,
+                    story: true,
                 };
                 assert_eq!(state.hash_one(&asked), state.hash_one(&question));
                 assert!(asked.equivalent(&question));

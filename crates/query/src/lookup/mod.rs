@@ -20,7 +20,7 @@ use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
 use crate::render::{self, ProfileJson, unwritten};
-use crate::timeline;
+use crate::{Depth, timeline};
 
 /// The initial capacity, sufficient for the JSON of most profiles.
 const JSON_BYTES: usize = 2_048;
@@ -74,6 +74,10 @@ pub(crate) fn compute(
     let at = now();
     let disclosed = context.disclosed_of(&view, folded);
     let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
+    let told = options.story.then(|| context.story(&view, folded, &disclosed, Depth::Recent));
+    let told = told.transpose()?;
+    let next_due = told.as_ref().and_then(|told| told.next_due(at));
+    let story = told.map(|told| render::story::recent(told, &disclosed, at));
     let mut json = Vec::with_capacity(JSON_BYTES);
     let profile = ProfileJson {
         context,
@@ -82,9 +86,10 @@ pub(crate) fn compute(
         folded,
         options,
         at,
+        story,
         interactions,
         interactions_truncated: !is_complete,
-        withheld: disclosed.withheld(|section| options.has(section), options.interactions > 0),
+        withheld: disclosed.withheld(|section| options.has(section), options.has_interactions()),
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
@@ -95,7 +100,7 @@ pub(crate) fn compute(
     let answer = footprints.map(|(footprint, identity)| Answer {
         json: json.clone(),
         footprint,
-        valid_until: folded.profile.valid_until(at),
+        valid_until: folded.profile.valid_until(at).into_iter().chain(next_due).min(),
         view,
         identity,
         refreshes: 0.into(),

@@ -101,7 +101,7 @@ fn json<'a>(disclosed: &Disclosed<'a>, interaction: &'a Interaction) -> Interact
         received_on: None,
         identifiers: identifiers_of(disclosed, interaction),
         traits: members(disclosed, traits(disclosed, interaction)),
-        properties: members(disclosed, properties(disclosed, interaction)),
+        properties: members(disclosed, disclosed.properties(interaction)),
         context: members(disclosed, context.into_iter().flatten()),
         source: &interaction.source,
         trust: interaction.trust.as_str(),
@@ -142,17 +142,6 @@ fn traits<'a>(
             _ => shows_group || is_visible,
         }
     })
-}
-
-/// The visible properties of an interaction.
-fn properties<'a>(
-    disclosed: &Disclosed<'a>,
-    interaction: &'a Interaction,
-) -> impl Iterator<Item = (&'a String, &'a Value)> {
-    let is_visible = disclosed.shows_properties(interaction);
-    let shows_sentiment = disclosed.shows_all(Section::Sentiment);
-    let properties = interaction.properties.iter();
-    properties.filter(move |(name, _)| is_visible && (shows_sentiment || *name != "sentiment"))
 }
 
 fn members<'a>(

@@ -9,6 +9,7 @@ mod interaction;
 pub mod notes;
 mod profile;
 mod statements;
+pub(crate) mod story;
 
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 use acquaint_replica::Error;

@@ -8,6 +8,7 @@
 
 use acquaint_access::{Disclosed, Names};
 use acquaint_api::profiles::{Section, Thousandths as Shown, WithheldBody};
+use acquaint_api::story::StoryBody;
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
 use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
@@ -29,6 +30,8 @@ pub(crate) struct ProfileJson<'a> {
     pub(crate) options: &'a LookupOptions,
     /// The time at which preferences are evaluated.
     pub(crate) at: Timestamp,
+    /// The story, if it was requested.
+    pub(crate) story: Option<StoryBody>,
     /// The latest interactions, if they were requested.
     pub(crate) interactions: Option<Vec<Box<RawValue>>>,
     /// Whether there are fewer of them than requested, because they are too large.
@@ -168,8 +171,7 @@ impl ProfileJson<'_> {
     fn measures<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
         let rollup = &self.folded.profile.rollup;
         if self.wants(Section::Orders) {
-            let sources = &self.context.workspace.order_sources;
-            let orders = self.folded.profile.orders(sources.are_known());
+            let orders = self.folded.profile.orders(self.context.workspace.order_rules());
             let orders = || orders.iter().map(|(currency, of)| (currency.as_str(), Orders(of)));
             map.serialize_entry("orders", &Map(orders))?;
         }
@@ -195,6 +197,9 @@ impl ProfileJson<'_> {
     fn rest<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
         self.counts(map)?;
         self.measures(map)?;
+        if let Some(story) = &self.story {
+            map.serialize_entry("story", story)?;
+        }
         if let Some(interactions) = &self.interactions {
             map.serialize_entry("interactions", interactions)?;
         }
@@ -325,7 +330,7 @@ struct Orders<'a>(&'a acquaint_profile::Orders);
 
 impl Serialize for Orders<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let acquaint_profile::Orders { counted, claimed } = self.0;
+        let acquaint_profile::Orders { counted, claimed, cancelled } = self.0;
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("orders", &counted.orders)?;
         map.serialize_entry("revenue", &Text(counted.revenue))?;
@@ -333,6 +338,9 @@ impl Serialize for Orders<'_> {
         map.serialize_entry("refunded", &Text(counted.refunded))?;
         if *claimed > 0 {
             map.serialize_entry("claimed", claimed)?;
+        }
+        if *cancelled > 0 {
+            map.serialize_entry("cancelled", cancelled)?;
         }
         map.end()
     }

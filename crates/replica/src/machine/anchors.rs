@@ -101,6 +101,9 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::TrimChanges { .. } => AnchorsOutcome::Trimmed,
             AnchorsCommand::Revoke(message) => revoke(at, &message, &mut rows, batch)?,
             AnchorsCommand::Refold(change) => refold::apply(at, change, &self.feed, batch)?,
+            AnchorsCommand::IndexStories { workspace, aliases } => {
+                refold::index_stories(workspace, &aliases, batch)?
+            }
             AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
         };
         self.written(at, rows);

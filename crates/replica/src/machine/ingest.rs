@@ -4,6 +4,7 @@
 //! message ─► seen? ─ yes ─► duplicate: the outcome names the strand's last outbox row
 //!              │ no
 //!              ├─► seen mark, interaction row, index row of the strand, part of the feed row
+//!              ├─► notable? ─► row on its shelf of the index
 //!              ├─► rollup of the anchor; for a weak anchor, that of its day too
 //!              └─► strand: evidence changed? ─► outbox row
 //! ```
@@ -21,13 +22,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::{
     Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
 use acquaint_storage::row::{
-    AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, OutboxRow,
-    RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, NotableRow,
+    OutboxRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
 };
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
@@ -35,7 +37,7 @@ use acquaint_storage::{
 
 use super::seen::{MessageAt, Seen};
 use super::{outbox, refold};
-use crate::rollups::rollup_of;
+use crate::rollups::{indexed, notable_key};
 
 /// The number of messages from which on rows are fetched together.
 const FETCHED_MESSAGES_MIN: usize = 4;
@@ -68,6 +70,8 @@ pub(super) struct Ingest {
     stored_bytes: usize,
     /// `None` while the group ranks consents by the first rule.
     refolds: Option<RefoldsRow>,
+    /// `None` while the group has no index of notable interactions.
+    aliases: Option<Aliases>,
 }
 
 /// The location of an interaction.
@@ -91,6 +95,7 @@ impl Ingest {
             outbox: BTreeMap::new(),
             stored_bytes: 0,
             refolds: None,
+            aliases: None,
         }
     }
 
@@ -101,6 +106,8 @@ impl Ingest {
         batch: &mut Batch<'_>,
     ) -> Result<Ingested, Error> {
         self.refolds = batch.get(&Key::Refolds { group: self.at.group })?;
+        self.aliases =
+            batch.get(&Key::Aliases { group: self.at.group, workspace: self.workspace })?;
         let locations: Vec<InteractionLocation> =
             command.messages.iter().map(InteractionLocation::of).collect();
         if locations.len() >= FETCHED_MESSAGES_MIN {
@@ -209,7 +216,7 @@ impl Ingest {
         interaction.flags.set(Flags::REVOKED, is_revoked);
         let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
         if refolding == Some((self.workspace, Some(location.anchor))) {
-            refold::add_late(interaction, location.row, batch)?;
+            refold::add_late(interaction, location.row, self.aliases.as_ref(), batch)?;
         }
         Ok(())
     }
@@ -252,9 +259,13 @@ impl Ingest {
         location: &InteractionLocation,
         interaction: &Interaction,
         by_day: bool,
-        batch: &Batch<'_>,
+        batch: &mut Batch<'_>,
     ) -> Result<bool, Error> {
-        let own = rollup_of(interaction)?;
+        let (own, shelf) = indexed(interaction, self.aliases.as_ref())?;
+        if let Some(shelf) = shelf {
+            let at = (self.workspace, location.anchor, location.row);
+            batch.put(&notable_key(at, interaction, shelf), &NotableRow);
+        }
         let place = (location.anchor, location.strand, interaction.time.day());
         let facts = self.added.entry(place).or_default();
         *facts = facts.with(sections(&own));
@@ -398,8 +409,9 @@ impl InteractionLocation {
 
 /// The sections of a profile that the rollup of an interaction states something for.
 fn sections(rollup: &Rollup) -> FactSections {
-    let has_orders =
-        !rollup.purchases.entries.is_empty() || !rollup.claimed_purchases.entries.is_empty();
+    let has_orders = !rollup.purchases.entries.is_empty()
+        || !rollup.claimed_purchases.entries.is_empty()
+        || !rollup.story.ledger.is_empty();
     let stated = [
         (!rollup.traits.entries.is_empty(), FactSections::TRAITS),
         (!rollup.preferences.entries.is_empty(), FactSections::PREFERENCES),

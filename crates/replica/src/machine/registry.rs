@@ -11,7 +11,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{
     AllChanged, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow, SourceRow,
-    WorkspaceNameRow, WorkspaceRow,
+    StoryRules, WorkspaceNameRow, WorkspaceRow,
 };
 use acquaint_storage::{Batch, Error, Key, NameHash, Read, SlotMap, codec};
 use bytes::Bytes;
@@ -89,6 +89,13 @@ impl Machine for RegistryMachine {
             RegistryCommand::AllowCommands(version) => members::allow_commands(version, batch)?,
             RegistryCommand::SetOrderSources { workspace, names } => {
                 self.order_sources(at, workspace, batch, |sources| sources.names = names)?
+            }
+            RegistryCommand::SetStoryRules { workspace, rules } => {
+                let key = Key::Setting { name: StoryRules::setting(workspace) };
+                batch.put(&key, &SettingRow::StoryRules(rules));
+                let change = FeedChange::All(AllChanged::OrderSources);
+                self.feed.put(at.index, [(workspace, change)], batch)?;
+                RegistryOutcome::Done
             }
             RegistryCommand::SeeServerOrder { workspace } => {
                 self.order_sources(at, workspace, batch, |sources| sources.server_seen = true)?

@@ -1,6 +1,7 @@
 //! The commands of an anchors group, and their outcomes.
 
 use acquaint_identity::{Contribution, EvidenceIdentifier, FactId};
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::{IdentifierId, Interaction, StrandId, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
@@ -35,6 +36,14 @@ pub enum AnchorsCommand {
     /// Computes the next page of rollups again, after an optional change of the revoked sources.
     /// With the first one, the group begins to rank consents by their certainty.
     Refold(Option<RevokeStatements>),
+    /// Indexes the notable interactions of a workspace under these aliases: new ones at once, and
+    /// stored ones by a sweep. A repeated command changes nothing.
+    IndexStories {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// Its aliases.
+        aliases: Aliases,
+    },
 }
 
 /// A change of the operator facts that revoke the statements of a source.
@@ -221,6 +230,7 @@ impl Command for AnchorsCommand {
             | Self::Reemit(_)
             | Self::SetSlots(_) => 1,
             Self::Refold(_) => 2,
+            Self::IndexStories { .. } => 3,
         }
     }
 }

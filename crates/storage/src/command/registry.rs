@@ -10,8 +10,8 @@ use crate::{
     AuditClass, KeyDigest, SlotMap,
     row::{
         AccessKeyRow, AuditRow, DeadLetterRow, FeedCursor, FirstAccessKeyRow, MemberRow,
-        PendingMessage, QuotasRow, SourceRow, WebhookFailure, WebhookRow, WebhookSecret,
-        WorkspaceRow, stored,
+        PendingMessage, QuotasRow, SourceRow, StoryRules, WebhookFailure, WebhookRow,
+        WebhookSecret, WorkspaceRow, stored,
     },
 };
 
@@ -201,6 +201,13 @@ pub enum RegistryCommand {
         /// The change.
         change: DeliveryChange,
     },
+    /// Replaces the rules of a workspace for its stories.
+    SetStoryRules {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The rules.
+        rules: StoryRules,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -266,7 +273,7 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 2;
+pub const COMMANDS: u16 = 3;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -323,6 +330,7 @@ impl Command for RegistryCommand {
             | Self::ReplayWebhook { .. }
             | Self::ReportWebhook { .. } => 1,
             Self::ChangeDelivery { .. } => 2,
+            Self::SetStoryRules { .. } => 3,
         }
     }
 }

@@ -4,6 +4,7 @@
 //! section (2)                         kind (1)            fields
 //! 0x0000..=0x0FFF  a slot             i interaction       workspace anchor time row
 //!                                     m message seen      workspace anchor message strand
+//!                                     q notable           workspace anchor shelf time row
 //!                                     r rollup            workspace anchor day
 //!                                     s strand            workspace anchor strand
 //!                                     x of a strand       workspace anchor strand time row
@@ -18,6 +19,7 @@
 //!                                     l slots
 //!                                     n refold sums
 //!                                     o outbox            index seq
+//!                                     t aliases           workspace
 //! 0x3000           registry           a audit record      workspace class time id
 //!                                     d node              id
 //!                                     h audit extent      workspace class
@@ -43,6 +45,7 @@
 //! - The letter of a retired kind stays reserved in [`RETIRED_KINDS`] and is never reused.
 
 use acquaint_identity::{RowKey, SourceId};
+use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 
 use super::{
@@ -74,6 +77,16 @@ pub enum Key {
         anchor: IdentifierId,
         message: MessageHash,
         strand: Option<StrandId>,
+    },
+    /// An index entry from a shelf to a notable interaction. Public keys have shelves of their own.
+    Notable {
+        slot: Slot,
+        workspace: WorkspaceId,
+        anchor: IdentifierId,
+        public: bool,
+        shelf: Shelf,
+        time: Timestamp,
+        row: InteractionId,
     },
     /// The rollup of an anchor: the total, or one UTC day.
     Rollup { slot: Slot, workspace: WorkspaceId, anchor: IdentifierId, day: Option<Day> },
@@ -128,6 +141,8 @@ pub enum Key {
     Refolds { group: GroupId },
     /// The sums of the anchor that a group is refolding.
     RefoldSums { group: GroupId },
+    /// The aliases under which a group indexes a workspace. Without this row it has no index.
+    Aliases { group: GroupId, workspace: WorkspaceId },
     /// A log entry that changed something, in the local feed of this node.
     FeedEntry { group: GroupId, index: u64 },
     /// The changes of a log entry in one workspace.
@@ -158,6 +173,8 @@ pub enum Key {
 pub(crate) mod kind {
     pub(crate) const INTERACTION: u8 = b'i';
     pub(crate) const SEEN: u8 = b'm';
+    pub(crate) const NOTABLE: u8 = b'q';
+    pub(crate) const ALIASES: u8 = b't';
     pub(crate) const ROLLUP: u8 = b'r';
     pub(crate) const STRAND: u8 = b's';
     pub(crate) const STRAND_INTERACTION: u8 = b'x';
@@ -218,6 +235,13 @@ impl Key {
                 KeyWriter::anchor(*slot, kind::SEEN, *workspace, anchor)
                     .bytes(&message.0)
                     .bytes(&strand.map_or(FIRST_STRAND, |strand| strand.0))
+            }
+            Self::Notable { slot, workspace, anchor, public, shelf, time, row } => {
+                let of_anchor = KeyWriter::anchor(*slot, kind::NOTABLE, *workspace, anchor);
+                of_anchor.bytes(&[u8::from(*public), *shelf as u8]).time(*time).bytes(&row.0)
+            }
+            Self::Aliases { group, workspace } => {
+                KeyWriter::group(*group, kind::ALIASES).u32(workspace.0)
             }
             Self::Rollup { slot, workspace, anchor, day } => {
                 KeyWriter::anchor(*slot, kind::ROLLUP, *workspace, anchor).day(*day)
@@ -359,6 +383,13 @@ impl Key {
                 let strand = (strand != FIRST_STRAND).then_some(StrandId(strand));
                 Ok(Self::Seen { slot, workspace, anchor, message, strand })
             }
+            kind::NOTABLE => {
+                let public =
+                    *[false, true].get(usize::from(reader.u8()?)).ok_or("unknown trust")?;
+                let shelf = *Shelf::ALL.get(usize::from(reader.u8()?)).ok_or("unknown shelf")?;
+                let (time, row) = (reader.time()?, InteractionId(reader.array()?));
+                Ok(Self::Notable { slot, workspace, anchor, public, shelf, time, row })
+            }
             kind::ROLLUP => Ok(Self::Rollup { slot, workspace, anchor, day: reader.day()? }),
             kind::ROLLUP_OVERFLOW => {
                 Ok(Self::RollupOverflow { slot, workspace, anchor, day: reader.day()? })
@@ -432,6 +463,9 @@ impl Key {
             }),
             (GroupId::Anchors(_), kind::REFOLDS) => Ok(Self::Refolds { group }),
             (GroupId::Anchors(_), kind::REFOLD_SUMS) => Ok(Self::RefoldSums { group }),
+            (GroupId::Anchors(_), kind::ALIASES) => {
+                Ok(Self::Aliases { group, workspace: WorkspaceId(reader.u32()?) })
+            }
             (GroupId::Anchors(_), kind::SLOTS) => Ok(Self::Slots { group }),
             (GroupId::Registry, kind::QUOTAS) => {
                 Ok(Self::Quotas { workspace: WorkspaceId(reader.u32()?) })

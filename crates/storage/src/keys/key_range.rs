@@ -1,6 +1,7 @@
 //! Ranges of keys of CF data, for scans and snapshots.
 
 use acquaint_identity::RowPrefix;
+use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
 
 use super::{
@@ -43,6 +44,26 @@ impl KeyRange {
         let of_anchor =
             || KeyWriter::anchor(Slot::of(anchor), kind::INTERACTION, workspace, anchor);
         Self::between(of_anchor, from, to)
+    }
+
+    /// The index of the notable interactions of an anchor.
+    pub fn notable(workspace: WorkspaceId, anchor: &IdentifierId) -> Self {
+        Self::prefix(KeyWriter::anchor(Slot::of(anchor), kind::NOTABLE, workspace, anchor))
+    }
+
+    /// One shelf of it, from one time (inclusive) to another (exclusive).
+    pub fn shelf_between(
+        workspace: WorkspaceId,
+        anchor: &IdentifierId,
+        (public, shelf): (bool, Shelf),
+        from: Option<Timestamp>,
+        to: Option<Timestamp>,
+    ) -> Self {
+        let of_shelf = || {
+            KeyWriter::anchor(Slot::of(anchor), kind::NOTABLE, workspace, anchor)
+                .bytes(&[u8::from(public), shelf as u8])
+        };
+        Self::between(of_shelf, from, to)
     }
 
     /// The dedup marks of a message id in an anchor, one for each strand.

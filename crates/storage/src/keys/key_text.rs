@@ -36,6 +36,13 @@ impl fmt::Display for Key {
                 write!(f, "{slot} strand interaction workspace={workspace} anchor={anchor} ")?;
                 write!(f, "strand={strand} time={time} row={row}")
             }
+            Self::Notable { slot, workspace, anchor, public, shelf, time, row } => {
+                write!(f, "{slot} notable workspace={workspace} anchor={anchor} ")?;
+                write!(f, "public={public} shelf={shelf:?} time={time} row={row}")
+            }
+            Self::Aliases { group, workspace } => {
+                write!(f, "{group} aliases workspace={workspace}")
+            }
             Self::Change { group, index, seq } => write!(f, "{group} change {index}.{seq}"),
             Self::Outbox { group, index, seq } => write!(f, "{group} outbox {index}.{seq}"),
             Self::Watermark { identity, from } => write!(f, "{identity} watermark of {from}"),

@@ -6,11 +6,12 @@ use std::{
 };
 
 use acquaint_identity::{Contribution, Evidence, FactId};
+use acquaint_profile::rollup::StorySum;
 use acquaint_profile::{IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::stored;
-use crate::codec::{Stored, broken, decode_body};
+use crate::codec::{Stored, broken, decode_body, extended};
 use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
@@ -60,7 +61,7 @@ pub struct SeenRow {
 }
 
 /// The rollup of an anchor, or one of the two parts of a large one ([`crate::RollupId`]).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RollupRow {
     /// The sum of the interactions.
     pub rollup: Rollup,
@@ -77,18 +78,37 @@ impl RollupRow {
     }
 }
 
-/// Version 1 was the rollup alone. Version 2 had no overflow row.
+/// Version 1 was the rollup alone. Version 2 had no overflow row, and version 3 no story.
 impl Stored for RollupRow {
     const NAME: &'static str = "RollupRow";
-    const VERSION: u8 = 3;
+    const VERSION: u8 = 4;
+
+    fn version(&self) -> u8 {
+        if self.rollup.story == StorySum::default() { 3 } else { Self::VERSION }
+    }
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        let (rollup, has_texts) = match version {
-            1 => (decode_body(Self::NAME, version, body)?, true),
-            2 => decode_body(Self::NAME, version, body)?,
-            _ => return Err(broken::<Self>(version, "expected version 1, 2 or 3".to_owned())),
+        let ((rollup, has_texts), has_overflow) = match version {
+            1 => ((decode_body(Self::NAME, version, body)?, true), false),
+            2 => (decode_body(Self::NAME, version, body)?, false),
+            3 => decode_body(Self::NAME, version, body)?,
+            _ => return Err(broken::<Self>(version, "expected version 1 to 4".to_owned())),
         };
-        Ok(Self::new(rollup, has_texts))
+        Ok(Self { rollup, has_texts, has_overflow })
+    }
+}
+
+impl Serialize for RollupRow {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let story = (self.version() == Self::VERSION).then_some(&self.rollup.story);
+        extended((&self.rollup, self.has_texts, self.has_overflow), story, serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for RollupRow {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (rollup, has_texts, has_overflow, story) = Deserialize::deserialize(deserializer)?;
+        Ok(Self { rollup: Rollup { story, ..rollup }, has_texts, has_overflow })
     }
 }
 

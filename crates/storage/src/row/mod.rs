@@ -12,6 +12,7 @@ mod identity;
 mod refold;
 mod registry;
 mod source;
+mod story;
 mod webhook;
 
 pub use anchors::{
@@ -31,6 +32,7 @@ pub use registry::{
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
+pub use story::{NotableRow, StoryRules};
 pub use webhook::{
     DeadLetterRow, DeliveryRow, PendingMessage, WebhookFailure, WebhookRow, WebhookSecret,
 };

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use acquaint_identity::FactId;
+use acquaint_profile::rollup::StorySum;
 use acquaint_profile::{IdentifierId, Rollup, StrandId, Timestamp, WorkspaceId};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::stored;
-use crate::InteractionId;
+use crate::codec::{Stored, decode_first, extended};
+use crate::{Error, InteractionId};
 
 /// The revoked sources of a group, and its remaining refolds. A group without this row ranks
 /// consents by [the first rule](Rollup::merge_by_first_rule).
@@ -59,10 +61,12 @@ pub enum Selection {
     DoubtfulGrants,
     /// Those with an interaction of this source.
     Source(String),
+    /// All of them, for the index of notable interactions.
+    Stories,
 }
 
 /// The sums of an anchor between two pages of its refold.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RefoldSumsRow {
     /// The last interaction in the sums: the time and the id in its key, and its strand.
     pub last: Option<(Timestamp, InteractionId, StrandId)>,
@@ -72,4 +76,36 @@ pub struct RefoldSumsRow {
     pub day: (Rollup, bool),
 }
 
-stored!(RefoldsRow, RefoldSumsRow);
+/// Version 1 had no story.
+impl Stored for RefoldSumsRow {
+    const NAME: &'static str = "RefoldSumsRow";
+    const VERSION: u8 = 2;
+
+    fn version(&self) -> u8 {
+        if self.total.0.story == StorySum::default() { 1 } else { Self::VERSION }
+    }
+
+    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
+        let (last, total, day) = decode_first::<Self, _>(version, body)?;
+        Ok(Self { last, total, day })
+    }
+}
+
+impl Serialize for RefoldSumsRow {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let stories = (&self.total.0.story, &self.day.0.story);
+        let stories = (self.version() == Self::VERSION).then_some(stories);
+        extended((&self.last, &self.total, &self.day), stories, serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for RefoldSumsRow {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (last, total, day, stories) = Deserialize::deserialize(deserializer)?;
+        let mut sums = Self { last, total, day };
+        (sums.total.0.story, sums.day.0.story) = stories;
+        Ok(sums)
+    }
+}
+
+stored!(RefoldsRow);

@@ -6,7 +6,7 @@ use acquaint_identity::Trust;
 use acquaint_profile::{IdentitySecret, Namespaces, Region, WorkspaceId, WorkspaceSecret};
 use serde::{Deserialize, Serialize};
 
-use super::stored;
+use super::{StoryRules, stored};
 use crate::codec::{self, Stored};
 use crate::{Error, SlotMap};
 
@@ -30,20 +30,13 @@ pub struct WorkspaceRow {
 }
 
 /// The sources whose orders count in the profiles of a workspace.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct OrderSources {
     /// The configured names. Without any, servers are the sources, as soon as one has sent an
     /// order.
     pub names: BTreeSet<String>,
     /// Whether a server has sent an order.
     pub server_seen: bool,
-}
-
-impl OrderSources {
-    /// Whether only the orders of these sources count. Otherwise all orders count.
-    pub fn are_known(&self) -> bool {
-        self.server_seen || !self.names.is_empty()
-    }
 }
 
 /// The quotas of a workspace in the whole cluster. 0 is no limit.
@@ -161,6 +154,8 @@ pub enum SettingRow {
     /// The privacy policy of a workspace. The setting has the name
     /// [`PrivacyPolicyRow::setting`].
     PrivacyPolicy(PrivacyPolicyRow),
+    /// The rules of a workspace for its stories. The setting has the name [`StoryRules::setting`].
+    StoryRules(StoryRules),
 }
 
 /// The privacy policy of a workspace.

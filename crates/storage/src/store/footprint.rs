@@ -223,6 +223,7 @@ pub(super) fn cached_cell(key: &[u8]) -> Option<u32> {
     let is_cached = match key.get(KIND_AT..)? {
         // The length tells a watermark from a webhook, which has the same letter.
         [kind::ROLLUP | kind::ROLLUP_OVERFLOW | kind::STORED_BYTES, ..]
+        | [kind::ALIASES, _, _, _, _]
         | [kind::WATERMARK, _, _] => true,
         [kind::IDENTITY, ..] => key.get(TABLE_AT).is_some_and(is_table_of_every_command),
         _ => false,
@@ -233,7 +234,9 @@ pub(super) fn cached_cell(key: &[u8]) -> Option<u32> {
 /// The cell of all interactions of an anchor, if the key begins like one of them.
 fn interactions_cell(key: &[u8]) -> Option<u32> {
     match key.get(KIND_AT..PREFIX_BYTES)? {
-        [kind::INTERACTION | kind::STRAND_INTERACTION, anchor @ ..] => Some(cell_by_hash(anchor)),
+        [kind::INTERACTION | kind::STRAND_INTERACTION | kind::NOTABLE, anchor @ ..] => {
+            Some(cell_by_hash(anchor))
+        }
         _ => None,
     }
 }

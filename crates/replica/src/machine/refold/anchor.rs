@@ -8,18 +8,20 @@
 //! - Readers see an old rollup or a new one, never a part of a sum.
 //! - An interaction that arrives between two pages counts once: a later page reads it, or
 //!   [`add_late`] adds it.
+//! - Each interaction ends on its shelf of the index, and on no other.
 //! - A repeated refold gives the same rows.
 
 use std::mem;
 
+use acquaint_profile::reading::{Aliases, Shelf};
 use acquaint_profile::{Day, IdentifierId, Interaction, Monoid, Rollup, WorkspaceId};
-use acquaint_storage::row::{InteractionRow, RefoldSumsRow, RollupRow};
+use acquaint_storage::row::{InteractionRow, NotableRow, RefoldSumsRow, RollupRow};
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, KeyRange, Read, RollupId, RollupUpdate, Slot, codec,
 };
 
 use super::page::Page;
-use crate::rollups::rollup_of;
+use crate::rollups::{indexed, notable_key};
 
 /// Begins or continues the refold of an anchor. Returns whether it is complete.
 ///
@@ -32,6 +34,7 @@ pub(super) fn refold(
     mut revise: impl FnMut(&mut Interaction) -> Result<bool, Error>,
 ) -> Result<bool, Error> {
     let sums_key = Key::RefoldSums { group: batch.group() };
+    let aliases: Option<Aliases> = batch.get(&Key::Aliases { group: batch.group(), workspace })?;
     let stored = batch.get(&sums_key)?;
     let mut sums = stored.unwrap_or(RefoldSumsRow { last: None, total: empty(), day: empty() });
     let replace = |day: Option<Day>, (rollup, has_texts), batch: &mut Batch<'_>| {
@@ -65,7 +68,15 @@ pub(super) fn refold(
                 replace(Some(last.day()), mem::replace(&mut sums.day, empty()), batch)?;
             }
             sums.last = Some((time, id, row.strand));
-            add(&mut sums, &row.interaction)?;
+            let own = add(&mut sums, &row.interaction, aliases.as_ref())?;
+            for shelf in Shelf::ALL.into_iter().filter(|_| aliases.is_some()) {
+                let key = notable_key((workspace, anchor, id), &row.interaction, shelf);
+                if own == Some(shelf) {
+                    batch.put(&key, &NotableRow);
+                } else if batch.contains(&key)? {
+                    batch.delete(&key);
+                }
+            }
             page.note(anchor, row.strand, time.day());
         }
     }
@@ -77,27 +88,33 @@ pub(super) fn refold(
 pub(crate) fn add_late(
     interaction: &Interaction,
     id: InteractionId,
+    aliases: Option<&Aliases>,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
     let key = Key::RefoldSums { group: batch.group() };
     if let Some(mut sums) = batch.get::<RefoldSumsRow>(&key)?
         && sums.last.is_some_and(|(time, last, _)| (interaction.time, id) < (time, last))
     {
-        add(&mut sums, interaction)?;
+        add(&mut sums, interaction, aliases)?;
         batch.put(&key, &sums);
     }
     Ok(())
 }
 
-fn add(sums: &mut RefoldSumsRow, interaction: &Interaction) -> Result<(), Error> {
-    let own = rollup_of(interaction)?;
+/// Adds an interaction to the sums, and returns its shelf.
+fn add(
+    sums: &mut RefoldSumsRow,
+    interaction: &Interaction,
+    aliases: Option<&Aliases>,
+) -> Result<Option<Shelf>, Error> {
+    let (own, shelf) = indexed(interaction, aliases)?;
     let is_of_day = sums.last.is_some_and(|(time, ..)| time.day() == interaction.time.day());
     for (sum, has_texts) in [&mut sums.total].into_iter().chain(is_of_day.then_some(&mut sums.day))
     {
         sum.merge(&own);
         *has_texts |= interaction.has_texts();
     }
-    Ok(())
+    Ok(shelf)
 }
 
 fn empty() -> (Rollup, bool) {

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! first command of the group ──┐
+//! first or other aliases ──────┤
 //! source revoked, or restored ─┴─► queue of sweeps ─► anchor by anchor ─► page by page
 //! ```
 //!
@@ -16,6 +17,7 @@ mod sweep;
 
 use acquaint_consensus::At;
 use acquaint_feed::FeedWriter;
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
 use acquaint_storage::row::{RefoldsRow, Selection, StoredBytesRow, Sweep};
@@ -38,10 +40,7 @@ pub(super) fn apply(
         return Ok(AnchorsOutcome::NotOwner { version: 0 });
     };
     let key = Key::Refolds { group: at.group };
-    let mut refolds = match batch.get(&key)? {
-        Some(refolds) => refolds,
-        None => first_refolds(batch)?,
-    };
+    let mut refolds = refolds(batch)?;
     if let Some(change) = change
         && !revoke(&mut refolds, change, batch)
     {
@@ -58,8 +57,40 @@ pub(super) fn apply(
     Ok(AnchorsOutcome::Refolded)
 }
 
-/// The work of a group that has ranked consents by the first rule until now.
-fn first_refolds(batch: &Batch<'_>) -> Result<RefoldsRow, Error> {
+/// Sets the aliases of a workspace, and begins a sweep if it has interactions.
+pub(super) fn index_stories(
+    workspace: WorkspaceId,
+    aliases: &Aliases,
+    batch: &mut Batch<'_>,
+) -> Result<AnchorsOutcome, Error> {
+    let group = batch.group();
+    let key = Key::Aliases { group, workspace };
+    if batch.get(&key)?.as_ref() != Some(aliases) {
+        batch.put(&key, aliases);
+        let mut refolds = refolds(batch)?;
+        if batch.contains(&Key::StoredBytes { group, workspace })? {
+            enqueue(&mut refolds, new_sweep(workspace, Selection::Stories), batch);
+        }
+        batch.put(&Key::Refolds { group }, &refolds);
+    }
+    Ok(AnchorsOutcome::Refolded)
+}
+
+/// Adds a sweep. It covers all anchors of an earlier one with the same selection.
+fn enqueue(refolds: &mut RefoldsRow, new: Sweep, batch: &mut Batch<'_>) {
+    let is_same = |old: &Sweep| old.workspace == new.workspace && old.selection == new.selection;
+    if refolds.sweeps.front().is_some_and(is_same) {
+        batch.delete(&Key::RefoldSums { group: batch.group() });
+    }
+    refolds.sweeps.retain(|old| !is_same(old));
+    refolds.sweeps.push_back(new);
+}
+
+/// The work of a group. One without a row has ranked consents by the first rule until now.
+fn refolds(batch: &Batch<'_>) -> Result<RefoldsRow, Error> {
+    if let Some(refolds) = batch.get(&Key::Refolds { group: batch.group() })? {
+        return Ok(refolds);
+    }
     let range = KeyRange::stored_bytes(batch.group());
     let mut refolds = RefoldsRow::default();
     for (key, _) in batch.scan::<StoredBytesRow>(&range, Order::Ascending, usize::MAX)? {
@@ -89,14 +120,7 @@ fn revoke(refolds: &mut RefoldsRow, change: RevokeStatements, batch: &mut Batch<
         return false;
     }
     if was_revoked != sources.contains_key(&source) {
-        // The new sweep covers all anchors of an earlier one for this source.
-        let new = new_sweep(workspace, Selection::Source(source));
-        let is_same = |old: &Sweep| old.workspace == workspace && old.selection == new.selection;
-        if refolds.sweeps.front().is_some_and(is_same) {
-            batch.delete(&Key::RefoldSums { group: batch.group() });
-        }
-        refolds.sweeps.retain(|old| !is_same(old));
-        refolds.sweeps.push_back(new);
+        enqueue(refolds, new_sweep(workspace, Selection::Source(source)), batch);
     }
     refolds.revoked.retain(|_, sources| !sources.is_empty());
     true

@@ -16,7 +16,9 @@ pub(super) fn search(
 ) -> Result<(), Error> {
     let workspace = sweep.workspace;
     let mut range = match sweep.selection {
-        Selection::DoubtfulGrants => KeyRange::workspace_rollups(slot, workspace),
+        Selection::DoubtfulGrants | Selection::Stories => {
+            KeyRange::workspace_rollups(slot, workspace)
+        }
         Selection::Source(_) => KeyRange::workspace_strands(slot, workspace),
     };
     if let Some(after) = sweep.after.take() {
@@ -34,10 +36,11 @@ pub(super) fn search(
                 let row: StrandRow = codec::decode(&row)?;
                 row.sources.contains_key(source).then_some((anchor, last))
             }
-            (&Key::Rollup { anchor, .. }, _) => {
+            (&Key::Rollup { anchor, .. }, selection) => {
                 let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();
-                let row: RollupRow = codec::decode(&row)?;
-                has_doubtful_grant(workspace, anchor, &row, page, batch)?.then_some((anchor, last))
+                let is_selected = *selection == Selection::Stories
+                    || has_doubtful_grant(workspace, anchor, &codec::decode(&row)?, page, batch)?;
+                is_selected.then_some((anchor, last))
             }
             _ => None,
         };

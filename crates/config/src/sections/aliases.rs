@@ -1,0 +1,154 @@
+//! The names of events and properties that a workspace uses in place of the standard ones.
+
+use std::collections::BTreeMap;
+
+use acquaint_profile::FactEvent;
+use acquaint_profile::reading::{Aliases, plain_name};
+use serde::Deserialize;
+
+/// The maximum number of aliases of events, and of properties.
+const ALIASES_MAX: usize = 128;
+
+/// The events that can have another name. A consent cannot: a mapping must never grant one.
+const EVENTS: &[&str] = &[
+    "Order Completed",
+    "Order Updated",
+    "Order Shipped",
+    "Order Delivered",
+    "Order Cancelled",
+    "Order Refunded",
+    "Ticket Opened",
+    "Ticket Updated",
+    "Ticket Solved",
+    "Ticket Reopened",
+    "Promise Made",
+    "Promise Updated",
+    "Promise Kept",
+    "Promise Withdrawn",
+    "Feedback Given",
+    "Feedback Addressed",
+    "Live Chat Conversation Started",
+    "Live Chat Message Sent",
+    "Live Chat Message Received",
+    "Live Chat Conversation Transferred",
+    "Live Chat Conversation Ended",
+    "Call Started",
+    "Call Ended",
+    "Email Sent",
+    "Email Received",
+    "Note Added",
+    "Survey Sent",
+    "Survey Answered",
+    "Product Reviewed",
+    "Payment Failed",
+    "Product Viewed",
+    "Product Added",
+    "Checkout Started",
+    "Invite Sent",
+];
+/// The properties that can have another name.
+const PROPERTIES: &[&str] = &[
+    "order_id",
+    "revenue",
+    "total",
+    "currency",
+    "products",
+    "refund_id",
+    "refund_amount",
+    "status",
+    "reason",
+    "tracking_number",
+    "carrier",
+    "ticket_id",
+    "promise_id",
+    "feedback_id",
+    "what",
+    "subject",
+    "topic",
+    "due_at",
+    "conversation_id",
+    "text",
+    "from",
+    "agent_id",
+    "agent_name",
+    "sentiment",
+    "survey",
+    "score",
+    "scale",
+    "rating",
+    "error",
+    "reference",
+    "category",
+    "touchpoint",
+    "emotion",
+];
+
+/// Standard names by the names in messages.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct AliasesConfig {
+    /// The names of events.
+    pub events: BTreeMap<String, String>,
+    /// The names of properties, in every event.
+    pub properties: BTreeMap<String, String>,
+}
+
+impl AliasesConfig {
+    /// The aliases in the form in which names are compared.
+    pub(crate) fn plain(&self) -> Aliases {
+        Aliases { events: plain(&self.events), properties: plain(&self.properties) }
+    }
+
+    /// Checks that each name has one meaning, which stories know.
+    pub(crate) fn check(&self) -> Result<(), String> {
+        for (kind, names, known) in
+            [("event", &self.events, EVENTS), ("property", &self.properties, PROPERTIES)]
+        {
+            if names.len() > ALIASES_MAX {
+                return Err(format!("number of {kind} names exceeds limit {ALIASES_MAX}"));
+            }
+            let compared = plain(names);
+            for (own, standard) in names {
+                if !known.iter().any(|known| plain_name(known) == plain_name(standard)) {
+                    let known = known.join(", ");
+                    return Err(format!("unknown {kind} `{standard}`: expected one of {known}"));
+                }
+                if plain_name(own).is_empty() || FactEvent::of(&plain_name(own)).is_some() {
+                    return Err(format!("cannot give `{own}` another meaning"));
+                }
+                if compared[&*plain_name(own)] != plain_name(standard) {
+                    return Err(format!("another spelling of `{own}` has another meaning"));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn plain(names: &BTreeMap<String, String>) -> BTreeMap<String, String> {
+    let plain = |name: &str| plain_name(name).into_owned();
+    names.iter().map(|(own, standard)| (plain(own), plain(standard))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_alias_has_one_known_meaning() {
+        for (text, error) in [
+            ("events = { 'Booking Made' = 'order_completed' }", ""),
+            ("events = { Agreed = 'Consent Updated' }", "unknown event `Consent Updated`"),
+            ("events = { 'Consent Updated' = 'Note Added' }", "cannot give `Consent Updated`"),
+            (
+                "properties = { order_id = 'pnr' }",
+                "unknown property `pnr`: expected one of order_id",
+            ),
+            ("properties = { myRef = 'order_id', my_ref = 'ticket_id' }", "another spelling of"),
+        ] {
+            let aliases: AliasesConfig = toml::from_str(text).expect("it is TOML");
+            let found = aliases.check().err().unwrap_or_default();
+            assert!(found.starts_with(error) && found.is_empty() == error.is_empty(), "{found}");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! The orders, matters and conversations of a customer.
+
+use acquaint_api::ErrorBody;
+use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+use acquaint_node::StoryPart;
+use axum::response::Response;
+use serde::Deserialize;
+use utoipa::IntoParams;
+
+use super::timeline::page_token;
+use crate::access::{Caller, ProfilesRead};
+use crate::entity_tag::IfNoneMatch;
+use crate::failure::Failure;
+use crate::request::{ReadParameters, ReadQuery, Segment, extract};
+
+/// The parameters of a page of a story.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct StoryParameters {
+    /// Only the entry with this id.
+    id: Option<String>,
+    /// Only entries in this state: that of an order; `open`, `overdue` or `closed` for matters;
+    /// `open` or `ended` for conversations.
+    state: Option<String>,
+    /// The page size, 1 to 200; by default 50.
+    limit: Option<usize>,
+    /// The `next` token of the previous page.
+    page: Option<String>,
+}
+
+/// Get the orders of a customer.
+#[utoipa::path(
+    get,
+    path = "/v1/profiles/{key}/orders",
+    tag = "profiles",
+    params(
+        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
+        StoryParameters,
+        ReadParameters,
+    ),
+    responses(
+        (status = 200, description = "The page, with an `ETag`.", body = OrdersPage),
+        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
+        (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn orders(
+    caller: Caller<ProfilesRead>,
+    Segment(key): Segment,
+    query: ReadQuery<StoryParameters>,
+    known: IfNoneMatch,
+) -> Result<Response, Failure> {
+    page(StoryPart::Orders, caller, &key, query, known).await
+}
+
+/// Get the matters of a customer.
+#[utoipa::path(
+    get,
+    path = "/v1/profiles/{key}/matters",
+    tag = "profiles",
+    params(
+        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
+        StoryParameters,
+        ReadParameters,
+    ),
+    responses(
+        (status = 200, description = "The page, with an `ETag`.", body = MattersPage),
+        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
+        (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn matters(
+    caller: Caller<ProfilesRead>,
+    Segment(key): Segment,
+    query: ReadQuery<StoryParameters>,
+    known: IfNoneMatch,
+) -> Result<Response, Failure> {
+    page(StoryPart::Matters, caller, &key, query, known).await
+}
+
+/// Get the conversations of a customer.
+#[utoipa::path(
+    get,
+    path = "/v1/profiles/{key}/conversations",
+    tag = "profiles",
+    params(
+        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
+        StoryParameters,
+        ReadParameters,
+    ),
+    responses(
+        (status = 200, description = "The page, with an `ETag`.", body = ConversationsPage),
+        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
+        (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn conversations(
+    caller: Caller<ProfilesRead>,
+    Segment(key): Segment,
+    query: ReadQuery<StoryParameters>,
+    known: IfNoneMatch,
+) -> Result<Response, Failure> {
+    page(StoryPart::Conversations, caller, &key, query, known).await
+}
+
+async fn page(
+    part: StoryPart,
+    caller: Caller<ProfilesRead>,
+    key: &str,
+    ReadQuery { parameters, at }: ReadQuery<StoryParameters>,
+    known: IfNoneMatch,
+) -> Result<Response, Failure> {
+    let key = extract::key(key)?;
+    let StoryParameters { id, state, limit, page } = parameters;
+    let query = StoryQuery { id, state, limit, page: page_token(page)?, ..StoryQuery::default() };
+    let freshness = caller.wait_for(&at).await?;
+    let page = caller.node().query.story_page(&caller, key, part, query).await;
+    Ok(freshness.with(page.map(|json| known.json_text(json))))
+}

@@ -1,0 +1,82 @@
+//! The matter of a statement: a new one gets an id, and a step must name one that can take it.
+
+use acquaint_access::{Caller, Disclosure, Scope, Workspace};
+use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role, Shelf};
+use acquaint_profile::{Interaction, Timestamp, Value};
+use acquaint_query::{Depth, ReadContext};
+use acquaint_replica::Error;
+use acquaint_story::{Matter, Report, made_matter_id};
+
+use crate::Ingest;
+
+impl Ingest {
+    /// Gives a statement the id of its matter, and a time after the matter's latest step. Returns
+    /// the id, if the caller may know it.
+    pub(super) async fn name_matter(
+        &self,
+        caller: &Caller,
+        workspace: &Workspace,
+        key: &ProfileKey,
+        draft: &mut Interaction,
+    ) -> Result<Option<String>, Error> {
+        let reading = Reading::of(draft, &workspace.story.aliases);
+        let Role::Matter(kind, step) = reading.role else {
+            return Ok(None);
+        };
+        let member = reading.property(kind.ids()).map_or("id", |one| one.given).to_owned();
+        if let Some(made) = made_matter_id(&reading) {
+            draft.properties.insert(member, Value::String(made.clone()));
+            return Ok(Some(made));
+        }
+        let report = Report::of(&reading, &reading);
+        // A public key must not learn the matters of a customer.
+        if caller.is_public() {
+            return Ok(report.id);
+        }
+        let key = key.clone();
+        let mut known = self.query.read_for_write(caller, move |view| matters(view, &key)).await?;
+        known.retain(|matter| matter.kind == kind);
+        let named = Matter::named_by(&report, known.iter());
+        let matter = named.as_ref().and_then(|id| {
+            known.iter().find(|one| one.key == *id || workspace.masked_id(&one.key) == *id)
+        });
+        check(kind, step, named.is_some(), matter)?;
+        let Some(matter) = matter else {
+            return Ok(report.id);
+        };
+        draft.time = draft.time.max(Timestamp(matter.updated.0 + 1));
+        draft.properties.insert(member, Value::String(matter.key.clone()));
+        let sees_all = caller.may(Scope::ProfilesRead)
+            && Disclosure::to(caller, workspace).is_ok_and(|own| own.restriction().is_none());
+        Ok(report.id.or_else(|| sees_all.then(|| matter.key.clone())))
+    }
+}
+
+fn matters(context: &ReadContext<'_>, key: &ProfileKey) -> Result<Vec<Matter>, Error> {
+    let view = match context.profile(key) {
+        Err(error) if error.code() == ErrorCode::ProfileNotFound => return Ok(Vec::new()),
+        view => view?,
+    };
+    let folded = context.fold(&view)?;
+    let disclosed = context.disclosed_of(&view, &folded);
+    Ok(context.story(&view, &folded, &disclosed, Depth::Shelf(Shelf::Matters))?.story.matters)
+}
+
+/// Refuses a step that would have no effect.
+fn check(
+    kind: MatterKind,
+    step: MatterStep,
+    has_id: bool,
+    matter: Option<&Matter>,
+) -> Result<(), Error> {
+    let reason = match (step, matter) {
+        _ if !has_id => "the customer has none that fits, or several: add its `id`",
+        (MatterStep::Closed, None) => "the customer has no open one with this `id`",
+        (MatterStep::Closed, Some(matter)) if !matter.is_open() => "it is already closed",
+        _ => return Ok(()),
+    };
+    let action = if step == MatterStep::Closed { "close" } else { "change" };
+    let message = format!("cannot {action} the {}: {reason}; nothing is stored", kind.as_str());
+    Err(Error::refused(ErrorCode::InvalidRequest, message))
+}

@@ -1,0 +1,83 @@
+//! Brings the rules for stories from the configuration to the registry, and from there to the
+//! anchors groups. Both wait until every node knows their commands.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use acquaint_replica::{Error, Progress, Worker, proposals};
+use acquaint_storage::command::{Command, RegistryCommand};
+use tokio::sync::watch;
+
+use crate::Node;
+
+/// The longest pause between two rounds. A new leader of a group waits for it.
+const INTERVAL: Duration = Duration::from_secs(2);
+/// The longest wait for one command.
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The worker that spreads the rules.
+pub(crate) struct StoryRulesWriter {
+    node: Weak<Node>,
+    registered: watch::Receiver<u64>,
+    /// Whether the configuration was written. Each start does so once, so that nodes with
+    /// different files do not take turns.
+    is_configured: bool,
+}
+
+impl StoryRulesWriter {
+    pub(crate) fn new(node: &Arc<Node>) -> Self {
+        let registered = node.local.replica().registered();
+        Self { node: Arc::downgrade(node), registered, is_configured: false }
+    }
+}
+
+impl Worker for StoryRulesWriter {
+    fn name(&self) -> String {
+        "story-rules".to_owned()
+    }
+
+    async fn work(&mut self) -> Result<Progress, Error> {
+        let Some(node) = self.node.upgrade() else {
+            return Ok(Progress::Finished);
+        };
+        if node.is_ready() {
+            self.is_configured = self.is_configured || configure_stories(&node).await?;
+            index_stories(&node).await?;
+        }
+        Ok(Progress::Idle)
+    }
+
+    async fn wait(&mut self) {
+        // Either end of the wait begins the next round.
+        let _ = tokio::time::timeout(INTERVAL, self.registered.changed()).await;
+    }
+}
+
+/// Writes the configured rules that differ from the registry. Returns false if it is too early.
+pub(crate) async fn configure_stories(node: &Node) -> Result<bool, Error> {
+    let config = node.local.config();
+    for configured in &config.workspaces {
+        let rules = configured.story_rules();
+        let known = node.local.workspaces().by_name(&configured.name);
+        let Some(known) = known.filter(|known| known.story != rules) else { continue };
+        let command = RegistryCommand::SetStoryRules { workspace: known.id, rules };
+        if proposals::allowed(node.local.store())? < command.since() {
+            return Ok(false);
+        }
+        node.local.register(command).await?;
+    }
+    Ok(true)
+}
+
+/// Gives the aliases in the registry to the anchors groups that this node leads.
+pub(crate) async fn index_stories(node: &Node) -> Result<(), Error> {
+    let replica = node.local.replica();
+    for group in replica.anchors_groups() {
+        if node.local.group(group)?.is_leader() {
+            for workspace in node.local.workspaces().all() {
+                replica.index_stories(group, &workspace, COMMAND_TIMEOUT).await?;
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,163 @@
+//! The meaning of an interaction in the story of its customer.
+//!
+//! ```text
+//! interaction ─► standard names ─► role ─┬─► shelf of the index
+//!                  (aliases)             ├─► entry of the ledger of orders
+//!                                        └─► a visit of the customer, or not
+//! ```
+//!
+//! Replicas store these three results, so they are frozen (`tests/laws/frozen.rs`). A change needs
+//! a new command version, with a sweep over the stored interactions.
+
+mod aliases;
+mod order_entry;
+mod role;
+mod side;
+
+use std::borrow::Cow;
+
+use serde::{Deserialize, Serialize};
+
+pub use aliases::{Aliases, plain_name};
+pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
+pub use role::{CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS};
+pub use side::{SIDES, Side};
+
+use crate::{Interaction, Kind, MessageId, Trust, Value};
+
+/// A part of the index of notable interactions. Each has its own limits, so that many of one kind
+/// hide none of another.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Shelf {
+    /// Tickets, promises and feedback.
+    Matters,
+    /// Orders, and what happens to them.
+    Orders,
+    /// Messages and calls.
+    Contacts,
+    /// Notes, answers and failures.
+    Remarks,
+    /// Other events with a reference, a reason or a text.
+    Events,
+}
+
+impl Shelf {
+    /// All shelves, in the order of their numbers in keys.
+    pub const ALL: [Self; 5] =
+        [Self::Matters, Self::Orders, Self::Contacts, Self::Remarks, Self::Events];
+}
+
+/// A property with a value.
+#[derive(Debug, Clone)]
+pub struct Property<'a> {
+    /// The standard name, such as `order_id`.
+    pub name: Cow<'a, str>,
+    /// The name in the message.
+    pub given: &'a str,
+    /// The value: neither null nor empty text.
+    pub value: &'a Value,
+}
+
+/// An interaction under the standard names of its event and properties.
+#[derive(Debug, Clone)]
+pub struct Reading<'a> {
+    /// The interaction.
+    pub interaction: &'a Interaction,
+    /// The standard name of the event, such as `order_completed`. Only track messages have one.
+    pub event: Cow<'a, str>,
+    /// The properties.
+    pub properties: Vec<Property<'a>>,
+    /// The role.
+    pub role: Role,
+}
+
+impl<'a> Reading<'a> {
+    /// Reads an interaction.
+    pub fn of(interaction: &'a Interaction, aliases: &'a Aliases) -> Self {
+        let event = interaction.event.as_deref().filter(|_| interaction.kind == Kind::Track);
+        let properties = interaction.properties.iter().filter(|(_, value)| match value {
+            Value::Null => false,
+            Value::String(text) => !text.trim().is_empty(),
+            _ => true,
+        });
+        let properties = properties
+            .map(|(given, value)| Property { name: aliases.property(given), given, value })
+            .collect();
+        let event = aliases.event(event.unwrap_or_default());
+        let mut reading = Self { interaction, event, properties, role: Role::Routine };
+        reading.role = role::of(&reading);
+        reading
+    }
+
+    /// The first of these properties that the interaction has.
+    pub fn property(&self, names: &[&str]) -> Option<&Property<'a>> {
+        names.iter().find_map(|name| self.properties.iter().find(|one| one.name == *name))
+    }
+
+    /// The value of the first of these properties.
+    pub fn value(&self, names: &[&str]) -> Option<&'a Value> {
+        self.property(names).map(|property| property.value)
+    }
+
+    /// The first of these properties that is an id: a number, or a text without its leading `#`.
+    /// Placeholders such as `undefined` are none.
+    pub fn id(&self, names: &[&str]) -> Option<Cow<'a, str>> {
+        names.iter().find_map(|name| id_of(self.value(&[name])?))
+    }
+
+    /// Whether the name of the event has one of these words.
+    pub fn has_word(&self, words: &[&str]) -> bool {
+        self.event.split('_').any(|word| words.contains(&word))
+    }
+
+    /// The last word of the name of the event.
+    pub fn verb(&self) -> &str {
+        self.event.rsplit('_').next().unwrap_or_default()
+    }
+
+    /// Whether a key other than a server's has sent it.
+    pub fn is_public(&self) -> bool {
+        self.interaction.trust != Trust::Server
+    }
+
+    /// Whether it was stated about the customer, and not tracked.
+    pub fn is_statement(&self) -> bool {
+        let id = &self.interaction.message_id;
+        id.is(MessageId::STATEMENT) || id.is(MessageId::FIRST_STATEMENT)
+    }
+
+    /// Whether it is an act of the customer, and not one of the business.
+    pub fn is_visit(&self) -> bool {
+        const OUTBOUND: [&str; 7] =
+            ["email", "sms", "push", "notification", "survey", "newsletter", "invoice"];
+        let is_own = match self.role {
+            Role::Order(step) => step != OrderStep::Placed,
+            Role::Matter(kind, step) => {
+                kind == MatterKind::Promise
+                    || matches!(step, MatterStep::Updated | MatterStep::Closed)
+                        && self.side() != Some(Side::Customer)
+            }
+            Role::Contact(_) => matches!(self.side(), Some(Side::Agent | Side::Bot)),
+            Role::Note => true,
+            _ => {
+                self.event == "preference_inferred"
+                    || matches!(self.verb(), "sent" | "delivered" | "bounced")
+                        && self.has_word(&OUTBOUND)
+            }
+        };
+        !is_own && !self.is_statement()
+    }
+}
+
+fn id_of(value: &Value) -> Option<Cow<'_, str>> {
+    const PLACEHOLDERS: [&str; 8] = ["", "-", "null", "undefined", "none", "n/a", "nan", "unknown"];
+    match value {
+        Value::Int(number) => Some(Cow::Owned(number.to_string())),
+        Value::String(text) | Value::Decimal(text) => {
+            let id = text.trim().trim_start_matches('#');
+            let is_placeholder = PLACEHOLDERS.iter().any(|one| one.eq_ignore_ascii_case(id));
+            (!is_placeholder).then_some(Cow::Borrowed(id))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,128 @@
+//! The part of a message about an order that decides on its totals.
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::{OrderStep, Reading, Role, id_of};
+use crate::value::Amount;
+use crate::{Currency, Money, Timestamp, Value};
+
+/// Properties with the id of an order, best first.
+pub const ORDER_IDS: &[&str] = &["order_id", "order_number", "order_no"];
+/// Properties with the amount of an order, best first.
+pub const AMOUNTS: &[&str] = &["revenue", "total", "value", "amount"];
+/// The same for a refund.
+const REFUND_AMOUNTS: &[&str] = &["refund_amount", "total", "revenue", "value", "amount"];
+/// The products of an order whose prices a refund can take.
+const LINES_MAX: usize = 16;
+/// The quantity 1, in the scale of money.
+const ONE: Money = Money(1_000_000);
+
+/// A step of an order, without its texts.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct OrderEntry {
+    /// The time of the message.
+    pub time: Timestamp,
+    /// The step.
+    pub step: OrderStep,
+    /// The hash of the id of the order.
+    pub order: Option<u64>,
+    /// The amount. A refund without one is for the whole order.
+    pub amount: Option<Money>,
+    /// The currency.
+    pub currency: Option<Currency>,
+    /// The hash of the id of a refund.
+    pub refund: Option<u64>,
+    /// Products by the hash of their id: in an order with their price, in a refund without prices
+    /// with their quantity.
+    pub lines: Vec<(u32, Money)>,
+}
+
+impl OrderEntry {
+    /// The amount of a refund, with the prices of this order for the products that have none.
+    pub(crate) fn refunded(&self, prices: &[(u32, Money)]) -> Option<Money> {
+        let priced = self.lines.iter().filter_map(|(product, quantity)| {
+            Some(times(prices.iter().find(|(known, _)| known == product)?.1, *quantity))
+        });
+        Some(Money(self.amount?.0 + priced.sum::<i128>()))
+    }
+}
+
+impl Reading<'_> {
+    /// The entry of a step of an order.
+    pub fn order_entry(&self) -> Option<OrderEntry> {
+        let Role::Order(step) = self.role else {
+            return None;
+        };
+        let names = if step == OrderStep::Refunded { REFUND_AMOUNTS } else { AMOUNTS };
+        let stated = self.value(&["currency"]).and_then(Value::as_str).and_then(Currency::parse);
+        let mut amounts = names.iter().filter_map(|name| Amount::parse(self.value(&[name])?));
+        let amount = amounts.find(|amount| amount.fits(stated));
+        let mut entry = OrderEntry {
+            time: self.interaction.time,
+            step,
+            order: self.id(ORDER_IDS).map(|id| hash(&id)),
+            amount: amount.as_ref().map(|amount| amount.money),
+            currency: stated.or(amount.and_then(|amount| amount.currency)),
+            refund: None,
+            lines: Vec::new(),
+        };
+        match step {
+            OrderStep::Placed | OrderStep::Updated => {
+                let priced = self.products().filter_map(|one| product_id(&one).zip(price(&one)));
+                entry.lines = priced.take(LINES_MAX).collect();
+            }
+            OrderStep::Refunded => self.complete_refund(&mut entry),
+            _ => {}
+        }
+        Some(entry)
+    }
+
+    fn complete_refund(&self, entry: &mut OrderEntry) {
+        entry.refund = self.id(&["refund_id"]).map(|id| hash(&id));
+        if let Some(amount) = &mut entry.amount {
+            // Some senders write the refunded amount as a negative number.
+            amount.0 = amount.0.abs();
+            return;
+        }
+        // An amount that cannot be read does not mean the whole order.
+        if self.value(REFUND_AMOUNTS).is_some() || self.has_word(&["partially"]) {
+            entry.amount = Some(Money(0));
+        }
+        for product in self.products() {
+            let quantity = product.get("quantity").as_ref().and_then(Money::parse).unwrap_or(ONE);
+            let amount = entry.amount.get_or_insert_default();
+            match price(&product) {
+                Some(price) => amount.0 += times(price, quantity),
+                None => entry.lines.extend(product_id(&product).map(|id| (id, quantity))),
+            }
+        }
+        entry.lines.truncate(LINES_MAX);
+    }
+
+    /// The members of the list of products.
+    pub fn products(&self) -> impl Iterator<Item = Value> {
+        let list = match self.value(&["products", "items", "line_items"]) {
+            Some(Value::List(list)) => Some(list),
+            _ => None,
+        };
+        list.into_iter().flat_map(|list| list.iter())
+    }
+}
+
+fn hash(id: &str) -> u64 {
+    xxh3_64(id.as_bytes())
+}
+
+fn product_id(product: &Value) -> Option<u32> {
+    let names = ["product_id", "productId", "sku", "id", "name"];
+    names.iter().find_map(|name| Some(hash(&id_of(&product.get(name)?)?) as u32))
+}
+
+fn price(product: &Value) -> Option<Money> {
+    Some(Amount::parse(&product.get("price")?)?.money)
+}
+
+fn times(price: Money, quantity: Money) -> i128 {
+    (price.0 * quantity.0 / ONE.0).abs().min(Money::UNITS_MAX * ONE.0)
+}

@@ -1,0 +1,72 @@
+//! The part of a rollup that the story needs. A group adds it once every node knows it.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Days, Ledger, Rollup, facts};
+use crate::reading::{Reading, Role};
+use crate::{Flags, Interaction, Monoid};
+
+/// The properties that surveys and sentiment are read from.
+const SCORES: [&str; 3] = ["survey", "score", "sentiment"];
+
+/// Counts of the index of notable interactions, and the orders by id.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StorySum {
+    /// The number of interactions in this sum. Older ones are missing until their refold.
+    pub interactions: u64,
+    /// The number of rows in the index, also of revoked interactions.
+    pub notable: u64,
+    /// The orders.
+    pub ledger: Ledger,
+}
+
+impl Rollup {
+    /// Completes the rollup of one interaction with its part in the story.
+    #[must_use]
+    pub fn with_story(mut self, reading: &Reading<'_>) -> Self {
+        self.story.notable = reading.role.shelf().is_some().into();
+        if reading.interaction.flags.contains(Flags::REVOKED) {
+            return self;
+        }
+        self.story.interactions = 1;
+        self.story.ledger = Ledger::of(reading);
+        if !reading.is_visit() {
+            self.seen.last = None;
+            self.channels.entries.values_mut().for_each(|tally| tally.last = None);
+            self.active_days = Days::empty();
+        }
+        let lacks_scores = reading.role == Role::Answer && self.surveys.entries.is_empty()
+            || self.sentiment.count == 0 && reading.value(&["sentiment"]).is_some();
+        if lacks_scores {
+            let named = |name: &str| Some((name.to_owned(), reading.value(&[name])?.clone()));
+            let (standard, _) = facts::of(&Interaction {
+                event: Some(reading.event.to_string()),
+                properties: SCORES.into_iter().filter_map(named).collect(),
+                ..reading.interaction.clone()
+            });
+            (self.surveys, self.sentiment) = (standard.surveys, standard.sentiment);
+        }
+        self
+    }
+
+    /// Whether the index and the ledger have all its interactions.
+    pub fn has_story(&self) -> bool {
+        self.story.interactions == self.seen.count
+    }
+}
+
+impl Monoid for StorySum {
+    fn empty() -> Self {
+        Self::default()
+    }
+
+    fn merge(&mut self, other: &Self) {
+        self.absorb(other.clone());
+    }
+
+    fn absorb(&mut self, other: Self) {
+        self.interactions += other.interactions;
+        self.notable += other.notable;
+        self.ledger.absorb(other.ledger);
+    }
+}

@@ -1,0 +1,222 @@
+//! Reads the story of a customer.
+//!
+//! ```text
+//! parts of the profile ─► index, shelf by shelf ─► interactions ─► visible reports ─► story
+//! ```
+//!
+//! - Each shelf has a limit of rows, and may take half of the bytes that are left. Those of servers
+//!   come first, so a public key displaces nothing of theirs.
+//! - A strand under a shared anchor, and a profile that waits for its index, are read from their
+//!   latest interactions instead.
+
+mod index;
+mod page;
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use acquaint_access::Disclosed;
+use acquaint_identity::ProfileView;
+use acquaint_profile::reading::{Reading, Role, Shelf};
+use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
+use acquaint_replica::Error;
+use acquaint_storage::row::InteractionRow;
+use acquaint_storage::{Key, Read, codec};
+use acquaint_story::{Report, Story};
+
+pub use page::StoryPart;
+
+use crate::context::ReadContext;
+use crate::fold::extent::{Part, extent};
+use crate::fold::{Folded, astray};
+use crate::timeline::latest_keys;
+use crate::{TimelineOptions, is_complete};
+
+/// The rows of one shelf, and those that are read without an index.
+const ROWS_MAX: usize = 4_000;
+/// The latest interactions of any kind in a recent story.
+const LATEST_ROWS: usize = 12;
+/// The names of events whose latest interaction a recent story has.
+const NAMES_MAX: usize = 24;
+/// The ranges that are read for them. A profile with many parts gets fewer names.
+const NAME_RANGES_MAX: usize = 256;
+
+/// The part of a story to read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Depth {
+    /// The latest notable interactions, and the latest other events of each name.
+    Recent,
+    /// All notable interactions.
+    Notable,
+    /// Those on one shelf.
+    Shelf(Shelf),
+}
+
+impl Depth {
+    fn rows_max(self, shelf: Shelf) -> usize {
+        match (self, shelf) {
+            (Self::Shelf(own), _) if own != shelf => 0,
+            // An open matter can have any age.
+            (Self::Shelf(_) | Self::Notable, _) | (_, Shelf::Matters) => ROWS_MAX,
+            (Self::Recent, Shelf::Orders | Shelf::Contacts) => 200,
+            (Self::Recent, Shelf::Remarks | Shelf::Events) => 40,
+        }
+    }
+}
+
+/// A story as one caller may see it.
+#[derive(Default)]
+pub struct Told {
+    /// The story.
+    pub story: Story,
+    /// Whether older interactions are missing, because a limit was reached.
+    pub truncated: bool,
+}
+
+impl Told {
+    /// The next time after `at` at which a matter becomes overdue.
+    pub fn next_due(&self, at: Timestamp) -> Option<Timestamp> {
+        let open = self.story.matters.iter().filter(|matter| matter.is_open());
+        open.filter_map(|matter| Some(matter.due?.end())).filter(|end| *end > at).min()
+    }
+}
+
+impl ReadContext<'_> {
+    /// The story of a profile that was folded from this view.
+    pub fn story(
+        &self,
+        view: &ProfileView,
+        folded: &Folded,
+        disclosed: &Disclosed<'_>,
+        depth: Depth,
+    ) -> Result<Told, Error> {
+        let (reports, truncated) = self.reports(view, folded, disclosed, depth)?;
+        let rules = folded.profile.order_rules(self.workspace.order_rules());
+        Ok(Told { story: Story::of(reports, &rules), truncated })
+    }
+
+    /// The visible reports of such a profile in no order, and whether older ones are missing.
+    pub fn reports(
+        &self,
+        view: &ProfileView,
+        folded: &Folded,
+        disclosed: &Disclosed<'_>,
+        depth: Depth,
+    ) -> Result<(Vec<Report>, bool), Error> {
+        if !disclosed.shows_interactions() {
+            return Ok((Vec::new(), false));
+        }
+        let (rollup, parts) = (&folded.profile.rollup, extent(&self.workspace.namespaces, view));
+        let mut reader = Reader {
+            context: self,
+            disclosed,
+            read: BTreeSet::new(),
+            reports: Vec::new(),
+            bytes_left: self.part_bytes_max,
+            truncated: !is_complete(view, folded),
+        };
+        let expected = (rollup.has_story() && !folded.truncated).then_some(rollup.story.notable);
+        let shelves = index::shelves(self, &parts, depth, expected)?;
+        reader.truncated |= shelves.truncated;
+        for ((_, shelf), keys) in shelves.keys {
+            reader.truncated |= !reader.add(&keys, depth.rows_max(shelf), true)?;
+        }
+        if !shelves.has_all {
+            let others = parts.iter().filter(|part| part.strand.is_some() || !rollup.has_story());
+            let keys = reader.latest(&others.cloned().collect::<Vec<_>>(), None, ROWS_MAX + 1)?;
+            reader.truncated |= !reader.add(&keys, ROWS_MAX, false)?;
+        }
+        if depth == Depth::Recent {
+            reader.add_latest(&parts, rollup)?;
+        }
+        Ok((reader.reports, reader.truncated))
+    }
+}
+
+struct Reader<'a> {
+    context: &'a ReadContext<'a>,
+    disclosed: &'a Disclosed<'a>,
+    read: BTreeSet<Key>,
+    reports: Vec<Report>,
+    bytes_left: usize,
+    truncated: bool,
+}
+
+impl Reader<'_> {
+    /// Adds the first interactions with these keys. Returns whether these were all.
+    fn add(&mut self, keys: &[Key], rows_max: usize, with_routine: bool) -> Result<bool, Error> {
+        let (reserved, aliases) = (self.bytes_left / 2, &self.context.workspace.story.aliases);
+        for key in keys.iter().take(rows_max) {
+            if self.read.contains(key) {
+                continue;
+            }
+            if self.bytes_left <= reserved {
+                return Ok(false);
+            }
+            let sized = |bytes: &[u8]| Ok((codec::decode::<InteractionRow>(bytes)?, bytes.len()));
+            let (row, bytes) = self.context.view.get_bytes(key, sized)?.ok_or_else(astray)?;
+            self.bytes_left = self.bytes_left.saturating_sub(bytes);
+            let sent = Reading::of(&row.interaction, aliases);
+            if sent.role == Role::Routine && !with_routine {
+                continue;
+            }
+            self.read.insert(key.clone());
+            if self.is_told(&row.interaction) {
+                let shown = self.disclosed.redacted(&row.interaction);
+                let shown = shown.as_ref().map(|shown| Reading::of(shown, aliases));
+                self.reports.push(Report::of(&sent, shown.as_ref().unwrap_or(&sent)));
+            }
+        }
+        Ok(keys.len() <= rows_max)
+    }
+
+    /// Whether an interaction is visible, and says more than the profile.
+    fn is_told(&self, interaction: &Interaction) -> bool {
+        matches!(interaction.kind, Kind::Track | Kind::Page | Kind::Screen)
+            && !is_in_profile(interaction.fact_event())
+            && !interaction.is_taken_back()
+            && self.disclosed.shows(interaction)
+            && self.disclosed.shows_properties(interaction)
+    }
+
+    /// Adds the latest interactions, and the latest one of each event. The rollup has its time, so
+    /// no number of others hides it.
+    fn add_latest(&mut self, parts: &[Part], rollup: &Rollup) -> Result<(), Error> {
+        let keys = self.latest(parts, None, LATEST_ROWS + 1)?;
+        if self.add(&keys, LATEST_ROWS, true)? {
+            return Ok(());
+        }
+        let known: BTreeSet<_> = self.reports.iter().filter_map(|one| one.event.as_ref()).collect();
+        let missing = rollup.events.entries.iter();
+        let missing = missing
+            .filter(|(name, _)| !known.contains(name) && !is_in_profile(FactEvent::of(name)));
+        let times: BTreeSet<_> = missing.filter_map(|(_, tally)| tally.last.map(Reverse)).collect();
+        let names_max = NAMES_MAX.min(NAME_RANGES_MAX / parts.len().max(1));
+        self.truncated |= times.len() > names_max;
+        for Reverse(time) in times.into_iter().take(names_max) {
+            let keys = self.latest(parts, Some(time), LATEST_ROWS)?;
+            self.truncated |= !self.add(&keys, LATEST_ROWS, true)?;
+        }
+        Ok(())
+    }
+
+    /// The keys of the latest interactions, or of those at one moment.
+    fn latest(
+        &self,
+        parts: &[Part],
+        at: Option<Timestamp>,
+        limit: usize,
+    ) -> Result<Vec<Key>, Error> {
+        let to = at.map(|at| Timestamp(at.0 + 1));
+        latest_keys(
+            self.context,
+            parts,
+            &TimelineOptions { from: at, to, limit, ..Default::default() },
+        )
+    }
+}
+
+fn is_in_profile(event: Option<FactEvent>) -> bool {
+    use FactEvent::{ConsentUpdated, PreferenceInferred, PreferenceStated};
+    matches!(event, Some(ConsentUpdated | PreferenceInferred | PreferenceStated))
+}

@@ -1,0 +1,220 @@
+//! Conversations: the messages with one id, or those on one channel without a long pause.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use acquaint_profile::reading::{ContactStep, Role, Side};
+use acquaint_profile::rollup::Sender;
+use acquaint_profile::{Channel, Interaction, Thousandths, Timestamp};
+
+use crate::fields::{LIST_MAX, extend};
+use crate::{Details, Report};
+
+const HOUR_MS: i64 = 3_600_000;
+/// The longest pause within a conversation without an id, and the same for mails.
+const PAUSE_MS: i64 = HOUR_MS;
+const MAIL_PAUSE_MS: i64 = 72 * HOUR_MS;
+/// The texts that a conversation keeps.
+const WORDS_MAX: usize = 12;
+
+/// A conversation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Conversation {
+    /// The id.
+    pub id: Option<String>,
+    /// The channel.
+    pub channel: Channel,
+    /// The name of its latest event.
+    pub event: String,
+    /// The sender of its first message.
+    pub sender: Sender,
+    /// The subject or topic.
+    pub subject: Option<String>,
+    /// The time of the first message.
+    pub started: Timestamp,
+    /// The time of the latest one.
+    pub updated: Timestamp,
+    /// The time of its end, if a message reports it.
+    pub ended: Option<Timestamp>,
+    /// The number of messages by side.
+    pub messages: BTreeMap<Option<Side>, u64>,
+    /// The time from the customer's first message to the next one of an employee.
+    pub first_response_ms: Option<i64>,
+    /// The agents, in the order in which they took part.
+    pub agents: Vec<String>,
+    /// The number of changes from a bot to an employee, or between employees.
+    pub handovers: u64,
+    /// The first text of the customer and the latest texts, oldest first.
+    pub words: Vec<Words>,
+    /// The number of other texts.
+    pub words_left_out: u64,
+    /// The sentiment of the greatest strength. Of two, the negative one.
+    pub peak: Option<Thousandths>,
+    /// The last sentiment.
+    pub end: Option<Thousandths>,
+    /// The other properties.
+    pub details: Details,
+    asked: Option<Timestamp>,
+    handler: Option<Handler>,
+}
+
+/// A text in a conversation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Words {
+    /// The time.
+    pub time: Timestamp,
+    /// The name of the event.
+    pub event: String,
+    /// The side that speaks.
+    pub side: Option<Side>,
+    /// The agent, unless the customer speaks.
+    pub agent: Option<String>,
+    /// The text.
+    pub text: String,
+    /// The sender.
+    pub sender: Sender,
+}
+
+/// The bot or employee who has the conversation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Handler {
+    is_bot: bool,
+    key: Option<String>,
+    name: Option<String>,
+}
+
+/// Joins sorted reports.
+pub(crate) fn join(reports: Vec<Report>) -> Vec<Conversation> {
+    let mut all: Vec<Conversation> = Vec::new();
+    let mut latest: BTreeMap<Result<String, Channel>, usize> = BTreeMap::new();
+    for report in reports {
+        let key = report.key.clone().ok_or_else(|| report.channel.clone());
+        let known = latest.get(&key).copied();
+        let known = known.filter(|index| key.is_ok() || all[*index].continues_with(&report));
+        let index = known.unwrap_or_else(|| {
+            all.push(Conversation::new(&report));
+            latest.insert(key, all.len() - 1);
+            all.len() - 1
+        });
+        all[index].add(report);
+    }
+    all.sort_by_key(|one| Reverse(one.updated));
+    all
+}
+
+impl Conversation {
+    /// The mean of peak and end, rounded half away from zero: what a person remembers.
+    pub fn peak_end(&self) -> Option<Thousandths> {
+        let sum = self.peak?.0 + self.end?.0;
+        Some(Thousandths((sum + sum.signum()) / 2))
+    }
+
+    fn new(first: &Report) -> Self {
+        // A tool that reports from its server seldom names the channel.
+        let named = ["chat", "call", "email", "sms"].into_iter().find(|medium| {
+            first.channel.as_str() == "server" && first.name.split('_').any(|word| word == *medium)
+        });
+        Self {
+            id: first.id.clone(),
+            channel: named.and_then(|name| name.parse().ok()).unwrap_or(first.channel.clone()),
+            event: String::new(),
+            sender: first.sender.clone(),
+            subject: None,
+            started: first.time,
+            updated: first.time,
+            ended: None,
+            messages: BTreeMap::new(),
+            first_response_ms: None,
+            agents: Vec::new(),
+            handovers: 0,
+            words: Vec::new(),
+            words_left_out: 0,
+            peak: None,
+            end: None,
+            details: Details::new(),
+            asked: None,
+            handler: None,
+        }
+    }
+
+    fn continues_with(&self, report: &Report) -> bool {
+        let is_mail = self.channel.as_str() == Interaction::MAIL_CHANNEL;
+        let begins = report.role == Role::Contact(ContactStep::Started) && self.ended.is_some();
+        !begins && report.time.0 - self.updated.0 <= if is_mail { MAIL_PAUSE_MS } else { PAUSE_MS }
+    }
+
+    fn add(&mut self, report: Report) {
+        let Role::Contact(step) = report.role else { return };
+        self.updated = report.time;
+        self.event = report.event.clone().unwrap_or_default();
+        match (step, report.side) {
+            (ContactStep::Ended, _) => self.ended = Some(report.time),
+            (_, Some(Side::Customer)) | (ContactStep::Started, None) => {
+                self.asked = self.asked.or(Some(report.time));
+                self.ended = None;
+            }
+            (ContactStep::Message, Some(Side::Agent)) if self.first_response_ms.is_none() => {
+                self.first_response_ms = self.asked.map(|asked| report.time.0 - asked.0);
+            }
+            _ => {}
+        }
+        if let Some(score) = report.sentiment {
+            let peaks = self.peak.into_iter().chain([score]);
+            self.peak = peaks.max_by_key(|peak| (peak.0.abs(), -peak.0));
+            self.end = Some(score);
+        }
+        self.follow_handler(step, &report);
+        self.add_words(step, &report);
+        self.subject = self.subject.take().or(report.subject);
+        let reason = report.reason.map(|reason| ("reason".to_owned(), reason));
+        extend(&mut self.details, report.details.into_iter().chain(reason));
+    }
+
+    fn follow_handler(&mut self, step: ContactStep, report: &Report) {
+        let agent = report.agent.clone().filter(|agent| !self.agents.contains(agent));
+        self.agents.extend(agent.filter(|_| self.agents.len() < LIST_MAX));
+        if step == ContactStep::Transferred {
+            self.handovers += 1;
+            self.handler = None;
+        } else if let Some(side @ (Side::Agent | Side::Bot)) = report.side {
+            let (key, name) = (report.agent_key.clone(), report.agent.clone());
+            let next = Handler { is_bot: side == Side::Bot, key, name };
+            // A notice of a bot takes the conversation from no employee.
+            if next.is_bot && self.handler.is_some() {
+                return;
+            }
+            self.handovers += u64::from(self.handler.as_ref().is_some_and(|last| {
+                let compared = last.key.as_ref().zip(next.key.as_ref());
+                let compared = compared.or(last.name.as_ref().zip(next.name.as_ref()));
+                last.is_bot || compared.is_some_and(|(last, next)| last != next)
+            }));
+            self.handler = Some(next);
+        }
+    }
+
+    fn add_words(&mut self, step: ContactStep, report: &Report) {
+        // The start and the end of a chat repeat its first and its last message.
+        let is_repeated = self.words.last().is_some_and(|last| {
+            Some(&last.text) == report.text.as_ref()
+                && (step == ContactStep::Ended
+                    || last.side == report.side && last.event != self.event)
+        });
+        if is_repeated || step != ContactStep::Message && report.text.is_none() {
+            return;
+        }
+        *self.messages.entry(report.side).or_default() += 1;
+        self.words.extend(report.text.clone().map(|text| Words {
+            time: report.time,
+            event: self.event.clone(),
+            side: report.side,
+            agent: report.agent.clone().filter(|_| report.side != Some(Side::Customer)),
+            text,
+            sender: report.sender.clone(),
+        }));
+        if self.words.len() > WORDS_MAX {
+            let is_request = matches!(self.words[0].side, Some(Side::Customer) | None);
+            self.words.remove(usize::from(is_request));
+            self.words_left_out += 1;
+        }
+    }
+}

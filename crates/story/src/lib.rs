@@ -1,0 +1,31 @@
+//! The story of a customer: orders, matters and conversations, each joined by its id.
+//!
+//! ```text
+//! interaction ─► report ─┬─► orders
+//!                        ├─► matters         tickets, promises, feedback
+//!                        ├─► conversations
+//!                        └─► events          notes, answers, failures, the rest
+//! ```
+//!
+//! - A story is a function of the set of a profile's interactions. It is stored nowhere, so merges,
+//!   un-merges and revocations are exact.
+//! - Ids are joined as they were sent. Texts are those that the reader may see.
+//! - This crate is pure: no clock, no IO.
+
+mod conversation;
+mod due;
+mod fields;
+mod matter;
+mod order;
+mod report;
+mod story;
+mod text;
+
+pub use conversation::{Conversation, Words};
+pub use due::Due;
+pub use fields::{Details, Parcel, Product};
+pub use matter::{Matter, made_matter_id};
+pub use order::{Order, OrderState, Step};
+pub use report::Report;
+pub use story::Story;
+pub use text::readable;

@@ -1,0 +1,188 @@
+//! Matters: tickets, promises and feedback, from their opening to their end.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role};
+use acquaint_profile::rollup::Sender;
+use acquaint_profile::{Channel, Timestamp};
+use xxhash_rust::xxh3::xxh3_64;
+
+use crate::fields::extend;
+use crate::report::id_names;
+use crate::{Details, Due, Report};
+
+/// The letters of a made id. Without digits, no mask takes it for a phone number.
+const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
+/// Their number in an id.
+const ID_LETTERS: u32 = 7;
+
+/// A matter.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Matter {
+    /// The kind.
+    pub kind: MatterKind,
+    /// The id as it was sent or made. A step needs it.
+    pub key: String,
+    /// The id in its messages, as the reader may see it.
+    pub id: Option<String>,
+    /// The subject, or the promise.
+    pub subject: Option<String>,
+    /// The words of the opening.
+    pub text: Option<String>,
+    /// The words or the reason of the latest further step.
+    pub update: Option<String>,
+    /// The time of the first opening, if a message reports it.
+    pub opened: Option<Timestamp>,
+    /// The time of the latest step.
+    pub updated: Timestamp,
+    /// The last word of the event of this step, such as `solved` or `escalated`.
+    pub outcome: String,
+    /// The time of its end. `None` while it is open.
+    pub closed: Option<Timestamp>,
+    /// The times at which it was opened again.
+    pub reopened: Vec<Timestamp>,
+    /// The due time.
+    pub due: Option<Due>,
+    /// The latest agent.
+    pub agent: Option<String>,
+    /// The sender of its first message.
+    pub sender: Sender,
+    /// The channel of this message.
+    pub channel: Channel,
+    /// The other properties.
+    pub details: Details,
+    link: Option<String>,
+    /// Whether a server has reported a step. Public keys then change nothing.
+    has_server: bool,
+}
+
+/// The id of a matter that is opened without one. It depends only on the message id.
+pub fn made_matter_id(reading: &Reading<'_>) -> Option<String> {
+    let Role::Matter(kind, MatterStep::Opened) = reading.role else {
+        return None;
+    };
+    reading.id(id_names(reading)).is_none().then(|| {
+        let hash = xxh3_64(reading.interaction.message_id.as_str().as_bytes());
+        let letters =
+            (0..ID_LETTERS).map(|at| char::from(LETTERS[(hash >> (4 * at)) as usize % 16]));
+        format!("{}-{}", &kind.as_str()[..1], String::from_iter(letters))
+    })
+}
+
+/// Joins sorted reports. A step that names no matter is added to `events`.
+pub(crate) fn join(reports: Vec<Report>, events: &mut Vec<Report>) -> Vec<Matter> {
+    let of_servers = reports.iter().filter_map(|report| match report.role {
+        Role::Matter(kind, MatterStep::Opened) if !report.sender.public => {
+            Some((kind, report.key.clone()?))
+        }
+        _ => None,
+    });
+    let of_servers: BTreeSet<_> = of_servers.collect();
+    let mut matters: BTreeMap<(MatterKind, String), Matter> = BTreeMap::new();
+    for report in reports {
+        let Role::Matter(kind, step) = report.role else { continue };
+        let Some(key) = Matter::named_by(&report, matters.values()) else {
+            events.push(report);
+            continue;
+        };
+        let id = (kind, key.clone());
+        if !(report.sender.public && of_servers.contains(&id)) {
+            matters.entry(id).or_insert_with(|| Matter::new(kind, key, &report)).add(step, report);
+        }
+    }
+    let mut matters = Vec::from_iter(matters.into_values());
+    matters.sort_by_key(|matter| (!matter.is_open(), Reverse(matter.updated)));
+    matters
+}
+
+impl Matter {
+    /// Whether it is open.
+    pub fn is_open(&self) -> bool {
+        self.closed.is_none()
+    }
+
+    /// Whether it is open and past its due time.
+    pub fn is_overdue(&self, at: Timestamp) -> bool {
+        self.is_open() && self.due.is_some_and(|due| due.end() <= at)
+    }
+
+    /// The id of the matter of a step. Without one, the step means the only matter that fits: by
+    /// its state, its ticket or conversation, and its words.
+    pub fn named_by<'a>(step: &Report, known: impl Iterator<Item = &'a Self>) -> Option<String> {
+        let (None, Role::Matter(kind, how)) = (&step.key, step.role) else {
+            return step.key.clone();
+        };
+        let fits = |one: &&Self| {
+            one.kind == kind
+                && one.is_open() != (how == MatterStep::Reopened)
+                && (step.link.is_none() || one.link.is_none() || step.link == one.link)
+        };
+        let mut fitting: Vec<&Self> = known.filter(fits).collect();
+        // A public key must not make the step of a server ambiguous.
+        if fitting.iter().any(|one| one.has_server != step.sender.public) {
+            fitting.retain(|one| one.has_server != step.sender.public);
+        }
+        if fitting.len() > 1 {
+            let words = step.subject.as_ref().or(step.text.as_ref());
+            fitting.retain(|one| one.subject.as_ref().or(one.text.as_ref()) == words);
+        }
+        fitting.first().filter(|_| fitting.len() == 1).map(|only| only.key.clone())
+    }
+
+    fn new(kind: MatterKind, key: String, first: &Report) -> Self {
+        Self {
+            kind,
+            key,
+            id: first.id.clone(),
+            subject: None,
+            text: None,
+            update: None,
+            opened: None,
+            updated: first.time,
+            outcome: String::new(),
+            closed: None,
+            reopened: Vec::new(),
+            due: None,
+            agent: None,
+            sender: first.sender.clone(),
+            channel: first.channel.clone(),
+            details: Details::new(),
+            link: first.link.clone(),
+            has_server: false,
+        }
+    }
+
+    fn add(&mut self, step: MatterStep, report: Report) {
+        if report.sender.public && self.has_server {
+            return;
+        }
+        self.has_server |= !report.sender.public;
+        let words: Vec<String> = report.reason.into_iter().chain(report.text).collect();
+        let words = (!words.is_empty()).then(|| words.join("; "));
+        match step {
+            MatterStep::Opened => {
+                self.opened = self.opened.or(Some(report.time));
+                self.text = words.or(self.text.take());
+            }
+            MatterStep::Updated => self.update = words.or(self.update.take()),
+            MatterStep::Closed | MatterStep::Reopened => self.update = words,
+        }
+        if step != MatterStep::Updated || self.is_open() {
+            report.name.rsplit('_').next().unwrap_or_default().clone_into(&mut self.outcome);
+        }
+        match step {
+            MatterStep::Closed => self.closed = self.closed.or(Some(report.time)),
+            MatterStep::Updated => {}
+            _ => self.reopened.extend(self.closed.take().map(|_| report.time)),
+        }
+        if step != MatterStep::Updated {
+            self.details.remove("status");
+        }
+        self.updated = report.time;
+        self.subject = report.subject.or(self.subject.take());
+        self.agent = report.agent.or(self.agent.take());
+        self.due = report.due.or(self.due);
+        extend(&mut self.details, report.details);
+    }
+}

@@ -1,0 +1,153 @@
+//! Orders: all messages with one order id.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use acquaint_profile::reading::OrderStep;
+use acquaint_profile::rollup::Sender;
+use acquaint_profile::{Channel, OrderRules, Settlement, Timestamp};
+
+use crate::fields::{LIST_MAX, extend};
+use crate::{Details, Parcel, Product, Report};
+
+/// The state of an order. It only advances, so a late message takes nothing back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[allow(missing_docs, reason = "the names are those of the API")]
+pub enum OrderState {
+    Placed,
+    Updated,
+    Shipped,
+    Delivered,
+    PartiallyRefunded,
+    Refunded,
+    Cancelled,
+}
+
+/// An order.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Order {
+    /// The id.
+    pub id: Option<String>,
+    /// The state.
+    pub state: OrderState,
+    /// The time of placement, the amounts, and whether it counts.
+    pub settlement: Settlement,
+    /// The time of the latest step.
+    pub updated: Timestamp,
+    /// The sender of the message that placed it.
+    pub sender: Sender,
+    /// The channel of this message.
+    pub channel: Channel,
+    /// The products.
+    pub products: Vec<Product>,
+    /// The parcels.
+    pub parcels: Vec<Parcel>,
+    /// The latest steps, oldest first.
+    pub steps: Vec<Step>,
+}
+
+/// A step of an order.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Step {
+    /// The kind of step.
+    pub step: OrderStep,
+    /// The time.
+    pub time: Timestamp,
+    /// The reason.
+    pub reason: Option<String>,
+    /// The products, if the step is about some of those in the order.
+    pub products: Vec<Product>,
+    /// The other properties.
+    pub details: Details,
+}
+
+/// Joins sorted reports.
+pub(crate) fn join(reports: &[Report], rules: &OrderRules<'_>) -> Vec<Order> {
+    let mut by_id: BTreeMap<_, Vec<&Report>> = BTreeMap::new();
+    for (index, report) in reports.iter().enumerate() {
+        let key = report.entry.as_ref().and_then(|entry| rules.key(&report.sender, entry));
+        by_id.entry(key.ok_or(index)).or_default().push(report);
+    }
+    let mut orders: Vec<Order> = by_id.into_values().filter_map(|one| order(one, rules)).collect();
+    orders.sort_by_key(|order| Reverse(order.updated));
+    orders
+}
+
+fn order(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Option<Order> {
+    let entries = reports.iter().filter_map(|one| Some((&one.sender, one.entry.as_ref()?)));
+    let settlement = Settlement::of(&entries.collect::<Vec<_>>(), rules);
+    // A warehouse or a carrier is a server whose orders need not count.
+    reports.retain(|report| {
+        settlement.follows(&report.sender, rules)
+            || !report.sender.public
+                && matches!(step(report), OrderStep::Shipped | OrderStep::Delivered)
+    });
+    let first = *reports.iter().min_by_key(|report| step(report))?;
+    let mut order = Order {
+        id: first.id.clone(),
+        state: OrderState::Placed,
+        settlement,
+        updated: first.time,
+        sender: first.sender.clone(),
+        channel: first.channel.clone(),
+        products: Vec::new(),
+        parcels: Vec::new(),
+        steps: Vec::new(),
+    };
+    reports.into_iter().for_each(|report| order.add(report));
+    order.steps.drain(..order.steps.len().saturating_sub(LIST_MAX));
+    Some(order)
+}
+
+fn step(report: &Report) -> OrderStep {
+    report.entry.as_ref().map_or(OrderStep::Updated, |entry| entry.step)
+}
+
+impl Order {
+    fn add(&mut self, report: &Report) {
+        let (step, time) = (step(report), report.time);
+        self.state = self.state.max(match step {
+            OrderStep::Placed => OrderState::Placed,
+            // Segment also reports the changes during a checkout as updates.
+            OrderStep::Updated if Some(time) < self.settlement.placed => OrderState::Placed,
+            OrderStep::Updated => OrderState::Updated,
+            OrderStep::Shipped => OrderState::Shipped,
+            OrderStep::Delivered => OrderState::Delivered,
+            OrderStep::Cancelled => OrderState::Cancelled,
+            OrderStep::Refunded if self.settlement.is_refunded || self.id.is_none() => {
+                OrderState::Refunded
+            }
+            OrderStep::Refunded => OrderState::PartiallyRefunded,
+        });
+        if !report.products.is_empty() && (step <= OrderStep::Updated || self.products.is_empty()) {
+            self.products.clone_from(&report.products);
+        }
+        for parcel in &report.parcels {
+            let is_known = self.parcels.iter().any(|known| known.number == parcel.number);
+            if !is_known && self.parcels.len() < LIST_MAX {
+                self.parcels.push(parcel.clone());
+            }
+        }
+        let products = report.products.iter().filter(|_| report.products != self.products);
+        let products = products.map(|product| self.named(product)).collect();
+        let (reason, details) = (report.reason.clone(), report.details.clone());
+        let repeated = self.steps.iter_mut().find(|known| {
+            known.step == step
+                && (step == OrderStep::Placed || known.time == time && known.reason == reason)
+        });
+        match repeated {
+            Some(known) => extend(&mut known.details, details),
+            None => {
+                self.steps.push(Step { step, time, reason, products, details });
+                self.updated = time;
+            }
+        }
+    }
+
+    /// A product with the name that it has in this order.
+    fn named(&self, product: &Product) -> Product {
+        let known = self.products.iter().find(|known| known.id.is_some() && known.id == product.id);
+        let name = product.name.clone().or_else(|| known?.name.clone());
+        Product { name, ..product.clone() }
+    }
+}

@@ -1,0 +1,143 @@
+//! Reports: what one interaction adds to a story.
+
+use std::borrow::Cow;
+
+use acquaint_profile::reading::{
+    AMOUNTS, CONVERSATION_IDS, MatterKind, ORDER_IDS, OrderEntry, Reading, Role, Side, WORDS,
+};
+use acquaint_profile::rollup::Sender;
+use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp};
+
+use crate::due::DUE;
+use crate::fields::Fields;
+use crate::{Details, Due, Parcel, Product, made_matter_id};
+
+const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
+const REASONS: &[&str] = &[
+    "reason",
+    "failure_reason",
+    "decline_reason",
+    "cancellation_reason",
+    "cancel_reason",
+    "refund_reason",
+    "return_reason",
+    "error_message",
+    "error",
+    "resolution",
+];
+const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username", "agent_id"];
+/// Further properties with words, in events that are known to have some.
+const NOTES: &[&str] = &["note", "notes", "description", "review_body", "feedback"];
+
+/// The content of one interaction. Reports are sorted by time, and the steps of one moment in their
+/// natural order.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Report {
+    /// The time.
+    pub time: Timestamp,
+    /// The role.
+    pub role: Role,
+    /// The id of the message.
+    pub message_id: MessageId,
+    /// The sender.
+    pub sender: Sender,
+    /// The channel.
+    pub channel: Channel,
+    /// The type of the message.
+    pub kind: Kind,
+    /// The name of the event, page or screen, as it was sent.
+    pub event: Option<String>,
+    /// The standard name of the event, such as `order_completed`.
+    pub name: String,
+    /// The id of its order, matter or conversation.
+    pub id: Option<String>,
+    /// The subject of a matter or a conversation.
+    pub subject: Option<String>,
+    /// The words.
+    pub text: Option<String>,
+    /// The reason of a failure or a change.
+    pub reason: Option<String>,
+    /// The name or id of the agent.
+    pub agent: Option<String>,
+    /// The side that speaks.
+    pub side: Option<Side>,
+    /// The sentiment.
+    pub sentiment: Option<Thousandths>,
+    /// The products of an order.
+    pub products: Vec<Product>,
+    /// The parcels of an order.
+    pub parcels: Vec<Parcel>,
+    /// All other properties.
+    pub details: Details,
+    /// The id as it was sent or made, which no mask has changed.
+    pub(crate) key: Option<String>,
+    /// The same for the ticket or conversation that a matter belongs to.
+    pub(crate) link: Option<String>,
+    pub(crate) agent_key: Option<String>,
+    pub(crate) entry: Option<OrderEntry>,
+    pub(crate) due: Option<Due>,
+}
+
+impl Report {
+    /// The report of an interaction. `shown` is the same one as the reader may see it.
+    pub fn of(sent: &Reading<'_>, shown: &Reading<'_>) -> Self {
+        let (interaction, role) = (sent.interaction, sent.role);
+        let mut fields = Fields::of(shown);
+        let key = |names| sent.id(names).map(Cow::into_owned);
+        let ids = id_names(sent);
+        let has_words = !matches!(role, Role::Routine | Role::Order(_));
+        let has_people = matches!(role, Role::Matter(..) | Role::Contact(_) | Role::Note);
+        let range = -Thousandths::ONE.0..=Thousandths::ONE.0;
+        let mut report = Self {
+            time: interaction.time,
+            role,
+            message_id: interaction.message_id.clone(),
+            sender: Sender::of(sent),
+            channel: interaction.channel.clone(),
+            kind: interaction.kind,
+            event: shown.interaction.event.clone(),
+            name: sent.event.to_string(),
+            id: fields.text(ids).filter(|_| key(ids).is_some()),
+            subject: has_people.then(|| fields.text(SUBJECTS)).flatten(),
+            text: has_words.then(|| fields.words(WORDS).or_else(|| fields.words(NOTES))).flatten(),
+            reason: fields.text(REASONS),
+            agent: has_people.then(|| fields.text(AGENTS)).flatten(),
+            side: sent.side(),
+            sentiment: (fields.take(&["sentiment"]).and_then(Thousandths::parse))
+                .filter(|score| range.contains(&score.0)),
+            products: Vec::new(),
+            parcels: Vec::new(),
+            details: Details::new(),
+            key: key(ids).or_else(|| made_matter_id(sent)),
+            link: key(&["ticket_id", "conversation_id"]),
+            agent_key: key(&["agent_id"]),
+            entry: sent.order_entry(),
+            due: Due::of(sent).ok().flatten(),
+        };
+        if let Some(entry) = &report.entry {
+            (report.products, report.parcels) = (fields.products(), fields.parcels());
+            entry.amount.and_then(|_| fields.take(AMOUNTS));
+            entry.currency.and_then(|_| fields.take(&["currency"]));
+        }
+        report.due.and_then(|_| fields.take(DUE));
+        if has_people {
+            fields.take_sides();
+            fields.take(&["message_id"]);
+        }
+        report.details = fields.details();
+        report
+    }
+}
+
+/// The properties with the id of the order, matter or conversation of an interaction.
+pub(crate) fn id_names(reading: &Reading<'_>) -> &'static [&'static str] {
+    match reading.role {
+        Role::Order(_) => ORDER_IDS,
+        Role::Matter(kind @ MatterKind::Ticket, _) if reading.id(kind.ids()).is_none() => {
+            CONVERSATION_IDS
+        }
+        Role::Matter(kind, _) => kind.ids(),
+        Role::Contact(_) => CONVERSATION_IDS,
+        _ => &[],
+    }
+}

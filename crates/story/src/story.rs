@@ -1,0 +1,43 @@
+//! Joins reports to a story.
+
+use acquaint_profile::OrderRules;
+use acquaint_profile::reading::Role;
+
+use crate::{Conversation, Matter, Order, Report, conversation, matter, order};
+
+/// The story of a customer. Each list has its latest change first.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Story {
+    /// The orders.
+    pub orders: Vec<Order>,
+    /// The matters, open ones first.
+    pub matters: Vec<Matter>,
+    /// The conversations.
+    pub conversations: Vec<Conversation>,
+    /// The reports that are part of none of these.
+    pub events: Vec<Report>,
+}
+
+impl Story {
+    /// The story of these reports, in any order.
+    pub fn of(mut reports: Vec<Report>, rules: &OrderRules<'_>) -> Self {
+        reports.sort_unstable();
+        let [mut orders, mut matters, mut contacts, mut events] = [(); 4].map(|()| Vec::new());
+        for report in reports {
+            match report.role {
+                Role::Order(_) => orders.push(report),
+                Role::Matter(..) => matters.push(report),
+                Role::Contact(_) => contacts.push(report),
+                _ => events.push(report),
+            }
+        }
+        let matters = matter::join(matters, &mut events);
+        events.sort_by(|a, b| b.cmp(a));
+        Self {
+            orders: order::join(&orders, rules),
+            matters,
+            conversations: conversation::join(contacts),
+            events,
+        }
+    }
+}
