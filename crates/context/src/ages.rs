@@ -22,6 +22,28 @@ pub(crate) fn age(now: Timestamp, time: &str) -> String {
     }
 }
 
+/// The weight of a fact by its age: 100 today, 50 after a month.
+pub(crate) fn recency(now: Timestamp, time: &str) -> u64 {
+    const HALF_DAYS: u64 = 30;
+    let days = days(now, time).and_then(|days| u64::try_from(days).ok()).unwrap_or(0);
+    100 * HALF_DAYS / (HALF_DAYS + days)
+}
+
+/// Whether a text begins with the date of today or of a later day.
+pub(crate) fn is_future_day(now: Timestamp, text: &str) -> bool {
+    text.get(4..5) == Some("-")
+        && days(now, &format!("{}T00:00:00Z", day(text))).is_some_and(|days| days <= 0)
+}
+
+/// A duration with one unit.
+pub(crate) fn duration(seconds: u64) -> String {
+    match seconds {
+        0..120 => format!("{seconds} s"),
+        120..7_200 => format!("{} min", seconds / 60),
+        _ => format!("{} h", seconds / 3_600),
+    }
+}
+
 /// The day of a time, such as `2026-01-31`.
 pub(crate) fn day(time: &str) -> &str {
     time.get(..10).unwrap_or(time)

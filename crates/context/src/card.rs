@@ -6,6 +6,7 @@
 //!
 //! - The customer and the last message always have a place. A text that is too long is cut.
 //! - All others follow by value per token. Those that do not fit are counted by section.
+//! - A fact enters without its details, and then ends with `…`. They follow at a lower value.
 //! - The order of the card is that of the sections, not of the values.
 
 use std::cmp::Reverse;
@@ -31,6 +32,14 @@ const FRAME_TOKENS: usize = 62;
 const NAMED_SECTIONS_MAX: usize = 4;
 /// The usual number of bytes in a token, for the order of the facts.
 const TOKEN_BYTES: usize = 4;
+/// The tokens that every fact is charged in addition, so that being short is not enough.
+const FACT_TOKENS: usize = 40;
+/// The value of a fact, divided by that of its details.
+const DETAILS_DIVISOR: u64 = 6;
+/// The number of facts from which their source is named once for all.
+const USUAL_FACTS_MIN: usize = 3;
+/// The budget from which there is room for this.
+const USUAL_BUDGET_MIN: usize = 200;
 /// The shortest text to which a fact is cut.
 const CUT_CHARS_MIN: usize = 40;
 
@@ -39,6 +48,8 @@ pub(crate) struct Card {
     pub(crate) facts: Vec<Fact>,
     /// The number of other facts by section.
     pub(crate) left_out: BTreeMap<String, usize>,
+    /// The source that the lines of the text do not name.
+    usual: Option<String>,
 }
 
 /// The limits of a card.
@@ -57,62 +68,109 @@ impl Room<'_> {
         format!("{}{mark}:", section.as_str())
     }
 
-    /// The tokens of a fact, with the heading of its section if it is the first one.
-    fn tokens(&self, fact: &Fact, is_first: bool) -> usize {
+    /// The tokens of a fact with this text, if it can fit into `left`. Counting is the main cost of
+    /// a card, and a word is at least one token.
+    fn tokens(&self, fact: &Fact, text: &str, usual: Option<&str>, left: usize) -> Option<usize> {
+        if text.split(' ').count() >= left {
+            return None;
+        }
+        let line = match self.format {
+            ContextFormat::Text => fact.line(text, self.now, usual),
+            ContextFormat::Json => serde_json::to_string(&json(fact, text)).unwrap_or_default(),
+        };
+        Some(tokens::of_line(&line)).filter(|tokens| *tokens <= left)
+    }
+
+    /// The tokens that the first fact of a section adds.
+    fn heading_tokens(&self, section: Section) -> usize {
         match self.format {
-            ContextFormat::Text => {
-                let heading =
-                    if is_first { tokens::of_line(&self.heading(fact.section)) } else { 0 };
-                heading + tokens::of_line(&fact.line(self.now))
-            }
-            ContextFormat::Json => {
-                tokens::of_line(&serde_json::to_string(&json(fact)).unwrap_or_default())
-            }
+            ContextFormat::Text => tokens::of_line(&self.heading(section)),
+            ContextFormat::Json => 0,
         }
     }
+}
+
+/// A fact or its details, in the order in which they are chosen.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Offer<'a> {
+    is_optional: bool,
+    value: Reverse<u64>,
+    is_details: bool,
+    section: Section,
+    text: &'a str,
+    index: usize,
+}
+
+fn offers<'a>(facts: &'a [Fact], topic: &[String]) -> Vec<Offer<'a>> {
+    let (mut offers, mut required) = (Vec::new(), BTreeSet::new());
+    for (index, fact) in facts.iter().enumerate() {
+        let (section, text) = (fact.section, fact.brief.as_ref().unwrap_or(&fact.text));
+        let is_optional = !(section.is_required() && required.insert(section));
+        let factor = if is_about(fact, topic) { TOPIC_FACTOR } else { 1 };
+        let value = section.importance() * fact.weight * factor * 1_000
+            / (text.len() / TOKEN_BYTES + FACT_TOKENS) as u64;
+        let own =
+            Offer { is_optional, value: Reverse(value), is_details: false, section, text, index };
+        if fact.brief.is_some() {
+            let (value, text) = (Reverse(value / DETAILS_DIVISOR), &fact.text);
+            offers.push(Offer { is_optional: true, value, is_details: true, text, ..own });
+        }
+        offers.push(own);
+    }
+    offers.sort_unstable();
+    offers
+}
+
+/// The source of most facts, if naming it once saves tokens.
+fn usual_source(facts: &[Fact], room: &Room<'_>) -> Option<String> {
+    let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
+    for source in facts.iter().filter_map(|fact| fact.source.as_ref()) {
+        *counts.entry(source).or_default() += 1;
+    }
+    let (source, count) = counts.into_iter().max_by_key(|(_, count)| *count)?;
+    let has_room = room.format == ContextFormat::Text && room.budget >= USUAL_BUDGET_MIN;
+    (has_room && count >= USUAL_FACTS_MIN).then(|| source.clone())
+}
+
+fn usual_line(source: &str) -> String {
+    format!("source unless named: {source}")
 }
 
 /// Chooses the facts that fit.
 pub(crate) fn choose(facts: Vec<Fact>, room: &Room<'_>) -> Card {
-    let topic = room.topic.map(topic_words).unwrap_or_default();
-    let value = |fact: &Fact| {
-        let factor = if is_about(fact, &topic) { TOPIC_FACTOR } else { 1 };
-        let value = fact.section.importance() * fact.weight * factor;
-        value * 1_000 / (fact.text.len() / TOKEN_BYTES + 8) as u64
-    };
-    let mut required = BTreeSet::new();
-    let mut ranked: Vec<(bool, u64, Fact)> = Vec::with_capacity(facts.len());
-    for fact in facts {
-        let is_required = fact.section.is_required() && required.insert(fact.section);
-        ranked.push((is_required, value(&fact), fact));
-    }
-    ranked.sort_by(|a, b| rank(a).cmp(&rank(b)));
-
-    let mut left = room.budget.saturating_sub(FRAME_TOKENS);
-    let (mut chosen, mut sections) = (Vec::new(), BTreeSet::new());
-    let mut left_out: BTreeMap<String, usize> = BTreeMap::new();
-    for (is_required, _, mut fact) in ranked {
-        let is_first = !sections.contains(&fact.section);
-        let mut tokens = room.tokens(&fact, is_first);
-        while tokens > left && is_required && fact.text.chars().count() > CUT_CHARS_MIN {
-            fact.text = clean(&fact.text, fact.text.chars().count() * 2 / 3);
-            tokens = room.tokens(&fact, is_first);
+    let usual = usual_source(&facts, room);
+    let frame = FRAME_TOKENS + usual.as_ref().map_or(0, |one| tokens::of_line(&usual_line(one)));
+    let mut left = room.budget.saturating_sub(frame);
+    let mut texts: Vec<Option<(String, usize)>> = vec![None; facts.len()];
+    let mut sections = BTreeSet::new();
+    for offer in offers(&facts, &room.topic.map(topic_words).unwrap_or_default()) {
+        let free = match &texts[offer.index] {
+            Some((_, tokens)) => left + tokens,
+            None if offer.is_details => continue,
+            None if sections.contains(&offer.section) => left,
+            None => left.saturating_sub(room.heading_tokens(offer.section)),
+        };
+        let count = |text: &str| room.tokens(&facts[offer.index], text, usual.as_deref(), free);
+        let (mut text, mut tokens) = (offer.text.to_owned(), count(offer.text));
+        while tokens.is_none() && !offer.is_optional && text.chars().count() > CUT_CHARS_MIN {
+            text = clean(&text, text.chars().count() * 2 / 3);
+            tokens = count(&text);
         }
-        if tokens > left {
-            *left_out.entry(fact.section.as_str().to_owned()).or_default() += 1;
-            continue;
+        if let Some(tokens) = tokens {
+            left = free - tokens;
+            sections.insert(offer.section);
+            texts[offer.index] = Some((text, tokens));
         }
-        left -= tokens;
-        sections.insert(fact.section);
-        chosen.push(fact);
     }
-    chosen.sort_by(|a, b| place(a).cmp(&place(b)));
-    Card { facts: chosen, left_out }
-}
-
-/// The order in which facts are chosen: required ones first, then by value.
-fn rank((is_required, value, fact): &(bool, u64, Fact)) -> impl Ord {
-    (Reverse(*is_required), Reverse(*value), fact.section, &fact.text)
+    let mut card = Card { facts: Vec::new(), left_out: BTreeMap::new(), usual };
+    for (fact, text) in facts.into_iter().zip(texts) {
+        match text {
+            Some((text, _)) => card.facts.push(Fact { text, ..fact }),
+            None => *card.left_out.entry(fact.section.as_str().to_owned()).or_default() += 1,
+        }
+    }
+    card.facts.sort_by(|a, b| place(a).cmp(&place(b)));
+    card
 }
 
 /// The order of the facts in a card.
@@ -131,9 +189,10 @@ impl Card {
                 text += &room.heading(fact.section);
                 text.push('\n');
             }
-            text += &fact.line(room.now);
+            text += &fact.line(&fact.text, room.now, self.usual.as_deref());
             text.push('\n');
         }
+        text.extend(self.usual.as_ref().map(|source| usual_line(source) + "\n"));
         fence(&text) + &self.rest()
     }
 
@@ -151,14 +210,14 @@ impl Card {
 
     /// The card as a list.
     pub(crate) fn list(&self) -> Vec<ContextFact> {
-        self.facts.iter().map(json).collect()
+        self.facts.iter().map(|fact| json(fact, &fact.text)).collect()
     }
 }
 
-fn json(fact: &Fact) -> ContextFact {
+fn json(fact: &Fact, text: &str) -> ContextFact {
     ContextFact {
         section: fact.section.as_str().to_owned(),
-        text: fact.text.clone(),
+        text: text.to_owned(),
         day: fact.time.as_deref().map(|time| day(time).to_owned()),
         source: fact.source.clone(),
     }
@@ -187,11 +246,12 @@ mod tests {
     use super::*;
 
     fn any_fact() -> impl Strategy<Value = Fact> {
-        let source = prop::option::of("[a-z]{1,12}");
+        let source = prop::option::of("web|[a-z]{1,12}");
         (0..Section::ALL.len(), "\\PC{1,400}", 1_u64..100, source).prop_map(
             |(section, text, weight, source)| Fact {
                 section: Section::ALL[section],
                 text: clean(&text, 1_200),
+                brief: (weight % 2 == 0).then(|| clean(&text, 60)),
                 time: source.as_ref().map(|_| "2026-01-02T00:00:00Z".to_owned()),
                 source,
                 weight,

@@ -1,7 +1,7 @@
 //! The context of a customer: the facts that matter in a conversation, within a budget of tokens.
 //!
 //! ```text
-//! Service ─► profile, latest interactions ─► facts ─► ranked ─► as many as fit ─► card
+//! Service ─► profile with its story ─► facts ─► ranked ─► as many as fit ─► card
 //!        └─► shared identifier ─► candidates ─► the question that tells them apart
 //! ```
 //!

@@ -9,28 +9,36 @@ pub(crate) enum Section {
     Avoid,
     Open,
     LastContact,
+    Orders,
+    Problems,
+    Notes,
     Preferences,
     Consents,
     Feelings,
     Value,
     Traits,
     Activity,
+    Closed,
     Contacts,
 }
 
 impl Section {
     /// All sections, in their order.
-    pub(crate) const ALL: [Self; 11] = [
+    pub(crate) const ALL: [Self; 15] = [
         Self::Customer,
         Self::Avoid,
         Self::Open,
         Self::LastContact,
+        Self::Orders,
+        Self::Problems,
+        Self::Notes,
         Self::Preferences,
         Self::Consents,
         Self::Feelings,
         Self::Value,
         Self::Traits,
         Self::Activity,
+        Self::Closed,
         Self::Contacts,
     ];
 
@@ -41,12 +49,16 @@ impl Section {
             Self::Avoid => "avoid",
             Self::Open => "open matters",
             Self::LastContact => "last contact",
+            Self::Orders => "orders",
+            Self::Problems => "problems",
+            Self::Notes => "internal notes",
             Self::Preferences => "preferences",
             Self::Consents => "consents",
             Self::Feelings => "feelings",
             Self::Value => "value",
             Self::Traits => "traits",
             Self::Activity => "activity",
+            Self::Closed => "closed matters",
             Self::Contacts => "earlier contacts",
         }
     }
@@ -56,15 +68,18 @@ impl Section {
         match self {
             Self::Customer => 1_000,
             Self::Avoid => 400,
-            Self::Open => 400,
+            Self::Open => 600,
             Self::LastContact => 600,
+            Self::Orders | Self::Problems => 600,
+            Self::Notes => 400,
             Self::Preferences => 200,
             Self::Consents => 160,
             Self::Feelings => 200,
             Self::Value => 200,
-            Self::Traits => 80,
-            Self::Activity => 70,
-            Self::Contacts => 100,
+            Self::Traits => 100,
+            Self::Activity => 300,
+            Self::Closed => 200,
+            Self::Contacts => 250,
         }
     }
 

@@ -1,17 +1,15 @@
 //! Reads a customer for a context.
 
 use acquaint_api::context::{CandidateBody, ContextBody, ContextFormat, ContextQuery};
-use acquaint_api::limits::{
-    CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN, PROFILE_INTERACTIONS_MAX,
-};
-use acquaint_api::profiles::{LookupRequest, ProfileBody};
-use acquaint_api::tracking::json::parsed_bytes;
-use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
+use acquaint_api::limits::{CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN};
+use acquaint_api::profiles::{LookupRequest, ProfileBody, Section};
+use acquaint_api::story::STORY_FIELD;
+use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service, ServiceError};
 use jiff::Timestamp;
 
 use crate::candidates::{bodies, question};
 use crate::card::{Room, choose};
-use crate::facts::{facts, is_open_event};
+use crate::facts::facts;
 use crate::since::{Since, position};
 use crate::tokens;
 
@@ -19,8 +17,6 @@ use crate::tokens;
 const CANDIDATES_MAX: usize = 16;
 /// The sections that tell candidates apart.
 const CANDIDATE_SECTIONS: [&str; 2] = ["traits", "seen"];
-/// The memory of the older interactions that are read for open matters.
-const OLDER_BYTES_MAX: usize = 4 << 20;
 
 /// The context of a customer, as of `now`.
 ///
@@ -98,51 +94,17 @@ pub async fn candidates<S: Service>(
     Ok((candidates, question))
 }
 
-/// The profile with its latest interactions, and with older ones that may be about open matters.
+/// The whole profile with its story.
 async fn read<S: Service>(
     service: &S,
     key: &str,
     at: &ReadOptions,
 ) -> Result<ProfileBody, ServiceError> {
-    let query = ProfileQuery {
-        fields: Vec::new(),
-        verbose: true,
-        interactions: PROFILE_INTERACTIONS_MAX,
-        at: at.clone(),
-    };
-    let mut profile = service.profile(key, &query).await?;
-    let Some(mut interactions) = profile.interactions.take() else {
-        return Ok(profile);
-    };
-    let mut bytes_left = OLDER_BYTES_MAX;
-    let events = profile.events.iter().flatten();
-    for (event, count) in events.filter(|(event, _)| is_open_event(event)) {
-        let known = interactions.iter().filter(|one| one.event.as_ref() == Some(event)).count();
-        if known as u64 >= *count {
-            continue;
-        }
-        let query = TimelineQuery {
-            event: Some(event.clone()),
-            limit: Some(PROFILE_INTERACTIONS_MAX),
-            at: ReadOptions { purpose: at.purpose.clone(), ..ReadOptions::default() },
-            ..TimelineQuery::default()
-        };
-        for mut older in service.timeline(&profile.id, &query).await?.interactions {
-            if interactions.contains(&older) {
-                continue;
-            }
-            // No fact comes from it.
-            older.context.clear();
-            let bytes = parsed_bytes(&serde_json::to_vec(&older).unwrap_or_default());
-            if let Some(left) = bytes_left.checked_sub(bytes) {
-                bytes_left = left;
-                interactions.push(older);
-            }
-        }
-    }
-    interactions.sort_by(|a, b| (&b.time, &b.message_id).cmp(&(&a.time, &a.message_id)));
-    profile.interactions = Some(interactions);
-    Ok(profile)
+    let fields = Section::ALL.map(Section::as_str).into_iter().chain([STORY_FIELD]);
+    let fields = fields.map(str::to_owned).collect();
+    service
+        .profile(key, &ProfileQuery { fields, verbose: true, interactions: 0, at: at.clone() })
+        .await
 }
 
 /// The answer for an identifier that several customers share.

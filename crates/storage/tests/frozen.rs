@@ -105,6 +105,47 @@ fn deliveries_of_webhooks_are_frozen() {
 }
 
 #[test]
+fn stories_are_frozen() {
+    use acquaint_profile::reading::{Aliases, Reading, Shelf};
+    use acquaint_profile::{Rollup, Value};
+    use acquaint_storage::command::RegistryCommand;
+    use acquaint_storage::row::{NotableRow, StoryRules};
+
+    let (workspace, anchor) = (WORKSPACE, IdentifierId([0xA1; 16]));
+    let (slot, shelf) = (Slot::of(&anchor), Shelf::Contacts);
+    let keys = [
+        (
+            "notable",
+            Key::Notable { slot, workspace, anchor, public: true, shelf, time: TIME, row: ROW },
+        ),
+        ("aliases", Key::Aliases { group: GroupId::Anchors(2), workspace }),
+    ];
+    let bytes = frozen("keys.story.txt", &keys.clone().map(|(name, key)| (name, key.encode())));
+    for (name, key) in keys {
+        assert_eq!((&key.encode(), &Key::decode(&bytes[name]).unwrap()), (&bytes[name], &key));
+    }
+    let named = |own: &str, standard: &str| [(own.to_owned(), standard.to_owned())].into();
+    let aliases =
+        Aliases { events: named("sale", "order_completed"), properties: named("no", "order_id") };
+    let mut order = samples::tracked();
+    let properties =
+        serde_json::json!({"no": 7, "total": "5 EUR", "products": [{"sku": "k", "price": 5}]});
+    order.properties = Value::map_from_json("", properties).unwrap();
+    order.event = Some("Sale".to_owned());
+    let sum = (Rollup::of(&order).with_story(&Reading::of(&order, &aliases)), false);
+    check(&[("order", RollupRow::new(sum.0.clone(), false))]);
+    check(&[("order", RefoldSumsRow { last: None, total: sum.clone(), day: sum })]);
+    check(&[("notable", NotableRow)]);
+    check(&[("aliases", aliases.clone())]);
+    let rules = StoryRules { aliases: aliases.clone(), separate_orders: ["pos".to_owned()].into() };
+    check_file("SettingRow.v1.story.txt", &[("rules", SettingRow::StoryRules(rules.clone()))]);
+    let command = RegistryCommand::SetStoryRules { workspace, rules };
+    check_file("RegistryCommand.v1.story.txt", &[("rules", command)]);
+    let command = AnchorsCommand::IndexStories { workspace, aliases };
+    check_file("AnchorsCommand.v1.story.txt", &[("index", command)]);
+}
+
+#[test]
 fn slots_groups_and_hashes_are_frozen() {
     let slot = |byte| Slot::of(&IdentifierId([byte; 16])).number();
     assert_eq!([slot(0), slot(1), slot(0xFF)], [3338, 2676, 1826]);

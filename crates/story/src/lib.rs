@@ -15,6 +15,8 @@
 mod conversation;
 mod due;
 mod fields;
+#[cfg(test)]
+mod fuzz;
 mod matter;
 mod order;
 mod report;

@@ -1,86 +1,77 @@
-//! Conversations and other activity.
+//! Conversations: one fact for each text, and one for the course of the conversation.
 //!
-//! - The last contact is the latest conversation: what was said on one channel without a pause of
-//!   more than an hour.
-//! - An earlier conversation is one fact for each message.
-//! - Everything else is one fact for each event, with its number and its latest subject.
+//! The last contact is the latest conversation in which the business did not speak alone.
 
-use std::collections::BTreeMap;
-
-use acquaint_api::profiles::{InteractionBody, ProfileBody};
+use acquaint_api::story::{ConversationBody, Side, WordsBody};
 use jiff::Timestamp;
 
-use super::Fact;
-use super::open::plain;
-use super::words::{about, name, said};
-use crate::ages::days;
+use super::feelings::number;
+use super::line::Line;
+use super::{Fact, counted};
+use crate::ages::{duration, recency};
 use crate::section::Section;
 
-/// The longest pause within a conversation.
-const PAUSE_SECONDS: i64 = 3_600;
-/// Messages in the last contact, at most.
-const LAST_CONTACT_MAX: usize = 8;
-/// Events whose content is in other sections.
-const STATEMENTS: [&str; 3] = ["preference stated", "preference inferred", "consent updated"];
-/// The days after which the weight of a contact is half.
-const HALF_DAYS: u64 = 30;
+/// The characters below which a text is seldom more than a greeting or thanks.
+const SHORT_CHARS: usize = 20;
 
-pub(super) fn add(
-    profile: &ProfileBody,
-    interactions: &[InteractionBody],
-    now: Timestamp,
-    facts: &mut Vec<Fact>,
-) {
-    let mut conversation: Option<(&str, Option<Timestamp>)> = None;
-    let mut latest: BTreeMap<String, &InteractionBody> = BTreeMap::new();
-    let mut in_last_contact = 0;
-    for interaction in interactions {
-        let Some(said) = said(interaction) else {
-            let event = plain(interaction.event.as_deref().unwrap_or_default());
-            if interaction.kind == "track" && !STATEMENTS.contains(&event.as_str()) {
-                latest.entry(name(interaction)).or_insert(interaction);
-            }
-            continue;
+pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mut Vec<Fact>) {
+    let is_real = |one: &ConversationBody| {
+        one.messages.is_empty()
+            || one.messages.keys().any(|side| !matches!(side.as_str(), "agent" | "bot"))
+    };
+    let last = conversations.iter().position(is_real).unwrap_or(0);
+    for (index, one) in conversations.iter().enumerate() {
+        let (section, weight) = match index == last {
+            true => (Section::LastContact, 100),
+            false => (Section::Contacts, recency(now, &one.updated_at) * 4 / (index as u64 + 3)),
         };
-        let time: Option<Timestamp> = interaction.time.parse().ok();
-        let is_near = |last: &Option<Timestamp>| {
-            let pause = last.zip(time).map(|(last, time)| last.as_second() - time.as_second());
-            pause.is_some_and(|pause| pause <= PAUSE_SECONDS)
-        };
-        let is_last = match &conversation {
-            None => true,
-            Some((channel, last)) => {
-                in_last_contact < LAST_CONTACT_MAX
-                    && *channel == interaction.channel
-                    && is_near(last)
-            }
-        };
-        let said = said.replace('"', "'");
-        let text = format!("{} on {}: \"{said}\"", name(interaction), interaction.channel);
-        let fact = if is_last {
-            conversation = Some((&interaction.channel, time));
-            in_last_contact += 1;
-            Fact::new(Section::LastContact, text).weighing(100 / in_last_contact as u64)
-        } else {
-            Fact::new(Section::Contacts, text).weighing(recency(now, &interaction.time))
-        };
-        facts.push(fact.of(&interaction.time, &interaction.source));
-    }
-    for (event, interaction) in latest {
-        let count = profile.events.as_ref().and_then(|events| events.get(&event));
-        let times = match count {
-            Some(count) if *count > 1 => format!(" ({count} times)"),
-            _ => String::new(),
-        };
-        let about = about(interaction).map_or_else(String::new, |about| format!(": {about}"));
-        let text = format!("{event} on {}{times}{about}", interaction.channel);
-        let fact = Fact::new(Section::Activity, text).weighing(recency(now, &interaction.time));
-        facts.push(fact.of(&interaction.time, &interaction.source));
+        let request = one.words.iter().position(|words| {
+            words.side == Side::Customer && words.text.chars().count() >= SHORT_CHARS
+        });
+        for (later, (place, words)) in (0..).zip(one.words.iter().enumerate().rev()) {
+            let share = match words.text.chars().count() < SHORT_CHARS || words.side == Side::Bot {
+                true => 15,
+                false if request == Some(place) => 100,
+                false => 200 / (later + 2),
+            };
+            facts.push(said(words, &one.channel, section).weighing(weight * share / 100));
+        }
+        let share = if one.words.is_empty() || one.handovers > 0 { 70 } else { 25 };
+        facts.extend(course(one).map(|line| {
+            line.fact(section).of(&one.updated_at, &one.source).weighing(weight * share / 100)
+        }));
     }
 }
 
-/// The weight of a contact: 100 today, 50 after a month.
-fn recency(now: Timestamp, time: &str) -> u64 {
-    let days = days(now, time).and_then(|days| u64::try_from(days).ok()).unwrap_or(0);
-    (100 * HALF_DAYS / (HALF_DAYS + days)).max(1)
+fn said(words: &WordsBody, channel: &str, section: Section) -> Fact {
+    let is_unknown = words.side == Side::Unknown;
+    let mut line = Line::new(if is_unknown { words.event.as_str() } else { words.side.as_str() });
+    line.add(if is_unknown { " with " } else { " " }, words.agent.as_ref());
+    line.add(" ", (words.claimed && words.side == Side::Agent).then_some("(unverified)"));
+    line.add(" on ", Some(channel));
+    line.quote(": ", Some(&words.text));
+    line.fact(section).of(&words.time, &words.source)
+}
+
+/// All about a conversation that its texts do not show.
+fn course(one: &ConversationBody) -> Option<Line> {
+    let start = match one.words.is_empty() {
+        true => format!("{} on {}", one.event, one.channel),
+        false => one.channel.clone(),
+    };
+    let mut line = Line::new(start.as_str());
+    line.text(" about ", one.subject.as_ref());
+    let has_spoken = |agent| one.words.iter().any(|words| words.agent.as_ref() == Some(agent));
+    line.add(", ", (one.handovers > 0).then(|| counted(one.handovers, "hand-over")));
+    let names_agents =
+        one.handovers > 0 && one.agents.len() > 1 || !one.agents.iter().all(has_spoken);
+    line.add(", with ", names_agents.then(|| one.agents.join(", then ")));
+    line.add(", first response after ", one.first_response_seconds.map(duration));
+    let sentiment = one.sentiment.as_ref().filter(|scores| scores.peak != scores.end);
+    line.add(", sentiment peak ", sentiment.map(|scores| number(scores.peak)));
+    line.add(", end ", sentiment.map(|scores| number(scores.end)));
+    let left_out = (one.words_left_out > 0).then(|| counted(one.words_left_out, "more message"));
+    line.add(", ", left_out);
+    line.properties(&one.details, true);
+    (one.words.is_empty() || line.exceeds(start.len())).then_some(line)
 }

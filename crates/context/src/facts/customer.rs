@@ -1,8 +1,11 @@
 //! The identity, the value and the traits of a customer.
 
+use std::collections::BTreeMap;
+
 use acquaint_api::profiles::{ProfileBody, TraitBody};
 use jiff::Timestamp;
 
+use super::line::Line;
 use super::{Fact, counted, trait_value, value_text, words_of};
 use crate::ages::{age, day};
 use crate::section::Section;
@@ -31,6 +34,8 @@ pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) 
     facts.push(Fact::new(Section::Customer, format!("{name}, {}", profile.id)).weighing(1_000));
     facts.extend(identity(profile));
     facts.extend(seen(profile, now));
+    facts.extend(incomplete(profile));
+    add_groups(profile, facts);
     add_value(profile, facts);
     for (name, value) in profile.traits.iter().flatten() {
         if KNOWN.contains(&name.as_str()) {
@@ -38,6 +43,7 @@ pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) 
         }
         if let Some(text) = value_text(trait_value(value)) {
             let fact = Fact::new(Section::Traits, format!("{}: {text}", words_of(name)));
+            let fact = if name.starts_with("company") { fact.weighing(400) } else { fact };
             facts.push(match value {
                 TraitBody::Sourced(known) => fact.of(&known.time, &known.source),
                 TraitBody::Plain(_) => fact,
@@ -77,12 +83,16 @@ fn identity(profile: &ProfileBody) -> Option<Fact> {
     let count = counted(identifiers.len() as u64, "identifier");
     let pending = if profile.pending { "; identity is being updated" } else { "" };
     let text = format!("{known}; {count}: {}{pending}", shown.join(", "));
-    Some(Fact::new(Section::Customer, text).weighing(60))
+    Some(Fact::new(Section::Customer, text).weighing(20))
 }
 
 fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
     let seen = profile.seen.as_ref()?;
-    let (first, last) = (seen.first.as_ref()?, seen.last.as_ref()?);
+    let first = seen.first.as_ref()?;
+    let Some(last) = &seen.last else {
+        let text = format!("known since {}, no visit so far", day(first));
+        return Some(Fact::new(Section::Customer, text).weighing(20));
+    };
     let channels = seen.by_channel.iter();
     let latest = channels.max_by(|(_, a), (_, b)| a.last.cmp(&b.last)).map(|(name, _)| name);
     let text = format!(
@@ -93,15 +103,42 @@ fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
         counted(seen.interactions, "interaction"),
         counted(seen.by_channel.len() as u64, "channel")
     );
-    Some(Fact::new(Section::Customer, text).weighing(60))
+    Some(Fact::new(Section::Customer, text).weighing(20))
+}
+
+/// The parts that have reached a limit before any budget applied.
+fn incomplete(profile: &ProfileBody) -> Option<Fact> {
+    let mut parts =
+        Vec::from_iter(profile.truncated.iter().map(|part| format!("a part of {part}")));
+    if let Some(story) = &profile.story {
+        parts.extend(story.more.iter().map(|(list, count)| format!("{count} more {list}")));
+        parts.extend(story.truncated.then(|| "older history".to_owned()));
+    }
+    let text = format!("not read for this card: {}", parts.join(", "));
+    (!parts.is_empty()).then(|| Fact::new(Section::Customer, text))
+}
+
+fn add_groups(profile: &ProfileBody, facts: &mut Vec<Fact>) {
+    for (rank, (id, traits)) in (1..).zip(profile.groups.iter().flatten()) {
+        let traits = traits.iter().filter_map(|(name, one)| Some((name.clone(), value_text(one)?)));
+        let mut traits: BTreeMap<String, String> = traits.collect();
+        let name = traits.remove("name");
+        let mut line = Line::new(format!("company or group: {}", name.as_ref().unwrap_or(id)));
+        line.properties(&traits, true);
+        line.detail(", id ", name.map(|_| id));
+        facts.push(line.fact(Section::Customer).weighing(50 / rank));
+    }
 }
 
 fn add_value(profile: &ProfileBody, facts: &mut Vec<Fact>) {
     for (currency, money) in profile.orders.iter().flatten() {
-        let mut text = format!("{}, {} {currency}", counted(money.orders, "order"), money.revenue);
+        let unit = if currency == "XXX" { String::new() } else { format!(" {currency}") };
+        let mut text = format!("{}, {}{unit}", counted(money.orders, "order"), money.revenue);
         if money.refunds > 0 {
-            text +=
-                &format!("; {}, {} {currency}", counted(money.refunds, "refund"), money.refunded);
+            text += &format!("; {}, {}{unit}", counted(money.refunds, "refund"), money.refunded);
+        }
+        if money.cancelled > 0 {
+            text += &format!("; {} more cancelled", money.cancelled);
         }
         facts.push(Fact::new(Section::Value, text));
     }

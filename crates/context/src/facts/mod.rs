@@ -2,8 +2,11 @@
 
 mod contacts;
 mod customer;
+mod events;
 mod feelings;
-mod open;
+mod line;
+mod matters;
+mod orders;
 mod statements;
 mod words;
 
@@ -14,7 +17,6 @@ use crate::ages::age;
 use crate::section::Section;
 
 pub use customer::name;
-pub(crate) use open::is_open_event;
 use words::{counted, words_of};
 pub(crate) use words::{trait_value, value_text};
 
@@ -24,6 +26,8 @@ pub(crate) struct Fact {
     pub(crate) section: Section,
     /// The fact, in one line of clean text.
     pub(crate) text: String,
+    /// The same without details, if it has any.
+    pub(crate) brief: Option<String>,
     /// The time of the fact, RFC 3339.
     pub(crate) time: Option<String>,
     /// The key or import that sent it.
@@ -34,7 +38,7 @@ pub(crate) struct Fact {
 
 impl Fact {
     pub(crate) fn new(section: Section, text: impl Into<String>) -> Self {
-        Self { section, text: text.into(), time: None, source: None, weight: 100 }
+        Self { section, text: text.into(), brief: None, time: None, source: None, weight: 100 }
     }
 
     fn of(self, time: &str, source: &str) -> Self {
@@ -43,28 +47,31 @@ impl Fact {
     }
 
     fn weighing(self, weight: u64) -> Self {
-        Self { weight, ..self }
+        Self { weight: weight.max(1), ..self }
     }
 
-    /// The line of a card.
-    pub(crate) fn line(&self, now: Timestamp) -> String {
+    /// The line of a card with one of its two texts. The usual source is not named.
+    pub(crate) fn line(&self, text: &str, now: Timestamp, usual: Option<&str>) -> String {
         let age = self.time.as_ref().map(|time| age(now, time));
-        match (age, &self.source) {
-            (None, _) => format!("- {}", self.text),
-            (Some(age), None) => format!("- {} ({age})", self.text),
-            (Some(age), Some(source)) => format!("- {} ({age}, {source})", self.text),
+        match (age, self.source.as_deref().filter(|source| Some(*source) != usual)) {
+            (None, _) => format!("- {text}"),
+            (Some(age), None) => format!("- {text} ({age})"),
+            (Some(age), Some(source)) => format!("- {text} ({age}, {source})"),
         }
     }
 }
 
-/// All facts of a profile that was read with `verbose` and its latest interactions.
+/// All facts of a profile that was read with `verbose` and its story.
 pub(crate) fn facts(profile: &ProfileBody, now: Timestamp) -> Vec<Fact> {
     let mut facts = Vec::new();
     customer::add(profile, now, &mut facts);
     statements::add(profile, &mut facts);
     feelings::add(profile, &mut facts);
-    let interactions = profile.interactions.as_deref().unwrap_or_default();
-    open::add(interactions, now, &mut facts);
-    contacts::add(profile, interactions, now, &mut facts);
+    if let Some(story) = &profile.story {
+        facts.extend(story.matters.iter().map(|matter| matters::fact(matter, now)));
+        orders::add(&story.orders, now, &mut facts);
+        contacts::add(&story.conversations, now, &mut facts);
+        events::add(profile, &story.events, now, &mut facts);
+    }
     facts
 }

@@ -142,6 +142,10 @@ async fn all_surfaces_show_the_same_to_one_caller() {
     ];
     let partial = [
         get("/v1/profiles/ID/timeline"),
+        get("/v1/profiles/ID?fields=story"),
+        get("/v1/profiles/ID/orders"),
+        get("/v1/profiles/ID/matters"),
+        get("/v1/profiles/ID/conversations"),
         get("/v1/profiles/ID/context?budget=8000"),
         get("/v1/profiles/ID/preferences?topic=size"),
         get("/v1/profiles/ID/identifiers"),

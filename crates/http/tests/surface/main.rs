@@ -28,6 +28,7 @@ mod running_node;
 mod server;
 mod service;
 mod statements;
+mod story;
 mod tls;
 mod tools;
 mod tracking;

@@ -30,9 +30,11 @@ impl Ingest {
             return Ok(Some(made));
         }
         let report = Report::of(&reading, &reading);
-        // A public key must not learn the matters of a customer.
+        // A public key must not learn the matters of a customer, so its effect cannot be reported.
         if caller.is_public() {
-            return Ok(report.id);
+            let message =
+                "cannot name a matter with a public key: it can only open one without an id";
+            return Err(Error::refused(ErrorCode::Forbidden, message));
         }
         let key = key.clone();
         let mut known = self.query.read_for_write(caller, move |view| matters(view, &key)).await?;

@@ -137,11 +137,17 @@ async fn configured_sources_decide_which_orders_count() {
     node.shutdown().await;
     drop(node);
 
-    // Another choice applies to new messages.
+    // Another choice applies to stored orders, too.
     let node = open(with_sources(&["backend", "pos"])).await;
     assert_eq!(send(&node, BACKEND, order("o4", "u1")).await.notes, []);
     assert_eq!(send(&node, SHOP, order("o5", "u1")).await.notes, [Note::KeptApart]);
-    assert_eq!(orders(&node, "u1").await, (3, "37.50".to_owned(), 2));
+    assert_eq!(orders(&node, "u1").await, (2, "25.00".to_owned(), 3));
+    node.shutdown().await;
+    drop(node);
+
+    let node = open(with_sources(&["*"])).await;
+    assert_eq!(send(&node, SHOP, order("o6", "u1")).await.notes, []);
+    assert_eq!(orders(&node, "u1").await, (6, "75.00".to_owned(), 0));
     node.shutdown().await;
 }
 

@@ -43,6 +43,7 @@ mod search;
 mod slots;
 mod sources;
 mod steps;
+mod stories;
 mod strands;
 mod support;
 mod trust;

@@ -6,7 +6,7 @@
 //!                                        └─► a visit of the customer, or not
 //! ```
 //!
-//! Replicas store these three results, so they are frozen (`tests/laws/frozen.rs`). A change needs
+//! Replicas store these three results, so they are frozen (`story/tests/roles.rs`). A change needs
 //! a new command version, with a sweep over the stored interactions.
 
 mod aliases;

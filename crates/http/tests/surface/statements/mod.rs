@@ -13,10 +13,10 @@ use serde_json::{Value, json};
 use crate::{Answer, BASIC, Surface, TOKEN};
 
 /// `browser-write-key:` in base64.
-const PUBLIC: &str = "Basic YnJvd3Nlci13cml0ZS1rZXk6";
+pub(crate) const PUBLIC: &str = "Basic YnJvd3Nlci13cml0ZS1rZXk6";
 const DAY: i64 = 86_400;
 
-fn ago(seconds: i64) -> String {
+pub(crate) fn ago(seconds: i64) -> String {
     (Timestamp::now() - SignedDuration::from_secs(seconds)).to_string()
 }
 
@@ -33,7 +33,7 @@ fn decision(granted: bool, members: Value) -> Value {
 
 impl Surface {
     /// Sends messages with a key, and returns their verdicts.
-    async fn batch(&self, key: &str, messages: &[Value]) -> Value {
+    pub(crate) async fn batch(&self, key: &str, messages: &[Value]) -> Value {
         let answer = self.ask("POST /v1/batch", key, json!({"batch": messages}).to_string()).await;
         assert!(answer.status == 200 && !answer.text.contains("rejected"), "{answer:?}");
         answer.json()["verdicts"].take()

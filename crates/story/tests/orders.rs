@@ -1,0 +1,87 @@
+//! An order is its id.
+
+use acquaint_profile::OrderRules;
+use acquaint_profile::rollup::ORDER_ENTRIES_MAX;
+
+use crate::{DEFAULT, profile, script, story};
+
+const PLACED: &str = r#"shop: Order Completed {"order_id": "7", "revenue": 80, "currency": "EUR", "products": [{"product_id": "k", "name": "Kettle", "price": 30, "quantity": 2}]}"#;
+
+/// The states and the totals after the order above and these lines.
+fn after(lines: &str, rules: OrderRules<'_>) -> String {
+    let sent = script(&format!("{PLACED}\n{lines}"));
+    let states: Vec<_> = story(&sent, rules).orders.iter().map(|one| one.state).collect();
+    let totals = profile(&sent).orders(rules).into_iter().map(|(currency, of)| {
+        let sum = of.counted;
+        format!(" {currency} {}:{} -{}:{}", sum.orders, sum.revenue, sum.refunds, sum.refunded)
+    });
+    format!("{states:?}{}", String::from_iter(totals))
+}
+
+#[test]
+fn later_messages_change_the_order() {
+    let table = r##"
+        pos: order_completed {"orderId": 7, "total": "80,00 €"} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Updated {"order_id": "#7", "revenue": 50} => [Updated] EUR 1:50.00 -0:0.00
+        shop: Order Updated {"order_id": 7, "status": "Shipped"} => [Shipped] EUR 1:80.00 -0:0.00
+        dhl: Parcel Delivered {"order_id": 7} | shop: Order Shipped {"order_id": 7} => [Delivered] EUR 1:80.00 -0:0.00
+        shop: Order Canceled {"order_id": 7} | shop: Order Refunded {"order_id": 7} => [Cancelled] EUR 0:0.00 -0:0.00
+        shop: Order Refunded {"order_id": 7} | pay: Order Refunded {"order_id": 7} => [Refunded] EUR 1:80.00 -1:80.00
+        shop: Order Refunded {"order_id": 7, "total": -20} | pay: Order Refunded {"order_id": 7, "total": 20} => [PartiallyRefunded] EUR 1:80.00 -1:20.00
+        shop: Order Refunded {"order_id": 7, "total": 40} | shop: Order Refunded {"order_id": 7, "total": 40} => [Refunded] EUR 1:80.00 -2:80.00
+        shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": 1} | shop: Order Refunded {"order_id": 7, "total": 5, "refund_id": 1} => [PartiallyRefunded] EUR 1:80.00 -1:5.00
+        shop: Order Refunded {"order_id": 7, "total": 20} | shop: Order Refunded {"order_id": 7} => [Refunded] EUR 1:80.00 -2:80.00
+        shop: Order Refunded {"order_id": 7, "products": [{"product_id": "k", "quantity": 1}]} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
+        shop: Order Refunded {"order_id": 7, "total": "a lot"} => [PartiallyRefunded] EUR 1:80.00 -1:0.00
+        shop: Order Refunded {"order_id": 7, "total": 9, "currency": "USD"} => [PartiallyRefunded] EUR 1:80.00 -0:0.00 USD 0:0.00 -1:9.00
+        shop: Order Refunded {"order_id": 8} => [Refunded, Placed] EUR 1:80.00 -0:0.00
+        web: Order Cancelled {"order_id": 7} | web: Order Completed {"order_id": 7, "revenue": 1} => [Placed] EUR 1:80.00 -0:0.00
+        shop: Order Completed {"order_id": "undefined", "total": "5 EUR"} | shop: Order Completed {"order_id": "undefined", "total": "5 EUR"} => [Placed, Placed, Placed] EUR 3:90.00 -0:0.00
+    "##;
+    for row in table.trim().lines() {
+        let (lines, expected) = row.split_once(" => ").unwrap();
+        assert_eq!(after(&lines.replace(" | ", "\n"), DEFAULT), expected, "{lines}");
+    }
+}
+
+#[test]
+fn settings_decide_whose_orders_count_and_join() {
+    let lines = r#"pos: Order Completed {"order_id": 7, "total": "5 EUR"}
+        web: Order Completed {"order_id": 8, "total": "1 EUR"}
+        dhl: Order Shipped {"order_id": 7}"#;
+    let [shop, pos, all] = ["shop", "pos", "*"].map(|name| [name.to_owned()].into());
+    for (rules, expected) in [
+        (OrderRules { sources: &shop, ..DEFAULT }, "[Shipped, Placed] EUR 1:80.00"),
+        (OrderRules { sources: &all, ..DEFAULT }, "[Shipped, Placed] EUR 2:6.00"),
+        (OrderRules { separate: &pos, ..DEFAULT }, "[Shipped, Placed, Placed] EUR 2:85.00"),
+    ] {
+        assert_eq!(after(lines, rules), format!("{expected} -0:0.00"));
+    }
+}
+
+#[test]
+fn an_order_has_its_parcels_and_reasons() {
+    let lines = r#"shop: Order Shipped {"order_id": 7, "trackingNumber": 340434, "carrier": "DHL"}
+        shop: Order Shipped {"order_id": 7, "shipment": {"tracking_number": "1Z9"}}
+        shop: Order Refunded {"order_id": 7, "reason": "leaks", "products": [{"product_id": "k"}]}"#;
+    let order = story(&script(&format!("{PLACED}\n{lines}")), DEFAULT).orders.remove(0);
+    let parcels = order.parcels.iter().map(|one| (one.number.as_str(), one.carrier.as_deref()));
+    assert_eq!(Vec::from_iter(parcels), [("340434", Some("DHL")), ("1Z9", None)]);
+    let refund = order.steps.last().unwrap();
+    assert_eq!(refund.reason.as_deref(), Some("leaks"));
+    assert_eq!(refund.products[0].name.as_deref(), Some("Kettle"));
+}
+
+#[test]
+fn beyond_the_limit_totals_are_sums_and_are_marked() {
+    let order =
+        |number| format!("shop: Order Completed {{\"order_id\": {number}, \"total\": 1}}\n");
+    for (count, marks) in [(ORDER_ENTRIES_MAX, vec![]), (ORDER_ENTRIES_MAX + 40, vec!["orders"])] {
+        let mut sent = script(&String::from_iter((0..count).map(order)));
+        let forwards = profile(&sent);
+        assert_eq!(Vec::from_iter(forwards.rollup.truncated()), marks);
+        assert_eq!(forwards.orders(DEFAULT).pop_first().unwrap().1.counted.orders, count as u64);
+        sent.reverse();
+        assert_eq!(profile(&sent), forwards);
+    }
+}
