@@ -26,6 +26,8 @@ jobs:
             ~/.cargo/registry
           key: acquaint-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
           restore-keys: acquaint-${{ runner.os }}-
+      # For the S3 server of the backup tests.
+      - uses: mamba-org/setup-micromamba@v2
       - run: make test
 
   dependencies:

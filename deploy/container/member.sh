@@ -7,6 +7,7 @@
 # In a pod of the Helm chart, for the node at ACQUAINT_URL:
 #
 #   acquaint-member serve           starts the node when its certificate is there
+#   acquaint-member idle            runs no node, so that a command can use its data directory
 #   acquaint-member sidecar         copies its certificate, joins it, and ends the drain of `drain`
 #   acquaint-member drain SECONDS   drains it until its next start; takes at least SECONDS
 set -u
@@ -135,6 +136,10 @@ serve() {
     exec acquaint serve "$@"
 }
 
+idle() {
+    while sleep 1; do :; done
+}
+
 # A failure is harmless: on SIGTERM the node transfers its leaderships, too.
 drain() {
     sleep "${1:-0}" &
@@ -149,13 +154,13 @@ drain() {
 # between commands and in `wait`.
 trap 'exit 143' TERM INT
 case "${1:-}" in
-form | sidecar)
+form | idle | sidecar)
     "$@" &
     wait $!
     ;;
 serve | drain) "$@" ;;
 *)
-    echo "acquaint-member: unknown command '${1:-}': expected form, serve, sidecar or drain" >&2
+    echo "acquaint-member: unknown command '${1:-}': expected form, serve, idle, sidecar or drain" >&2
     exit 2
     ;;
 esac

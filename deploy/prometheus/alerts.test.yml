@@ -274,3 +274,35 @@ tests:
       - eval_time: 35m
         expr: 'count(ALERTS{alertname="AcquaintConfigurationInvalid", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintBackupBehind
+    interval: 1m
+    input_series:
+      - {series: "acquaint_backup_enabled{instance=\"n1\"}", values: "1x40"}
+      - {series: "acquaint_backup_point_timestamp_seconds{instance=\"n1\"}", values: "0+60x9 540x14 1500+60x15"}
+      - {series: "acquaint_backup_enabled{instance=\"off\"}", values: "0x40"}
+      - {series: "acquaint_backup_point_timestamp_seconds{instance=\"off\"}", values: "0x40"}
+    promql_expr_test:
+      - eval_time: 13m
+        expr: 'count(ALERTS{alertname="AcquaintBackupBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 22m
+        expr: 'count(ALERTS{alertname="AcquaintBackupBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintBackupBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintBackupGap
+    interval: 1m
+    input_series:
+      - {series: "acquaint_backup_gaps_total{instance=\"n1\"}", values: "0x9 1x30"}
+      - {series: "acquaint_backup_gaps_total{instance=\"new\"}", values: "_x10 1x30"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintBackupGap", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="AcquaintBackupGap", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 2}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintBackupGap", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]

@@ -149,3 +149,18 @@ groups:
         annotations:
           summary: "The configuration file of {{ $labels.instance }} is invalid."
           runbook: docs/runbooks/configuration-invalid.md
+      - alert: AcquaintBackupBehind
+        expr: "time() - acquaint_backup_point_timestamp_seconds > 300 and acquaint_backup_enabled > 0"
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no restore point of the last five minutes."
+          runbook: docs/runbooks/backup-behind.md
+      # A gap can be found at a start, before the first scrape.
+      - alert: AcquaintBackupGap
+        expr: "increase(acquaint_backup_gaps_total[15m]) > 0 or (acquaint_backup_gaps_total > 0 unless acquaint_backup_gaps_total offset 15m)"
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup has a gap, and {{ $labels.instance }} has begun a new base."
+          runbook: docs/runbooks/backup-gap.md

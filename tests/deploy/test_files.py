@@ -26,6 +26,7 @@ for (const [models, object] of JSON.parse(readFileSync(0))) {
 """
 OTHER_VALUES = yaml.safe_load(Path(__file__).with_name("values.yaml").read_text())
 SMALLEST = {
+    "maintenance": True,
     "replicas": 1,
     "tls": {"certManager": {"enabled": False}},
     "networkPolicy": {"enabled": False},
@@ -56,6 +57,8 @@ class Chart(unittest.TestCase):
     def test_invalid_values_are_refused(self):
         for values, message in [
             ({"replicas": 2}, "replicas"),
+            ({"backup": {"url": "s3://bucket"}}, "backup.keySecret"),
+            ({"backup": {"url": "file:///backup", "keySecret": "key"}}, "backup.claim"),
             ({"replicaCount": 3}, "replicaCount"),
             ({"image": {}}, "image.repository is missing"),
             ({"config": {"workspace": []}}, "workspace"),

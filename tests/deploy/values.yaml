@@ -24,6 +24,7 @@ tls:
   certManager:
     issuerRef: {kind: ClusterIssuer, name: internal}
     dnsNames: []
+backup: {url: "file:///backup/shop", keySecret: backup-key, credentialsSecret: s3, claim: backups}
 storage: {className: fast}
 service: {type: LoadBalancer, port: 443, annotations: {example.com/internal: "true"}}
 bindAddress: "[::]"

@@ -3,6 +3,7 @@
 mod agents;
 mod api_examples;
 mod attack;
+mod backup;
 mod bad_inputs;
 mod bench;
 mod clients;

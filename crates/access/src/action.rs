@@ -81,6 +81,7 @@ actions! {
     CompareStates = "compare_states",
     SetQuotas = "set_quotas",
     ReloadConfiguration = "reload_configuration",
+    CreateBackup = "create_backup",
 }
 
 impl Action {

@@ -15,6 +15,7 @@
 //! # }
 //! ```
 
+mod backup;
 mod calls;
 mod certificates;
 mod client;

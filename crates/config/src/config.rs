@@ -9,6 +9,7 @@ use crate::address;
 use crate::bounds::{between, not_empty_path, optional_address, origins};
 use crate::sections::access::WorkspaceConfig;
 use crate::sections::access_check;
+use crate::sections::backup::BackupConfig;
 use crate::sections::changes::ChangesConfig;
 use crate::sections::cluster::ClusterConfig;
 use crate::sections::oauth::OAuthConfig;
@@ -56,6 +57,8 @@ pub struct Config {
     pub read: ReadConfig,
     /// The length of the feed of changes.
     pub changes: ChangesConfig,
+    /// The continuous backup.
+    pub backup: BackupConfig,
     /// The resources of the search index.
     pub search: SearchConfig,
     /// Limits of the HTTP server.
@@ -209,6 +212,7 @@ impl Default for Config {
             read: ReadConfig::default(),
             search: SearchConfig::default(),
             changes: ChangesConfig::default(),
+            backup: BackupConfig::default(),
             http: HttpConfig::default(),
             oauth: OAuthConfig::default(),
             audit: AuditConfig::default(),
@@ -340,6 +344,7 @@ impl Config {
         self.cluster.complete(self.listen, scheme)?;
         self.check_tls()?;
         self.log.check()?;
+        self.backup.check()?;
         self.oauth.check(&self.workspaces)?;
         access_check::check(&self.workspaces)
     }

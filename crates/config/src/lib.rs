@@ -37,6 +37,7 @@ pub use sections::access::{
 };
 pub use sections::access_check::IDENTITY_SECRET_CHARACTERS_MIN;
 pub use sections::aliases::AliasesConfig;
+pub use sections::backup::{BackupConfig, BackupUrl};
 pub use sections::changes::ChangesConfig;
 pub use sections::cluster::ClusterConfig;
 pub use sections::oauth::OAuthConfig;

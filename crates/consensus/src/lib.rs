@@ -48,6 +48,7 @@ pub use crate::consensus::Consensus;
 pub use crate::counters::{Count, Counters};
 pub use crate::error::Error;
 pub use crate::group::comparison::Comparison;
+pub use crate::group::log_hold::LogHold;
 pub use crate::group::membership::{Change, Members};
 pub use crate::group::read_barrier::ReadPoint;
 pub use crate::group::reconfigure::transfer_target;

@@ -7,6 +7,7 @@
 //! | `ingest` | the write path |
 //! | `query` | the reads |
 //! | `derived` | the search index and the webhooks |
+//! | `backup` | the continuous backup |
 //!
 //! - No part knows the node. Each holds the parts that it uses.
 //! - [`Node::open`] starts a node. [`Node::failed`] returns when it can no longer serve.

@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use acquaint_api::cluster::WorkersBody;
+use acquaint_backup::Backup;
 use acquaint_config::{Config, Reloads};
 use acquaint_consensus::TokioRuntime;
 use acquaint_derived::Derived;
@@ -40,6 +41,8 @@ pub struct Node {
     pub query: Arc<Query>,
     /// The search index and the webhooks.
     pub derived: Arc<Derived>,
+    /// The continuous backup.
+    pub backup: Arc<Backup>,
     pub(crate) reloads: Mutex<Reloads>,
     /// The authorization server, if there is one.
     pub(crate) issuer: Option<Arc<Issuer>>,
@@ -69,6 +72,7 @@ impl Node {
         Ok(Self {
             ingest: Arc::new(Ingest::new(&local, &query, transport.is_some())?),
             derived: Arc::new(Derived::open(&local, &query)?),
+            backup: Arc::new(Backup::open(&local)?),
             local,
             query,
             reloads,
@@ -108,6 +112,7 @@ impl Node {
         // Either may fail, as after a crash.
         let _ = tokio::join!(counts, records);
         self.stop_workers().await;
+        self.backup.close().await;
         self.local.background().close();
         self.local.background().wait().await;
         self.local.replica().shutdown().await;

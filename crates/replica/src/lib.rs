@@ -41,6 +41,7 @@ pub use local::quotas::stored_bytes;
 pub use local::source_counts::{self, SOURCES_MAX};
 pub use local::{LocalReplica, STOPPING};
 pub use machine::anchors::{AnchorsMachine, OnSettled};
+pub use machine::detached::detached_machine;
 pub use machine::members;
 pub use machine::peer_proof::proof_of;
 pub use machine::registry::{RegistryMachine, SLOT_MAP};

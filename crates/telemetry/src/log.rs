@@ -73,7 +73,8 @@ pub fn recent_problems() -> Vec<String> {
 }
 
 /// The crates that `acquaint_node` assembles.
-const NODE_PARTS: [&str; 6] = ["access", "config", "derived", "ingest", "query", "replica"];
+const NODE_PARTS: [&str; 7] =
+    ["access", "backup", "config", "derived", "ingest", "query", "replica"];
 
 /// The filter of a level. The consensus library logs every step of an election at `info`, so only
 /// its errors are logged unless the level names it.

@@ -56,6 +56,20 @@ storage:
   # Empty: the default class.
   className: ""
 
+# The continuous backup. Its schedule is in `config.backup`.
+backup:
+  # "s3://bucket/prefix", or "file:///backup" with a claim. Empty: no backup.
+  url: ""
+  # Name of a secret with the key `backup.key`, a file of `acquaint backup key`.
+  keySecret: ""
+  # Name of a secret whose keys become variables, such as AWS_ACCESS_KEY_ID.
+  credentialsSecret: ""
+  # Name of a volume claim that all pods mount at /backup (ReadWriteMany).
+  claim: ""
+
+# Whether the pods run no node, for `acquaint restore` and `acquaint cluster recover`.
+maintenance: false
+
 # No limit for the processor: throttling delays heartbeats.
 resources:
   requests: {cpu: "1", memory: 2Gi}

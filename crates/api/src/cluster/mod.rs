@@ -1,6 +1,7 @@
 //! The cluster: nodes, groups, membership and consistency levels.
 
 mod admission;
+mod backup;
 mod comparison;
 mod consistency;
 mod node;
@@ -10,6 +11,7 @@ mod worker;
 mod workspace;
 
 pub use admission::{AdmissionBody, AdmitBody, DrainBody, TransferBody};
+pub use backup::{BackupBody, BaseProgressBody};
 pub use comparison::{ComparisonBody, ComparisonsBody};
 pub use consistency::{Consistency, ContradictoryRead, UnknownConsistency};
 pub use node::{ClusterBody, NodeBody, NodeRole};

@@ -1,6 +1,7 @@
 //! The subcommands, one file or folder each.
 
 mod audit;
+mod backup;
 mod bench;
 mod cert;
 mod changes;
@@ -65,6 +66,10 @@ pub(crate) enum Command {
     SupportBundle(support_bundle::Arguments),
     /// Create a cluster, change its members, show its status
     Cluster(cluster::Arguments),
+    /// Create, list and verify backups
+    Backup(backup::Arguments),
+    /// Restore a backup into an empty data directory
+    Restore(backup::restore::Arguments),
     /// Create, list, rotate and revoke access keys
     Key(key::Arguments),
     /// Show or replace the policy that says what a purpose sees of customers
@@ -108,6 +113,8 @@ impl Command {
             Self::Webhook(arguments) => webhook::run(arguments).await,
             Self::Identity(arguments) => identity::run(arguments).await,
             Self::Cluster(arguments) => cluster::run(arguments).await,
+            Self::Backup(arguments) => backup::run(arguments).await,
+            Self::Restore(arguments) => backup::restore::run(arguments).await,
             Self::Key(arguments) => key::run(arguments).await,
             Self::Privacy(arguments) => privacy::run(arguments).await,
             Self::Audit(arguments) => audit::run(arguments).await,

@@ -3,7 +3,7 @@
 //! It reads health and metrics, which need no token.
 
 use std::io::IsTerminal;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use acquaint_client::Client;
 use clap::Args;
@@ -11,7 +11,7 @@ use indicatif::HumanBytes;
 
 use crate::connect::Connection;
 use crate::exit::Exit;
-use crate::terminal::{self, counted, grouped, printable};
+use crate::terminal::{self, ago, counted, grouped, printable};
 
 const WATCH_PAUSE: Duration = Duration::from_secs(2);
 /// Moves the cursor to the top of a terminal, and clears it.
@@ -100,7 +100,26 @@ impl Scrape {
         problems
     }
 
-    fn rows(&self, last: Option<&Self>) -> [(&'static str, String); 7] {
+    fn backup(&self) -> String {
+        let age = |metric| {
+            let time = Duration::from_secs(self.sum(metric, "") as u64);
+            let now = UNIX_EPOCH.elapsed().unwrap_or_default();
+            (!time.is_zero()).then(|| ago(now.saturating_sub(time)))
+        };
+        let point = age("acquaint_backup_point_timestamp_seconds");
+        match point.zip(age("acquaint_backup_base_timestamp_seconds")) {
+            Some((point, base)) => format!("last restore point {point}, last base {base}"),
+            None if self.sum("acquaint_backup_paused", "") > 0.0 => {
+                "paused after a restore: `acquaint backup create` continues it".to_owned()
+            }
+            None if self.sum("acquaint_backup_enabled", "") > 0.0 => {
+                "no restore point is known yet".to_owned()
+            }
+            None => "off: backup.url is not set".to_owned(),
+        }
+    }
+
+    fn rows(&self, last: Option<&Self>) -> [(&'static str, String); 8] {
         let whole = |metric| self.sum(metric, "") as u64;
         let (count, bytes) = (|metric| grouped(whole(metric)), |metric| HumanBytes(whole(metric)));
         let flow = |metric, label| match last {
@@ -140,6 +159,7 @@ impl Scrape {
             ("identity", format!("{waiting} rows waiting, {pending} steps pending")),
             ("search", format!("{profiles} profiles, {lag} log entries behind")),
             ("storage", format!("{tables} in files, {buffers} in write buffers, {free} free")),
+            ("backup", self.backup()),
         ]
     }
 }

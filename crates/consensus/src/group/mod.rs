@@ -1,6 +1,7 @@
 //! [`Group`]: a handle to one replicated group on this node.
 
 pub(crate) mod comparison;
+pub(crate) mod log_hold;
 pub(crate) mod lost_entries;
 pub(crate) mod membership;
 pub(crate) mod propose;
@@ -25,6 +26,7 @@ use parking_lot::Mutex;
 use crate::counters::Counters;
 use crate::error::Error;
 use crate::failure::Report;
+use crate::group::log_hold::LogHold;
 use crate::group::membership::Members;
 use crate::group::reply::InFlight;
 use crate::group::status::{Follower, Role, Status};
@@ -53,6 +55,7 @@ struct Inner<R: Runtime> {
     raft: GroupRaft<R>,
     state: Arc<State>,
     log: LogStore,
+    log_hold: Mutex<Option<LogHold>>,
     applied: WatchReceiverOf<R, u64>,
     in_flight: Arc<InFlight>,
     confirmations: Arc<Confirmations>,
@@ -135,6 +138,7 @@ impl<R: Runtime> Group<R> {
             raft,
             state,
             log,
+            log_hold: Mutex::default(),
             applied,
             in_flight: Arc::default(),
             confirmations,
@@ -294,6 +298,9 @@ impl<R: Runtime> Group<R> {
         };
         let kept_from = self.inner.state.release_exports()?;
         let through = kept_from.map_or(through, |index| through.min(index));
+        let Some(through) = self.before_hold(through) else {
+            return Ok(None);
+        };
         if self.status().purged.is_some_and(|purged| purged >= through) {
             return Ok(None);
         }

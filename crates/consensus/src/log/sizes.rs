@@ -62,6 +62,11 @@ impl LogSizes {
         }
     }
 
+    /// The size of the chunks that have an entry from `from` on.
+    pub(crate) fn bytes_from(&self, from: u64) -> u64 {
+        self.chunks.iter().filter(|chunk| chunk.end > from).map(|chunk| chunk.bytes).sum()
+    }
+
     /// The last index to purge so that the rest is within the limit, if any.
     pub(crate) fn surplus(&self) -> Option<u64> {
         let mut bytes = 0_u64;

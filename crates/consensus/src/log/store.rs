@@ -103,6 +103,11 @@ impl LogStore {
         self.tail.lock().surplus()
     }
 
+    /// The approximate size of the entries from an index on.
+    pub(crate) fn bytes_from(&self, from: u64) -> u64 {
+        self.tail.lock().bytes_from(from)
+    }
+
     /// Reads the existing entries of a range. Stops after about `bytes_max` from disk, but not
     /// before the first entry. A gap is an error.
     fn read(&self, range: impl RangeBounds<u64>, bytes_max: usize) -> io::Result<Vec<LogEntry>> {

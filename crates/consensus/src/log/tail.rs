@@ -137,6 +137,11 @@ impl LogTail {
         self.sizes.surplus()
     }
 
+    /// The approximate size of the entries from an index on.
+    pub(crate) fn bytes_from(&self, from: u64) -> u64 {
+        self.sizes.bytes_from(from)
+    }
+
     /// Locates the existing entries of a range.
     pub(crate) fn locate(&self, range: impl RangeBounds<u64>) -> Located {
         let range = self.clip(range);

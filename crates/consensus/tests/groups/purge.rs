@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-use acquaint_consensus::{Consensus, Group, TokioRuntime};
+use acquaint_consensus::{Consensus, Group, LogHold, TokioRuntime};
 
 use crate::ledger::{entries, group, open, options, propose};
 
@@ -99,5 +99,23 @@ async fn a_purge_never_passes_what_is_durable() {
     assert!(ledger.applied() >= purged(ledger).await + KEEP);
     assert!(store.read_log(group(0), 0..1, usize::MAX).is_err(), "the front is gone");
     assert_eq!(propose(ledger, b"command").await, applied + 1);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_keeps_entries_up_to_its_limit() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut short = options(&open(directory.path()), 1);
+    short.log_keep_entries = KEEP;
+    let node: Consensus<TokioRuntime> = Consensus::start(short).await.unwrap();
+    let ledger = node.group(group(0)).unwrap();
+    for _ in 0..40 {
+        propose(ledger, b"entry").await;
+    }
+    let usual = Some(ledger.applied() - KEEP);
+    for (from, bytes_max, through) in [(0, 1 << 20, None), (5, 1 << 20, Some(4)), (5, 100, usual)] {
+        ledger.hold_log(Some(LogHold { from, bytes_max }));
+        assert_eq!(ledger.purge().await.unwrap(), through);
+    }
     node.shutdown().await;
 }

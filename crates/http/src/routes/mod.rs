@@ -2,6 +2,7 @@
 
 mod agents;
 mod audit;
+mod backup;
 mod changes;
 mod cluster;
 pub(crate) mod console;
@@ -99,6 +100,7 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(cluster::remove))
         .routes(routes!(cluster::transfer_leader))
         .routes(routes!(cluster::compare))
+        .routes(routes!(backup::read, backup::create))
         .routes(routes!(cluster::workspaces))
         .routes(routes!(cluster::set_quotas))
 }

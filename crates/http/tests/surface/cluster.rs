@@ -25,6 +25,8 @@ async fn only_administrators_see_the_cluster() {
             "DELETE /v1/cluster/nodes/1",
             "POST /v1/cluster/groups/registry/transfer-leader",
             "POST /v1/cluster/compare",
+            "GET /v1/cluster/backup",
+            "POST /v1/cluster/backup",
             "GET /v1/cluster/workspaces",
             "PUT /v1/cluster/workspaces/shop/quotas",
         ] {

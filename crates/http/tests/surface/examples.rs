@@ -13,8 +13,9 @@ use crate::Surface;
 
 /// The operations that change the members of a cluster. The demo is a single node, so it rejects
 /// them, with these codes.
-pub(crate) const REJECTED: [(&str, &str); 12] = [
+pub(crate) const REJECTED: [(&str, &str); 13] = [
     ("delete /v1/cluster/nodes/{node}", "node_not_found"),
+    ("post /v1/cluster/backup", "cluster_conflict"),
     ("post /v1/cluster/groups/{group}/transfer-leader", "node_not_found"),
     ("post /v1/cluster/init", "cluster_conflict"),
     ("post /v1/cluster/join", "cluster_conflict"),

@@ -151,6 +151,7 @@ fn first(anchors_groups: u16) -> NodeRow {
 
 /// Opens the configured store.
 pub(super) fn open_store(config: &Config) -> Result<Store, Error> {
+    acquaint_backup::check_start(config)?;
     let store = Store::open(&StoreOptions {
         cache_bytes: usize::try_from(config.cache_bytes).unwrap_or(usize::MAX),
         free_bytes_min: config.disk_free_bytes_min,

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_backup::{Archiver, BaseWriter};
 use acquaint_config::Config;
 use acquaint_consensus::Options;
 use acquaint_derived::{SearchIndexer, WebhookSender};
@@ -134,6 +135,10 @@ impl Node {
         }
         if self.is_only_voter() {
             self.begin_current_rules().await?;
+        }
+        if self.local.config().backup.is_enabled() {
+            self.start_worker(Archiver::new(&self.backup));
+            self.start_worker(BaseWriter::new(&self.backup));
         }
         self.set_ready();
         Ok(())

@@ -253,6 +253,21 @@ impl KeyRange {
         Self::prefix(KeyWriter::section(LOCAL, kind::FEED_MARK))
     }
 
+    /// The rows of all groups.
+    pub fn replicated() -> Self {
+        Self::sections(0, LOCAL)
+    }
+
+    /// The rows that belong to this node and to no group.
+    pub fn local() -> Self {
+        Self::sections(LOCAL, u16::MAX)
+    }
+
+    /// The rows of a group that belong to no slot.
+    pub fn own_rows(group: GroupId) -> Self {
+        Self::sections(group.section(), group.section() + 1)
+    }
+
     /// Restricts the range to keys after this one.
     pub fn after(mut self, key: &Key) -> Self {
         let mut from = key.encode();

@@ -15,6 +15,7 @@
 //! ```
 
 mod batch;
+mod bulk;
 pub(crate) mod directory;
 mod disk_space;
 pub(crate) mod engine;

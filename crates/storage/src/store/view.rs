@@ -171,7 +171,7 @@ impl<'a> View<'a> {
 
     /// Like [`View::for_each`], in ascending order and past the block cache. A read of a whole
     /// group would replace the rows in it that lookups use.
-    pub(crate) fn sweep(
+    pub fn sweep(
         &self,
         range: &KeyRange,
         row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,

@@ -88,6 +88,11 @@ tls:
   certificate_file: /etc/acquaint/tls/tls.crt
   key_file: /etc/acquaint/tls/tls.key
   ca_file: /etc/acquaint/tls/ca.crt
+{{- with .Values.backup.url }}
+backup:
+  url: {{ quote . }}
+  key_file: /etc/acquaint/backup/backup.key
+{{- end }}
 {{- end }}
 
 {{- define "acquaint.tokens" -}}

@@ -68,7 +68,7 @@ spec:
               {{- include "acquaint.selector" . | nindent 14 }}
       containers:
         - name: node
-          command: [acquaint-member, serve]
+          command: [acquaint-member, {{ ternary "idle" "serve" .Values.maintenance }}]
           {{- include "acquaint.container" . | nindent 10 }}
             - {name: ACQUAINT_CONFIG, value: /etc/acquaint/config/acquaint.toml}
             - {name: ACQUAINT_CLUSTER__HTTP_ADDRESS, value: "$(ACQUAINT_URL)"}
@@ -79,10 +79,15 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ include "acquaint.secret" . }}, key: operator-token}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with .Values.backup.credentialsSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           ports:
             - {name: https, containerPort: 8080}
             - {name: health, containerPort: 8079}
             - {name: peer, containerPort: 7400}
+          {{- if not .Values.maintenance }}
           startupProbe:
             httpGet: {path: /health/startup, port: health}
             periodSeconds: 5
@@ -93,6 +98,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          {{- end }}
           # Three failures take longer than an election, during which no node is ready.
           readinessProbe:
             httpGet: {path: /health/ready, port: health}
@@ -111,6 +117,12 @@ spec:
             - {name: secrets, mountPath: /etc/acquaint/secrets, readOnly: true}
             - {name: tls, mountPath: /etc/acquaint/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if .Values.backup.url }}
+            - {name: backup-key, mountPath: /etc/acquaint/backup, readOnly: true}
+            {{- end }}
+            {{- if hasPrefix "file:" .Values.backup.url }}
+            - {name: backup, mountPath: /backup}
+            {{- end }}
         - name: membership
           command: [acquaint-member, sidecar]
           {{- include "acquaint.container" . | nindent 10 }}
@@ -131,6 +143,17 @@ spec:
           emptyDir: {medium: Memory, sizeLimit: 4Mi}
         - name: tmp
           emptyDir: {}
+        {{- if .Values.backup.url }}
+        - name: backup-key
+          secret:
+            secretName: {{ required "backup.url needs backup.keySecret" .Values.backup.keySecret | quote }}
+            defaultMode: 0440
+        {{- end }}
+        {{- if hasPrefix "file:" .Values.backup.url }}
+        - name: backup
+          persistentVolumeClaim:
+            claimName: {{ required "a directory as backup.url needs backup.claim" .Values.backup.claim | quote }}
+        {{- end }}
         # Those of the largest cluster, so that a change of `replicas` restarts no pod.
         - name: certificates
           projected:

@@ -8,6 +8,7 @@ mod compare;
 mod init;
 mod join;
 mod members;
+mod recover;
 mod status;
 mod workspaces;
 
@@ -42,6 +43,8 @@ enum Command {
     Drain(members::Drain),
     /// Compare the state digests of all replicas
     Compare(compare::Compare),
+    /// Make a stopped survivor of a lost majority the first node of a new cluster
+    Recover(recover::Recover),
     /// Show the workspaces with their sizes and quotas
     Workspaces(workspaces::Workspaces),
     /// Change quotas of a workspace, without a restart
@@ -59,6 +62,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         Command::TransferLeader(arguments) => members::transfer_leader(arguments).await,
         Command::Drain(arguments) => members::drain(arguments).await,
         Command::Compare(arguments) => compare::compare(arguments).await,
+        Command::Recover(arguments) => recover::recover(&arguments),
         Command::Workspaces(arguments) => workspaces::workspaces(arguments).await,
         Command::SetQuotas(arguments) => workspaces::set_quotas(arguments).await,
     }

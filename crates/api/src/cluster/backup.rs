@@ -1,0 +1,39 @@
+//! The continuous backup of a cluster.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The backup, as the responding node knows it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupBody {
+    /// The setting `backup.url`. Empty without a backup.
+    pub url: String,
+    /// The setting `backup.key_file`.
+    pub key_file: String,
+    /// Whether the cluster was restored, and writes nothing until a base is requested.
+    pub paused: bool,
+    /// The time of this response.
+    pub time: String,
+    /// Everything that was acknowledged before this time can be restored.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restore_point: Option<String>,
+    /// The time of the newest complete base.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub base: Option<String>,
+    /// The base that this node is writing, or is about to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub writing: Option<BaseProgressBody>,
+    /// The reason why the last base of this node failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub base_error: Option<String>,
+}
+
+/// The uploaded part of a base.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct BaseProgressBody {
+    /// The number of rows.
+    pub rows: u64,
+    /// Their size after compression.
+    pub bytes: u64,
+}

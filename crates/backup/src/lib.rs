@@ -1,0 +1,35 @@
+//! The continuous backup of a cluster, its restore, and the recovery of a lost majority.
+//!
+//! ```text
+//! logs of all groups ── every few seconds ──► restore point ─┐
+//! one view of all rows ── weekly ───────────► base ──────────┼─► compressed, sealed ─► target
+//!
+//! target ─► base ─► entries up to a point ─┐
+//! survivor ─► the rest of its logs ────────┴─► groups aligned ─► first node of a new cluster
+//! ```
+//!
+//! - The target has all state of the backup. No command and no row knows of it, so any node
+//!   continues it, and an unreachable target stops nothing else.
+//! - Rows are copied as bytes, and entries are applied by the state machines of the groups. A new
+//!   kind of row or command needs no change here, unless it belongs to an anchors group and to no
+//!   slot (`offline/regroup.rs`).
+//!
+//! `docs/internals/backup.md` describes the objects and gives the reasons.
+
+mod archive;
+mod error;
+#[cfg(test)]
+mod fuzz;
+mod offline;
+mod running;
+mod target;
+
+pub use archive::verify::Verification;
+pub use archive::{Archive, BaseSummary};
+pub use error::Error;
+pub use offline::recover::{BEFORE_RECOVERY, Survivor, SurvivorGroup};
+pub use offline::restore::{RestoreOptions, Restored, restore};
+pub use running::workers::{Archiver, BaseWriter};
+pub use running::{Backup, check_start};
+pub use target::Target;
+pub use target::key::BackupKey;

@@ -1,0 +1,175 @@
+//! Makes groups fit together that ended at different moments.
+//!
+//! - The facts of the identity group decide what the anchors revoke.
+//! - The strands of the anchors decide what evidence the identity group has.
+
+use std::collections::BTreeSet;
+
+use acquaint_identity::{Evidence, FactId, RowPrefix, RowValue, Statement};
+use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
+use acquaint_replica::{FIRST_EPOCH, IDENTITY};
+use acquaint_storage::command::{
+    AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage, RevokeStatements,
+};
+use acquaint_storage::row::{
+    FeedPosition, IdentityRow, OutboxRow, RefoldsRow, StrandRow, WatermarkRow,
+};
+use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Read, Slot};
+
+use super::{Offline, anchors_groups};
+use crate::Error;
+
+fn inputs(workspace: WorkspaceId, prefix: &RowPrefix) -> KeyRange {
+    KeyRange::identity(IDENTITY, workspace, FIRST_EPOCH, prefix)
+}
+
+impl Offline {
+    /// Completes the revocations of the facts in force, and ends all others.
+    pub(super) fn align_revocations(&mut self) -> Result<(), Error> {
+        let mut in_force = BTreeSet::new();
+        for workspace in self.workspaces()? {
+            let mut sources = BTreeSet::new();
+            self.for_pages(inputs(workspace, &RowPrefix::Facts), |offline, rows| {
+                for (_, IdentityRow(row)) in rows {
+                    let RowValue::Fact(row) = row else { continue };
+                    let (fact, revoked) = (row.fact.id, row.undone.is_none());
+                    match &row.fact.statement {
+                        Statement::RevokeStatements(source) if revoked => {
+                            sources.insert((source.0.clone(), fact));
+                        }
+                        Statement::RevokeMessage(named) => {
+                            in_force.extend(revoked.then_some((workspace, fact)));
+                            let message = MessageHash::of(&named.message_id);
+                            for (anchor, strand) in &named.strands {
+                                let (anchor, strand) = (IdentifierId(anchor.0), StrandId(strand.0));
+                                offline.revoke(RevokeMessage {
+                                    workspace,
+                                    anchor,
+                                    strand,
+                                    message,
+                                    fact,
+                                    revoked,
+                                })?;
+                            }
+                        }
+                        _ => {}
+                    }
+                }
+                Ok(())
+            })?;
+            self.align_sources(workspace, &sources)?;
+        }
+        for message in std::mem::take(&mut self.revocations) {
+            if !in_force.contains(&(message.workspace, message.fact)) {
+                self.revoke(RevokeMessage { revoked: false, ..message })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A refusal, as for a message that the anchors lack, leaves nothing to do.
+    fn revoke(&mut self, message: RevokeMessage) -> Result<(), Error> {
+        let group = self.slot_map.group_of(Slot::of(&message.anchor));
+        self.apply(group, &AnchorsCommand::Revoke(message)).map(drop)
+    }
+
+    fn align_sources(
+        &mut self,
+        workspace: WorkspaceId,
+        wanted: &BTreeSet<(String, FactId)>,
+    ) -> Result<(), Error> {
+        for group in anchors_groups(self.slot_map) {
+            let row = self.store.view().get::<RefoldsRow>(&Key::Refolds { group })?;
+            let sources = row.and_then(|mut row| row.revoked.remove(&workspace));
+            let mut known = BTreeSet::new();
+            for (source, revocation) in sources.unwrap_or_default() {
+                known.extend(revocation.facts.into_iter().map(|fact| (source.clone(), fact)));
+            }
+            for pair in known.difference(wanted).chain(wanted.difference(&known)) {
+                let ((source, fact), revoked) = (pair.clone(), wanted.contains(pair));
+                let change = RevokeStatements { workspace, source, fact, revoked };
+                self.apply(group, &AnchorsCommand::Refold(Some(change)))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Delivers the outbox rows that the identity group lacks.
+    pub(super) fn drain_outboxes(&mut self) -> Result<(), Error> {
+        for group in anchors_groups(self.slot_map) {
+            let FeedPosition { index, seq } = self.watermark(group)?;
+            let range = KeyRange::outbox(group).after(&Key::Outbox { group, index, seq });
+            self.for_pages::<OutboxRow>(range, |offline, rows| {
+                offline
+                    .observe(group, rows.into_iter().map(|(_, row)| (row.workspace, row.evidence)))
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Makes the evidence equal to the strands, by reading all of both. On a survivor, identity can
+    /// be ahead of the anchors, or behind a trimmed outbox.
+    pub(super) fn align_evidence(&mut self) -> Result<(), Error> {
+        let from = GroupId::Anchors(0);
+        for workspace in self.workspaces()? {
+            self.for_pages(inputs(workspace, &RowPrefix::Evidence), |offline, rows| {
+                let mut retractions = Vec::new();
+                for (_, IdentityRow(row)) in rows {
+                    if let RowValue::Evidence(known) = row
+                        && !offline.has_strand(workspace, &known)?
+                    {
+                        // Empty evidence of a later revision deletes the row.
+                        let revision = known.revision.saturating_add(1);
+                        retractions.push((
+                            workspace,
+                            Evidence { revision, ..known.without_contributions() },
+                        ));
+                    }
+                }
+                offline.observe(from, retractions.into_iter())
+            })?;
+            for slot in (0..Slot::COUNT).filter_map(Slot::new) {
+                self.for_pages::<StrandRow>(
+                    KeyRange::workspace_strands(slot, workspace),
+                    |offline, rows| {
+                        let all = rows.into_iter().flat_map(|(_, row)| row.sources.into_values());
+                        offline.observe(from, all.map(|evidence| (workspace, evidence)))
+                    },
+                )?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a strand has exactly this evidence.
+    fn has_strand(&self, workspace: WorkspaceId, evidence: &Evidence) -> Result<bool, Error> {
+        let (anchor, strand) = (IdentifierId(evidence.anchor.0), StrandId(evidence.strand.0));
+        let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
+        let row = self.store.view().get::<StrandRow>(&key)?;
+        Ok(row.is_some_and(|row| row.sources.get(&evidence.source.0) == Some(evidence)))
+    }
+
+    /// Applies evidence as the next rows of an outbox. The new cluster gets new watermarks.
+    fn observe(
+        &mut self,
+        from: GroupId,
+        evidence: impl Iterator<Item = (WorkspaceId, Evidence)>,
+    ) -> Result<(), Error> {
+        let position = FeedPosition { index: self.watermark(from)?.index + 1, seq: 0 };
+        let rows =
+            evidence.map(|(workspace, evidence)| ObserveRow { position, workspace, evidence });
+        match self.apply(IDENTITY, &IdentityCommand::Observe { from, rows: rows.collect() })? {
+            IdentityOutcome::Observed { .. } => Ok(()),
+            _ => Err(Error::Refused(
+                "the data has messages of a new workspace, but not its identity rules: use another \
+                 restore point or another node"
+                    .to_owned(),
+            )),
+        }
+    }
+
+    fn watermark(&self, from: GroupId) -> Result<FeedPosition, Error> {
+        let key = Key::Watermark { identity: IDENTITY, from };
+        Ok(self.store.view().get::<WatermarkRow>(&key)?.unwrap_or_default().position)
+    }
+}

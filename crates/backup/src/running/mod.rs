@@ -1,0 +1,217 @@
+//! The backup on a running node.
+//!
+//! - The leader of the registry writes the points and the scheduled bases. Any node writes a
+//!   requested base.
+//! - Every node reads the end of the backup, and keeps the later log entries for a new leader.
+
+mod base;
+mod metrics;
+mod point;
+pub(crate) mod workers;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use acquaint_access::now;
+use acquaint_api::cluster::{BackupBody, BaseProgressBody};
+use acquaint_config::{BackupConfig, Config};
+use acquaint_consensus::LogHold;
+use acquaint_profile::Timestamp;
+use acquaint_replica::LocalReplica;
+use acquaint_storage::GroupId;
+use acquaint_storage::row::FeedCursor;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+
+use self::metrics::Metrics;
+use crate::archive::objects::{Base, Point};
+use crate::error::unless_lost;
+use crate::offline::staging;
+use crate::{Archive, BackupKey, Error, Target};
+
+/// The time of a stopping node for its last point.
+const LAST_POINT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The backup of the cluster, on one node.
+pub struct Backup {
+    local: Arc<LocalReplica>,
+    config: BackupConfig,
+    archive: Option<Archive>,
+    metrics: Metrics,
+    state: Mutex<State>,
+    /// Held while this node reads or moves the end of the backup.
+    turn: tokio::sync::Mutex<()>,
+    /// Notified when a base may be needed.
+    wake: Notify,
+}
+
+#[derive(Default)]
+struct State {
+    restorable: Option<Timestamp>,
+    base: Option<Timestamp>,
+    is_paused: bool,
+    is_requested: bool,
+    is_base_due: bool,
+    writing: Option<BaseProgressBody>,
+    base_error: Option<String>,
+}
+
+/// The end of the backup in the target.
+struct End {
+    /// The number of the last point. 0 in an empty backup.
+    number: u64,
+    /// That point, unless it is lost.
+    point: Option<Point>,
+    /// The time in the head.
+    time: Option<Timestamp>,
+    /// The newest base, unless it is lost.
+    base: Option<Base>,
+}
+
+/// Refuses the start of a node with an unfinished restore, or with unusable settings of its backup.
+pub fn check_start(config: &Config) -> Result<(), Error> {
+    staging::check_finished(&config.data_dir)?;
+    target(&config.backup).map(drop)
+}
+
+fn target(config: &BackupConfig) -> Result<Option<Target>, Error> {
+    if !config.is_enabled() {
+        return Ok(None);
+    }
+    let url = config.url.parse().map_err(Error::Refused)?;
+    Target::new(url, BackupKey::read(config.key_file.as_ref())?).map(Some)
+}
+
+impl Backup {
+    /// Reads the key, and keeps all log entries until the end of the backup is known.
+    pub fn open(local: &Arc<LocalReplica>) -> Result<Self, acquaint_replica::Error> {
+        let config = local.config().backup.clone();
+        let backup = Self {
+            local: Arc::clone(local),
+            archive: target(&config)?.map(|target| Archive::of_node(target, local.row())),
+            config,
+            metrics: Metrics::new(local.counters().registry())?,
+            state: Mutex::default(),
+            turn: tokio::sync::Mutex::default(),
+            wake: Notify::new(),
+        };
+        if backup.archive.is_some() {
+            backup.metrics.enabled.set(1);
+            backup.hold_logs(Some(&FeedCursor::default()));
+        }
+        Ok(backup)
+    }
+
+    /// The state of the backup. This does not wait for the target.
+    pub fn status(&self) -> BackupBody {
+        let state = self.state.lock();
+        BackupBody {
+            url: self.config.url.clone(),
+            key_file: self.config.key_file.clone(),
+            paused: state.is_paused,
+            time: now().to_string(),
+            restore_point: state.restorable.map(|time| time.to_string()),
+            base: state.base.map(|time| time.to_string()),
+            writing: state.writing.or(state.is_requested.then(BaseProgressBody::default)),
+            base_error: state.base_error.clone(),
+        }
+    }
+
+    /// Requests a base that is later than the returned status.
+    pub fn request(&self) -> Result<BackupBody, acquaint_replica::Error> {
+        self.archive()?;
+        let status = self.status();
+        self.state.lock().is_requested = true;
+        self.wake.notify_one();
+        Ok(BackupBody { writing: Some(status.writing.unwrap_or_default()), ..status })
+    }
+
+    /// Archives the last entries of a stopping node, if the target responds in time.
+    pub async fn close(self: &Arc<Self>) {
+        if self.leads() && self.state.lock().restorable.is_some() {
+            // After a failure, the next leader or the next start archives them.
+            let _ = tokio::time::timeout(LAST_POINT_TIMEOUT, self.advance()).await;
+        }
+    }
+
+    fn archive(&self) -> Result<&Archive, acquaint_replica::Error> {
+        let message = "this node has no backup: set backup.url and backup.key_file, and restart it";
+        self.archive.as_ref().ok_or_else(|| acquaint_replica::Error::conflict(message))
+    }
+
+    fn leads(&self) -> bool {
+        self.local.group(GroupId::Registry).is_ok_and(|registry| registry.is_leader())
+    }
+
+    /// Reads the end of the backup. The leader also adds a point.
+    async fn advance(self: &Arc<Self>) -> Result<(), Error> {
+        let _turn = self.turn.lock().await;
+        let end = self.read_end().await?;
+        // A drill with the configuration of production must not look like its successor.
+        let is_paused = end.number == 0 && self.has_predecessor().await?;
+        self.set_paused(is_paused);
+        if self.leads() && !is_paused {
+            self.append(end, false).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether the target has the backup of an earlier generation.
+    async fn has_predecessor(&self) -> Result<bool, Error> {
+        let own = self.archive()?;
+        Ok(Archive::all(&own.target).await?.iter().any(|other| other.generation < own.generation))
+    }
+
+    fn set_paused(&self, is_paused: bool) {
+        self.state.lock().is_paused = is_paused;
+        self.metrics.paused.set(is_paused.into());
+    }
+
+    async fn read_end(&self) -> Result<End, Error> {
+        let archive = self.archive()?;
+        let head = unless_lost(archive.head().await)?;
+        let base = match archive.bases().await?.pop() {
+            Some(newest) => unless_lost(archive.base(newest).await)?,
+            None => None,
+        };
+        let number = archive.last_number(head.as_ref()).await?;
+        // The number of a base is never used again, even if its point is lost.
+        let number = base.as_ref().map_or(number, |base| base.point.number.max(number));
+        let point = unless_lost(archive.point(number).await)?;
+        let end = End { number, point, time: head.map(|head| head.time), base };
+        self.publish(&end);
+        Ok(end)
+    }
+
+    /// Renews the holds on the logs, the status and the metrics.
+    fn publish(&self, end: &End) {
+        self.hold_logs(end.point.as_ref().map(|point| &point.indexes));
+        let mut state = self.state.lock();
+        state.base = end.base.as_ref().map(|base| base.point.time);
+        state.restorable = match (&end.base, &end.point) {
+            (None, _) => None,
+            (Some(base), Some(point)) if base.point.chain == point.chain => {
+                end.time.max(Some(point.time))
+            }
+            // The points after a gap wait for their base.
+            _ => state.restorable.max(state.base),
+        };
+        let seconds = |time: Option<Timestamp>| time.map_or(0, |time| time.0 / 1_000);
+        self.metrics.point_time.set(seconds(state.restorable));
+        self.metrics.base_time.set(seconds(state.base));
+        state.is_base_due = end
+            .point
+            .as_ref()
+            .is_some_and(|point| base::is_due(end.base.as_ref(), point, &self.config));
+        if state.is_base_due {
+            self.wake.notify_one();
+        }
+    }
+
+    fn hold_logs(&self, archived: Option<&FeedCursor>) {
+        let bytes_max = self.config.log_bytes_max;
+        for group in self.local.groups() {
+            group.hold_log(archived.map(|end| LogHold { from: end.at(group.id()), bytes_max }));
+        }
+    }
+}

@@ -1,0 +1,195 @@
+//! Adds a restore point to the backup.
+//!
+//! Groups apply independently, so the indexes are taken after three read barriers: identity, then
+//! the anchors, then the registry. Identity then has no evidence that the anchors lack, and the
+//! registry has every workspace.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use acquaint_access::now;
+use acquaint_replica::proposals;
+use acquaint_storage::row::{AccessKeyRow, FeedCursor};
+use acquaint_storage::{Error as StorageError, GroupId, Key, KeyRange, Order, Read, codec};
+use bytes::Bytes;
+
+use super::{Backup, End};
+use crate::Error;
+use crate::archive::objects::{Entries, Head, Ledger, Mark, PAGE_BYTES, Point};
+
+/// The attempts to add a point while other nodes add theirs.
+const ATTEMPTS_MAX: usize = 8;
+
+impl Backup {
+    /// Adds a point, also without new entries.
+    pub(super) async fn add_point(self: &Arc<Self>) -> Result<Point, Error> {
+        let _turn = self.turn.lock().await;
+        for _ in 0..ATTEMPTS_MAX {
+            if let Some(point) = self.append(self.read_end().await?, true).await? {
+                self.set_paused(false);
+                return Ok(point);
+            }
+        }
+        Err(Error::Refused("cannot add a restore point: other nodes keep coming first".to_owned()))
+    }
+
+    /// Moves the end of the backup to the present. `None` if another node has come first.
+    pub(super) async fn append(
+        self: &Arc<Self>,
+        end: End,
+        is_forced: bool,
+    ) -> Result<Option<Point>, Error> {
+        let (archive, time) = (self.archive()?, now());
+        let indexes = self.cut().await?;
+        let (last, present) = (end.point, indexes.clone());
+        let read = self.local.run_blocking(self, move |backup| {
+            let previous = match last {
+                Some(last) if backup.continues(&last, &present)? => Some(last),
+                _ => None,
+            };
+            let commands = proposals::allowed(backup.local.store())?;
+            Ok::<_, Error>((previous, backup.checksums(&present)?, backup.ledger()?, commands))
+        });
+        let (previous, checksums, ledger, commands) = read.await??;
+        let number = end.number + 1;
+        let mut point = Point {
+            number,
+            chain: number,
+            time,
+            indexes,
+            checksums,
+            attempt: rand::random(),
+            pages: 0,
+            chain_bytes: 0,
+            commands,
+            ledger: archive.target.key.fingerprint(&codec::encode(&ledger)),
+        };
+        if is_forced || previous.as_ref().is_none_or(|previous| previous.ledger != point.ledger) {
+            archive.target.put(&archive.ledger_name(&point), ledger).await?;
+        }
+        match previous {
+            Some(previous) if previous.indexes == point.indexes && !is_forced => point = previous,
+            Some(previous) => self.upload_entries(previous, &mut point).await?,
+            None => {}
+        }
+        if point.number == number
+            && !archive.target.create(&archive.point_name(number), point.clone()).await?
+        {
+            return Ok(None);
+        }
+        if point.chain == number && number > 1 {
+            self.metrics.gaps.inc();
+            let since = end.time.map(tracing::field::display);
+            tracing::warn!(since, "the backup has a gap, and continues with a new base");
+        }
+        let base = end.base.as_ref().map(|base| base.point.number);
+        archive.target.put(&archive.name("head"), Head { point: point.number, time, base }).await?;
+        let end =
+            End { number: point.number, point: Some(point), time: Some(time), base: end.base };
+        self.publish(&end);
+        Ok(end.point)
+    }
+
+    /// Indexes that fit together, and cover everything that was acknowledged before the call.
+    async fn cut(&self) -> Result<FeedCursor, Error> {
+        let stage_of = |group| match group {
+            GroupId::Identity(_) => 0,
+            GroupId::Anchors(_) => 1,
+            GroupId::Registry => 2,
+        };
+        let mut indexes = FeedCursor::default();
+        for stage in 0..3 {
+            self.local.barrier().await?;
+            for group in self.local.groups().filter(|group| stage_of(group.id()) == stage) {
+                indexes.set(group.id(), group.applied());
+            }
+        }
+        Ok(indexes)
+    }
+
+    /// Whether the logs of this node have all entries after a point, and the same history. Another
+    /// history comes from data directories that were replaced by older copies.
+    fn continues(&self, last: &Point, present: &FeedCursor) -> Result<bool, Error> {
+        for (group, index) in last.indexes.groups() {
+            let known = self.checksum(group, index)?.zip(last.checksums.get(&group));
+            let has_rest = present.at(group) == index
+                || (present.at(group) > index && self.checksum(group, index + 1)?.is_some());
+            if !has_rest || known.is_some_and(|(own, archived)| own != *archived) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    fn checksums(&self, indexes: &FeedCursor) -> Result<BTreeMap<GroupId, u32>, Error> {
+        let mut checksums = BTreeMap::new();
+        for (group, index) in indexes.groups() {
+            checksums.extend(self.checksum(group, index)?.map(|checksum| (group, checksum)));
+        }
+        Ok(checksums)
+    }
+
+    /// The checksum of an entry, if the log has it.
+    fn checksum(&self, group: GroupId, index: u64) -> Result<Option<u32>, Error> {
+        match self.local.store().read_log(group, index..index + 1, 0) {
+            Err(StorageError::LogHole { .. }) => Ok(None),
+            entries => Ok(entries?.first().map(|(_, entry)| crc32fast::hash(entry))),
+        }
+    }
+
+    fn ledger(&self) -> Result<Ledger, Error> {
+        let view = self.local.store().view();
+        let mut marks = Vec::new();
+        for (key, row) in view.scan(&KeyRange::access_keys(), Order::Ascending, usize::MAX)? {
+            let AccessKeyRow { revoked_ms, expires_ms, .. } = row;
+            if let (Key::AccessKey { digest }, Some(_)) = (key, revoked_ms.or(expires_ms)) {
+                marks.push(Mark::KeyEnded { digest, revoked_ms, expires_ms });
+            }
+        }
+        Ok(Ledger(marks))
+    }
+
+    /// Uploads the entries between two points, which makes them one chain.
+    async fn upload_entries(
+        self: &Arc<Self>,
+        previous: Point,
+        point: &mut Point,
+    ) -> Result<(), Error> {
+        let (archive, mut reached) = (self.archive()?, previous.indexes);
+        (point.chain, point.chain_bytes) = (previous.chain, previous.chain_bytes);
+        while reached != point.indexes {
+            let end = point.indexes.clone();
+            let read = self.local.run_blocking(self, move |backup| backup.read_page(reached, &end));
+            let (page, after) = read.await??;
+            let bytes = archive.target.put(&archive.entries_name(point, point.pages), page).await?;
+            self.metrics.uploaded_bytes.inc_by(bytes);
+            point.chain_bytes += bytes;
+            point.pages += 1;
+            reached = after;
+        }
+        Ok(())
+    }
+
+    /// The next entries up to `end`, and the indexes after them.
+    fn read_page(
+        &self,
+        mut reached: FeedCursor,
+        end: &FeedCursor,
+    ) -> Result<(Entries, FeedCursor), Error> {
+        let (mut page, mut room) = (Entries::default(), PAGE_BYTES);
+        for (group, last) in end.groups() {
+            let first = reached.at(group) + 1;
+            if first > last || room == 0 {
+                continue;
+            }
+            let mut entries = Vec::new();
+            for (index, entry) in self.local.store().read_log(group, first..last + 1, room)? {
+                reached.set(group, index);
+                room = room.saturating_sub(entry.len());
+                entries.push(Bytes::from(entry));
+            }
+            page.0.push((group, entries));
+        }
+        Ok((page, reached))
+    }
+}

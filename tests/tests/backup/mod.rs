@@ -1,0 +1,193 @@
+//! Backups, restores and the recovery of a lost majority, through the command line.
+
+#![allow(clippy::unwrap_used)]
+
+mod clusters;
+mod failures;
+mod restores;
+mod s3;
+
+use std::ops::Range;
+use std::path::PathBuf;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use acquaint_testing::{
+    Host, ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, binary, import,
+};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+const WITHIN: Duration = Duration::from_secs(120);
+
+const OPTIONS: ServerOptions = ServerOptions {
+    anchors_groups: 2,
+    cache_bytes: 8 << 20,
+    disk_free_bytes_min: 64 << 20,
+    sections: "[changes]\nprivate_webhooks = true\n[backup]\ninterval_s = 1\n",
+    workspace: "",
+};
+
+/// The target of a backup with its key, as variables for nodes and commands.
+struct Target {
+    dir: TempDir,
+    variables: Vec<(String, String)>,
+}
+
+impl Target {
+    fn new() -> Self {
+        let mut target = Self { dir: tempfile::tempdir().unwrap(), variables: Vec::new() };
+        succeeds(target.command("backup key backup.key"));
+        target.set("ACQUAINT_BACKUP__URL", format!("file://{}", target.path("backup").display()));
+        target.set("ACQUAINT_BACKUP__KEY_FILE", target.path("backup.key").display());
+        target
+    }
+
+    fn set(&mut self, name: &str, value: impl ToString) {
+        self.variables.push((name.to_owned(), value.to_string()));
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.dir.path().join(name)
+    }
+
+    /// A command without a node.
+    fn command(&self, line: &str) -> Command {
+        let mut command = Command::new(binary());
+        command.args(line.split_whitespace()).envs(self.variables.clone()).current_dir(&self.dir);
+        command
+    }
+
+    fn node(&self, host: Host, anchors_groups: u16) -> Server {
+        let host = Host { environment: self.variables.clone(), ..host };
+        Server::prepare_at(host, &ServerOptions { anchors_groups, ..OPTIONS })
+    }
+
+    /// A single node whose first base is complete.
+    async fn start(&self) -> Server {
+        let mut server = self.node(Host::loopback(), OPTIONS.anchors_groups);
+        server.restart().await;
+        next_point(&server).await;
+        server
+    }
+
+    /// A running node with restored data. Others can join it.
+    async fn restore(&self, flags: &str, groups: u16) -> Server {
+        let mut server = self.node(Host::loopback_with_peers(), groups);
+        let mut restore = self.command(&format!("restore {flags} --anchors-groups {groups}"));
+        restore.arg("--data-dir").arg(server.data_dir());
+        succeeds(restore);
+        server.restart().await;
+        server
+    }
+
+    /// Compares a restore with a node.
+    async fn assert_restores(&self, server: &Server, flags: &str) {
+        let restored = self.restore(flags, OPTIONS.anchors_groups).await;
+        assert_same_exports(server, &restored).await;
+    }
+
+    fn bases(&self) -> Vec<Value> {
+        let listed: Value = succeeds(self.command("backup list --json")).parse().unwrap();
+        listed["bases"].as_array().unwrap().clone()
+    }
+
+    /// The folder of the only cluster.
+    fn folder(&self) -> PathBuf {
+        std::fs::read_dir(self.path("backup")).unwrap().next().unwrap().unwrap().path()
+    }
+
+    /// The objects of one kind, oldest first.
+    fn objects(&self, kind: &str) -> Vec<PathBuf> {
+        let files = std::fs::read_dir(self.folder().join(kind)).unwrap();
+        let mut files: Vec<PathBuf> = files.map(|file| file.unwrap().path()).collect();
+        // An upload in progress has a number after this sign.
+        files.retain(|file| !file.to_string_lossy().contains('#'));
+        files.sort();
+        files
+    }
+}
+
+fn at(server: &Server, line: &str) -> Command {
+    let mut command = server.command();
+    command.args(line.split_whitespace());
+    command
+}
+
+fn succeeds(mut command: Command) -> String {
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{command:?}: {output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Returns all output, which must contain the reason.
+fn fails(mut command: Command, reason: &str) -> String {
+    let output = command.output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(!output.status.success() && text.contains(reason), "{command:?}: no {reason}: {text}");
+    text
+}
+
+async fn until(server: &Server, what: &str, mut holds: impl AsyncFnMut() -> bool) {
+    let begun = Instant::now();
+    while !holds().await {
+        assert!(begun.elapsed() < WITHIN, "waited in vain for {what}:\n{}", server.log());
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+async fn status(server: &Server) -> Value {
+    server.get("/v1/cluster/backup").await.1
+}
+
+/// Waits for a restore point after the present, and returns its time.
+async fn next_point(server: &Server) -> String {
+    let (now, mut point) = (status(server).await["time"].take(), Value::Null);
+    until(server, "a restore point", async || {
+        point = status(server).await["restorePoint"].take();
+        point.as_str() > now.as_str()
+    })
+    .await;
+    point.as_str().unwrap().to_owned()
+}
+
+async fn metric(server: &Server, name: &str) -> f64 {
+    let text =
+        server.http().get(server.url("/metrics")).send().await.unwrap().text().await.unwrap();
+    text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).unwrap()
+}
+
+/// Waits until the node reports that it cannot write restore points.
+async fn until_failing(server: &Server) {
+    let retrying = r#"acquaint_worker_retrying{worker="backup-points"}"#;
+    until(server, "the failure", async || metric(server, retrying).await > 0.0).await;
+}
+
+/// Sends a request such as `POST /v1/facts`, which must succeed.
+async fn call(server: &Server, line: &str, body: Value) -> Value {
+    let (method, path) = line.split_once(' ').unwrap();
+    let request = server.http().request(method.parse().unwrap(), server.url(path));
+    let response = request.bearer_auth(TOKEN).json(&body).send().await.unwrap();
+    let (status, text) = (response.status(), response.text().await.unwrap());
+    assert!(status.is_success(), "{line}: {text}");
+    text.parse().unwrap_or_default()
+}
+
+/// Sends the messages with these numbers. Their customers share some browsers.
+async fn send(server: &Server, numbers: Range<u32>) {
+    let message = |number: u32| {
+        json!({
+            "type": "track", "event": "Order Completed", "messageId": format!("m-{number}"),
+            "userId": format!("u-{}", number % 23), "anonymousId": format!("a-{}", number % 61),
+            "timestamp": format!("2026-01-{:02}T10:00:00Z", 1 + number % 28),
+            "properties": {"order_id": format!("o-{number}"), "total": number, "currency": "USD"},
+            "context": {"traits": {"email": format!("person{}@shop.example", number % 23)}},
+        })
+    };
+    let messages: Vec<Value> = numbers.map(message).collect();
+    import(server, &messages, ImportOptions { batch_messages: 20, in_flight: 1 }).await;
+}
+
+async fn assert_same_exports(expected: &Server, found: &Server) {
+    assert_same_bytes(&expected.export_settled().await, &found.export_settled().await, "export");
+}
