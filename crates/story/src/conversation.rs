@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::reading::{ContactStep, Role, Side};
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, Interaction, Thousandths, Timestamp};
+use acquaint_profile::{Channel, Interaction, MessageId, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
-use crate::{Details, Report};
+use crate::{Details, Mood, Report};
 
 const HOUR_MS: i64 = 3_600_000;
 /// The longest pause within a conversation without an id, and the same for mails.
@@ -28,6 +28,8 @@ pub struct Conversation {
     pub event: String,
     /// The sender of its first message.
     pub sender: Sender,
+    /// The time and the id of this message.
+    pub origin: (Timestamp, MessageId),
     /// The subject or topic.
     pub subject: Option<String>,
     /// The time of the first message.
@@ -48,13 +50,14 @@ pub struct Conversation {
     pub words: Vec<Words>,
     /// The number of other texts.
     pub words_left_out: u64,
-    /// The sentiment of the greatest strength. Of two, the negative one.
-    pub peak: Option<Thousandths>,
-    /// The last sentiment.
-    pub end: Option<Thousandths>,
+    /// The sentiment.
+    pub mood: Mood,
     /// The other properties.
     pub details: Details,
-    asked: Option<Timestamp>,
+    /// The time of the customer's first message.
+    pub asked: Option<Timestamp>,
+    /// The time of the next message of an employee, or of the first one if the customer has none.
+    pub responded: Option<Timestamp>,
     handler: Option<Handler>,
 }
 
@@ -102,22 +105,21 @@ pub(crate) fn join(reports: Vec<Report>) -> Vec<Conversation> {
     all
 }
 
-impl Conversation {
-    /// The mean of peak and end, rounded half away from zero: what a person remembers.
-    pub fn peak_end(&self) -> Option<Thousandths> {
-        let sum = self.peak?.0 + self.end?.0;
-        Some(Thousandths((sum + sum.signum()) / 2))
-    }
+/// The channel of an event. A chat tool that reports from its server seldom names it.
+pub fn channel_of(role: Role, event: &str, sent: &Channel) -> Channel {
+    let is_unnamed = matches!(role, Role::Contact(_)) && sent.as_str() == "server";
+    let mut media = ["chat", "call", "email", "sms"].into_iter().filter(|_| is_unnamed);
+    let named = media.find(|medium| event.split('_').any(|word| word == *medium));
+    named.and_then(|name| name.parse().ok()).unwrap_or_else(|| sent.clone())
+}
 
+impl Conversation {
     fn new(first: &Report) -> Self {
-        // A tool that reports from its server seldom names the channel.
-        let named = ["chat", "call", "email", "sms"].into_iter().find(|medium| {
-            first.channel.as_str() == "server" && first.name.split('_').any(|word| word == *medium)
-        });
         Self {
             id: first.id.clone(),
-            channel: named.and_then(|name| name.parse().ok()).unwrap_or(first.channel.clone()),
+            channel: channel_of(first.role, &first.name, &first.channel),
             event: String::new(),
+            origin: (first.time, first.message_id.clone()),
             sender: first.sender.clone(),
             subject: None,
             started: first.time,
@@ -129,10 +131,10 @@ impl Conversation {
             handovers: 0,
             words: Vec::new(),
             words_left_out: 0,
-            peak: None,
-            end: None,
+            mood: Mood::default(),
             details: Details::new(),
             asked: None,
+            responded: None,
             handler: None,
         }
     }
@@ -150,19 +152,17 @@ impl Conversation {
         match (step, report.side) {
             (ContactStep::Ended, _) => self.ended = Some(report.time),
             (_, Some(Side::Customer)) | (ContactStep::Started, None) => {
+                self.responded = self.asked.and(self.responded);
                 self.asked = self.asked.or(Some(report.time));
                 self.ended = None;
             }
             (ContactStep::Message, Some(Side::Agent)) if self.first_response_ms.is_none() => {
+                self.responded.get_or_insert(report.time);
                 self.first_response_ms = self.asked.map(|asked| report.time.0 - asked.0);
             }
             _ => {}
         }
-        if let Some(score) = report.sentiment {
-            let peaks = self.peak.into_iter().chain([score]);
-            self.peak = peaks.max_by_key(|peak| (peak.0.abs(), -peak.0));
-            self.end = Some(score);
-        }
+        report.sentiment.into_iter().for_each(|score| self.mood.add(score));
         self.follow_handler(step, &report);
         self.add_words(step, &report);
         self.subject = self.subject.take().or(report.subject);

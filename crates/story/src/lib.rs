@@ -18,16 +18,18 @@ mod fields;
 #[cfg(test)]
 mod fuzz;
 mod matter;
+mod mood;
 mod order;
 mod report;
 mod story;
 mod text;
 
-pub use conversation::{Conversation, Words};
+pub use conversation::{Conversation, Words, channel_of};
 pub use due::Due;
 pub use fields::{Details, Parcel, Product};
 pub use matter::{Matter, made_matter_id};
+pub use mood::Mood;
 pub use order::{Order, OrderState, Step};
-pub use report::Report;
+pub use report::{AGENTS, Report};
 pub use story::Story;
 pub use text::readable;

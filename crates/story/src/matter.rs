@@ -3,14 +3,14 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role};
+use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role, Side};
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, Timestamp};
+use acquaint_profile::{Channel, MessageId, Timestamp};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
 use crate::report::id_names;
-use crate::{Details, Due, Report};
+use crate::{Details, Due, Mood, Report};
 
 /// The letters of a made id. Without digits, no mask takes it for a phone number.
 const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
@@ -50,6 +50,14 @@ pub struct Matter {
     pub sender: Sender,
     /// The channel of this message.
     pub channel: Channel,
+    /// The time and the id of this message.
+    pub origin: (Timestamp, MessageId),
+    /// The side that speaks in it.
+    pub side: Option<Side>,
+    /// The time of the first reply of an employee after the opening.
+    pub responded: Option<Timestamp>,
+    /// The sentiment of its steps.
+    pub mood: Mood,
     /// The other properties.
     pub details: Details,
     link: Option<String>,
@@ -145,7 +153,11 @@ impl Matter {
             reopened: Vec::new(),
             due: None,
             agent: None,
+            origin: (first.time, first.message_id.clone()),
             sender: first.sender.clone(),
+            side: first.side,
+            responded: None,
+            mood: Mood::default(),
             channel: first.channel.clone(),
             details: Details::new(),
             link: first.link.clone(),
@@ -158,6 +170,14 @@ impl Matter {
             return;
         }
         self.has_server |= !report.sender.public;
+        let is_reply = ["replied", "commented", "comment_added"]
+            .iter()
+            .any(|verb| report.name.ends_with(verb));
+        let is_employee = report.side.map_or(report.agent.is_some(), |side| side == Side::Agent);
+        if is_reply && is_employee && self.opened.is_some() {
+            self.responded.get_or_insert(report.time);
+        }
+        report.sentiment.into_iter().for_each(|score| self.mood.add(score));
         let words: Vec<String> = report.reason.into_iter().chain(report.text).collect();
         let words = (!words.is_empty()).then(|| words.join("; "));
         match step {

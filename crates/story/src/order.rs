@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::reading::OrderStep;
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, OrderRules, Settlement, Timestamp};
+use acquaint_profile::{Channel, MessageId, OrderRules, Settlement, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
 use crate::{Details, Parcel, Product, Report};
@@ -38,6 +38,8 @@ pub struct Order {
     pub sender: Sender,
     /// The channel of this message.
     pub channel: Channel,
+    /// The time and the id of this message.
+    pub origin: (Timestamp, MessageId),
     /// The products.
     pub products: Vec<Product>,
     /// The parcels.
@@ -88,6 +90,7 @@ fn order(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Option<Order> {
         state: OrderState::Placed,
         settlement,
         updated: first.time,
+        origin: (first.time, first.message_id.clone()),
         sender: first.sender.clone(),
         channel: first.channel.clone(),
         products: Vec::new(),

@@ -25,7 +25,8 @@ const REASONS: &[&str] = &[
     "error",
     "resolution",
 ];
-const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username", "agent_id"];
+/// Properties with the name or the id of an agent, best first.
+pub const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username", "agent_id"];
 /// Further properties with words, in events that are known to have some.
 const NOTES: &[&str] = &["note", "notes", "description", "review_body", "feedback"];
 

@@ -133,9 +133,10 @@ pub(crate) fn matter(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -
 }
 
 pub(crate) fn conversation(one: Conversation) -> ConversationBody {
-    let sentiment = one.peak.zip(one.end).zip(one.peak_end()).map(|((peak, end), mean)| {
-        PeakEndBody { peak: number(peak), end: number(end), peak_end: number(mean) }
-    });
+    let sentiment =
+        one.mood.peak.zip(one.mood.end).zip(one.mood.peak_end()).map(|((peak, end), mean)| {
+            PeakEndBody { peak: number(peak), end: number(end), peak_end: number(mean) }
+        });
     let words = one.words.into_iter().map(|words| WordsBody {
         time: words.time.to_string(),
         event: words.event,
