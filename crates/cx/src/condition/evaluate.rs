@@ -1,0 +1,251 @@
+//! Evaluates and explains conditions.
+
+use acquaint_profile::rollup::folded_name;
+use acquaint_profile::{Currency, Money, Timestamp, Value};
+use serde_json::Value as Json;
+
+use super::path::items;
+use super::{Comparison, Condition, Leaf, Node, Source};
+use crate::customer::Event;
+use crate::measures::{Formula, NAMED};
+use crate::number::ONE;
+use crate::span::Span;
+use crate::{Moment, Number};
+
+/// The result of a condition, leaf by leaf.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Explanation {
+    /// Whether the condition holds.
+    pub holds: bool,
+    /// The leaves, in the order of the definition.
+    pub leaves: Vec<Finding>,
+}
+
+/// The result of one leaf.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Finding {
+    /// Its place in the definition.
+    pub pointer: String,
+    /// The leaf as it was written.
+    pub condition: Json,
+    /// Whether it holds.
+    pub holds: bool,
+    /// Whether the result of the whole condition follows from it.
+    pub decides: bool,
+    /// The compared value: null if it is missing, and a list if there are several.
+    pub value: Json,
+    /// The time of the latest message behind the value.
+    pub since: Option<Timestamp>,
+}
+
+/// The values of a source.
+#[derive(Default)]
+pub(super) struct Observed {
+    values: Vec<Value>,
+    since: Option<Timestamp>,
+}
+
+impl Observed {
+    pub(super) fn of(value: Option<Value>, since: Option<Timestamp>) -> Self {
+        Self { values: value.map(items).unwrap_or_default(), since }
+    }
+}
+
+impl Node {
+    fn holds(&self, leaf: &impl Fn(usize) -> bool) -> bool {
+        match self {
+            Self::All(parts) => parts.iter().all(|part| part.holds(leaf)),
+            Self::Any(parts) => parts.iter().any(|part| part.holds(leaf)),
+            Self::Not(part) => !part.holds(leaf),
+            Self::Leaf(index) => leaf(*index),
+        }
+    }
+
+    /// Marks the leaves that give it this result.
+    fn mark(&self, result: bool, findings: &mut [Finding]) {
+        if self.holds(&|index| findings[index].holds) != result {
+            return;
+        }
+        match self {
+            Self::All(parts) | Self::Any(parts) => {
+                parts.iter().for_each(|part| part.mark(result, findings));
+            }
+            Self::Not(part) => part.mark(!result, findings),
+            Self::Leaf(index) => findings[*index].decides = true,
+        }
+    }
+}
+
+impl Moment<'_> {
+    /// Whether the customer is in a segment.
+    pub fn is_member(&self, name: &str) -> bool {
+        let Some((name, when)) = self.customer.definitions.segments().get_key_value(name) else {
+            return false;
+        };
+        if let Some(known) = self.memberships.borrow().get(name.as_str()) {
+            return *known;
+        }
+        // Two changes at once can make a cycle that neither check has seen. This ends it.
+        self.memberships.borrow_mut().insert(name, false);
+        let holds = self.holds(when);
+        self.memberships.borrow_mut().insert(name, holds);
+        holds
+    }
+
+    /// Whether a condition of the definitions holds.
+    pub fn holds(&self, condition: &Condition) -> bool {
+        condition.root.holds(&|index| self.evaluate(&condition.leaves[index]).0)
+    }
+
+    /// The same with the result of every leaf.
+    pub fn explain(&self, condition: &Condition) -> Explanation {
+        let mut leaves = Vec::from_iter(condition.leaves.iter().map(|leaf| {
+            let (holds, Observed { values, mut since }) = self.evaluate(leaf);
+            if leaf.source == Source::Stage {
+                since = self.stage().map(|stage| stage.since);
+            }
+            let value = match values.as_slice() {
+                [] => Json::Null,
+                [one] => one.to_json(),
+                several => several.iter().map(Value::to_json).collect(),
+            };
+            let (pointer, condition) = (leaf.pointer.clone(), leaf.json.clone());
+            Finding { pointer, condition, holds, decides: false, value, since }
+        }));
+        let holds = condition.root.holds(&|index| leaves[index].holds);
+        condition.root.mark(holds, &mut leaves);
+        // A shown age changes each day.
+        self.today();
+        Explanation { holds, leaves }
+    }
+
+    fn evaluate(&self, leaf: &Leaf) -> (bool, Observed) {
+        let observed = self.observe(leaf);
+        (leaf.test.holds(&observed.values, self) != leaf.is_negated, observed)
+    }
+
+    fn observe(&self, leaf: &Leaf) -> Observed {
+        let (customer, profile) = (self.customer, self.customer.profile);
+        let text = |text: &str| Value::String(text.to_owned());
+        let flag = |flag, since| Observed::of(Some(Value::Bool(flag)), since);
+        match &leaf.source {
+            Source::Trait(path) => {
+                let named = profile.traits().find(|(name, _)| *name == path.head());
+                self.stated(named.map(|(_, entry)| (entry.time, path.below(&entry.value))))
+            }
+            Source::Group(path) => {
+                self.stated(profile.groups().map(|(id, entry)| match &*path.0 {
+                    "id" => (entry.time, vec![text(id)]),
+                    _ => (entry.time, path.within(&Value::Map(entry.value.clone()))),
+                }))
+            }
+            Source::Preference { topic, scope } => self.preference(topic, scope.as_deref()),
+            Source::Identifier(namespace) => {
+                let own = customer.identifiers.iter();
+                let own = own.filter(|one| one.namespace.as_str() == namespace);
+                Observed { values: own.map(|one| text(&one.value)).collect(), since: None }
+            }
+            Source::Consent(purpose) => {
+                let held = profile.consents().find(|held| held.subject == purpose);
+                let entry = held.map(|held| held.entry).filter(|entry| self.knows(entry.time));
+                let is_granted = entry.is_some_and(|entry| {
+                    let expires = entry.value.expires();
+                    expires.map_or(entry.value.is_unlimited(), |end| !self.has_passed(end))
+                });
+                flag(is_granted, entry.map(|entry| entry.time))
+            }
+            Source::Events(events) => events.observe(self),
+            Source::Seen(None) => flag(self.first_seen().is_some(), self.first_seen()),
+            Source::Seen(Some(span)) => {
+                let last = self.last_seen();
+                flag(last.is_some_and(|last| self.is_within(last, *span)), last)
+            }
+            Source::Channel(channel, span) => {
+                self.counted(*span, |event| event.is_visit && event.place.channel == *channel)
+            }
+            Source::Emotion(label, span) => {
+                self.counted(*span, |event| event.emotion.as_ref() == Some(label))
+            }
+            Source::ActiveDays(span) => {
+                let days = self.window(&customer.active_days, *span, |day| day.start());
+                Observed::of(Some(Value::Int(days.len() as i64)), self.last_seen())
+            }
+            Source::Measure(index, currency) => {
+                self.measured(NAMED[*index].2, *currency, &leaf.test)
+            }
+            Source::Stage => Observed::of(self.stage_name().map(text), None),
+            Source::Segment(name) => flag(self.is_member(name), None),
+        }
+    }
+
+    fn stated(&self, statements: impl IntoIterator<Item = (Timestamp, Vec<Value>)>) -> Observed {
+        let mut observed = Observed::default();
+        for (time, values) in statements.into_iter().filter(|(time, _)| self.knows(*time)) {
+            observed.values.extend(values);
+            observed.since = observed.since.max(Some(time));
+        }
+        observed
+    }
+
+    fn preference(&self, topic: &str, scope: Option<&str>) -> Observed {
+        let profile = self.customer.profile;
+        if let Some(expiry) = profile.valid_until(self.at) {
+            self.has_passed(expiry);
+        }
+        let held = profile.preferences(self.at).into_iter().filter(|held| {
+            let own = held.subject.folded();
+            own.0 == folded_name(topic) && (scope.is_none() || own.1 == scope.map(folded_name))
+        });
+        self.stated(held.map(|held| (held.entry.time, items(held.entry.value.value.clone()))))
+    }
+
+    fn counted(&self, span: Option<Span>, selects: impl Fn(&Event) -> bool) -> Observed {
+        let selected = || self.all_events(span).iter().filter(|event| selects(event));
+        let since = selected().next_back().map(|event| event.time);
+        Observed::of(Some(Value::Int(selected().count() as i64)), since)
+    }
+
+    fn measured(
+        &self,
+        formula: Formula,
+        currency: Option<Currency>,
+        test: &Comparison,
+    ) -> Observed {
+        let worth = |expected| {
+            let mut values = self.values(expected).into_iter();
+            values.find(|worth| currency.is_none_or(|currency| currency == worth.currency))
+        };
+        let money = |amount: Money| Number(amount.0).to_value();
+        let mut since = None;
+        let mut score = |survey| self.score(survey).inspect(|score| since = Some(score.time));
+        let value = match formula {
+            Formula::Count(count) => Some(Value::Int(count(self) as i64)),
+            Formula::Decimal(number) => number(self).map(Number::to_value),
+            Formula::Amount(amount) => worth(None).as_ref().and_then(amount).map(money),
+            Formula::Predicted => {
+                worth(self.expected_orders()).and_then(|worth| worth.predicted).map(money)
+            }
+            Formula::Last(survey) => score(survey).map(|last| last.score.to_value()),
+            Formula::Class(survey) => score(survey).map(|last| Value::String(last.class.into())),
+            Formula::Text(text) => text(self).map(Value::String),
+            Formula::Time(time) => time(self).map(|time| Value::String(time.to_string())),
+            Formula::Flag(flag) => Some(Value::Bool(flag(self))),
+            Formula::Age(time) => {
+                since = time(self);
+                since.map(|time| self.age(time, test))
+            }
+        };
+        Observed::of(value, since)
+    }
+
+    /// The days since a time. The comparison changes only around its operands, so that not every
+    /// customer is due at every midnight.
+    fn age(&self, time: Timestamp, test: &Comparison) -> Value {
+        for operand in test.operands().filter_map(Money::parse) {
+            for days in [0, 1].into_iter().flat_map(|more| u32::try_from(operand.0 / ONE + more)) {
+                self.is_within(time, Span::Days(days));
+            }
+        }
+        Value::Int(self.at.day().0.saturating_sub(time.day().0).into())
+    }
+}

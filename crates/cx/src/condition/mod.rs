@@ -1,0 +1,80 @@
+//! The language of segments and stages. `docs/reference/conditions.md` describes it.
+//!
+//! - A condition is true or false. A missing value fails every comparison, and `not`, `is_not`,
+//!   `not_in` and `did_not` are exact complements.
+//! - Every leaf compares the values of one source.
+
+mod comparison;
+mod evaluate;
+mod events;
+mod parse;
+mod path;
+mod reads;
+
+use acquaint_profile::Currency;
+use serde_json::Value as Json;
+
+use comparison::Comparison;
+pub use evaluate::{Explanation, Finding};
+use events::Events;
+pub(crate) use path::Path;
+pub use reads::Data;
+
+use crate::span::Span;
+
+/// A condition on a customer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Condition {
+    root: Node,
+    pub(crate) leaves: Vec<Leaf>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Node {
+    All(Vec<Node>),
+    Any(Vec<Node>),
+    Not(Box<Node>),
+    /// The index of a leaf.
+    Leaf(usize),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Leaf {
+    pub(crate) pointer: String,
+    pub(crate) source: Source,
+    pub(crate) test: Comparison,
+    is_negated: bool,
+    json: Json,
+}
+
+/// The origin of the values that a leaf compares.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Source {
+    Trait(Path),
+    Group(Path),
+    Preference {
+        topic: String,
+        scope: Option<String>,
+    },
+    Identifier(String),
+    Consent(String),
+    Events(Box<Events>),
+    Seen(Option<Span>),
+    Channel(String, Option<Span>),
+    ActiveDays(Option<Span>),
+    Emotion(String, Option<Span>),
+    /// The index of a named measure.
+    Measure(usize, Option<Currency>),
+    Stage,
+    Segment(String),
+}
+
+impl Condition {
+    /// The segments that it names.
+    pub fn segments(&self) -> impl Iterator<Item = &str> {
+        self.leaves.iter().filter_map(|leaf| match &leaf.source {
+            Source::Segment(name) => Some(name.as_str()),
+            _ => None,
+        })
+    }
+}

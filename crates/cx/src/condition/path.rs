@@ -1,0 +1,59 @@
+//! Paths to values in traits and properties, such as `address.city`.
+
+use std::sync::Arc;
+
+use acquaint_profile::reading::{Reading, plain_name};
+use acquaint_profile::{Kind, Value};
+
+use crate::Number;
+
+/// Names with dots between them. A list on the way stands for each of its items.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Path(pub(super) Arc<str>);
+
+impl Path {
+    /// The first name.
+    pub(super) fn head(&self) -> &str {
+        self.0.split('.').next().unwrap_or_default()
+    }
+
+    /// The values below the value of the first name.
+    pub(super) fn below(&self, head: &Value) -> Vec<Value> {
+        descend(head, self.0.split('.').skip(1))
+    }
+
+    /// The values in an object.
+    pub(super) fn within(&self, object: &Value) -> Vec<Value> {
+        descend(object, self.0.split('.'))
+    }
+
+    /// The values in the properties of an event, or else in its products.
+    pub(crate) fn in_event(&self, reading: &Reading<'_>) -> Vec<Value> {
+        let (head, mut properties) = (plain_name(self.head()), reading.properties.iter());
+        if let Some(amount) = (head == "revenue").then(|| reading.order_entry()?.amount).flatten() {
+            return vec![Number(amount.0).to_value()];
+        }
+        match properties.find(|one| one.name == head || plain_name(one.given) == head) {
+            Some(property) => self.below(property.value),
+            None if head == "name" && reading.interaction.kind != Kind::Track => {
+                reading.interaction.event.iter().cloned().map(Value::String).collect()
+            }
+            None => reading.products().flat_map(|product| self.within(&product)).collect(),
+        }
+    }
+}
+
+fn descend<'n>(value: &Value, names: impl Iterator<Item = &'n str>) -> Vec<Value> {
+    names.fold(items(value.clone()), |values, name| {
+        values.iter().filter_map(|value| value.get(name)).flat_map(items).collect()
+    })
+}
+
+/// A value, or the items of a list. Null is no value.
+pub(super) fn items(value: Value) -> Vec<Value> {
+    match value {
+        Value::Null => Vec::new(),
+        Value::List(list) => list.iter().flat_map(items).collect(),
+        value => vec![value],
+    }
+}

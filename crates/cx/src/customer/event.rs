@@ -1,0 +1,122 @@
+//! Events: the part of an interaction that measures and conditions read.
+
+use acquaint_profile::reading::{OrderStep, Reading, Role, plain_name};
+use acquaint_profile::{Kind, MessageId, Money, Thousandths, Timestamp, Value};
+use acquaint_story::{AGENTS, Report};
+
+use super::{Answer, Cause};
+use crate::condition::Path;
+use crate::{Definitions, Number};
+
+/// The standard name of the event that places an order.
+pub(crate) const ORDER_COMPLETED: &str = "order_completed";
+/// The longest name of a touchpoint, an agent, a survey or an emotion.
+const LABEL_CHARS_MAX: usize = 64;
+/// The longest loading time of a page that is no friction.
+const LOAD_MS_MAX: i32 = 3_000;
+
+/// The channel and the touchpoint of something, and the agent who had a part in it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Place {
+    pub(crate) channel: String,
+    pub(crate) touchpoint: String,
+    pub(crate) agent: Option<String>,
+}
+
+/// An event, or the view of a page or a screen. Events are sorted by time.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Event {
+    pub(crate) time: Timestamp,
+    pub(crate) message_id: MessageId,
+    /// The standard name, or `page` or `screen`.
+    pub(crate) name: String,
+    /// The plain name in the message, if it is another one.
+    pub(crate) sent_name: Option<String>,
+    pub(crate) role: Role,
+    pub(crate) place: Place,
+    pub(crate) is_visit: bool,
+    pub(crate) sentiment: Option<Thousandths>,
+    pub(crate) emotion: Option<String>,
+    pub(crate) survey: Option<String>,
+    pub(crate) friction: Option<Cause>,
+    pub(crate) answer: Option<Box<Answer>>,
+    /// The properties that definitions compare.
+    properties: Vec<(Path, Vec<Value>)>,
+    pub(super) report: Option<Box<Report>>,
+}
+
+impl Event {
+    pub(super) fn of(sent: &Reading<'_>, shown: &Reading<'_>, definitions: &Definitions) -> Self {
+        let (interaction, settings) = (sent.interaction, &definitions.settings);
+        let given = plain_name(interaction.event.as_deref().unwrap_or_default());
+        let (name, given) = match (interaction.kind, sent.role) {
+            (_, Role::Order(OrderStep::Placed)) => (ORDER_COMPLETED, &*given),
+            (Kind::Track, _) => (&*sent.event, &*given),
+            (kind, _) => (kind.as_str(), kind.as_str()),
+        };
+        let sent_name = (given != name).then_some(given);
+        let names = || sent_name.into_iter().chain([name]);
+        let touchpoint = label(shown, &["touchpoint"])
+            .or_else(|| names().find_map(|name| settings.touchpoints.get(name)).cloned());
+        let watched = names().filter_map(|name| definitions.watched.get(name)).flatten();
+        let report = (sent.role != Role::Routine).then(|| Box::new(Report::of(sent, shown)));
+        let answer = report.as_ref().filter(|_| sent.role == Role::Answer);
+        let channel = acquaint_story::channel_of(sent.role, name, &interaction.channel).to_string();
+        Self {
+            time: interaction.time,
+            message_id: interaction.message_id.clone(),
+            name: name.to_owned(),
+            sent_name: sent_name.map(String::from),
+            role: sent.role,
+            place: Place {
+                touchpoint: touchpoint.unwrap_or_else(|| channel.clone()),
+                channel,
+                agent: label(shown, AGENTS),
+            },
+            is_visit: sent.is_visit(),
+            sentiment: (shown.value(&["sentiment"]).and_then(Thousandths::parse))
+                .filter(|score| (-1_000..=1_000).contains(&score.0)),
+            emotion: label(shown, &["emotion"]).map(|label| label.to_lowercase()),
+            survey: label(shown, &["survey"]).map(|label| label.to_lowercase()),
+            friction: friction(name, sent),
+            answer: answer.and_then(|report| Answer::of(shown, report, settings)).map(Box::new),
+            properties: watched.map(|path| (path.clone(), path.in_event(shown))).collect(),
+            report,
+        }
+    }
+
+    pub(crate) fn values(&self, path: &Path) -> &[Value] {
+        self.properties.iter().find(|(own, _)| own == path).map_or(&[], |(_, values)| values)
+    }
+
+    /// The approximate size in memory.
+    pub(super) fn size_bytes(&self) -> usize {
+        let values = self.properties.iter().flat_map(|(_, values)| values);
+        let report = self.report.as_ref().map_or(0, |report| {
+            let details = report.details.iter().map(|(name, text)| 64 + name.len() + text.len());
+            let text = report.text.as_ref().map_or(0, String::len);
+            2 * size_of::<Report>() + text + details.sum::<usize>() + 256 * report.products.len()
+        });
+        2 * size_of::<Self>() + report + values.map(|one| 64 + one.size_bytes()).sum::<usize>()
+    }
+}
+
+fn friction(name: &str, reading: &Reading<'_>) -> Option<Cause> {
+    let has_error = reading.value(&["error"]).is_some_and(|error| *error != Value::Bool(false));
+    let load = reading.value(&["load_ms"]).and_then(Money::parse).map(|load| Number(load.0));
+    match name {
+        "coupon_denied" => Some(Cause::CouponDenied),
+        _ if reading.role == Role::Failure || has_error => Some(Cause::Error),
+        "application_uninstalled" => Some(Cause::Error),
+        _ => (load > Some(Number::whole(LOAD_MS_MAX))).then_some(Cause::SlowPage),
+    }
+}
+
+/// The first of these properties as a short name.
+pub(super) fn label(reading: &Reading<'_>, names: &[&str]) -> Option<String> {
+    reading.id(names).as_deref().map(shortened)
+}
+
+pub(super) fn shortened(name: &str) -> String {
+    name.chars().filter(|letter| !letter.is_control()).take(LABEL_CHARS_MAX).collect()
+}

@@ -1,0 +1,50 @@
+//! The bounded set of a customer's events.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_profile::reading::{Reading, Role};
+use acquaint_profile::{Flags, Kind};
+
+use super::Event;
+use crate::Definitions;
+
+/// The routine events that a history keeps of servers, and as many of public keys.
+pub const ROUTINE_MAX: usize = 10_000;
+/// The same for notable events.
+pub const NOTABLE_MAX: usize = 8_000;
+
+/// The newest events of a customer. Clicks displace no orders, and public keys nothing of a server.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct History {
+    /// The events by whether they are routine, and whether they are public.
+    shelves: BTreeMap<(bool, bool), BTreeSet<Event>>,
+    /// Whether older events are missing.
+    pub truncated: bool,
+}
+
+impl History {
+    /// Adds an interaction, in any order and any number of times. `shown` is the same one as the
+    /// reader may see it. The history serves only conditions of these definitions.
+    pub fn add(&mut self, sent: &Reading<'_>, shown: &Reading<'_>, definitions: &Definitions) {
+        let is_event = matches!(sent.interaction.kind, Kind::Track | Kind::Page | Kind::Screen);
+        if !is_event || sent.interaction.flags.contains(Flags::REVOKED) {
+            return;
+        }
+        let is_routine = sent.role == Role::Routine;
+        let shelf = self.shelves.entry((is_routine, sent.is_public())).or_default();
+        shelf.insert(Event::of(sent, shown, definitions));
+        if shelf.len() > if is_routine { ROUTINE_MAX } else { NOTABLE_MAX } {
+            shelf.pop_first();
+            self.truncated = true;
+        }
+    }
+
+    /// The approximate size in memory.
+    pub fn size_bytes(&self) -> usize {
+        self.events().map(Event::size_bytes).sum()
+    }
+
+    pub(super) fn events(&self) -> impl Iterator<Item = &Event> {
+        self.shelves.values().flatten()
+    }
+}

@@ -1,0 +1,207 @@
+//! A customer: all that follows from the profile and the history, whatever the time is.
+
+mod answer;
+mod case;
+mod event;
+mod friction;
+mod history;
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_profile::reading::{Aliases, MatterKind, OrderStep, Role};
+use acquaint_profile::rollup::Purchases;
+use acquaint_profile::{
+    Currency, Day, Identifier, MessageId, Money, OrderRules, Profile, Thousandths, Timestamp,
+};
+use acquaint_story::{Matter, Story};
+
+pub(crate) use answer::{Answer, Scale, Survey, Tone};
+pub(crate) use case::{Case, REPEAT_MS, RESPONSE_MS_MAX};
+pub(crate) use event::{Event, ORDER_COMPLETED, Place};
+pub use friction::BadExperience;
+pub(crate) use friction::{Cause, Friction};
+pub use history::{History, NOTABLE_MAX, ROUTINE_MAX};
+
+use crate::{Definitions, Number};
+
+/// A customer. Its lists are in the order of time.
+pub struct Customer<'a> {
+    pub(crate) profile: &'a Profile,
+    pub(crate) identifiers: &'a [Identifier],
+    pub(crate) aliases: &'a Aliases,
+    pub(crate) definitions: &'a Definitions,
+    pub(crate) story: Story,
+    /// Of the messages that place one order, it has only the one that counts.
+    pub(crate) events: Vec<&'a Event>,
+    by_name: BTreeMap<&'a str, Vec<&'a Event>>,
+    pub(crate) answers: Vec<(&'a Event, &'a Answer)>,
+    pub(crate) sentiments: Vec<(Timestamp, Thousandths)>,
+    pub(crate) active_days: Vec<Day>,
+    pub(crate) purchases: Vec<Purchase>,
+    /// The totals of the profile, which also cover orders that the history lacks.
+    pub(crate) totals: Totals,
+    pub(crate) cases: Vec<Case>,
+    pub(crate) frictions: Vec<Friction>,
+    truncated: bool,
+}
+
+/// The orders by currency, the most used one first.
+pub(crate) type Totals = Vec<(Currency, Purchases)>;
+
+/// An order that counts.
+pub(crate) struct Purchase {
+    pub(crate) time: Timestamp,
+    pub(crate) currency: Currency,
+    pub(crate) amount: Money,
+    pub(crate) refunded: Money,
+    /// The time of its latest step.
+    pub(crate) updated: Timestamp,
+    pub(crate) place: Place,
+    pub(crate) categories: BTreeSet<String>,
+}
+
+/// An answer or a review with a text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the members are those of the message")]
+pub struct Comment {
+    pub time: Timestamp,
+    pub survey: &'static str,
+    pub score: Number,
+    /// Whether the score is in the lowest class.
+    pub is_negative: bool,
+    pub text: String,
+    pub touchpoint: String,
+    pub channel: String,
+}
+
+impl<'a> Customer<'a> {
+    /// Joins a profile with its history, under the rules of its workspace.
+    pub fn new(
+        profile: &'a Profile,
+        identifiers: &'a [Identifier],
+        history: &'a History,
+        rules: OrderRules<'_>,
+        aliases: &'a Aliases,
+        definitions: &'a Definitions,
+    ) -> Self {
+        let reports = history.events().filter_map(|event| event.report.as_deref().cloned());
+        let story = Story::of(reports.collect(), &profile.order_rules(rules));
+        let events = without_copies(history, &story);
+        let mut by_name = BTreeMap::<_, Vec<_>>::new();
+        for event in events.iter().copied() {
+            for name in event.sent_name.iter().chain([&event.name]) {
+                by_name.entry(name.as_str()).or_default().push(event);
+            }
+        }
+        let totals = profile.orders(rules).into_iter();
+        let mut customer = Self {
+            profile,
+            identifiers,
+            aliases,
+            definitions,
+            story,
+            by_name,
+            answers: events.iter().filter_map(|one| Some((*one, one.answer.as_deref()?))).collect(),
+            sentiments: events.iter().filter_map(|one| Some((one.time, one.sentiment?))).collect(),
+            events,
+            active_days: profile.rollup.active_days.iter().collect(),
+            purchases: Vec::new(),
+            totals: ranked(totals.map(|(currency, orders)| (currency, orders.counted))),
+            cases: Vec::new(),
+            frictions: Vec::new(),
+            truncated: history.truncated,
+        };
+        customer.purchases = customer.find_purchases();
+        customer.cases = customer.find_cases();
+        customer.frictions = customer.find_frictions();
+        customer
+    }
+
+    /// Whether older events are missing.
+    pub fn is_truncated(&self) -> bool {
+        self.truncated
+    }
+
+    /// The days with an order, ascending.
+    pub fn order_days(&self) -> Vec<Day> {
+        Vec::from_iter(BTreeSet::from_iter(self.purchases.iter().map(|one| one.time.day())))
+    }
+
+    /// The answers with a text, newest first.
+    pub fn comments(&self) -> Vec<Comment> {
+        let comments = self.answers.iter().rev().filter_map(|(event, answer)| {
+            Some(Comment {
+                time: event.time,
+                survey: answer.survey.name(),
+                score: answer.score?.0.into(),
+                is_negative: answer.is_negative(),
+                text: answer.text.clone()?,
+                touchpoint: event.place.touchpoint.clone(),
+                channel: event.place.channel.clone(),
+            })
+        });
+        comments.collect()
+    }
+
+    /// The events with a plain name.
+    pub(crate) fn named(&self, name: &str) -> &[&'a Event] {
+        self.by_name.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// The first other event with a name that is not earlier than this one.
+    pub(crate) fn next_after(&self, event: &Event, name: &str) -> Option<Timestamp> {
+        let named = self.named(name);
+        let later = &named[named.partition_point(|one| one.time < event.time)..];
+        later.iter().find(|one| **one != event).map(|one| one.time)
+    }
+
+    pub(crate) fn matters(&self, kind: MatterKind) -> impl Iterator<Item = &Matter> {
+        self.story.matters.iter().filter(move |matter| matter.kind == kind)
+    }
+
+    /// The place of a message of the story.
+    pub(crate) fn place(&self, (time, id): &(Timestamp, MessageId)) -> Place {
+        let found =
+            self.events.binary_search_by_key(&(time, id), |one| (&one.time, &one.message_id));
+        found.map(|index| self.events[index].place.clone()).unwrap_or_default()
+    }
+
+    fn find_purchases(&self) -> Vec<Purchase> {
+        let counted = self.story.orders.iter().filter(|order| order.settlement.counts());
+        let mut purchases = Vec::from_iter(counted.map(|order| {
+            let of_products = order.products.iter().filter_map(|one| one.category.as_ref());
+            let own = order.steps.iter().filter_map(|step| step.details.get("category"));
+            Purchase {
+                time: order.settlement.placed.unwrap_or(order.updated),
+                currency: order.settlement.currency.unwrap_or(Currency::NONE),
+                amount: order.settlement.amount.unwrap_or_default(),
+                refunded: order.settlement.refunded,
+                updated: order.updated,
+                place: self.place(&order.origin),
+                categories: of_products.chain(own).cloned().collect(),
+            }
+        }));
+        purchases.sort_by_key(|purchase| purchase.time);
+        purchases
+    }
+}
+
+/// The sorted events, with one placement of each order of a source that counts.
+fn without_copies<'a>(history: &'a History, story: &Story) -> Vec<&'a Event> {
+    let counted = story.orders.iter().filter(|order| order.settlement.is_of_counted_source());
+    let origins =
+        BTreeSet::from_iter(counted.map(|one| (one.origin.0, &one.origin.1, &one.sender)));
+    let mut events = Vec::from_iter(history.events().filter(|event| {
+        let placed = event.report.as_ref().filter(|_| event.role == Role::Order(OrderStep::Placed));
+        placed.is_none_or(|one| origins.contains(&(one.time, &one.message_id, &one.sender)))
+    }));
+    events.sort();
+    events
+}
+
+pub(crate) fn ranked(totals: impl Iterator<Item = (Currency, Purchases)>) -> Totals {
+    let mut totals = Vec::from_iter(totals.filter(|(_, sum)| sum.orders + sum.refunds > 0));
+    totals.sort_by_key(|(currency, sum)| (Reverse(sum.orders), *currency));
+    totals
+}

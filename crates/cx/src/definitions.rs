@@ -1,0 +1,147 @@
+//! All definitions of a workspace, and the references between them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::condition::{Path, Source};
+use crate::{Condition, Data, Invalid, Parameters, Settings};
+
+/// The maximum number of segments of a workspace.
+pub const SEGMENTS_MAX: usize = 200;
+/// The maximum number of properties of events that they compare.
+const PROPERTIES_MAX: usize = 256;
+/// The longest chain of `in_segment`.
+const REFERENCES_MAX: usize = 4;
+
+/// The settings, the parameters of the forecast, and the segments of a workspace.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Definitions {
+    pub(crate) settings: Settings,
+    pub(crate) forecast: Option<Parameters>,
+    segments: BTreeMap<String, Condition>,
+    /// The properties that a history keeps, by the plain name of the event.
+    pub(crate) watched: BTreeMap<String, BTreeSet<Path>>,
+}
+
+impl Definitions {
+    /// Joins definitions. A segment that is referred to but missing has no members.
+    pub fn new(
+        settings: Settings,
+        forecast: Option<Parameters>,
+        segments: BTreeMap<String, Condition>,
+    ) -> Self {
+        let mut watched = BTreeMap::<_, BTreeSet<_>>::new();
+        let conditions = segments.values().chain(settings.stages.iter().map(|(_, when)| when));
+        for leaf in conditions.flat_map(|condition| &condition.leaves) {
+            if let Source::Events(events) = &leaf.source {
+                watched.entry(events.name.plain.clone()).or_default().extend(events.paths());
+            }
+        }
+        Self { settings, forecast, segments, watched }
+    }
+
+    /// The settings.
+    pub fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    /// The segments by name.
+    pub fn segments(&self) -> &BTreeMap<String, Condition> {
+        &self.segments
+    }
+
+    /// The same with a new or changed segment.
+    #[must_use]
+    pub fn with(&self, name: &str, condition: Condition) -> Self {
+        let mut segments = self.segments.clone();
+        segments.insert(name.to_owned(), condition);
+        Self::new(self.settings.clone(), self.forecast, segments)
+    }
+
+    /// Checks a new or changed segment against the other definitions and the limits.
+    pub fn check(&self, name: &str, condition: &Condition) -> Result<(), Invalid> {
+        let all = self.with(name, condition.clone());
+        if all.segments.len() > SEGMENTS_MAX {
+            let expected = format!("at most {SEGMENTS_MAX} segments in a workspace");
+            return Err(Invalid::new("", expected));
+        }
+        if all.watched.values().map(BTreeSet::len).sum::<usize>() > PROPERTIES_MAX {
+            let expected = format!("at most {PROPERTIES_MAX} properties of events in all segments");
+            return Err(Invalid::new("/when", expected));
+        }
+        let stages = Vec::from_iter(self.settings.stages());
+        for leaf in &condition.leaves {
+            let place = |field| format!("{}/{field}", leaf.pointer);
+            match &leaf.source {
+                Source::Segment(other) => all.check_reference(name, other, &place("in_segment"))?,
+                Source::Stage => leaf.test.check_names(&place("stage"), "a stage", &stages)?,
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn check_reference(&self, name: &str, other: &str, pointer: &str) -> Result<(), Invalid> {
+        if !self.segments.contains_key(other) {
+            let known = self.segments.keys().map(String::as_str).filter(|known| *known != name);
+            let known = Vec::from_iter(known);
+            return Err(Invalid::unknown(pointer, "an existing segment", other, &known));
+        }
+        let (above, below) = (self.levels(name, true), self.levels(other, false));
+        if below.iter().any(|level| level.contains(name)) {
+            let expected = format!("no cycle, but `{other}` depends on `{name}`");
+            return Err(Invalid::new(pointer, expected));
+        }
+        if above.len() + 1 + below.len() > REFERENCES_MAX {
+            let expected = format!("a chain of at most {REFERENCES_MAX} references, and no cycle");
+            return Err(Invalid::new(pointer, expected));
+        }
+        Ok(())
+    }
+
+    /// The segments that depend on this one, directly or not.
+    pub fn users_of(&self, name: &str) -> Vec<&str> {
+        Vec::from_iter(BTreeSet::from_iter(self.levels(name, true).into_iter().flatten()))
+    }
+
+    /// The segments that use this one, or that it uses, by their distance.
+    fn levels(&self, name: &str, of_users: bool) -> Vec<BTreeSet<&str>> {
+        let mut levels: Vec<BTreeSet<&str>> = Vec::new();
+        while levels.len() <= REFERENCES_MAX {
+            let mut level = BTreeSet::new();
+            for (user, condition) in &self.segments {
+                for used in condition.segments() {
+                    let (from, to) = if of_users { (used, &**user) } else { (&**user, used) };
+                    if levels.last().map_or(from == name, |last| last.contains(from)) {
+                        level.insert(to);
+                    }
+                }
+            }
+            if level.is_empty() {
+                break;
+            }
+            levels.push(level);
+        }
+        levels
+    }
+
+    /// The data that decides a condition, also through segments and stages.
+    pub fn reads(&self, condition: &Condition) -> BTreeSet<Data> {
+        let (mut data, mut seen, mut open) = (BTreeSet::new(), BTreeSet::new(), vec![condition]);
+        while let Some(condition) = open.pop() {
+            let unseen = condition.segments().filter(|name| seen.insert(*name));
+            open.extend(unseen.filter_map(|name| self.segments.get(name)));
+            for leaf in &condition.leaves {
+                match leaf.source {
+                    Source::Stage => data.extend(self.stage_reads()),
+                    _ => data.extend(leaf.reads()),
+                }
+            }
+        }
+        data
+    }
+
+    /// The data that decides the stage.
+    pub fn stage_reads(&self) -> BTreeSet<Data> {
+        self.settings.stages.iter().flat_map(|(_, when)| self.reads(when)).collect()
+    }
+}

@@ -1,0 +1,52 @@
+//! Fuzz targets: conditions and settings, parsed and then evaluated.
+
+use std::collections::BTreeMap;
+
+use acquaint_fuzz::Target;
+use acquaint_profile::Timestamp;
+use serde_json::{Value as Json, json};
+
+use crate::{Condition, Customer, Definitions, History, Settings};
+
+#[path = "../tests/support/messages.rs"]
+mod messages;
+
+fn evaluate(definitions: &Definitions) {
+    let sent = [
+        messages::message(1, "identify", json!({"tier": "gold", "renews": "2024-03-01"})),
+        messages::message(2, "Order Completed", json!({"revenue": 9.5, "category": "camping"})),
+        messages::message(3, "Survey Answered", json!({"survey": "csat", "score": 1})),
+    ];
+    messages::with_customer(&sent, definitions, |customer| {
+        let moment = customer.at(Timestamp(4));
+        for when in definitions.segments().values() {
+            assert_eq!(moment.explain(when).holds, moment.holds(when));
+        }
+        assert!(moment.measures().risk.score <= 100);
+        assert_eq!(moment.contribution().order_days(), customer.order_days());
+    });
+}
+
+#[test]
+fn conditions() {
+    let (corpus, base) = (include_str!("../tests/conditions.ndjson"), Definitions::default());
+    let corpus = corpus.lines().map(|line| line.as_bytes().to_vec());
+    Target::new("conditions", corpus, 10_000).test(|input| {
+        let Ok(when) = serde_json::from_slice::<Json>(input) else { return false };
+        let parsed = Condition::parse(&when).inspect_err(|error| {
+            assert!(json!({"when": when}).pointer(&error.pointer).is_some(), "{error}");
+        });
+        parsed.map(|when| evaluate(&base.with("tested", when))).is_ok()
+    });
+}
+
+#[test]
+fn settings() {
+    Target::new("settings", [include_bytes!("defaults.json").to_vec()], 2_000).test(|input| {
+        let Ok(json) = serde_json::from_slice(input) else { return false };
+        let Ok(settings) = Settings::parse(&json) else { return false };
+        assert_eq!(Settings::parse(&settings.to_json()).as_ref(), Ok(&settings));
+        evaluate(&Definitions::new(settings, None, BTreeMap::new()));
+        true
+    });
+}

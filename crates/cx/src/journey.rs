@@ -1,0 +1,64 @@
+//! The stages of a customer. They are replayed from the history, so an import has them too.
+
+use acquaint_profile::Timestamp;
+
+use crate::Moment;
+
+/// The instants at which the stage of one customer is evaluated.
+const STEPS_MAX: usize = 2_048;
+
+/// The stage of a customer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Stage {
+    /// The name.
+    pub name: String,
+    /// The time at which the customer entered it.
+    pub since: Timestamp,
+}
+
+/// The changes of the stage, oldest first.
+#[derive(Default)]
+pub(crate) struct Journey<'a> {
+    pub(crate) changes: Vec<(Timestamp, Option<&'a str>)>,
+    pub(crate) truncated: bool,
+}
+
+impl<'a> Journey<'a> {
+    fn enter(&mut self, time: Timestamp, stage: Option<&'a str>) {
+        if self.changes.last().and_then(|last| last.1) != stage {
+            self.changes.push((time, stage));
+        }
+    }
+}
+
+impl<'a> Moment<'a> {
+    /// The last stage of the settings whose condition holds.
+    pub fn stage(&self) -> Option<Stage> {
+        let (since, name) = *self.journey().changes.last()?;
+        Some(Stage { name: name?.to_owned(), since })
+    }
+
+    pub(crate) fn stage_name(&self) -> Option<&'a str> {
+        let mut stages = self.customer.definitions.settings.stages.iter();
+        stages.rfind(|(_, when)| self.holds(when)).map(|(name, _)| name.as_str())
+    }
+
+    pub(crate) fn journey(&self) -> &Journey<'a> {
+        self.journey.get_or_init(|| {
+            let (mut journey, seen) = (Journey::default(), self.customer.profile.rollup.seen);
+            let mut next = seen.first;
+            for step in 1..=STEPS_MAX {
+                let Some(time) = next.filter(|time| self.has_passed(*time)) else { break };
+                let past = self.customer.as_of(time);
+                journey.enter(time, past.stage_name());
+                (next, journey.truncated) = (past.next_change(), step == STEPS_MAX);
+            }
+            // The present also knows what a truncated history lacks.
+            let changed = journey.changes.last().map(|last| last.0);
+            if let Some(time) = changed.max(seen.last).max(seen.first) {
+                journey.enter(time, self.stage_name());
+            }
+            journey
+        })
+    }
+}

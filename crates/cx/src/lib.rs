@@ -1,0 +1,41 @@
+//! Customer experience: measures, journeys, and the conditions of segments.
+//!
+//! ```text
+//! interactions ─► history ─┐                       ┌─► measures, stage
+//!                          ├─► customer ─► moment ─┼─► members, explanations
+//!                 profile ─┘                       └─► contribution ─► sum of a population
+//! ```
+//!
+//! - Every result is a function of the definitions, the set of a customer's interactions, and a
+//!   time. Merges, un-merges and revocations are therefore exact.
+//! - A [`Moment`] records the first instant at which time alone can change one of its results.
+//! - This crate is pure: no clock, no IO. Only the forecast uses floats.
+
+mod condition;
+mod customer;
+mod definitions;
+mod forecast;
+#[cfg(test)]
+mod fuzz;
+mod invalid;
+mod journey;
+mod measures;
+mod moment;
+mod number;
+mod population;
+mod settings;
+mod span;
+mod stock;
+
+pub use condition::{Condition, Data, Explanation, Finding};
+pub use customer::{BadExperience, Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
+pub use definitions::{Definitions, SEGMENTS_MAX};
+pub use forecast::{Buyers, Fit, Holdout, Parameters};
+pub use invalid::Invalid;
+pub use journey::Stage;
+pub use measures::{Emotion, Measures, Points, Reason, Score, Worth, customer_measures};
+pub use moment::Moment;
+pub use number::Number;
+pub use population::{By, Contribution, Figure, Measure, Outcome, Question, Sum};
+pub use settings::Settings;
+pub use stock::{Stock, stock};

@@ -1,0 +1,94 @@
+//! A customer at one time.
+//!
+//! - Results depend on the time only through [`Moment::has_passed`], which records the earliest
+//!   instant that it has denied. Before this instant, every evaluation takes the same path.
+//! - The present knows all stored interactions, so a sender's fast clock delays nothing.
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::BTreeMap;
+
+use acquaint_profile::{Day, Timestamp};
+
+use crate::Customer;
+use crate::journey::Journey;
+use crate::span::Span;
+
+/// A customer at one time.
+pub struct Moment<'a> {
+    pub(crate) customer: &'a Customer<'a>,
+    /// Whoever reads it also asks `has_passed` for the instant at which the result changes.
+    pub(crate) at: Timestamp,
+    pub(crate) is_past: bool,
+    pub(crate) memberships: RefCell<BTreeMap<&'a str, bool>>,
+    pub(crate) journey: OnceCell<Journey<'a>>,
+    next: Cell<Option<Timestamp>>,
+}
+
+impl Customer<'_> {
+    /// The customer at present.
+    pub fn at(&self, now: Timestamp) -> Moment<'_> {
+        Moment {
+            customer: self,
+            at: now,
+            is_past: false,
+            memberships: RefCell::default(),
+            journey: OnceCell::new(),
+            next: Cell::new(None),
+        }
+    }
+
+    /// The customer without later interactions. A value that was replaced since is missing, and so
+    /// is an order that was cancelled since.
+    pub fn as_of(&self, past: Timestamp) -> Moment<'_> {
+        Moment { is_past: true, ..self.at(past) }
+    }
+}
+
+impl Moment<'_> {
+    /// The earliest instant at which time alone can change a result that was asked for so far.
+    pub fn next_change(&self) -> Option<Timestamp> {
+        self.next.get()
+    }
+
+    pub(crate) fn has_passed(&self, instant: Timestamp) -> bool {
+        if instant > self.at && self.next.get().is_none_or(|next| instant < next) {
+            self.next.set(Some(instant));
+        }
+        instant <= self.at
+    }
+
+    /// Whether an interaction with this time counts.
+    pub(crate) fn knows(&self, time: Timestamp) -> bool {
+        !self.is_past || self.has_passed(time)
+    }
+
+    pub(crate) fn is_within(&self, time: Timestamp, span: Span) -> bool {
+        !self.has_passed(span.end(time))
+    }
+
+    pub(crate) fn today(&self) -> Day {
+        self.has_passed(Span::Days(1).end(self.at));
+        self.at.day()
+    }
+
+    /// The known ones of items in the order of time, within a window if there is one.
+    pub(crate) fn window<'i, T>(
+        &self,
+        items: &'i [T],
+        span: Option<Span>,
+        time: impl Fn(&T) -> Timestamp,
+    ) -> &'i [T] {
+        let known = &items[..items.partition_point(|item| self.knows(time(item)))];
+        span.map_or(known, |span| self.split(known, span, time).1)
+    }
+
+    /// The items before a window, and those in it.
+    pub(crate) fn split<'i, T>(
+        &self,
+        items: &'i [T],
+        span: Span,
+        time: impl Fn(&T) -> Timestamp,
+    ) -> (&'i [T], &'i [T]) {
+        items.split_at(items.partition_point(|item| !self.is_within(time(item), span)))
+    }
+}

@@ -1,0 +1,343 @@
+//! The measures of a population: the term that each takes of a fact, and how terms give a value.
+
+use std::collections::BTreeSet;
+
+use self::Basis::{Buyers, Each, Lost, Purchasers, Repeaters, Retained, Standing};
+use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score};
+use super::contribution::Fact;
+use crate::customer::Survey::{Ces, Csat, Nps, Review};
+use crate::customer::{RESPONSE_MS_MAX, Scale, Survey, Tone};
+use crate::number::ONE;
+use crate::span::DAY_MS;
+use crate::{Data, Invalid};
+
+/// The upper edges of the classes of durations in seconds, and their names.
+pub(super) const EDGES: [(i64, &str); 13] = [
+    (30, "30s"),
+    (60, "1m"),
+    (120, "2m"),
+    (300, "5m"),
+    (600, "10m"),
+    (1_800, "30m"),
+    (3_600, "1h"),
+    (7_200, "2h"),
+    (14_400, "4h"),
+    (28_800, "8h"),
+    (86_400, "1d"),
+    (172_800, "2d"),
+    (604_800, "7d"),
+];
+
+const SURVEYS: &[Data] = &[Data::Surveys];
+const ASKED: &[Data] = &[Data::Surveys, Data::Interactions];
+const SENTIMENT: &[Data] = &[Data::Sentiment, Data::Interactions];
+const ORDERS: &[Data] = &[Data::Orders];
+const SHOPPING: &[Data] = &[Data::Orders, Data::Activity];
+const ACTIVITY: &[Data] = &[Data::Activity];
+const EVENTS: &[Data] = &[Data::Interactions];
+const ALL: &[Data] = Data::EXPERIENCE;
+
+/// A part of a numerator, in millionths, and of a denominator.
+#[derive(Clone, Copy)]
+pub(super) struct Term {
+    pub(super) num: i128,
+    pub(super) den: u64,
+    pub(super) class: Option<&'static str>,
+}
+
+impl Term {
+    pub(super) fn one(num: i128) -> Self {
+        Self { num, den: 1, class: None }
+    }
+
+    pub(super) fn flag(is_set: bool) -> Self {
+        Self {
+            class: Some(if is_set { "yes" } else { "no" }),
+            ..Self::one(ONE * i128::from(is_set))
+        }
+    }
+}
+
+/// The things that a measure counts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Basis {
+    /// Each term.
+    Each,
+    /// Each customer with terms, with their sum.
+    Buyers,
+    /// The same, with whether the sum is at least 1.
+    Purchasers,
+    /// The same for 2.
+    Repeaters,
+    /// Each customer with terms in the period before, with whether the period has some.
+    Retained,
+    /// The same, with whether it has none.
+    Lost,
+    /// Each customer with a stage at the end of the period.
+    Standing,
+}
+
+/// The way from a sum of terms to a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shape {
+    Percent,
+    /// The difference of two percentages.
+    Score,
+    PerThousand,
+    /// A mean with its unit and its decimal places.
+    Mean(&'static str, u32),
+    Count,
+    /// A percentile of durations.
+    Quantile(u64),
+}
+
+/// Means that never mix currencies, or scales.
+pub(super) const MONEY: Shape = Mean("money", 2);
+pub(super) const POINTS: Shape = Mean("score", 1);
+const SECONDS: Shape = Mean("seconds", 1);
+const FEELING: Shape = Mean("sentiment", 3);
+
+type Row = (&'static str, &'static [Data], Basis, Shape, fn(Fact) -> Option<Term>, &'static str);
+
+#[rustfmt::skip]
+static MEASURES: &[Row] = &[
+    ("nps", SURVEYS, Each, Score, promotion, "Promoters minus detractors, of 100 answers"),
+    ("csat", SURVEYS, Each, Percent, |f| positive(f, Csat), "Answers in the top two boxes"),
+    ("csat.mean", SURVEYS, Each, POINTS, |f| score(f, Csat), "Mean satisfaction"),
+    ("ces", SURVEYS, Each, POINTS, |f| score(f, Ces), "Mean customer effort score"),
+    ("ces.easy", SURVEYS, Each, Percent, |f| ease(f).and(positive(f, Ces)), "Answers from 5 to 7"),
+    ("ces.net", SURVEYS, Each, Score, ease, "Answers of 6 and 7 minus those up to 3, of 100"),
+    ("response_rate", ASKED, Each, Percent, response, "Surveys answered, of those sent"),
+    ("review.mean", EVENTS, Each, POINTS, |f| score(f, Review), "Mean rating of reviews"),
+    ("sentiment", SENTIMENT, Each, FEELING, sentiment, "Mean sentiment"),
+    ("peak_end", SENTIMENT, Each, FEELING, peak_end, "Mean remembered sentiment of cases"),
+    ("orders", ORDERS, Each, Count, order, "Orders"),
+    ("aov", ORDERS, Each, MONEY, |f| revenue(f, false), "Average order value"),
+    ("clv.historic", ORDERS, Buyers, MONEY, |f| revenue(f, true), "Net revenue of a buyer"),
+    ("purchase_frequency", ORDERS, Buyers, Mean("count", 2), order, "Orders of a buyer"),
+    ("repeat_purchase_rate", ORDERS, Repeaters, Percent, order, "Buyers with two or more orders"),
+    ("purchase_rate", SHOPPING, Purchasers, Percent, |f| order(f).or(visit(f)), "Visitors who buy"),
+    ("cart_abandoned", EVENTS, Each, Percent, cart, "Carts without an order in 24 hours"),
+    ("retention", ACTIVITY, Retained, Percent, visit, "Visitors of the period before who returned"),
+    ("churn", ACTIVITY, Lost, Percent, visit, "Visitors of the period before who stayed away"),
+    ("cancelled", EVENTS, Buyers, Count, |f| once(f == Fact::Cancelled), "Customers who cancelled"),
+    ("first_response", EVENTS, Each, Quantile(50), wait, "Median time to the first response"),
+    ("first_response.p90", EVENTS, Each, Quantile(90), wait, "Time of 9 in 10 first responses"),
+    ("first_response.mean", EVENTS, Each, SECONDS, wait, "Mean time to the first response"),
+    ("within_2h", EVENTS, Each, Percent, timely, "First responses within two hours"),
+    ("resolution", EVENTS, Each, Quantile(50), resolution, "Median time to close a case"),
+    ("resolution.p90", EVENTS, Each, Quantile(90), resolution, "Time to close 9 in 10 cases"),
+    ("resolution.mean", EVENTS, Each, SECONDS, resolution, "Mean time to close a case"),
+    ("fcr", EVENTS, Each, Percent, settled, "Cases resolved at the first contact"),
+    ("reopen_rate", EVENTS, Each, Percent, reopened, "Closed cases that were opened again"),
+    ("handovers", EVENTS, Each, Mean("count", 2), handovers, "Handovers in a case"),
+    ("loop_closed", EVENTS, Each, Percent, |f| addressed(f, false), "Feedback that was addressed"),
+    ("loop_closed.days", EVENTS, Each, Mean("days", 1), loop_days, "Mean time to address feedback"),
+    ("loop_closed.employees", EVENTS, Each, Percent, |f| addressed(f, true), "Feedback of employees that was addressed"),
+    ("stages", ALL, Standing, Count, |_| None, "Customers in a stage at the end of the period"),
+    ("transitions", ALL, Each, Count, transition, "Changes from one stage to another"),
+    ("touches", EVENTS, Each, Count, touches, "Events, page views and screen views"),
+    ("friction", ALL, Each, PerThousand, friction_rate, "Friction events in 1,000 touches"),
+    ("friction.events", ALL, Each, Count, friction, "Friction events"),
+    ("drop_offs", EVENTS, Each, Count, |f| once(f == Fact::DropOff), "Last visits before 30 silent days"),
+];
+
+/// A measure of a population.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Measure(usize);
+
+impl Measure {
+    /// All measures.
+    pub fn all() -> impl Iterator<Item = Self> {
+        (0..MEASURES.len()).map(Self)
+    }
+
+    /// The measure with a name.
+    pub fn parse(name: &str) -> Result<Self, Invalid> {
+        Self::all().find(|known| known.name() == name).ok_or_else(|| {
+            Invalid::unknown("", "a measure", name, &Vec::from_iter(Self::all().map(Self::name)))
+        })
+    }
+
+    /// The name.
+    pub fn name(self) -> &'static str {
+        MEASURES[self.0].0
+    }
+
+    /// The description.
+    pub fn says(self) -> &'static str {
+        MEASURES[self.0].5
+    }
+
+    /// The unit of the value, such as `percent`, `seconds` or `money`.
+    pub fn unit(self) -> &'static str {
+        match self.shape() {
+            Percent => "percent",
+            Score => "points",
+            PerThousand => "per_1000",
+            Mean(unit, _) => unit,
+            Count => "count",
+            Quantile(_) => "seconds",
+        }
+    }
+
+    /// The data that it reads. A [question](crate::Question::reads) can read more.
+    pub fn reads(self) -> BTreeSet<Data> {
+        MEASURES[self.0].1.iter().cloned().collect()
+    }
+
+    /// Whether it compares its period with the one before.
+    pub fn needs_period(self) -> bool {
+        matches!(self.basis(), Retained | Lost)
+    }
+
+    /// The survey whose answers it reads.
+    pub(super) fn survey(self) -> Option<Survey> {
+        Survey::ALL.into_iter().find(|survey| self.name().starts_with(survey.name()))
+    }
+
+    pub(super) fn basis(self) -> Basis {
+        MEASURES[self.0].2
+    }
+
+    pub(super) fn shape(self) -> Shape {
+        MEASURES[self.0].3
+    }
+
+    pub(super) fn term(self, fact: Fact) -> Option<Term> {
+        MEASURES[self.0].4(fact)
+    }
+}
+
+fn once(counts: bool) -> Option<Term> {
+    counts.then_some(Term::one(ONE))
+}
+
+fn thousandths(number: impl Into<i128>) -> i128 {
+    number.into() * 1_000
+}
+
+fn answer(fact: Fact, wanted: Survey, num: fn(Tone, i32) -> i128) -> Option<Term> {
+    let Fact::Answer(survey, scale, score) = fact else { return None };
+    let tone = survey.tone(scale, score.into());
+    (survey == wanted).then(|| Term {
+        num: num(tone, score),
+        den: 1,
+        class: Some(survey.class(tone)),
+    })
+}
+
+pub(super) fn promotion(fact: Fact) -> Option<Term> {
+    answer(fact, Nps, |tone, _| ONE * (tone as i128 - Tone::Neutral as i128))
+}
+
+fn positive(fact: Fact, survey: Survey) -> Option<Term> {
+    answer(fact, survey, |tone, _| ONE * i128::from(tone == Tone::Positive))
+}
+
+fn score(fact: Fact, survey: Survey) -> Option<Term> {
+    answer(fact, survey, |_, score| thousandths(score))
+}
+
+fn ease(fact: Fact) -> Option<Term> {
+    let Fact::Answer(_, Scale::EASE, _) = fact else { return None };
+    answer(fact, Ces, |_, score| ONE * (i128::from(score >= 6_000) - i128::from(score <= 3_000)))
+}
+
+fn response(fact: Fact) -> Option<Term> {
+    match fact {
+        Fact::Asked(_) => Some(Term { num: 0, den: 1, class: Some("sent") }),
+        Fact::Answered(_) => Some(Term { num: ONE, den: 0, class: Some("answered") }),
+        _ => None,
+    }
+}
+
+fn sentiment(fact: Fact) -> Option<Term> {
+    let Fact::Sentiment(score) = fact else { return None };
+    Some(Term::one(thousandths(score)))
+}
+
+fn peak_end(fact: Fact) -> Option<Term> {
+    let Fact::PeakEnd(score) = fact else { return None };
+    Some(Term::one(thousandths(score)))
+}
+
+fn order(fact: Fact) -> Option<Term> {
+    once(matches!(fact, Fact::Order { .. }))
+}
+
+fn revenue(fact: Fact, is_net: bool) -> Option<Term> {
+    let Fact::Order { amount, refunded, .. } = fact else { return None };
+    Some(Term::one(i128::from(amount) - if is_net { i128::from(refunded) } else { 0 }))
+}
+
+fn visit(fact: Fact) -> Option<Term> {
+    matches!(fact, Fact::Touches { has_visit: true, .. }).then_some(Term::one(0))
+}
+
+fn cart(fact: Fact) -> Option<Term> {
+    let Fact::Cart { is_abandoned } = fact else { return None };
+    Some(Term::flag(is_abandoned))
+}
+
+fn duration(ms: i64) -> Term {
+    let edge = EDGES.iter().find(|(seconds, _)| ms <= seconds * 1_000);
+    Term { class: Some(edge.map_or("longer", |(_, name)| name)), ..Term::one(thousandths(ms)) }
+}
+
+fn wait(fact: Fact) -> Option<Term> {
+    let Fact::Opened { response, .. } = fact else { return None };
+    response.map(duration)
+}
+
+fn timely(fact: Fact) -> Option<Term> {
+    Some(Term::flag(wait(fact)?.num <= thousandths(RESPONSE_MS_MAX)))
+}
+
+fn resolution(fact: Fact) -> Option<Term> {
+    let Fact::Closed { resolution, .. } = fact else { return None };
+    resolution.map(duration)
+}
+
+fn settled(fact: Fact) -> Option<Term> {
+    let Fact::Settled { is_first_contact } = fact else { return None };
+    Some(Term::flag(is_first_contact))
+}
+
+fn reopened(fact: Fact) -> Option<Term> {
+    let Fact::Closed { was_reopened, .. } = fact else { return None };
+    Some(Term::flag(was_reopened))
+}
+
+fn handovers(fact: Fact) -> Option<Term> {
+    let Fact::Opened { handovers, .. } = fact else { return None };
+    Some(Term { num: ONE * i128::from(handovers), ..Term::flag(handovers > 0) })
+}
+
+fn addressed(fact: Fact, of_employees: bool) -> Option<Term> {
+    let Fact::Feedback { addressed, of_employee } = fact else { return None };
+    (of_employee == of_employees).then(|| Term::flag(addressed.is_some()))
+}
+
+fn loop_days(fact: Fact) -> Option<Term> {
+    let Fact::Feedback { addressed: Some(ms), of_employee: false } = fact else { return None };
+    Some(Term::one(ONE * i128::from(ms) / i128::from(DAY_MS)))
+}
+
+fn transition(fact: Fact) -> Option<Term> {
+    once(matches!(fact, Fact::Stage { from: 1.., to: 1.. }))
+}
+
+fn touches(fact: Fact) -> Option<Term> {
+    let Fact::Touches { count: count @ 1.., .. } = fact else { return None };
+    Some(Term { num: 0, den: count.into(), class: None })
+}
+
+fn friction(fact: Fact) -> Option<Term> {
+    let Fact::Friction(cause) = fact else { return None };
+    Some(Term { class: Some(cause.name()), ..Term::one(ONE) })
+}
+
+fn friction_rate(fact: Fact) -> Option<Term> {
+    friction(fact).map(|term| Term { den: 0, ..term }).or_else(|| touches(fact))
+}

@@ -1,0 +1,17 @@
+//! The measures of a population.
+//!
+//! ```text
+//! customer ─► marks by day ─► terms of one question ─► cells by group ─► figures
+//! ```
+//!
+//! Terms are integers, so a sum does not depend on the order of its customers.
+
+mod contribution;
+mod measure;
+mod question;
+mod sum;
+
+pub use contribution::Contribution;
+pub use measure::Measure;
+pub use question::{By, Question};
+pub use sum::{Figure, Outcome, Sum};

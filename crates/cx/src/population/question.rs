@@ -1,0 +1,323 @@
+//! Questions about a population, and the terms that one customer adds to their answers.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use acquaint_profile::{Currency, Day};
+
+use super::contribution::{Fact, Mark};
+use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
+use crate::customer::Scale;
+use crate::number::ONE;
+use crate::{Contribution, Data, Definitions, Invalid, Measure};
+
+/// The longest period of a measure that is computed again for each day or week.
+const ROLLING_DAYS_MAX: u32 = 400;
+
+/// The grouping of a measure.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum By {
+    /// The UTC day.
+    Day,
+    /// The week, named by its Monday.
+    Week,
+    /// The channel.
+    Channel,
+    /// The touchpoint.
+    Touchpoint,
+    /// The agent.
+    Agent,
+    /// The class of the customer's last NPS answer at the end of the period.
+    NpsClass,
+    /// The class within the measure, such as `promoter`, or `yes` and `no`.
+    Class,
+    /// The stage at the end of the period. A transition is named `from>to`.
+    Stage,
+    /// The kind of friction.
+    Cause,
+    /// The name of the survey.
+    Survey,
+}
+
+impl By {
+    const NAMES: [(&'static str, Self); 10] = [
+        ("day", Self::Day),
+        ("week", Self::Week),
+        ("channel", Self::Channel),
+        ("touchpoint", Self::Touchpoint),
+        ("agent", Self::Agent),
+        ("nps_class", Self::NpsClass),
+        ("class", Self::Class),
+        ("stage", Self::Stage),
+        ("cause", Self::Cause),
+        ("survey", Self::Survey),
+    ];
+
+    /// The grouping with a name.
+    pub fn parse(name: &str) -> Result<Self, Invalid> {
+        let known = Self::NAMES.iter().find(|known| known.0 == name).map(|known| known.1);
+        known.ok_or_else(|| Invalid::unknown("", "a grouping", name, &Self::NAMES.map(|one| one.0)))
+    }
+}
+
+/// A question about a population.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Question {
+    /// The measure.
+    pub measure: Measure,
+    /// The first day.
+    pub from: Day,
+    /// The last day.
+    pub to: Day,
+    /// The grouping.
+    pub by: Option<By>,
+    /// Whether only the newest answer of each customer in the period counts.
+    pub newest_only: bool,
+    /// The currency or the scale. A mean has by default the most frequent one.
+    pub unit: Option<String>,
+}
+
+/// A currency or a scale.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Unit {
+    Currency(Currency),
+    Scale(Scale),
+}
+
+/// The name of a group.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Group<'a> {
+    Total,
+    Day(Day),
+    Named(Cow<'a, str>),
+}
+
+pub(super) type Emit<'e, 'a> = &'e mut dyn FnMut(Option<Unit>, Group<'a>, Term);
+
+impl Question {
+    /// The question for the total of a period.
+    pub fn new(measure: Measure, from: Day, to: Day) -> Self {
+        Self { measure, from, to, by: None, newest_only: false, unit: None }
+    }
+
+    /// The data that the measure and its grouping read.
+    pub fn reads(&self, definitions: &Definitions) -> BTreeSet<Data> {
+        let mut data = self.measure.reads();
+        if self.by == Some(By::Stage) || matches!(self.measure.name(), "stages" | "transitions") {
+            data.extend(definitions.stage_reads());
+        }
+        data.extend(match self.by {
+            Some(By::NpsClass) => Some(Data::Surveys),
+            Some(By::Channel | By::Touchpoint | By::Agent) => Some(Data::Interactions),
+            _ => None,
+        });
+        data
+    }
+
+    /// Whether a customer counts in the answer, or in one of its groups or classes.
+    pub fn includes(&self, own: &Contribution, group: Option<&str>, class: Option<&str>) -> bool {
+        let Ok(unit) = self.check() else { return false };
+        let mut is_included = false;
+        self.terms(own, group.and(self.by), unit, &mut |_, key, term| {
+            is_included |= (class.is_none() || class == term.class)
+                && group.is_none_or(|group| group == key.to_string());
+        });
+        is_included
+    }
+
+    /// Checks the question, and returns its unit.
+    pub(super) fn check(&self) -> Result<Option<Unit>, Invalid> {
+        let (name, has_scale) = (self.measure.name(), self.measure.survey().is_some());
+        let refuse = |expected: String| Err(Invalid::new("", expected));
+        if self.from > self.to {
+            return refuse("a period whose `from` is not after its `to`".to_owned());
+        }
+        if self.is_rolling(self.by) && self.to.0 - self.from.0 >= ROLLING_DAYS_MAX {
+            return refuse(format!("at most {ROLLING_DAYS_MAX} days for {name} by day or week"));
+        }
+        if self.newest_only && !has_scale {
+            return refuse(format!("no basis, because {name} is no score of a survey"));
+        }
+        let Some(text) = &self.unit else { return Ok(None) };
+        match (Scale::parse(text), Currency::parse(text)) {
+            (Some(scale), _) if has_scale => Ok(Some(Unit::Scale(scale))),
+            (_, Some(currency)) if !has_scale => Ok(Some(Unit::Currency(currency))),
+            _ if has_scale => refuse("a scale such as 1-5".to_owned()),
+            _ => refuse("a currency such as EUR".to_owned()),
+        }
+    }
+
+    /// Whether each day or week stands for the period of the same length that ends with it.
+    fn is_rolling(&self, by: Option<By>) -> bool {
+        let basis = self.measure.basis();
+        matches!(by, Some(By::Day | By::Week))
+            && (basis == Basis::Standing
+                || basis != Basis::Each && self.measure.shape() != Shape::Count)
+    }
+
+    pub(super) fn terms<'a>(
+        &self,
+        own: &'a Contribution,
+        by: Option<By>,
+        unit: Option<Unit>,
+        emit: Emit<'_, 'a>,
+    ) {
+        let whole = Part { question: self, own, by, unit, from: self.from, to: self.to };
+        if self.is_rolling(by) {
+            for day in self.from.0..=self.to.0 {
+                let (to, from) = (Day(day), Day(day.saturating_sub(self.to.0 - self.from.0)));
+                let key = if by == Some(By::Week) { monday(to) } else { to };
+                if by == Some(By::Day) || to == self.to || monday(Day(day + 1)) != key {
+                    let part = Part { by: None, from, to, ..whole };
+                    part.terms(&mut |unit, _, term| emit(unit, Group::Day(key), term));
+                }
+            }
+        } else if let Some(By::Class | By::Cause) = by {
+            Part { by: None, ..whole }.terms(&mut |unit, _, term| {
+                term.class
+                    .into_iter()
+                    .for_each(|class| emit(unit, Group::Named(class.into()), term));
+            });
+        } else {
+            whole.terms(emit);
+        }
+    }
+}
+
+/// One customer in one period.
+#[derive(Clone, Copy)]
+struct Part<'q, 'a> {
+    question: &'q Question,
+    own: &'a Contribution,
+    by: Option<By>,
+    unit: Option<Unit>,
+    from: Day,
+    to: Day,
+}
+
+impl<'a> Part<'_, 'a> {
+    fn terms(&self, emit: Emit<'_, 'a>) {
+        let (basis, marks) = (self.question.measure.basis(), self.own.between(self.from, self.to));
+        if basis == Basis::Each {
+            return self.each(marks, emit);
+        }
+        if basis == Basis::Standing {
+            let group = self.stage().and(self.group_of_customer());
+            return group.into_iter().for_each(|group| emit(None, group, Term::one(ONE)));
+        }
+        let counted = match (self.question.measure.needs_period(), self.from.0.checked_sub(1)) {
+            (false, _) => marks,
+            (true, None) => &[],
+            (true, Some(end)) => {
+                self.own.between(Day(end.saturating_sub(self.to.0 - self.from.0)), Day(end))
+            }
+        };
+        let mut sums = BTreeMap::<_, i128>::new();
+        self.each(counted, &mut |unit, group, term| {
+            *sums.entry((unit, group)).or_default() += term.num
+        });
+        let is_back = || marks.iter().any(|mark| self.question.measure.term(mark.fact).is_some());
+        for ((unit, group), sum) in sums {
+            let term = match basis {
+                Basis::Purchasers => Term::flag(sum >= ONE),
+                Basis::Repeaters => Term::flag(sum >= 2 * ONE),
+                Basis::Retained => Term::flag(is_back()),
+                Basis::Lost => Term::flag(!is_back()),
+                _ => Term::one(sum),
+            };
+            emit(unit, group, term);
+        }
+    }
+
+    fn each(&self, marks: &[Mark], emit: Emit<'_, 'a>) {
+        let (measure, of_customer) = (self.question.measure, self.group_of_customer());
+        for mark in marks.iter().rev() {
+            let Some(term) = measure.term(mark.fact) else { continue };
+            let unit = match mark.fact {
+                Fact::Answer(_, scale, _) => Some(Unit::Scale(scale)),
+                Fact::Order { currency, .. } => Some(Unit::Currency(currency)),
+                _ => None,
+            };
+            if self.unit.zip(unit).is_some_and(|(wanted, own)| wanted != own) {
+                continue;
+            }
+            if let Some(group) = self.group_of(mark).or_else(|| of_customer.clone()) {
+                emit(unit.filter(|_| matches!(measure.shape(), MONEY | POINTS)), group, term);
+            }
+            if self.question.newest_only {
+                break;
+            }
+        }
+    }
+
+    fn group_of(&self, mark: &Mark) -> Option<Group<'a>> {
+        let name = |label| self.own.name(label);
+        Some(Group::Named(match (self.by?, mark.fact) {
+            (By::Day, _) => return Some(Group::Day(mark.day)),
+            (By::Week, _) => return Some(Group::Day(monday(mark.day))),
+            (By::Channel, _) => name(mark.channel)?.into(),
+            (By::Touchpoint, _) => name(mark.touchpoint)?.into(),
+            (By::Agent, _) => name(mark.agent)?.into(),
+            (By::Survey, Fact::Asked(survey) | Fact::Answered(survey)) => name(survey)?.into(),
+            (By::Stage, Fact::Stage { from, to }) => {
+                format!("{}>{}", name(from)?, name(to)?).into()
+            }
+            _ => return None,
+        }))
+    }
+
+    fn group_of_customer(&self) -> Option<Group<'a>> {
+        let name = match self.by {
+            None => return Some(Group::Total),
+            Some(By::Stage) => self.stage(),
+            Some(By::NpsClass) => self.latest().find_map(promotion)?.class,
+            Some(_) => None,
+        };
+        Some(Group::Named(name?.into()))
+    }
+
+    fn stage(&self) -> Option<&'a str> {
+        let stage = |fact| if let Fact::Stage { to, .. } = fact { Some(to) } else { None };
+        self.own.name(self.latest().find_map(stage)?)
+    }
+
+    /// The facts until the end of the period, latest first.
+    fn latest(&self) -> impl Iterator<Item = Fact> {
+        self.own.between(Day(0), self.to).iter().rev().map(|mark| mark.fact)
+    }
+}
+
+/// The Monday of a week. Day 0 is a Thursday.
+fn monday(day: Day) -> Day {
+    Day(day.0.saturating_sub((day.0 % 7 + 3) % 7))
+}
+
+impl Group<'_> {
+    pub(super) fn into_owned(self) -> Group<'static> {
+        match self {
+            Self::Total => Group::Total,
+            Self::Day(day) => Group::Day(day),
+            Self::Named(name) => Group::Named(name.into_owned().into()),
+        }
+    }
+}
+
+impl fmt::Display for Group<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Total => Ok(()),
+            Self::Day(day) => day.fmt(f),
+            Self::Named(name) => f.write_str(name),
+        }
+    }
+}
+
+impl fmt::Display for Unit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Currency(currency) => currency.fmt(f),
+            Self::Scale(scale) => scale.fmt(f),
+        }
+    }
+}

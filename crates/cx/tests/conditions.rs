@@ -1,0 +1,154 @@
+//! The meaning of conditions, and the instants at which they change.
+
+use acquaint_cx::{Definitions, ROUTINE_MAX};
+use acquaint_profile::{Interaction, Timestamp, Trust};
+use serde_json::{Value as Json, json};
+
+use crate::support::*;
+
+fn evaluate(sent: &[Interaction], when: &Json, at: i64) -> (bool, Option<i64>) {
+    with_customer(sent, &Definitions::default().with("tested", condition(when)), |customer| {
+        let moment = customer.at(Timestamp(at));
+        (moment.is_member("tested"), moment.next_change().map(|next| next.0))
+    })
+}
+
+#[track_caller]
+fn check(sent: &[Interaction], when: Json, expected: bool) {
+    assert_eq!(evaluate(sent, &when, NOW).0, expected, "{when}");
+}
+
+/// Checks that a condition takes a value at an instant, and that a timer is due at it.
+#[track_caller]
+fn flips(sent: &[Interaction], when: Json, edge: i64, to: bool) {
+    assert_eq!(evaluate(sent, &when, edge - 1), (!to, Some(edge)), "{when}");
+    assert_eq!([0, 1].map(|ms| evaluate(sent, &when, edge + ms).0), [to; 2], "{when}");
+}
+
+#[test]
+fn windows_end_at_their_instant() {
+    let (sent, did) = ([order(NOW, 10)], "order-completed");
+    flips(&sent, json!({"did": did, "within": "1d"}), TODAY + DAY, false);
+    flips(&sent, json!({"did": did, "within": "30d"}), TODAY + 30 * DAY, false);
+    flips(&sent, json!({"did": did, "within": "24h"}), NOW + DAY, false);
+    flips(&sent, json!({"did_not": did, "within": "1m"}), NOW + 60_000, true);
+    flips(&sent, json!({"did": did, "between": ["2w", "1h"]}), NOW + HOUR, true);
+    flips(&sent, json!({"did": did, "between": ["2w", "1h"]}), TODAY + 14 * DAY, false);
+    flips(&sent, json!({"last_did": did, "before": "3d"}), TODAY + 3 * DAY, true);
+    flips(
+        &sent,
+        json!({"did": did, "then_not": "Order Shipped", "within": "2d"}),
+        NOW + 2 * DAY,
+        true,
+    );
+    flips(&sent, json!({"seen": false, "within": "2h"}), NOW + 2 * HOUR, true);
+    flips(&sent, json!({"stage": "purchase"}), TODAY + 30 * DAY, false);
+    flips(&sent, json!({"measure": "rfm.recency", "is": 5}), TODAY + 31 * DAY, false);
+    flips(&sent, json!({"measure": "days_since_order", "more_than": 9}), TODAY + 10 * DAY, true);
+}
+
+#[test]
+fn a_leap_day_has_an_anniversary_every_year() {
+    let (sent, when) = ([order(NOW, 10)], json!({"measure": "days_since_anniversary", "is": 0}));
+    assert_eq!(evaluate(&sent, &when, NOW), (false, Some(TODAY + 365 * DAY)));
+    flips(&sent, when.clone(), TODAY + 365 * DAY, true);
+    flips(&sent, when.clone(), TODAY + 366 * DAY, false);
+    flips(&sent, when, TODAY + 1_461 * DAY, true);
+}
+
+#[test]
+fn stated_times_pass_at_their_instant() {
+    let (end, noon) = (NOW + 2 * DAY, "2024-03-02T12:00:00Z");
+    let sent = [
+        message(NOW, "identify", json!({"renews": noon})),
+        message(NOW, "Promise Made", json!({"what": "a call", "due_at": noon})),
+        message(
+            NOW,
+            "Consent Updated",
+            json!({"purpose": "sms", "granted": true, "expires_at": noon}),
+        ),
+        message(
+            NOW,
+            "Preference Stated",
+            json!({"topic": "size", "value": "M", "expires_at": noon}),
+        ),
+    ];
+    flips(&sent, json!({"measure": "overdue_promises", "is": 1}), end, true);
+    flips(&sent, json!({"measure": "friction", "is": 20}), end, true);
+    flips(&sent, json!({"consent": "sms"}), end, false);
+    flips(&sent, json!({"preference": "Size", "is": "M"}), end, false);
+    flips(&sent, json!({"trait": "renews", "within_next": "2d"}), TODAY + DAY, true);
+    flips(&sent, json!({"trait": "renews", "within_next": "2d"}), TODAY + 3 * DAY, false);
+    flips(&sent, json!({"trait": "renews", "within_next": "1h"}), end - HOUR, true);
+    flips(&sent, json!({"trait": "renews", "within_last": "1h"}), end, true);
+}
+
+#[test]
+fn values_compare_exactly_and_within_their_type() {
+    let traits = json!({
+        "big": 9_007_199_254_740_993_i64, "small": -1e-9, "zip": "10115", "name": "Zoe\u{308} Weiß",
+        "tags": ["a", "b"], "pets": [{"age": 1}, {"age": 9}], "gone": null,
+    });
+    let sent = [message(NOW, "identify", traits)];
+    check(
+        &sent,
+        json!({"trait": "big", "more_than": 9_007_199_254_740_992_i64, "at_most": 1e40}),
+        true,
+    );
+    check(&sent, json!({"trait": "small", "less_than": 0, "more_than": -1.1e-9}), true);
+    check(&sent, json!({"trait": "zip", "is": 10_115}), false);
+    check(&sent, json!({"trait": "zip", "at_least": 1}), false);
+    check(&sent, json!({"trait": "name", "starts_with": "Zo\u{eb}"}), true);
+    check(&sent, json!({"trait": "name", "ends_with": "WEISS"}), false);
+    check(&sent, json!({"trait": "name", "ends_with": "WEISS", "fold": true}), true);
+    check(&sent, json!({"trait": "tags", "is": "b"}), true);
+    check(&sent, json!({"trait": "tags", "is_not": "b"}), false);
+    check(&sent, json!({"trait": "pets.age", "is": 9.0}), true);
+    check(&sent, json!({"trait": "pets.age", "at_least": 2, "at_most": 8}), false);
+    check(&sent, json!({"trait": "gone", "exists": false, "is_not": 1, "not_in": ["a"]}), true);
+    check(&sent, json!({"measure": "nps.last", "at_most": 6}), false);
+}
+
+#[test]
+fn an_order_of_browser_and_server_is_one_event() {
+    let sent = order(NOW - HOUR, 40);
+    let copy = Interaction { trust: Trust::Public, source: "web".into(), ..sent.clone() };
+    let retry = Interaction { time: Timestamp(NOW), ..sent.clone() };
+    let when = json!({
+        "did": "Order Completed", "where": {"category": "camping"}, "times": 1,
+        "sum": "revenue", "is": 40, "after": "2024-01-01",
+    });
+    check(&[copy, retry, sent], when, true);
+}
+
+#[test]
+fn clicks_hide_no_other_event() {
+    let (click, clicks) = (event(NOW, "Product Viewed"), ROUTINE_MAX as i64 + 5);
+    let mut sent = vec![event(NOW - DAY, "Signed Up"), order(NOW - DAY, 5)];
+    sent.extend((0..clicks).map(|ms| Interaction { time: Timestamp(NOW - ms), ..click.clone() }));
+    let when = json!({"all": [
+        {"did": "Signed Up", "within": "7d"},
+        {"first_did": "Signed Up", "within": "7d"},
+        {"did": "Order Completed", "where": {"total": 5}},
+        {"did": "Product Viewed", "times": clicks},
+    ]});
+    with_customer(&sent, &Definitions::default().with("tested", condition(&when)), |customer| {
+        assert!(customer.is_truncated() && customer.at(Timestamp(NOW)).is_member("tested"));
+    });
+}
+
+#[test]
+fn an_explanation_marks_the_deciding_leaves() {
+    let when = condition(&json!({"all": [
+        {"seen": true},
+        {"not": {"any": [{"trait": "tier", "is": "gold"}, {"measure": "nps.last", "at_most": 6}]}},
+    ]}));
+    let explained =
+        with_customer(&[answer(TODAY, "nps", 3)], &Definitions::default(), |customer| {
+            customer.at(Timestamp(NOW)).explain(&when)
+        });
+    let deciding = explained.leaves.iter().filter(|leaf| leaf.decides);
+    let deciding = Vec::from_iter(deciding.map(|leaf| (&*leaf.pointer, &leaf.value, leaf.since)));
+    assert_eq!(deciding, [("/when/all/1/not/any/1", &json!(3), Some(Timestamp(TODAY)))]);
+    assert!(!explained.holds);
+}

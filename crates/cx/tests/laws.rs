@@ -1,0 +1,123 @@
+//! The laws, for seeded random customers and every kind of condition.
+
+use std::collections::BTreeMap;
+
+use acquaint_cx::{By, Customer, Definitions, Measure, Moment, Question, Settings, Sum, stock};
+use acquaint_profile::{Flags, Interaction, Timestamp};
+use rand::prelude::*;
+use serde_json::json;
+
+use crate::support::*;
+
+const SEEDS: u64 = 24;
+
+fn definitions() -> Definitions {
+    let lines = include_str!("conditions.ndjson").lines();
+    let own = lines.map(|line| (line, serde_json::from_str(line).unwrap()));
+    let all = own.chain(stock().into_iter().map(|one| (one.name, one.when)));
+    let segments = all.map(|(name, when)| (name.to_owned(), condition(&when)));
+    Definitions::new(Settings::default(), None, segments.collect())
+}
+
+/// Messages of the last 40 days. Many share their time.
+fn messages(random: &mut StdRng) -> Vec<Interaction> {
+    let names = "identify,Product Viewed,Product Viewed,Product Added,Checkout Step Viewed,\
+        Order Completed,Order Completed,Order Refunded,Survey Answered,Survey Sent,Ticket Opened,\
+        Ticket Solved,Ticket Reopened,Chat Message Sent,Chat Message Received,Chat Ended,\
+        Promise Made,Promise Kept,Feedback Given,Feedback Addressed,Consent Updated,Preference Stated";
+    let all = (0..random.random_range(1..40)).map(|_| {
+        let name = names.split(',').choose(random).unwrap();
+        let time = NOW - random.random_range(0..80) * 12 * HOUR;
+        let due = Timestamp(time + random.random_range(0..50 * DAY)).to_string();
+        let (id, score) = (random.random_range(0..3), random.random_range(0..=10));
+        let (survey, tier) = (["nps", "csat", "ces"][id], ["gold", "none", "none"][id]);
+        let fields = json!({
+            "id": id, "order_id": score, "revenue": 12 * score, "currency": "EUR",
+            "category": "camping", "survey": survey, "score": score, "tier": tier,
+            "sentiment": format!("{}e-1", 2 * score - 10), "emotion": (score < 2).then_some("angry"),
+            "due_at": due, "renews": due, "expires_at": due, "purpose": "email", "granted": id > 0,
+            "topic": "size", "value": "M",
+        });
+        let mut sent = message(time, name, fields);
+        sent.message_id = random.random::<u64>().to_string().parse().unwrap();
+        sent
+    });
+    all.collect()
+}
+
+#[test]
+fn neither_order_nor_revoked_messages_change_a_result() {
+    let definitions = definitions();
+    let results = |customer: &Customer<'_>| {
+        let moment = customer.at(Timestamp(NOW));
+        let explained = definitions.segments().values().map(|when| moment.explain(when));
+        (Vec::from_iter(explained), moment.measures(), moment.stage(), moment.contribution())
+    };
+    for seed in 0..SEEDS {
+        let random = &mut StdRng::seed_from_u64(seed);
+        let mut sent = messages(random);
+        let expected = with_customer(&sent, &definitions, results);
+        // A refusal outlasts the revocation of its source.
+        let others = messages(random).into_iter().filter(|one| !one.is_refusal());
+        sent.extend(others.map(|one| Interaction { flags: Flags::REVOKED, ..one }));
+        sent.shuffle(random);
+        assert_eq!(with_customer(&sent, &definitions, results), expected, "seed {seed}");
+    }
+}
+
+/// Follows the timers of a result, and checks it in between. Returns the number of its changes.
+fn follow<T: PartialEq>(customer: &Customer<'_>, seed: u64, ask: impl Fn(&Moment<'_>) -> T) -> u32 {
+    let (mut random, end) = (StdRng::seed_from_u64(seed), NOW + 400 * DAY);
+    let (mut time, mut changes) = (NOW - 2 * DAY, 0);
+    while time < end {
+        let moment = customer.at(Timestamp(time));
+        let kept = ask(&moment);
+        let next = moment.next_change().map_or(end, |next| next.0);
+        for probe in [random.random_range(time..next), next - 1] {
+            assert!(ask(&customer.at(Timestamp(probe))) == kept, "seed {seed}: {time} to {probe}");
+        }
+        changes += u32::from(ask(&customer.at(Timestamp(next))) != kept);
+        time = next;
+    }
+    changes
+}
+
+#[test]
+fn nothing_changes_before_the_next_change() {
+    let (definitions, mut changes) = (definitions(), BTreeMap::<_, u32>::new());
+    for seed in 0..SEEDS {
+        with_customer(&messages(&mut StdRng::seed_from_u64(seed)), &definitions, |customer| {
+            for name in definitions.segments().keys() {
+                *changes.entry(name).or_default() +=
+                    follow(customer, seed, |at| at.is_member(name));
+            }
+            follow(customer, seed, |at| (at.contribution(), at.stage()));
+        });
+    }
+    assert!(changes.values().filter(|count| **count > 0).count() >= 20, "{changes:#?}");
+}
+
+#[test]
+fn every_figure_leads_to_its_customers_in_any_order() {
+    let definitions = definitions();
+    let all = Vec::from_iter((0..SEEDS).map(|seed| {
+        let sent = messages(&mut StdRng::seed_from_u64(seed));
+        with_customer(&sent, &definitions, |one| one.at(Timestamp(NOW)).contribution())
+    }));
+    let (from, to) = (Timestamp(NOW - 19 * DAY).day(), Timestamp(NOW).day());
+    for measure in Measure::all() {
+        for by in [By::Week, By::Touchpoint, By::NpsClass, By::Stage, By::Class] {
+            let question = Question { by: Some(by), ..Question::new(measure, from, to) };
+            let [mut forward, mut backward] = [(); 2].map(|()| Sum::new(question.clone()).unwrap());
+            all.iter().for_each(|one| forward.add(one));
+            all.iter().rev().for_each(|one| backward.add(one));
+            let outcome = forward.finish();
+            assert_eq!(outcome, backward.finish(), "{question:?}");
+            let groups = outcome.groups.iter().map(|(key, figure)| (Some(key.as_str()), figure));
+            for (key, figure) in groups.chain([(None, &outcome.total)]) {
+                let included = all.iter().filter(|one| question.includes(one, key, None));
+                assert_eq!(included.count() as u64, figure.customers, "{question:?} {key:?}");
+            }
+        }
+    }
+}

@@ -1,0 +1,9 @@
+//! The worked examples, the edges of windows, and the laws of measures and conditions.
+#![allow(clippy::unwrap_used, reason = "a failed test should panic")]
+
+mod conditions;
+mod customers;
+mod definitions;
+mod laws;
+mod population;
+mod support;

@@ -1,0 +1,126 @@
+//! The worked examples of the measures of a population.
+
+use acquaint_cx::{By, Contribution, Definitions, Measure, Outcome, Question, Sum};
+use acquaint_profile::{Interaction, Timestamp};
+use serde_json::json;
+
+use crate::support::*;
+
+/// A number of customers for each list of messages.
+fn population(kinds: impl IntoIterator<Item = (usize, Vec<Interaction>)>) -> Vec<Contribution> {
+    let definitions = Definitions::default();
+    let all = kinds.into_iter().flat_map(|(count, sent)| {
+        vec![with_customer(&sent, &definitions, |one| one.at(Timestamp(NOW)).contribution()); count]
+    });
+    all.collect()
+}
+
+fn answers(survey: &str, counts: impl IntoIterator<Item = (usize, i64)>) -> Vec<Contribution> {
+    population(counts.into_iter().map(|(count, score)| (count, vec![answer(NOW, survey, score)])))
+}
+
+/// A question about the last 30 days.
+fn question(name: &str) -> Question {
+    Question::new(
+        Measure::parse(name).unwrap(),
+        Timestamp(NOW - 29 * DAY).day(),
+        Timestamp(NOW).day(),
+    )
+}
+
+fn ask(all: &[Contribution], question: Question) -> Outcome {
+    let mut sum = Sum::new(question).unwrap();
+    all.iter().for_each(|one| sum.add(one));
+    sum.finish()
+}
+
+fn total(all: &[Contribution], name: &str) -> String {
+    let total = ask(all, question(name)).total;
+    format!("{} of {}", total.value.unwrap(), total.n)
+}
+
+fn groups(all: &[Contribution], name: &str, by: By) -> Vec<String> {
+    let groups = ask(all, Question { by: Some(by), ..question(name) }).groups;
+    groups.iter().map(|(key, figure)| format!("{key} {}", figure.value.unwrap())).collect()
+}
+
+#[test]
+fn surveys() {
+    let nps = answers("nps", [(30, 9), (25, 8), (25, 7), (20, 6), (3, 11)]);
+    assert_eq!((&*total(&nps, "nps"), ask(&nps, question("nps")).left_out), ("10 of 100", 3));
+    assert_eq!(ask(&nps, question("csat")).total.value, None);
+    assert_eq!(total(&answers("csat", [(8, 5), (4, 4), (8, 3)]), "csat"), "60 of 20");
+    let ces = answers("ces", [80, 210, 140, 110, 160, 180, 120].into_iter().zip(1..));
+    let values = ["ces", "ces.easy", "ces.net"].map(|name| total(&ces, name));
+    assert_eq!(values, ["4.1 of 1000", "46 of 1000", "-13 of 1000"]);
+    assert_eq!(ask(&ces, question("ces")).total.num.to_string(), "4080");
+}
+
+#[test]
+fn a_mean_never_mixes_scales() {
+    let effort = json!({"survey": "ces", "score": 1, "direction": "effort"});
+    let mut all = population([(3, vec![message(NOW, "Survey Answered", effort)])]);
+    all.extend(answers("ces", [(1, 7)]));
+    assert_eq!([total(&all, "ces"), total(&all, "ces.easy")], ["7 of 1", "100 of 1"]);
+    let unit = ask(&all, question("ces")).other_units.pop();
+    assert_eq!(ask(&all, Question { unit, ..question("ces") }).total.n, 3);
+}
+
+#[test]
+fn retention_leaves_out_new_customers_and_mailings() {
+    let (before, within) =
+        (event(TODAY - 29 * DAY - 1, "Signed In"), event(TODAY - 29 * DAY, "Signed In"));
+    let all = population([
+        (70, vec![before, within.clone()]),
+        (30, vec![event(TODAY - 59 * DAY, "Signed In"), event(NOW, "Email Delivered")]),
+        (20, vec![event(TODAY - 59 * DAY - 1, "Signed In"), within]),
+    ]);
+    assert_eq!([total(&all, "retention"), total(&all, "churn")], ["70 of 100", "30 of 100"]);
+    assert_eq!(groups(&all, "churn", By::Week).last().unwrap(), "2024-02-26 30");
+}
+
+#[test]
+fn a_ticket_and_its_chat_are_one_case() {
+    let case = |agent: &str, wait: i64| {
+        let (opened, ticket) = (NOW - 9 * DAY, json!({"ticket_id": "t", "topic": "size"}));
+        let reply = json!({"conversation_id": "t", "agent_id": agent});
+        vec![
+            message(opened, "Ticket Opened", ticket.clone()),
+            message(opened + wait, "Live Chat Message Received", reply),
+            message(opened + DAY, "Ticket Solved", ticket),
+        ]
+    };
+    let again = |time| message(time, "Ticket Opened", json!({"ticket_id": "u", "topic": "Size"}));
+    let all = population([
+        (6, [case("ann", 2 * HOUR), vec![again(NOW - DAY + 1)]].concat()),
+        (4, [case("bob", 2 * HOUR + 1), vec![again(NOW - DAY)]].concat()),
+    ]);
+    let values = ["first_response", "first_response.p90", "within_2h", "resolution", "fcr"];
+    let expected = ["7200 of 10", "14400 of 10", "60 of 10", "86400 of 10", "60 of 10"];
+    assert_eq!(values.map(|name| total(&all, name)), expected);
+    assert_eq!(groups(&all, "within_2h", By::Agent), ["ann 100"]);
+    assert_eq!(
+        groups(&all, "friction.events", By::Cause),
+        ["repeated_contact 4", "slow_response 4"]
+    );
+}
+
+#[test]
+fn a_journey_is_replayed_from_history() {
+    let viewed =
+        |days: i64| Vec::from_iter((0..3).map(|ms| event(NOW - days * DAY + ms, "Product Viewed")));
+    let all = population([
+        (2, [viewed(9), vec![order(NOW - 8 * DAY, 5), order(NOW, 5)]].concat()),
+        (1, [viewed(40), vec![event(NOW - 31 * DAY, "Checkout Started")]].concat()),
+        (1, vec![event(NOW - 30 * DAY, "Product Added")]),
+    ]);
+    assert_eq!(groups(&all, "stages", By::Stage), ["awareness 2", "retention 2"]);
+    assert_eq!(groups(&all, "drop_offs", By::Touchpoint), ["checkout 1"]);
+    let expected = [
+        "awareness>consideration 2",
+        "consideration>awareness 1",
+        "consideration>purchase 2",
+        "purchase>retention 2",
+    ];
+    assert_eq!(groups(&all, "transitions", By::Stage), expected);
+}
