@@ -22,7 +22,7 @@ fn a_chat_in_the_form_of_segment() {
     assert_eq!((chat.first_response_ms, chat.handovers), (Some(240_000), 2));
     assert_eq!((chat.channel.as_str(), chat.ended), ("chat", Some(chat.updated)));
     assert_eq!(chat.agents, ["Lou", "Kim"]);
-    let scores = [chat.peak, chat.end, chat.peak_end()];
+    let scores = [chat.mood.peak, chat.mood.end, chat.mood.peak_end()];
     assert_eq!(scores, [-900, 500, -200].map(|score| Some(Thousandths(score))));
 }
 
