@@ -307,6 +307,10 @@ bench-search: build #- Judge the search beside PostgreSQL, measure its lag and c
 	@sh deploy/install-tools.sh bench || echo "bench: PostgreSQL is not installed; it will be missing" >&2
 	$(OPTIMIZED) run --release --locked --bin bench-search
 
+.PHONY: bench-segments
+bench-segments: build #- Measure 100 segments: ingest, build, message to transition, reads, size (BENCH_PROFILES=n)
+	python3 -B benches/segments.py "$(BUILT)" $(BENCH_PROFILES)
+
 .PHONY: bench-console
 bench-console: console-tools $(if $(GIVEN),program,build) #- Measure each page of the console on the data of the demo
 	ACQUAINT_TEST_BIN="$(abspath $(or $(GIVEN),$(BUILT)))" $(CONSOLE_TEST) --ignored console::times

@@ -30,6 +30,10 @@ def hits(cache):
     return f"{found} / ({found} + {missed})"
 
 
+def measure(name: str, by: str = "workspace, segment, window") -> list[str]:
+    return [f"max by ({by}) (acquaint_cx_{name}{{{WORKSPACE}}})"]
+
+
 SEARCH = 'route="/v1/search"'
 WORKSPACE = 'workspace=~"$workspace"'
 LOOKUP = 'route="/v1/profiles/{key}"'
@@ -96,6 +100,22 @@ DASHBOARDS = {
         ("Messages to webhooks", "reqps", [rate("acquaint_webhook_messages_total", "result")]),
         ("Errors of workers", "ops", [rate("acquaint_worker_errors_total", "worker")]),
     ]),
+    "experience": ("Acquaint: customer experience", [
+        ("NPS", "none", measure("nps")),
+        ("Answers to NPS", "short", measure("nps_answers")),
+        ("CSAT", "percentunit", measure("csat_ratio")),
+        ("Answers to CSAT", "short", measure("csat_ratio_answers")),
+        ("CES", "short", measure("ces_mean")),
+        ("Sentiment", "none", measure("sentiment_mean")),
+        ("Churn", "percentunit", measure("churn_ratio")),
+        ("Repeat purchases", "percentunit", measure("repeat_purchase_ratio")),
+        ("First responses within two hours", "percentunit", measure("first_response_within_2h_ratio")),
+        ("Closed feedback loops", "percentunit", measure("loop_closed_ratio")),
+        ("Friction per touch", "short", measure("friction_per_touch", "workspace, segment, touchpoint, window")),
+        ("Members", "short", [f"max by (workspace, segment) (acquaint_segments_members{{{WORKSPACE}}})"]),
+        ("Triggers", "ops", [rate("acquaint_cx_transitions_total", "workspace, segment, kind", WORKSPACE)]),
+        ("Lag of the evaluation", "s", ["acquaint_segments_oldest_unevaluated_seconds"]),
+    ]),
     "workspaces": ("Acquaint: workspaces", [
         ("Stored bytes", "bytes", [f"max by (workspace) (acquaint_workspace_stored_bytes{{{WORKSPACE}}})"]),
         ("Quotas (0 is no limit)", "short", [f"max by (workspace, quota) (acquaint_workspace_quota{{{WORKSPACE}}})"]),
@@ -117,6 +137,7 @@ def legend(query):
 
 def panel(number, title, unit, queries):
     source = {"type": "prometheus", "uid": "${source}"}
+    floor = {} if unit == "none" else {"min": 0}  # Scores can be negative.
     targets = [{"refId": chr(65 + index), "expr": query} for index, query in enumerate(queries)]
     return {
         "id": number + 1,
@@ -124,7 +145,7 @@ def panel(number, title, unit, queries):
         "title": title,
         "datasource": source,
         "gridPos": {"x": 12 * (number % 2), "y": 8 * (number // 2), "w": 12, "h": 8},
-        "fieldConfig": {"defaults": {"unit": unit, "min": 0}, "overrides": []},
+        "fieldConfig": {"defaults": {"unit": unit, **floor}, "overrides": []},
         "targets": [{**target, "legendFormat": legend(target["expr"]), "datasource": source} for target in targets],
     }
 
@@ -143,7 +164,7 @@ def dashboard(name, title, panels):
         "schemaVersion": 39,
         "refresh": "10s",
         "time": {"from": "now-1h", "to": "now"},
-        "templating": {"list": [source, workspace] if name == "workspaces" else [source]},
+        "templating": {"list": [source, workspace] if name in ("workspaces", "experience") else [source]},
         "links": [{"type": "dashboards", "tags": ["acquaint"], "asDropdown": True, "title": "Acquaint"}],
         "panels": [panel(number, *one) for number, one in enumerate(panels)],
     }

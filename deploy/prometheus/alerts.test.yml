@@ -175,6 +175,88 @@ tests:
       - eval_time: 38m
         expr: 'count(ALERTS{alertname="AcquaintSearchBehind", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintNpsFalls
+    interval: 1m
+    input_series:
+      - {series: "acquaint_cx_nps{workspace=\"many\",window=\"7d\"}", values: "40x9 29x70 40x20"}
+      - {series: "acquaint_cx_nps{workspace=\"many\",window=\"28d\"}", values: "40x100"}
+      - {series: "acquaint_cx_nps_answers{workspace=\"many\",window=\"7d\"}", values: "30x100"}
+      - {series: "acquaint_cx_nps{workspace=\"few\",window=\"7d\"}", values: "40x9 29x70 40x20"}
+      - {series: "acquaint_cx_nps{workspace=\"few\",window=\"28d\"}", values: "40x100"}
+      - {series: "acquaint_cx_nps_answers{workspace=\"few\",window=\"7d\"}", values: "29x100"}
+    promql_expr_test:
+      - eval_time: 60m
+        expr: 'count(ALERTS{alertname="AcquaintNpsFalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 75m
+        expr: 'count(ALERTS{alertname="AcquaintNpsFalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 90m
+        expr: 'count(ALERTS{alertname="AcquaintNpsFalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintCsatFalls
+    interval: 1m
+    input_series:
+      - {series: "acquaint_cx_csat_ratio{workspace=\"many\",window=\"7d\"}", values: "0.8x9 0.69x70 0.8x20"}
+      - {series: "acquaint_cx_csat_ratio{workspace=\"many\",window=\"28d\"}", values: "0.8x100"}
+      - {series: "acquaint_cx_csat_ratio_answers{workspace=\"many\",window=\"7d\"}", values: "30x100"}
+      - {series: "acquaint_cx_csat_ratio{workspace=\"few\",window=\"7d\"}", values: "0.8x9 0.69x70 0.8x20"}
+      - {series: "acquaint_cx_csat_ratio{workspace=\"few\",window=\"28d\"}", values: "0.8x100"}
+      - {series: "acquaint_cx_csat_ratio_answers{workspace=\"few\",window=\"7d\"}", values: "29x100"}
+    promql_expr_test:
+      - eval_time: 60m
+        expr: 'count(ALERTS{alertname="AcquaintCsatFalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 75m
+        expr: 'count(ALERTS{alertname="AcquaintCsatFalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 90m
+        expr: 'count(ALERTS{alertname="AcquaintCsatFalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintBadExperiencesRise
+    interval: 1h
+    input_series:
+      - {series: "acquaint_cx_transitions_total{workspace=\"many\",segment=\"two_bad\",kind=\"entered\"}", values: "0+2x30 70+10x3 102+2x12"}
+      - {series: "acquaint_cx_transitions_total{workspace=\"few\",segment=\"two_bad\",kind=\"entered\"}", values: "0x30 1+1x3 4x12"}
+    promql_expr_test:
+      - eval_time: 30h
+        expr: 'count(ALERTS{alertname="AcquaintBadExperiencesRise", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 35h
+        expr: 'count(ALERTS{alertname="AcquaintBadExperiencesRise", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 42h
+        expr: 'count(ALERTS{alertname="AcquaintBadExperiencesRise", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintFeedbackOpen
+    interval: 1m
+    input_series:
+      - {series: "acquaint_cx_loop_closed_ratio{workspace=\"w\",window=\"28d\"}", values: "1x9 0.9x70 1x20"}
+    promql_expr_test:
+      - eval_time: 60m
+        expr: 'count(ALERTS{alertname="AcquaintFeedbackOpen", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 75m
+        expr: 'count(ALERTS{alertname="AcquaintFeedbackOpen", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 90m
+        expr: 'count(ALERTS{alertname="AcquaintFeedbackOpen", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintSegmentsBehind
+    interval: 1m
+    input_series:
+      - {series: "acquaint_segments_oldest_unevaluated_seconds{instance=\"n1\"}", values: "0x9 60x15 0x20"}
+      - {series: "acquaint_segments_members{instance=\"n1\"}", values: "1x45"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintSegmentsBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 22m
+        expr: 'count(ALERTS{alertname="AcquaintSegmentsBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 38m
+        expr: 'count(ALERTS{alertname="AcquaintSegmentsBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintWebhooksGivenUp
     interval: 1m
     input_series:

@@ -99,6 +99,41 @@ groups:
         annotations:
           summary: "The search index of {{ $labels.instance }} lacks {{ $value }} log entries."
           runbook: docs/runbooks/search-behind.md
+      - alert: AcquaintNpsFalls
+        expr: "max by (workspace, segment) (acquaint_cx_nps{window=\"7d\"}) < max by (workspace, segment) (acquaint_cx_nps{window=\"28d\"}) - 10 and max by (workspace, segment) (acquaint_cx_nps_answers{window=\"7d\"}) >= 30"
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The NPS of {{ $labels.workspace }} over 7 days is more than 10 points below that over 28."
+          runbook: docs/runbooks/experience-declines.md
+      - alert: AcquaintCsatFalls
+        expr: "max by (workspace, segment) (acquaint_cx_csat_ratio{window=\"7d\"}) < max by (workspace, segment) (acquaint_cx_csat_ratio{window=\"28d\"}) - 0.1 and max by (workspace, segment) (acquaint_cx_csat_ratio_answers{window=\"7d\"}) >= 30"
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The CSAT of {{ $labels.workspace }} over 7 days is more than 10 points below that over 28."
+          runbook: docs/runbooks/experience-declines.md
+      - alert: AcquaintBadExperiencesRise
+        expr: "sum by (workspace) (increase(acquaint_cx_transitions_total{segment=\"two_bad\",kind=\"entered\"}[6h])) >= 10 and sum by (workspace) (increase(acquaint_cx_transitions_total{segment=\"two_bad\",kind=\"entered\"}[6h])) > 2 * sum by (workspace) (increase(acquaint_cx_transitions_total{segment=\"two_bad\",kind=\"entered\"}[6h] offset 1d))"
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Twice as many customers of {{ $labels.workspace }} as yesterday have had a second bad experience."
+          runbook: docs/runbooks/experience-declines.md
+      - alert: AcquaintFeedbackOpen
+        expr: "max by (workspace, segment) (acquaint_cx_loop_closed_ratio{window=\"28d\"}) < 1"
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Feedback to {{ $labels.workspace }} has not been addressed within 7 days."
+          runbook: docs/runbooks/experience-declines.md
+      - alert: AcquaintSegmentsBehind
+        expr: "acquaint_segments_oldest_unevaluated_seconds > 5 and on (instance) acquaint_segments_members"
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The segments of {{ $labels.instance }} are {{ $value | humanizeDuration }} behind."
+          runbook: docs/runbooks/segments-behind.md
       - alert: AcquaintWebhooksGivenUp
         expr: "increase(acquaint_webhook_messages_total{result=\"given_up\"}[15m]) > 0"
         for: 0m

@@ -153,6 +153,68 @@ async fn a_new_leader_continues_the_delivery() {
     assert_eq!(changed(&accepted(&receiver)), expected);
 }
 
+#[tokio::test]
+async fn each_entry_into_a_segment_fires_once_across_the_loss_of_leaders() {
+    let node = || Server::prepare_at(Host::loopback_with_peers(), &OPTIONS);
+    let mut nodes = [node(), node(), node()];
+    form_cluster(&mut nodes.iter_mut().collect::<Vec<_>>()).await.unwrap();
+    let (receiver, http) = (receiver().await, nodes[0].http().clone());
+    change(&nodes[0], 1_000).await;
+    let segment = json!({"when": {"trait": "visit", "exists": true}});
+    let webhook = json!({"url": format!("{}/hooks", receiver.host()), "segments": ["visitors"]});
+    for request in [
+        http.put(nodes[0].url("/v1/segments/visitors")).json(&segment),
+        http.post(nodes[1].url("/v1/webhooks")).json(&webhook),
+    ] {
+        request.bearer_auth(TOKEN).send().await.unwrap().error_for_status().unwrap();
+    }
+    let begun = Instant::now();
+    for node in &nodes {
+        while node.get("/v1/segments/visitors").await.1["state"] != "ready" {
+            assert!(begun.elapsed() < WITHIN, "the segment was not built:\n{}", node.log());
+        }
+    }
+    let mut expected = Vec::new();
+    for killed in 0..3 {
+        for turn in 0..6 {
+            if turn == 3 {
+                nodes[killed].kill_nine();
+            }
+            expected.push(change(&nodes[(killed + 1) % 3], 1_001 + expected.len()).await);
+        }
+        nodes[killed].restart().await;
+    }
+    let entered = || {
+        let mut messages = accepted(&receiver);
+        messages.dedup_by_key(|message| message.headers["webhook-id"].clone());
+        let changes = messages
+            .iter()
+            .flat_map(|one| one.json()["data"]["changes"].as_array().unwrap().clone());
+        let mut ids: Vec<_> =
+            changes.map(|one| one["profileId"].as_str().unwrap().to_owned()).collect();
+        ids.sort();
+        ids
+    };
+    let begun = Instant::now();
+    while entered().len() < expected.len() && begun.elapsed() < WITHIN {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    expected.sort();
+    let (_, feed) = nodes[0].get("/v1/segments/changes?cursor=start&consistency=strong").await;
+    assert_eq!(entered(), expected, "{feed}");
+    assert_eq!(feed["changes"].as_array().unwrap().len(), expected.len() + 1, "{feed}");
+    assert_eq!(accepted(&receiver)[0].json()["batch"][0]["event"], "Audience Entered");
+    let csv = http.get(nodes[1].url("/v1/segments/visitors/members?format=csv")).bearer_auth(TOKEN);
+    let csv = csv.send().await.unwrap().text().await.unwrap();
+    assert_eq!(
+        csv.lines().filter(|line| line.contains(",\"u-1")).count(),
+        expected.len() + 1,
+        "{csv}"
+    );
+    let (_, own) = nodes[1].get("/v1/profiles/user_id:u-1000/preferences?segments=true").await;
+    assert_eq!(own["segments"], json!(["visitors"]));
+}
+
 /// Waits for the request with this index.
 async fn request(receiver: &RecordingProxy, index: usize) -> RecordedRequest {
     let begun = Instant::now();

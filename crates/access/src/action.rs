@@ -42,6 +42,11 @@ actions! {
     ListMerges = "list_merges",
     PreviewFact = "preview_fact",
     ReadChanges = "read_changes",
+    ReadSegments = "read_segments",
+    ReadMembers = "read_members",
+    ExplainMembership = "explain_membership",
+    ReadTransitions = "read_transitions",
+    ReadMeasures = "read_measures",
     ListFacts = "list_facts",
     ListSources = "list_sources",
     ReadRules = "read_rules",
@@ -72,6 +77,10 @@ actions! {
     DeleteWebhook = "delete_webhook",
     ReplayWebhook = "replay_webhook",
     RotateWebhook = "rotate_webhook",
+    PutSegment = "put_segment",
+    DeleteSegment = "delete_segment",
+    SetExperience = "set_experience",
+    FitForecast = "fit_forecast",
     AdmitNode = "admit_node",
     AddLearner = "add_learner",
     PromoteNode = "promote_node",
@@ -102,6 +111,11 @@ impl Action {
             | Self::ListMerges
             | Self::PreviewFact
             | Self::ReadChanges
+            | Self::ReadSegments
+            | Self::ReadMembers
+            | Self::ExplainMembership
+            | Self::ReadTransitions
+            | Self::ReadMeasures
             | Self::ListFacts
             | Self::ListSources
             | Self::ReadRules

@@ -13,6 +13,7 @@ use acquaint_storage::GroupId;
 use acquaint_storage::row::{OrderSources, QuotasRow, StoryRules, WorkspaceRow};
 
 use crate::clock::now;
+use crate::experience::Experience;
 use crate::privacy::PrivacyPolicy;
 
 /// A secret that verifies the logins of public messages.
@@ -52,7 +53,9 @@ pub struct Workspace {
     pub order_sources: OrderSources,
     /// The rules for stories.
     pub story: StoryRules,
-    /// A hash of the two settings above, on which responses depend.
+    /// The segments, and the settings of journeys and measures.
+    pub experience: Arc<Experience>,
+    /// A hash of the three settings above, on which responses depend.
     pub settings_hash: u64,
     /// The quotas in the whole cluster.
     pub quotas: QuotasRow,
@@ -68,10 +71,12 @@ impl Workspace {
         quotas: QuotasRow,
         privacy: Arc<PrivacyPolicy>,
         story: StoryRules,
+        experience: Arc<Experience>,
     ) -> Self {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         Self {
-            settings_hash: hasher.hash_one((&row.order_sources, &story)),
+            settings_hash: hasher.hash_one((&row.order_sources, &story, experience.row.evaluated)),
+            experience,
             story,
             id: row.id,
             name: row.name,

@@ -35,6 +35,8 @@ pub enum ErrorCode {
     InvalidRules,
     /// The query of a search is invalid.
     InvalidQuery,
+    /// The definition of a segment is invalid.
+    InvalidSegment,
     /// The request has no valid credential.
     Unauthorized,
     /// The credential is valid but lacks the required scope.
@@ -49,6 +51,8 @@ pub enum ErrorCode {
     KeyNotFound,
     /// The workspace has no webhook with this id.
     WebhookNotFound,
+    /// The workspace has no segment with this name.
+    SegmentNotFound,
     /// The cluster has no such node.
     NodeNotFound,
     /// The route does not support this method.
@@ -83,7 +87,7 @@ pub enum ErrorCode {
 
 impl ErrorCode {
     /// All codes, in the order of the documentation.
-    pub const ALL: [ErrorCode; 32] = [
+    pub const ALL: [ErrorCode; 34] = [
         Self::InvalidRequest,
         Self::InvalidJson,
         Self::InvalidEncoding,
@@ -94,6 +98,7 @@ impl ErrorCode {
         Self::TokenMismatch,
         Self::InvalidRules,
         Self::InvalidQuery,
+        Self::InvalidSegment,
         Self::Unauthorized,
         Self::Forbidden,
         Self::NotFound,
@@ -101,6 +106,7 @@ impl ErrorCode {
         Self::FactNotFound,
         Self::KeyNotFound,
         Self::WebhookNotFound,
+        Self::SegmentNotFound,
         Self::NodeNotFound,
         Self::MethodNotAllowed,
         Self::Timeout,
@@ -131,6 +137,7 @@ impl ErrorCode {
             Self::TokenMismatch => "token_mismatch",
             Self::InvalidRules => "invalid_rules",
             Self::InvalidQuery => "invalid_query",
+            Self::InvalidSegment => "invalid_segment",
             Self::Unauthorized => "unauthorized",
             Self::Forbidden => "forbidden",
             Self::NotFound => "not_found",
@@ -138,6 +145,7 @@ impl ErrorCode {
             Self::FactNotFound => "fact_not_found",
             Self::KeyNotFound => "key_not_found",
             Self::WebhookNotFound => "webhook_not_found",
+            Self::SegmentNotFound => "segment_not_found",
             Self::NodeNotFound => "node_not_found",
             Self::MethodNotAllowed => "method_not_allowed",
             Self::Timeout => "timeout",
@@ -166,6 +174,7 @@ impl ErrorCode {
             | Self::InvalidKey
             | Self::InvalidToken
             | Self::InvalidRules
+            | Self::InvalidSegment
             | Self::InvalidQuery => 400,
             Self::Unauthorized => 401,
             Self::Forbidden => 403,
@@ -174,6 +183,7 @@ impl ErrorCode {
             | Self::FactNotFound
             | Self::KeyNotFound
             | Self::WebhookNotFound
+            | Self::SegmentNotFound
             | Self::NodeNotFound => 404,
             Self::MethodNotAllowed => 405,
             Self::Timeout => 408,

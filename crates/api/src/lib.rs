@@ -7,6 +7,7 @@
 //!   between the SDKs.
 //! - [`profiles`] has profiles, timelines, explanations and facts.
 //! - [`story`] has orders, matters and conversations.
+//! - [`experience`] has measures, journeys, segments and their transitions.
 //! - [`review`] has the open cases of identity, recent merges, and the preview of a fact.
 //! - [`context`] has the context of a customer for a conversation.
 //! - [`search`] has the search for customers, and [`changes`] their changes and webhooks.
@@ -30,6 +31,7 @@ pub mod changes;
 pub mod cluster;
 pub mod context;
 mod error_code;
+pub mod experience;
 #[cfg(test)]
 mod fuzz;
 pub mod keys;

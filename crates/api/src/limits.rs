@@ -84,3 +84,14 @@ pub const CONTEXT_TOKENS_DEFAULT: usize = 600;
 pub const STORY_PAGE_DEFAULT: usize = 50;
 /// The maximum number of entries in such a page.
 pub const STORY_PAGE_MAX: usize = 200;
+
+/// The longest name of a segment.
+pub const SEGMENT_NAME_BYTES_MAX: usize = 64;
+/// The size of all segments and settings of a workspace.
+pub const DEFINITIONS_BYTES_MAX: usize = 512 << 10;
+/// The default size of a page of members.
+pub const MEMBERS_PAGE_DEFAULT: usize = 100;
+/// The largest page of members.
+pub const MEMBERS_PAGE_MAX: usize = 1_000;
+/// The time for which transitions are kept at least. Replicas must agree on it.
+pub const TRANSITIONS_KEEP_DAYS: i64 = 7;

@@ -12,6 +12,12 @@ use crate::changes::{
 use crate::cluster::{
     AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
 };
+use crate::experience::{
+    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
+    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
+    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody, SubscriptionRequest,
+    TransitionsBody, TransitionsQuery,
+};
 use crate::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use crate::privacy::{PolicyBody, PolicyRequest};
 use crate::profiles::{
@@ -145,6 +151,124 @@ pub trait Service: Send + Sync {
 
     /// Sends the dead letters of a webhook again.
     fn replay_webhook(&self, id: &str) -> impl Reply<()>;
+
+    /// Returns the segments with the numbers of their members.
+    fn segments(&self, _at: &ReadOptions) -> impl Reply<SegmentsBody> {
+        unsupported("read segments")
+    }
+
+    /// Returns a segment with the number of its members.
+    fn segment(&self, _name: &str, _at: &ReadOptions) -> impl Reply<SegmentBody> {
+        unsupported("read a segment")
+    }
+
+    /// Creates or replaces a segment, which then covers all stored history.
+    fn put_segment(&self, _name: &str, _request: &SegmentRequest) -> impl Reply<SegmentBody> {
+        unsupported("store a segment")
+    }
+
+    /// Deletes a segment.
+    fn delete_segment(&self, _name: &str) -> impl Reply<()> {
+        unsupported("delete a segment")
+    }
+
+    /// Returns the size of an unsaved segment, and up to 20 members.
+    fn preview_segment(
+        &self,
+        _request: &SegmentRequest,
+        _at: &ReadOptions,
+    ) -> impl Reply<MembersBody> {
+        unsupported("preview a segment")
+    }
+
+    /// Returns a page of the members of a segment.
+    fn members(
+        &self,
+        _name: &str,
+        _query: &MembersQuery,
+        _at: &ReadOptions,
+    ) -> impl Reply<MembersBody> {
+        unsupported("read members")
+    }
+
+    /// Returns the measured facts about the members of a segment.
+    fn persona(&self, _name: &str, _at: &ReadOptions) -> impl Reply<PersonaBody> {
+        unsupported("read a persona")
+    }
+
+    /// Returns the conditions that decide whether a customer is in a segment.
+    fn explain_membership(
+        &self,
+        _key: &str,
+        _name: &str,
+        _at: &ReadOptions,
+    ) -> impl Reply<MembershipBody> {
+        unsupported("explain a membership")
+    }
+
+    /// Returns a page of the entries into segments and the exits from them.
+    fn transitions(
+        &self,
+        _query: &TransitionsQuery,
+        _at: &ReadOptions,
+    ) -> impl Reply<TransitionsBody> {
+        unsupported("read transitions")
+    }
+
+    /// Creates a webhook that can receive the triggers of segments.
+    fn subscribe_webhook(&self, _request: &SubscriptionRequest) -> impl Reply<WebhookSecretBody> {
+        unsupported("subscribe to segments")
+    }
+
+    /// Returns all measures of a population.
+    fn measures(&self, _query: &PopulationQuery, _at: &ReadOptions) -> impl Reply<MeasuresBody> {
+        unsupported("read measures")
+    }
+
+    /// Returns a measure of a population, whole and by groups.
+    fn measure(
+        &self,
+        _name: &str,
+        _query: &MeasureQuery,
+        _at: &ReadOptions,
+    ) -> impl Reply<MeasureBody> {
+        unsupported("read a measure")
+    }
+
+    /// Returns a page of the customers behind a measure.
+    fn measure_customers(
+        &self,
+        _name: &str,
+        _query: &MeasureQuery,
+        _at: &ReadOptions,
+    ) -> impl Reply<MembersBody> {
+        unsupported("read the customers of a measure")
+    }
+
+    /// Returns the stages and the touchpoints of a population.
+    fn journey(&self, _query: &PopulationQuery, _at: &ReadOptions) -> impl Reply<JourneyBody> {
+        unsupported("read the journey")
+    }
+
+    /// Returns the recent comments of dissatisfied customers.
+    fn comments(&self, _query: &PopulationQuery, _at: &ReadOptions) -> impl Reply<CommentsBody> {
+        unsupported("read comments")
+    }
+
+    /// Returns the settings of journeys and measures, and the forecast.
+    fn experience(&self) -> impl Reply<ExperienceBody> {
+        unsupported("read the settings")
+    }
+
+    /// Replaces the settings of journeys and measures.
+    fn set_experience(&self, _request: &serde_json::Value) -> impl Reply<ExperienceBody> {
+        unsupported("store the settings")
+    }
+
+    /// Fits the forecast of orders to the stored ones.
+    fn fit_forecast(&self, _request: &ForecastRequest) -> impl Reply<ForecastBody> {
+        unsupported("fit the forecast")
+    }
 
     /// Returns the problems of senders and identifiers that keep customers apart.
     fn doctor(&self) -> impl Reply<DoctorBody>;

@@ -20,6 +20,7 @@ mod calls;
 mod certificates;
 mod client;
 mod error;
+mod experience;
 mod review;
 mod service;
 

@@ -7,6 +7,12 @@ use acquaint_api::changes::{
 use acquaint_api::cluster::{
     AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
 };
+use acquaint_api::experience::{
+    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
+    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
+    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody, SubscriptionRequest,
+    TransitionsBody, TransitionsQuery,
+};
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
@@ -84,6 +90,24 @@ service! {
     fn dead_letters(id: &str) -> DeadLettersBody;
     fn rotate_webhook(id: &str, rotation: &RotateKeyBody) -> WebhookSecretBody;
     fn replay_webhook(id: &str) -> ();
+    fn segments(at: &ReadOptions) -> SegmentsBody;
+    fn segment(name: &str, at: &ReadOptions) -> SegmentBody;
+    fn put_segment(name: &str, request: &SegmentRequest) -> SegmentBody;
+    fn delete_segment(name: &str) -> ();
+    fn preview_segment(request: &SegmentRequest, at: &ReadOptions) -> MembersBody;
+    fn members(name: &str, query: &MembersQuery, at: &ReadOptions) -> MembersBody;
+    fn persona(name: &str, at: &ReadOptions) -> PersonaBody;
+    fn explain_membership(key: &str, name: &str, at: &ReadOptions) -> MembershipBody;
+    fn transitions(query: &TransitionsQuery, at: &ReadOptions) -> TransitionsBody;
+    fn subscribe_webhook(request: &SubscriptionRequest) -> WebhookSecretBody;
+    fn measures(query: &PopulationQuery, at: &ReadOptions) -> MeasuresBody;
+    fn measure(name: &str, query: &MeasureQuery, at: &ReadOptions) -> MeasureBody;
+    fn measure_customers(name: &str, query: &MeasureQuery, at: &ReadOptions) -> MembersBody;
+    fn journey(query: &PopulationQuery, at: &ReadOptions) -> JourneyBody;
+    fn comments(query: &PopulationQuery, at: &ReadOptions) -> CommentsBody;
+    fn experience() -> ExperienceBody;
+    fn set_experience(request: &serde_json::Value) -> ExperienceBody;
+    fn fit_forecast(request: &ForecastRequest) -> ForecastBody;
     fn doctor() -> DoctorBody;
     fn rules() -> RulesBody;
     fn rules_text(epoch: u32) -> RulesTextBody;

@@ -12,6 +12,7 @@ use crate::sections::access_check;
 use crate::sections::backup::BackupConfig;
 use crate::sections::changes::ChangesConfig;
 use crate::sections::cluster::ClusterConfig;
+use crate::sections::experience::ExperienceConfig;
 use crate::sections::oauth::OAuthConfig;
 use crate::sections::search::SearchConfig;
 use crate::sections::tls::TlsConfig;
@@ -61,6 +62,8 @@ pub struct Config {
     pub backup: BackupConfig,
     /// The resources of the search index.
     pub search: SearchConfig,
+    /// The evaluation of segments and measures.
+    pub experience: ExperienceConfig,
     /// Limits of the HTTP server.
     pub http: HttpConfig,
     /// The authorization server, if there is one.
@@ -211,6 +214,7 @@ impl Default for Config {
             ingest: IngestConfig::default(),
             read: ReadConfig::default(),
             search: SearchConfig::default(),
+            experience: ExperienceConfig::default(),
             changes: ChangesConfig::default(),
             backup: BackupConfig::default(),
             http: HttpConfig::default(),

@@ -8,6 +8,8 @@ use acquaint_replica::{Error, LocalReplica};
 use acquaint_search::SearchIndex;
 use tokio::sync::watch;
 
+use crate::experience::Results;
+use crate::experience::gauges::Gauges;
 use crate::search::directory;
 
 /// The data that a node derives from its feed, and the sender of its webhooks.
@@ -20,6 +22,9 @@ pub struct Derived {
     indexed: watch::Sender<FeedCursor>,
     /// The sender of webhooks.
     webhooks: acquaint_webhook::Sender,
+    /// The members of segments, and the parts of customers in measures.
+    pub(crate) results: Results,
+    pub(crate) gauges: Gauges,
 }
 
 impl Derived {
@@ -33,6 +38,8 @@ impl Derived {
             indexed: watch::Sender::new(FeedCursor::default()),
             webhooks: acquaint_webhook::Sender::new(config.changes.private_webhooks)
                 .map_err(Error::Webhook)?,
+            results: Results::default(),
+            gauges: Gauges::new(local.counters().registry())?,
         })
     }
 

@@ -1,15 +1,18 @@
-//! The readers of the local feed: the search index and the webhooks.
+//! The readers of the local feed: the search index, segments and measures, and the webhooks.
 //!
 //! - Each follows the feed with a cursor of its own, and never blocks ingest.
-//! - The search index can be deleted. A new build gives the same answers.
+//! - Their data can be deleted. A new build gives the same answers.
 
 mod derived;
+mod experience;
 mod follower;
 mod priority;
 mod search;
 mod webhook_sender;
 
 pub use derived::Derived;
+pub use experience::evaluator::SegmentEvaluator;
+pub use experience::gauges::MeasureGauges;
 pub use follower::{ChangedProfile, Followed, Follower, WorkspaceChanges};
 pub use priority::with_niceness;
 pub use search::indexer::SearchIndexer;

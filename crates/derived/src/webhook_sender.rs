@@ -1,4 +1,4 @@
-//! Sends the changes of customers to the webhooks of their workspaces.
+//! Sends the changes of customers, or the triggers of segments, to webhooks.
 //!
 //! ```text
 //! registry ─► a task for each webhook:
@@ -143,6 +143,13 @@ enum Next {
     End,
 }
 
+/// The result of the search for a message.
+pub(crate) enum NextMessage {
+    Message(PendingMessage),
+    /// There is nothing to send up to this progress. With true, the search has not ended.
+    None(FeedCursor, bool),
+}
+
 /// The body of a message.
 #[derive(Serialize)]
 struct Event<'a> {
@@ -228,19 +235,47 @@ impl Delivery {
     ) -> Result<Next, Error> {
         // Before the rows are read: later news end the wait.
         let news = derived.local.replica().feed_news.subscribe_to(self.workspace);
-        let page = self.read(derived, webhook.sent.clone()).await?;
+        match self.next_message(derived, webhook.sent.clone()).await? {
+            NextMessage::Message(message) => {
+                self.unrecorded = Some((webhook.sent, message));
+                Ok(Next::Now)
+            }
+            NextMessage::None(end, more) => {
+                let next = if more { Next::Now } else { Next::News(news) };
+                if end == webhook.sent || !more && self.recorded.elapsed() <= PROGRESS_INTERVAL {
+                    return Ok(next);
+                }
+                let report = WebhookReport {
+                    sent: end,
+                    failure: webhook.failure,
+                    ..WebhookReport::default()
+                };
+                self.report(derived, report, next).await
+            }
+        }
+    }
+
+    async fn next_message(
+        &self,
+        derived: &Arc<Derived>,
+        after: FeedCursor,
+    ) -> Result<NextMessage, Error> {
+        let (workspace, webhook) = (self.workspace, self.id);
+        let subscription =
+            derived.local.store().view().get(&Key::Subscription { workspace, webhook })?;
+        if let Some(segments) = subscription {
+            let read = move |derived: &Arc<Derived>| {
+                derived.triggers((workspace, webhook), &segments, &after)
+            };
+            return derived.local.run_blocking(derived, read).await?;
+        }
+        let page = self.read(derived, after).await?;
         let end = page.cursor.clone();
         if page.changes.is_empty() {
-            if end != webhook.sent && self.recorded.elapsed() > PROGRESS_INTERVAL {
-                let failure = webhook.failure;
-                let report = WebhookReport { sent: end, failure, ..WebhookReport::default() };
-                return self.report(derived, report, Next::News(news)).await;
-            }
-            return Ok(if page.more { Next::Now } else { Next::News(news) });
+            return Ok(NextMessage::None(end, page.more));
         }
         let Message { id, body } = self.message(&derived.query.changes_body(page))?;
-        self.unrecorded = Some((webhook.sent, PendingMessage { id, body, end }));
-        Ok(Next::Now)
+        Ok(NextMessage::Message(PendingMessage { id, body, end }))
     }
 
     /// Disables the webhook if its receiver is gone, and returns whether it did.

@@ -20,6 +20,7 @@
 
 mod admin;
 mod authentication;
+mod derived_calls;
 mod health;
 mod node;
 mod open_files;

@@ -15,6 +15,7 @@ use acquaint_api::changes::{
 use acquaint_api::cluster::{
     AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
 };
+use acquaint_api::experience as cx;
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::limits::BATCH_MESSAGES_MAX;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
@@ -37,6 +38,7 @@ use acquaint_replica::{Error, ReadGuarantee};
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
 
+use crate::derived_calls::derived_calls;
 use crate::{Node, NodeId};
 
 /// The use cases of a node for an authenticated caller.
@@ -271,6 +273,15 @@ impl Service for NodeService {
 
     async fn webhooks(&self) -> Result<WebhooksBody, ServiceError> {
         Ok(self.node.list_webhooks(self.caller(Scope::Admin)?).await?)
+    }
+
+    derived_calls!();
+
+    async fn subscribe_webhook(
+        &self,
+        request: &cx::SubscriptionRequest,
+    ) -> Result<WebhookSecretBody, ServiceError> {
+        Ok(self.node.subscribe_webhook(self.caller(Scope::Admin)?, request).await?)
     }
 
     async fn create_webhook(

@@ -159,7 +159,7 @@ impl<'a> ReadContext<'a> {
     }
 
     /// Notes a profile id in the answer, and returns it.
-    pub(crate) fn noted(&self, id: IdentifierId) -> IdentifierId {
+    pub fn noted(&self, id: IdentifierId) -> IdentifierId {
         if let Some(trail) = &self.trail {
             trail.note_profile(id);
         }
@@ -199,6 +199,11 @@ impl<'a> ReadContext<'a> {
             pending_rows: self.serving.pending_rows,
             recent: self.recent.as_ref(),
         }
+    }
+
+    /// What the caller may see.
+    pub fn disclosure(&self) -> &Disclosure {
+        &self.disclosure
     }
 
     /// The serving rules.

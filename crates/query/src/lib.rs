@@ -48,7 +48,10 @@ pub use lookup::answer_cache::REFRESHES_MAX;
 pub use lookup::answer_refresher::AnswerRefresher;
 pub use lookup::conversations::{Conversation, Conversations};
 pub use lookup::one;
-pub use options::{AuditFilters, LookupOptions, TimelineOptions, profile_key};
+pub use options::{
+    AuditFilters, ExperienceFields, LookupOptions, TimelineOptions, page_size, profile_key,
+};
 pub use query::Query;
+pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};
-pub use story::{Depth, StoryPart, Told};
+pub use story::{Depth, Past, StoryPart, Told};

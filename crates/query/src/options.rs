@@ -25,6 +25,17 @@ pub struct LookupOptions {
     pub interactions: usize,
     /// Whether to include the recent part of the story.
     pub story: bool,
+    /// The fields that are evaluated for the lookup.
+    pub experience: ExperienceFields,
+}
+
+/// The fields of a profile that are evaluated on request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct ExperienceFields {
+    pub(crate) segments: bool,
+    pub(crate) measures: bool,
+    pub(crate) stage: bool,
+    pub(crate) emotion: bool,
 }
 
 impl LookupOptions {
@@ -84,13 +95,20 @@ impl LookupOptions {
             );
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
-        let mut story = false;
+        let (mut story, mut experience) = (false, ExperienceFields::default());
         let is_section = |name: &&str| {
-            story |= name.trim() == STORY_FIELD;
-            name.trim() != STORY_FIELD
+            match name.trim() {
+                STORY_FIELD => story = true,
+                "segments" => experience.segments = true,
+                "measures" => experience.measures = true,
+                "stage" => experience.stage = true,
+                "emotion" => experience.emotion = true,
+                _ => return true,
+            }
+            false
         };
         let sections = fields.map(|names| sections(names.into_iter().filter(is_section)));
-        Ok(Self { sections: sections.transpose()?, verbose, interactions, story })
+        Ok(Self { sections: sections.transpose()?, verbose, interactions, story, experience })
     }
 
     /// Validates a batch lookup.
@@ -116,7 +134,10 @@ fn sections<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<BTreeSet<Sec
     let section = |name| {
         Section::parse(name).ok_or_else(|| {
             let known = Section::ALL.map(Section::as_str).join(", ");
-            let message = format!("unknown field `{name}`: expected one of {known}, {STORY_FIELD}");
+            let message = format!(
+                "unknown field `{name}`: expected one of {known}, {STORY_FIELD}, segments, \
+                 measures, stage, emotion"
+            );
             Error::refused(ErrorCode::InvalidRequest, message)
         })
     };
@@ -172,7 +193,7 @@ pub(crate) fn check_page(page: Option<PageToken>, digest: u32) -> Result<(), Err
 }
 
 /// Validates the `limit` of a request for a page.
-pub(crate) fn page_size(limit: Option<usize>, default: usize, max: usize) -> Result<usize, Error> {
+pub fn page_size(limit: Option<usize>, default: usize, max: usize) -> Result<usize, Error> {
     match limit.unwrap_or(default) {
         limit if (1..=max).contains(&limit) => Ok(limit),
         _ => {

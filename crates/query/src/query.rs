@@ -410,7 +410,7 @@ impl Query {
     }
 
     /// Runs a read in the pool, within the budget of a request.
-    pub(crate) async fn read<T: Send + 'static>(
+    pub async fn read<T: Send + 'static>(
         self: &Arc<Self>,
         caller: &Caller,
         action: Action,

@@ -235,6 +235,7 @@ impl Error {
             Self::Unavailable { .. }
             | Self::Storage(
                 Storage::UnknownAlgorithm { .. }
+                | Storage::Derived { .. }
                 | Storage::UnknownRollup { .. }
                 | Storage::Replacing { .. },
             )

@@ -45,6 +45,7 @@ pub use machine::detached::detached_machine;
 pub use machine::members;
 pub use machine::peer_proof::proof_of;
 pub use machine::registry::{RegistryMachine, SLOT_MAP};
+pub use machine::segments::last_transitions;
 pub use machine::webhooks::delivery_of;
 pub use matching::newest_matching;
 pub use metrics::{Metrics, signed};

@@ -11,11 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
-use acquaint_access::{Caller, LoginSecret, PrivacyPolicy, Scope, Workspace, now};
+use acquaint_access::{Caller, Experience, LoginSecret, PrivacyPolicy, Scope, Workspace, now};
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::{
-    AccessKeyRow, AccessRight, PrivacyPolicyRow, QuotasRow, SettingRow, StoryRules, WorkspaceRow,
+    AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, SettingRow, StoryRules,
+    WorkspaceRow,
 };
 use acquaint_storage::{Key, KeyDigest, KeyRange, Order, Read, Store};
 use arc_swap::ArcSwap;
@@ -26,8 +27,8 @@ use crate::machine::members::members;
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
-/// Settings of a cluster, at most: two for each workspace, one for each node, and a few others.
-const SETTINGS_MAX: usize = 3 * WORKSPACES_MAX;
+/// Settings of a cluster, at most: three for each workspace, one for each node, and a few others.
+const SETTINGS_MAX: usize = 4 * WORKSPACES_MAX;
 
 /// The precision of the time at which a key was used.
 const HOUR_MS: i64 = 3_600_000;
@@ -97,11 +98,13 @@ impl Workspaces {
             }
         }
         let (mut policies, mut stories) = (BTreeMap::new(), BTreeMap::new());
+        let mut experiences = BTreeMap::new();
         for (key, row) in view.scan(&KeyRange::settings(), Order::Ascending, SETTINGS_MAX)? {
             let Key::Setting { name } = key else { continue };
             match row {
                 SettingRow::PrivacyPolicy(policy) => policies.extend([(name, policy)]),
                 SettingRow::StoryRules(rules) => stories.extend([(name, rules)]),
+                SettingRow::Experience(row) => experiences.extend([(name, row)]),
                 _ => {}
             }
         }
@@ -111,7 +114,14 @@ impl Workspaces {
             let quotas = quotas.remove(&row.id).unwrap_or_default();
             let privacy = self.privacy_policy(&row, &mut policies);
             let story = stories.remove(&StoryRules::setting(row.id)).unwrap_or_default();
-            let workspace = Workspace::of(row, secrets, quotas, privacy, story);
+            let defined = experiences.remove(&ExperienceRow::setting(row.id)).unwrap_or_default();
+            let experience = match before.workspaces.get(&row.id) {
+                Some(known) if known.experience.row == defined && known.story == story => {
+                    Arc::clone(&known.experience)
+                }
+                _ => Arc::new(Experience::of(defined, &story.aliases)),
+            };
+            let workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
             table.workspaces.insert(workspace.id, Arc::new(workspace));
         }
         let members = members(&view)?;

@@ -23,6 +23,16 @@ pub enum Error {
         /// The message from RocksDB.
         message: String,
     },
+    /// The store of derived data failed. The node continues.
+    #[error("cannot use the derived data in {}: {message}", path.display())]
+    Derived {
+        /// Its directory.
+        path: PathBuf,
+        /// Whether it must be built again.
+        is_damaged: bool,
+        /// The cause.
+        message: String,
+    },
     /// A file system operation failed.
     #[error("cannot {action} {}: {source}", path.display())]
     Io {

@@ -18,8 +18,9 @@ use crate::row::{
     DeliveryRow, EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition, IdentityRow,
     InteractionRow, MemberRow, MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow,
     ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow,
-    SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow, VoteRow, WatermarkRow,
-    WebhookRow, WorkspaceNameRow, WorkspaceRow,
+    SettingRow, SourceRow, StandingsRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow,
+    WorkspaceRow,
 };
 use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
 
@@ -90,6 +91,9 @@ const TYPES: &[NamedType] = types![
     WebhookRow,
     WorkspaceNameRow,
     WorkspaceRow,
+    StandingsRow,
+    SubscriptionRow,
+    TransitionsRow,
 ];
 
 /// The frozen bytes of the files whose names have this part, each with the name of its file.

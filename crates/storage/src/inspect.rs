@@ -20,8 +20,9 @@ use crate::{
         DeliveryRow, EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, IdentityRow,
         InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow, OutboxRow, PayloadRow,
         PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow,
-        RollupRow, SeenRow, SettingRow, SourceRow, StoredBytesRow, StrandInteractionRow, StrandRow,
-        VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
+        RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
+        StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
+        WebhookRow, WorkspaceNameRow, WorkspaceRow,
     },
     snapshot::InstallRow,
     store::{
@@ -161,6 +162,9 @@ fn describe_row(key: &Key, value: &[u8]) -> String {
         Key::AuditExtent { .. } => show::<AuditExtentRow>(value),
         Key::Webhook { .. } => show::<WebhookRow>(value),
         Key::Delivery { .. } => show::<DeliveryRow>(value),
+        Key::Transitions { .. } => show::<TransitionsRow>(value),
+        Key::Subscription { .. } => show::<SubscriptionRow>(value),
+        Key::Standings { .. } => show::<StandingsRow>(value),
         Key::DeadLetter { .. } => show::<DeadLetterRow>(value),
     }
 }

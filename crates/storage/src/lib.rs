@@ -55,6 +55,7 @@ pub use rollup::{RollupId, RollupUpdate};
 pub use slot::Slot;
 pub use slot_map::SlotMap;
 pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};
+pub use store::derived::{DerivedStore, DerivedView};
 pub use store::{
     Batch, DiskSpace, DiskSpaceProbe, FORMAT, Footprint, InstallStep, Order, Read, ReadBudget,
     RowBytes, Store, StoreOptions, StoreStatistics, View, wait_until_closed,

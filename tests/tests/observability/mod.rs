@@ -110,6 +110,7 @@ async fn no_panel_is_empty_on_a_cluster_under_load() {
     form_cluster(&mut nodes.iter_mut().collect::<Vec<_>>()).await.unwrap();
     run_command(&nodes[0], &["cluster", "set-quotas", "tests", "--lookups-per-second", "15"])
         .unwrap();
+    add_experience(&nodes[0]).await;
     let prometheus = Prometheus::start(&nodes.each_ref()).await;
     let _load = load(&nodes.each_ref(), "/v1/batch");
     let mut empty = queries();
@@ -144,6 +145,31 @@ async fn no_panel_is_empty_on_a_cluster_under_load() {
             let is_there = [" ", "{"].iter().any(|end| metrics.contains(&format!("{name}{end}")));
             assert!(is_there || AFTER_AN_EVENT.contains(&name), "{}: {name}", path.display());
         }
+    }
+}
+
+/// Enables a segment, and stores a customer with data for every measure that has a gauge.
+async fn add_experience(node: &Server) {
+    let events = [
+        (10, "Feedback Given", json!({"feedback_id": "f", "sentiment": -0.5})),
+        (10, "Product Viewed", json!({})),
+        (2, "Order Completed", json!({"order_id": "o", "total": 5})),
+        (2, "Live Chat Message Sent", json!({"conversation_id": "c", "from": "customer"})),
+        (1, "Live Chat Message Received", json!({"conversation_id": "c", "from": "agent"})),
+        (1, "Survey Answered", json!({"survey": "nps", "score": 3})),
+        (1, "Survey Answered", json!({"survey": "csat", "score": 3})),
+        (1, "Survey Answered", json!({"survey": "ces", "score": 3})),
+    ];
+    let batch = events.map(|(days, event, properties)| {
+        let time = (jiff::Timestamp::now() - Duration::from_secs(days * 86_400)).to_string();
+        json!({"type": "track", "userId": "ada", "event": event, "timestamp": time,
+            "properties": properties})
+    });
+    for request in [
+        node.http().put(node.url("/v1/segments/two_bad")).json(&json!({"enabled": true})),
+        node.http().post(node.url("/v1/batch")).json(&json!({"batch": batch})),
+    ] {
+        request.bearer_auth(TOKEN).send().await.unwrap().error_for_status().unwrap();
     }
 }
 

@@ -17,6 +17,7 @@ pub(crate) mod disclosed;
 pub(crate) mod disclosure;
 mod known;
 mod mask;
+mod measurable;
 pub(crate) mod names;
 pub(crate) mod policy;
 mod purpose;

@@ -32,6 +32,9 @@ pub struct WebhookBody {
     /// Whether the address has responded with 410. It receives nothing until a replay.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub disabled: bool,
+    /// The segments whose triggers it receives. Without any, it receives the changes of customers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub segments: Vec<String>,
 }
 
 /// A new webhook.

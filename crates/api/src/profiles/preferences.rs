@@ -25,6 +25,9 @@ pub struct PreferencesBody {
     #[serde(default)]
     #[schema(required = true)]
     pub consents: Vec<ConsentBody>,
+    /// The names of the segments, if they were requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub segments: Option<Vec<String>>,
     /// The values of the workspace for topics without a preference.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub defaults: BTreeMap<String, Value>,

@@ -16,6 +16,7 @@ use super::{
     ActiveDaysBody, InteractionBody, MoneyBody, SeenBody, SentimentBody, SurveyBody, Thousandths,
     WithheldBody,
 };
+use crate::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
 use crate::story::StoryBody;
 
 /// A section of a profile, which `fields` can select.
@@ -147,6 +148,18 @@ pub struct ProfileBody {
     /// The recent part of the story, if `fields` has `story`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub story: Option<StoryBody>,
+    /// The names of the segments, if `fields` has `segments`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub segments: Option<Vec<String>>,
+    /// The measures, if `fields` has `measures`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measures: Option<CustomerMeasuresBody>,
+    /// The stage in the journey, if `fields` has `stage`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stage: Option<StageBody>,
+    /// The emotion, if `fields` has `emotion`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emotion: Option<EmotionBody>,
     /// The latest interactions, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interactions: Option<Vec<InteractionBody>>,

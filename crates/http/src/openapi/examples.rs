@@ -18,8 +18,8 @@ const STATED: &str = "user_id:example";
 /// The id of a fact of an export.
 const FACT: &str = "0000019b76da7c0000000000acc0a147";
 
-/// The example of a required parameter, by path and name.
-fn parameter(path: &str, name: &str) -> Option<Value> {
+/// The example of a required parameter, by method, path and name.
+fn parameter(method: &str, path: &str, name: &str) -> Option<Value> {
     Some(match (path, name) {
         ("/v1/audit", "customer") => EMAIL.into(),
         // The other filters would leave out the requests of the other examples.
@@ -30,6 +30,10 @@ fn parameter(path: &str, name: &str) -> Option<Value> {
         ("/v1/profiles/{key}/consents/{purpose}", "key") => STATED.into(),
         ("/v1/profiles/{key}/consents/{purpose}", "purpose") => "email_marketing".into(),
         ("/v1/profiles/{key}/statements", "key") => STATED.into(),
+        // The other examples need their segment.
+        ("/v1/segments/{name}", "name") if method == "delete" => "anniversary".into(),
+        (_, "name") if path.starts_with("/v1/measures/") => "nps".into(),
+        (_, "name") if path.contains("/segments/") => "cart_left".into(),
         (_, "key") => EMAIL.into(),
         ("/v1/explain", "a") => EMAIL.into(),
         ("/v1/explain", "b") => PHONE.into(),
@@ -68,6 +72,10 @@ fn body(method: &str, path: &str) -> Option<Value> {
         ("post", "/v1/profiles/{key}/statements") => {
             json!({"event": "Promise Made", "properties": {"text": "a call"}, "create": true})
         }
+        ("put", "/v1/segments/{name}") | ("post", "/v1/segments/preview") => {
+            json!({"when": {"did": "Product Added", "then_not": "Order Completed", "within": "24h"}})
+        }
+        ("put", "/v1/experience/settings") | ("post", "/v1/experience/forecast") => json!({}),
         ("post", "/v1/search") => json!({"query": "fanoven", "facets": ["channel"]}),
         ("post", "/v1/facts") => statement,
         ("put", "/v1/facts/{id}") => {
@@ -116,7 +124,7 @@ pub(super) fn add(document: &mut OpenApi) {
         for (method, operation) in operations(item) {
             for given in operation.parameters.iter_mut().flatten() {
                 if let RefOr::T(given) = given {
-                    let example = parameter(path, &given.name);
+                    let example = parameter(method, path, &given.name);
                     *given = ParameterBuilder::from(given.clone()).example(example).build();
                 }
             }

@@ -80,9 +80,10 @@ pub(crate) fn document() -> OpenApi {
 }
 
 /// The tags in display order. The first calls of a new user come first.
-const TAGS: [(&str, &str); 10] = [
+const TAGS: [(&str, &str); 11] = [
     ("tracking", "Send interactions with a tracking SDK"),
     ("profiles", "Look up customers"),
+    ("experience", "Measure how customers fare, and keep live segments of them"),
     ("identity", "Explain and correct identity decisions"),
     ("changes", "Keep another system in step with the customers"),
     ("export", "Export all data"),

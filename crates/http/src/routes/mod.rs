@@ -16,6 +16,7 @@ mod home;
 mod identity;
 mod keys;
 mod lookup;
+mod measures;
 mod node;
 mod preferences;
 mod privacy;
@@ -23,6 +24,7 @@ mod profiles;
 mod review;
 mod rules;
 mod search;
+mod segments;
 pub(crate) mod service;
 mod sources;
 mod story;
@@ -57,6 +59,20 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(story::matters))
         .routes(routes!(story::conversations))
         .routes(routes!(search::find, search::find_with_body))
+        .routes(routes!(segments::segments))
+        .routes(routes!(segments::segment, segments::put_segment, segments::delete_segment))
+        .routes(routes!(segments::preview_segment))
+        .routes(routes!(segments::members))
+        .routes(routes!(segments::persona))
+        .routes(routes!(segments::explain_membership))
+        .routes(routes!(measures::measures))
+        .routes(routes!(measures::measure))
+        .routes(routes!(measures::measure_customers))
+        .routes(routes!(measures::journey))
+        .routes(routes!(measures::comments))
+        .routes(routes!(measures::experience))
+        .routes(routes!(measures::set_experience))
+        .routes(routes!(measures::fit_forecast))
         .routes(routes!(graph::graph))
         .routes(routes!(explain::explain))
         .routes(routes!(sources::list))
@@ -83,6 +99,7 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(keys::rotate, keys::revoke))
         .routes(routes!(privacy::policy, privacy::replace))
         .routes(routes!(changes::read))
+        .routes(routes!(segments::transitions))
         .routes(routes!(webhooks::list, webhooks::create))
         .routes(routes!(webhooks::rotate, webhooks::delete))
         .routes(routes!(webhooks::dead_letters))

@@ -63,6 +63,9 @@ pub(crate) struct PreferencesParameters {
     /// The situation, as scopes separated by commas, narrowest first, such as `shoes,acme`. Each
     /// topic then has only the values in force.
     scope: Option<String>,
+    /// Whether to add the names of the segments of the customer.
+    #[serde(default)]
+    segments: bool,
 }
 
 /// Get the preferences and consents of a customer.
@@ -90,13 +93,17 @@ pub(crate) async fn read(
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
-    let options = LookupOptions::new(Some(FIELDS), false, 0)?;
+    let fields = FIELDS.into_iter().chain(parameters.segments.then_some("segments"));
+    let options = LookupOptions::new(Some(fields), false, 0)?;
     let freshness = caller.wait_for(&at).await?;
     let found = caller.node().query.lookup(&caller, &key, &options).await;
     let defaults = caller.node().query.default_preferences(caller.workspace);
     let found = match found {
         Err(error) if error.code() == ErrorCode::ProfileNotFound && !defaults.is_empty() => {
-            let unknown = PreferencesBody::default();
+            let unknown = PreferencesBody {
+                segments: parameters.segments.then(Vec::new),
+                ..Default::default()
+            };
             Ok(serde_json::to_vec(&unknown).map(Bytes::from).unwrap_or_default())
         }
         found => found.map_err(Failure::from),

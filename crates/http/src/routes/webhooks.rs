@@ -1,7 +1,8 @@
 //! The webhooks of a workspace.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::changes::{DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody};
+use acquaint_api::changes::{DeadLettersBody, WebhookSecretBody, WebhooksBody};
+use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::RotateKeyBody;
 use axum::Json;
 use axum::http::StatusCode;
@@ -29,18 +30,19 @@ pub(crate) async fn list(caller: Caller<Admin>) -> Result<Json<WebhooksBody>, Fa
     path = "/v1/webhooks",
     operation_id = "create_webhook",
     tag = "changes",
-    request_body = NewWebhookBody,
+    request_body = SubscriptionRequest,
     responses(
         (status = 201, description = "The webhook with its secret.", body = WebhookSecretBody),
         (status = 400, description = "The address is invalid or private.", body = ErrorBody),
+        (status = 404, description = "A segment is unknown.", body = ErrorBody),
         (status = 409, description = "The workspace has too many webhooks.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn create(
     caller: Caller<Admin>,
-    JsonBody(webhook): JsonBody<NewWebhookBody>,
+    JsonBody(webhook): JsonBody<SubscriptionRequest>,
 ) -> Result<(StatusCode, Json<WebhookSecretBody>), Failure> {
-    let created = caller.node().create_webhook(&caller, &webhook).await?;
+    let created = caller.node().subscribe_webhook(&caller, &webhook).await?;
     Ok((StatusCode::CREATED, Json(created)))
 }
 

@@ -30,6 +30,7 @@ fn workspace() -> Workspace {
         identity_secrets: Vec::new(),
         order_sources: OrderSources::default(),
         story: Default::default(),
+        experience: Arc::default(),
         settings_hash: 0,
         quotas: QuotasRow::default(),
         privacy: Arc::default(),

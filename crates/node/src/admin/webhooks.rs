@@ -5,11 +5,12 @@ use acquaint_api::ErrorCode;
 use acquaint_api::changes::{
     DeadLetterBody, DeadLettersBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
 };
+use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::limits::{WEBHOOK_DEAD_LETTERS_MAX, WEBHOOK_URL_BYTES_MAX, WEBHOOKS_MAX};
 use acquaint_replica::{Error, delivery_of};
 use acquaint_storage::command::{DeliveryChange, RegistryCommand};
-use acquaint_storage::row::{DeadLetterRow, WebhookRow, WebhookSecret};
+use acquaint_storage::row::{DeadLetterRow, SubscriptionRow, WebhookRow, WebhookSecret};
 use acquaint_storage::{Key, KeyRange, Order, Read};
 use acquaint_webhook::Secret;
 use rand::Rng;
@@ -44,6 +45,25 @@ impl Node {
         caller: &Caller,
         request: &NewWebhookBody,
     ) -> Result<WebhookSecretBody, Error> {
+        let request = SubscriptionRequest { url: request.url.clone(), segments: Vec::new() };
+        self.subscribe_webhook(caller, &request).await
+    }
+
+    /// The same for a webhook that can receive the triggers of segments instead.
+    pub async fn subscribe_webhook(
+        &self,
+        caller: &Caller,
+        request: &SubscriptionRequest,
+    ) -> Result<WebhookSecretBody, Error> {
+        let subscription = SubscriptionRow(request.segments.iter().cloned().collect());
+        let (workspace, has_segments) = (caller.workspace, !subscription.0.is_empty());
+        if has_segments {
+            // Another node can have stored the segment a moment ago.
+            self.local.barrier().await?;
+        }
+        for name in subscription.0.iter().filter(|name| *name != "*") {
+            self.derived.require_segment(caller, name)?;
+        }
         let invalid = |message: String| Error::refused(ErrorCode::InvalidRequest, message);
         if request.url.len() > WEBHOOK_URL_BYTES_MAX {
             let message = format!("`url` exceeds the limit of {WEBHOOK_URL_BYTES_MAX} bytes");
@@ -61,13 +81,20 @@ impl Node {
             url: request.url.clone(),
             secret: WebhookSecret(secret),
             created: now(),
-            sent: self.local.replica().feed.end(&self.local.store().view())?,
+            sent: match has_segments {
+                true => self.derived.end_of_transitions(workspace)?,
+                false => self.local.replica().feed.end(&self.local.store().view())?,
+            },
             failure: None,
             dead_letters: 0,
             replay_through: 0,
         };
-        let body = self.webhook_body(caller, id, &webhook)?;
-        let command = RegistryCommand::CreateWebhook { workspace: caller.workspace, id, webhook };
+        let segments = subscription.0.iter().cloned().collect();
+        let body = WebhookBody { segments, ..self.webhook_body(caller, id, &webhook)? };
+        let command = match has_segments {
+            true => RegistryCommand::SubscribeWebhook { workspace, id, webhook, subscription },
+            false => RegistryCommand::CreateWebhook { workspace, id, webhook },
+        };
         let create = async { accepted(self.local.register(command).await?) };
         self.local.audited_change(caller, Action::CreateWebhook.on(&body.id), create).await?;
         Ok(WebhookSecretBody { webhook: body, secret: Secret::new(secret).text() })
@@ -156,7 +183,10 @@ impl Node {
         let letters = KeyRange::dead_letters(caller.workspace, id);
         let view = self.local.store().view();
         let letters = view.scan_keys(&letters, Order::Ascending, WEBHOOK_DEAD_LETTERS_MAX)?;
+        let subscription = Key::Subscription { workspace: caller.workspace, webhook: id };
+        let SubscriptionRow(segments) = view.get(&subscription)?.unwrap_or_default();
         Ok(WebhookBody {
+            segments: segments.into_iter().collect(),
             id: id_text(id),
             url: row.url.clone(),
             created: row.created.to_string(),

@@ -8,7 +8,7 @@ use std::time::Duration;
 use acquaint_backup::{Archiver, BaseWriter};
 use acquaint_config::Config;
 use acquaint_consensus::Options;
-use acquaint_derived::{SearchIndexer, WebhookSender};
+use acquaint_derived::{MeasureGauges, SearchIndexer, SegmentEvaluator, WebhookSender};
 use acquaint_ingest::LoadMonitor;
 use acquaint_query::AnswerRefresher;
 use acquaint_replica::version::PROGRAM;
@@ -105,6 +105,10 @@ impl Node {
         }
         if node.local.config().search.enabled {
             node.start_worker(SearchIndexer::new(&node.derived));
+        }
+        if node.local.config().experience.enabled {
+            node.start_worker(SegmentEvaluator::new(&node.derived));
+            node.start_worker(MeasureGauges::new(&node.derived));
         }
         node.start_worker(WebhookSender::new(&node.derived));
         // After the readers of the feed are registered: it deletes what all of them have passed.

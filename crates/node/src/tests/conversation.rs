@@ -161,7 +161,13 @@ async fn any_anchor_can_change_between_lookups() {
         for (verbose, sections) in [(false, None), (true, None), (false, only(Section::Seen))] {
             pair.compare(
                 None,
-                &LookupOptions { verbose, sections, interactions: 0, story: verbose },
+                &LookupOptions {
+                    verbose,
+                    sections,
+                    interactions: 0,
+                    story: verbose,
+                    ..Default::default()
+                },
             )
             .await;
         }

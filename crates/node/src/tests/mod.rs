@@ -40,6 +40,7 @@ mod revoke;
 pub(crate) mod rollups;
 mod rules;
 mod search;
+mod segments;
 mod slots;
 mod sources;
 mod steps;

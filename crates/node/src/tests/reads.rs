@@ -59,6 +59,7 @@ async fn sections_and_sources_are_sent_on_request() {
     ingest(&node, &customer()).await;
     let options = LookupOptions {
         story: false,
+        experience: Default::default(),
         sections: Some(BTreeSet::from([Section::Traits])),
         verbose: true,
         interactions: 2,

@@ -68,8 +68,13 @@ async fn every_section_in_every_form_is_written_as_the_contract_has_it() {
     let each = Section::ALL.map(|section| Some(BTreeSet::from([section])));
     for sections in [None, Some(BTreeSet::new())].into_iter().chain(each) {
         for (verbose, interactions) in [(false, 0), (true, 0), (false, 5), (true, 20)] {
-            let options =
-                LookupOptions { sections: sections.clone(), verbose, interactions, story: verbose };
+            let options = LookupOptions {
+                sections: sections.clone(),
+                verbose,
+                interactions,
+                story: verbose,
+                ..Default::default()
+            };
             let body = lookup_with(&node, "user_id:u-1", &options).await.unwrap();
             let json = serde_json::to_value(&body).unwrap();
             for section in Section::ALL {

@@ -92,6 +92,7 @@ impl<'a> Export<'a> {
                     options: &options,
                     at,
                     story: None,
+                    experience: Default::default(),
                     interactions: None,
                     interactions_truncated: false,
                     withheld,

@@ -28,7 +28,7 @@ use bytes::Bytes;
 use quick_cache::sync::Cache;
 use quick_cache::{Equivalent, Weighter};
 
-use crate::options::LookupOptions;
+use crate::options::{ExperienceFields, LookupOptions};
 
 /// The size of an entry without its response: key, footprints, and a share of the cache's tables.
 const ENTRY_BYTES: u64 = 512;
@@ -58,6 +58,7 @@ struct Question {
     verbose: bool,
     interactions: usize,
     story: bool,
+    experience: ExperienceFields,
 }
 
 /// The same key, borrowed from a request. Its fields have the same order, so that its hash is
@@ -72,6 +73,7 @@ struct Asked<'a> {
     verbose: bool,
     interactions: usize,
     story: bool,
+    experience: ExperienceFields,
 }
 
 /// A response, with the rows that it depends on.
@@ -167,6 +169,7 @@ impl AnswerCache {
             verbose: options.verbose,
             interactions: options.interactions,
             story: options.story,
+            experience: options.experience,
         };
         // A response that arrives between the two calls is replaced, which only costs a miss.
         let kept = self.0.peek(&question);
@@ -192,6 +195,7 @@ impl<'a> Asked<'a> {
             verbose: options.verbose,
             interactions: options.interactions,
             story: options.story,
+            experience: options.experience,
         }
     }
 }
@@ -206,6 +210,7 @@ impl Equivalent<Question> for Asked<'_> {
             && self.verbose == question.verbose
             && self.interactions == question.interactions
             && self.story == question.story
+            && self.experience == question.experience
     }
 }
 
@@ -238,6 +243,7 @@ mod tests {
                     verbose: false,
                     interactions: 5,
                     story: true,
+                    experience: options.experience,
                 };
                 let question = Question {
                     workspace: WorkspaceId(7),
@@ -248,6 +254,7 @@ mod tests {
                     verbose: false,
                     interactions: 5,
                     story: true,
+                    experience: options.experience,
                 };
                 assert_eq!(state.hash_one(&asked), state.hash_one(&question));
                 assert!(asked.equivalent(&question));

@@ -19,6 +19,7 @@ use self::answer_cache::{Answer, AnswerCache};
 use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
+use crate::render::experience::ExperienceJson;
 use crate::render::{self, ProfileJson, unwritten};
 use crate::{Depth, timeline};
 
@@ -78,6 +79,11 @@ pub(crate) fn compute(
     let told = told.transpose()?;
     let next_due = told.as_ref().and_then(|told| told.next_due(at));
     let story = told.map(|told| render::story::recent(told, &disclosed, at));
+    let mut experience = ExperienceJson::of(context, &disclosed, &view, folded, options, at)?;
+    let ends = [folded.profile.valid_until(at), next_due, experience.valid_until];
+    let mut withheld =
+        disclosed.withheld(|section| options.has(section), options.has_interactions());
+    withheld.append(&mut experience.withheld);
     let mut json = Vec::with_capacity(JSON_BYTES);
     let profile = ProfileJson {
         context,
@@ -89,7 +95,8 @@ pub(crate) fn compute(
         story,
         interactions,
         interactions_truncated: !is_complete,
-        withheld: disclosed.withheld(|section| options.has(section), options.has_interactions()),
+        withheld,
+        experience,
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
@@ -100,7 +107,7 @@ pub(crate) fn compute(
     let answer = footprints.map(|(footprint, identity)| Answer {
         json: json.clone(),
         footprint,
-        valid_until: folded.profile.valid_until(at).into_iter().chain(next_due).min(),
+        valid_until: ends.into_iter().flatten().min(),
         view,
         identity,
         refreshes: 0.into(),

@@ -15,6 +15,7 @@ use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::value::RawValue;
 
+use super::experience::ExperienceJson;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
 use crate::context::ReadContext;
@@ -32,6 +33,8 @@ pub(crate) struct ProfileJson<'a> {
     pub(crate) at: Timestamp,
     /// The story, if it was requested.
     pub(crate) story: Option<StoryBody>,
+    /// The segments and measures that were requested.
+    pub(crate) experience: ExperienceJson,
     /// The latest interactions, if they were requested.
     pub(crate) interactions: Option<Vec<Box<RawValue>>>,
     /// Whether there are fewer of them than requested, because they are too large.
@@ -61,6 +64,9 @@ impl ProfileJson<'_> {
         }
         if self.folded.truncated || self.view.truncated {
             parts.push("fold");
+        }
+        if self.experience.is_truncated {
+            parts.push("experience");
         }
         if self.interactions_truncated {
             parts.push("interactions");
@@ -200,6 +206,7 @@ impl ProfileJson<'_> {
         if let Some(story) = &self.story {
             map.serialize_entry("story", story)?;
         }
+        self.experience.write(map)?;
         if let Some(interactions) = &self.interactions {
             map.serialize_entry("interactions", interactions)?;
         }

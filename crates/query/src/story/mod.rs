@@ -11,6 +11,7 @@
 
 mod index;
 mod page;
+mod past;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -25,6 +26,7 @@ use acquaint_storage::{Key, Read, codec};
 use acquaint_story::{Report, Story};
 
 pub use page::StoryPart;
+pub use past::Past;
 
 use crate::context::ReadContext;
 use crate::fold::extent::{Part, extent};

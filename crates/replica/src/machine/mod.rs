@@ -22,6 +22,7 @@ pub(crate) mod registry;
 mod revoke;
 mod rules;
 mod seen;
+pub(crate) mod segments;
 mod slots;
 pub(crate) mod webhooks;
 mod writing;

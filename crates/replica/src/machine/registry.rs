@@ -18,7 +18,7 @@ use bytes::Bytes;
 use tokio::sync::watch;
 
 use super::access_keys::{self, Rotation};
-use super::{audit, members, peer_proof, webhooks};
+use super::{audit, members, peer_proof, segments, webhooks};
 use crate::workspaces::Workspaces;
 
 /// The setting with the slot map.
@@ -68,6 +68,8 @@ impl Machine for RegistryMachine {
                 | RegistryCommand::ReplayWebhook { .. }
                 | RegistryCommand::ReportWebhook { .. }
                 | RegistryCommand::ChangeDelivery { .. }
+                | RegistryCommand::RecordTransitions { .. }
+                | RegistryCommand::SubscribeWebhook { .. }
         ) {
             self.is_stale.store(true, Ordering::Release);
         }
@@ -143,6 +145,21 @@ impl Machine for RegistryMachine {
             }
             RegistryCommand::CreateWebhook { workspace, id, webhook } => {
                 webhooks::create(workspace, id, &webhook, batch)?
+            }
+            RegistryCommand::SubscribeWebhook { workspace, id, webhook, subscription } => {
+                let outcome = webhooks::create(workspace, id, &webhook, batch)?;
+                if outcome == RegistryOutcome::Done {
+                    batch.put(&Key::Subscription { workspace, webhook: id }, &subscription);
+                }
+                outcome
+            }
+            RegistryCommand::SetExperience { workspace, row } => {
+                self.feed.wake(workspace);
+                segments::define(workspace, row, batch)?
+            }
+            RegistryCommand::RecordTransitions { workspace, after, rows, standings } => {
+                self.feed.wake(workspace);
+                segments::record(workspace, after, &rows, &standings, batch)?
             }
             RegistryCommand::DeleteWebhook { workspace, id } => {
                 webhooks::delete(workspace, id, batch)?

@@ -49,6 +49,7 @@ pub(super) fn delete(
         batch.delete(&Key::decode(&key)?);
     }
     batch.delete(&Key::Delivery { workspace, webhook: id });
+    batch.delete(&Key::Subscription { workspace, webhook: id });
     batch.delete(&Key::Webhook { workspace, id });
     Ok(RegistryOutcome::Done)
 }

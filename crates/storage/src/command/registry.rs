@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_profile::{IdentitySecret, Timestamp, WorkspaceId};
+use acquaint_profile::{IdentifierId, IdentitySecret, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
 use super::Command;
 use crate::{
     AuditClass, KeyDigest, SlotMap,
     row::{
-        AccessKeyRow, AuditRow, DeadLetterRow, FeedCursor, FirstAccessKeyRow, MemberRow,
-        PendingMessage, QuotasRow, SourceRow, StoryRules, WebhookFailure, WebhookRow,
-        WebhookSecret, WorkspaceRow, stored,
+        AccessKeyRow, AuditRow, DeadLetterRow, ExperienceRow, FeedCursor, FirstAccessKeyRow,
+        MemberRow, PendingMessage, QuotasRow, SourceRow, StandingsRow, StoryRules, SubscriptionRow,
+        TransitionsRow, WebhookFailure, WebhookRow, WebhookSecret, WorkspaceRow, stored,
     },
 };
 
@@ -208,6 +208,35 @@ pub enum RegistryCommand {
         /// The rules.
         rules: StoryRules,
     },
+    /// Replaces the segments and settings of a workspace with their next revision.
+    SetExperience {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The definitions.
+        row: ExperienceRow,
+    },
+    /// Adds transitions of segments, and deletes some old ones.
+    RecordTransitions {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The number that the last transitions must have.
+        after: u64,
+        /// The transitions.
+        rows: Vec<TransitionsRow>,
+        /// The new standings by profile id.
+        standings: Vec<(IdentifierId, StandingsRow)>,
+    },
+    /// Adds a webhook for the triggers of segments.
+    SubscribeWebhook {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The id, which is random.
+        id: u64,
+        /// The webhook.
+        webhook: WebhookRow,
+        /// Its segments.
+        subscription: SubscriptionRow,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -330,7 +359,10 @@ impl Command for RegistryCommand {
             | Self::ReplayWebhook { .. }
             | Self::ReportWebhook { .. } => 1,
             Self::ChangeDelivery { .. } => 2,
-            Self::SetStoryRules { .. } => 3,
+            Self::SetStoryRules { .. }
+            | Self::SetExperience { .. }
+            | Self::RecordTransitions { .. }
+            | Self::SubscribeWebhook { .. } => 3,
         }
     }
 }

@@ -167,6 +167,12 @@ pub enum Key {
     Delivery { workspace: WorkspaceId, webhook: u64 },
     /// A message that a webhook did not deliver in time.
     DeadLetter { workspace: WorkspaceId, webhook: u64, number: u64 },
+    /// The recorded segments of a profile id.
+    Standings { workspace: WorkspaceId, profile: IdentifierId },
+    /// The segments whose triggers a webhook receives.
+    Subscription { workspace: WorkspaceId, webhook: u64 },
+    /// Transitions of segments. Numbers begin with 1 and have no gaps.
+    Transitions { workspace: WorkspaceId, number: u64 },
 }
 
 /// The kind bytes.
@@ -206,6 +212,9 @@ pub(crate) mod kind {
     pub(crate) const DELIVERY: u8 = b'v';
     pub(crate) const WEBHOOK: u8 = b'w';
     pub(crate) const DEAD_LETTER: u8 = b'x';
+    pub(crate) const STANDINGS: u8 = b'm';
+    pub(crate) const SUBSCRIPTION: u8 = b'r';
+    pub(crate) const TRANSITIONS: u8 = b'z';
 }
 
 /// The section of the rows that belong to this node and to no group.
@@ -335,6 +344,19 @@ impl Key {
             }
             Self::Webhook { workspace, id } => {
                 KeyWriter::group(GroupId::Registry, kind::WEBHOOK).u32(workspace.0).u64(*id)
+            }
+            Self::Transitions { workspace, number } => {
+                KeyWriter::group(GroupId::Registry, kind::TRANSITIONS).u32(workspace.0).u64(*number)
+            }
+            Self::Subscription { workspace, webhook } => {
+                KeyWriter::group(GroupId::Registry, kind::SUBSCRIPTION)
+                    .u32(workspace.0)
+                    .u64(*webhook)
+            }
+            Self::Standings { workspace, profile } => {
+                KeyWriter::group(GroupId::Registry, kind::STANDINGS)
+                    .u32(workspace.0)
+                    .bytes(&profile.0)
             }
             Self::Delivery { workspace, webhook } => {
                 KeyWriter::group(GroupId::Registry, kind::DELIVERY).u32(workspace.0).u64(*webhook)
@@ -495,6 +517,18 @@ impl Key {
             (GroupId::Registry, kind::DELIVERY) => {
                 Ok(Self::Delivery { workspace: WorkspaceId(reader.u32()?), webhook: reader.u64()? })
             }
+            (GroupId::Registry, kind::TRANSITIONS) => Ok(Self::Transitions {
+                workspace: WorkspaceId(reader.u32()?),
+                number: reader.u64()?,
+            }),
+            (GroupId::Registry, kind::SUBSCRIPTION) => Ok(Self::Subscription {
+                workspace: WorkspaceId(reader.u32()?),
+                webhook: reader.u64()?,
+            }),
+            (GroupId::Registry, kind::STANDINGS) => Ok(Self::Standings {
+                workspace: WorkspaceId(reader.u32()?),
+                profile: IdentifierId(reader.array()?),
+            }),
             (GroupId::Registry, kind::DEAD_LETTER) => Ok(Self::DeadLetter {
                 workspace: WorkspaceId(reader.u32()?),
                 webhook: reader.u64()?,

@@ -227,6 +227,16 @@ impl KeyRange {
         Self::prefix(writer.u64(webhook))
     }
 
+    /// The transitions of the segments of a workspace.
+    pub fn transitions(workspace: WorkspaceId) -> Self {
+        Self::prefix(KeyWriter::group(GroupId::Registry, kind::TRANSITIONS).u32(workspace.0))
+    }
+
+    /// The standings of the segments of a workspace.
+    pub fn standings(workspace: WorkspaceId) -> Self {
+        Self::prefix(KeyWriter::group(GroupId::Registry, kind::STANDINGS).u32(workspace.0))
+    }
+
     /// All settings.
     pub fn settings() -> Self {
         Self::prefix(KeyWriter::group(GroupId::Registry, kind::SETTING))

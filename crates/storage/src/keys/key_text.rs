@@ -93,6 +93,15 @@ impl fmt::Display for Key {
             Self::Delivery { workspace, webhook } => {
                 write!(f, "registry delivery workspace={workspace} webhook={webhook:016x}")
             }
+            Self::Transitions { workspace, number } => {
+                write!(f, "registry transitions workspace={workspace} number={number}")
+            }
+            Self::Subscription { workspace, webhook } => {
+                write!(f, "registry subscription workspace={workspace} webhook={webhook:016x}")
+            }
+            Self::Standings { workspace, profile } => {
+                write!(f, "registry standings workspace={workspace} profile={profile}")
+            }
             Self::DeadLetter { workspace, webhook, number } => {
                 write!(f, "registry dead letter workspace={workspace} webhook={webhook:016x} ")?;
                 write!(f, "{number}")

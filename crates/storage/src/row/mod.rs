@@ -7,6 +7,7 @@
 mod anchors;
 mod audit;
 mod consensus;
+mod experience;
 mod feed;
 mod identity;
 mod refold;
@@ -21,6 +22,10 @@ pub use anchors::{
 };
 pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};
+pub use experience::{
+    CustomerTransitions, ExperienceRow, MembershipCause, SegmentRow, Standing, StandingsRow,
+    SubscriptionRow, Transition, TransitionsRow,
+};
 pub use feed::{
     AddedInteractions, AllChanged, CursorError, FactSections, FeedChange, FeedChangeRow,
     FeedCursor, FeedEntryRow,

@@ -156,6 +156,8 @@ pub enum SettingRow {
     PrivacyPolicy(PrivacyPolicyRow),
     /// The rules of a workspace for its stories. The setting has the name [`StoryRules::setting`].
     StoryRules(StoryRules),
+    /// The segments of a workspace. The setting has the name [`super::ExperienceRow::setting`].
+    Experience(super::ExperienceRow),
 }
 
 /// The privacy policy of a workspace.

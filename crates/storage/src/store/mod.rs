@@ -16,6 +16,7 @@
 
 mod batch;
 mod bulk;
+pub(crate) mod derived;
 pub(crate) mod directory;
 mod disk_space;
 pub(crate) mod engine;

@@ -1,0 +1,26 @@
+//! The experience of customers: measures, journeys, segments and their transitions.
+
+mod csv;
+mod customer;
+mod measure;
+mod segment;
+mod transition;
+
+pub use csv::MEMBERS_CSV_HEADER;
+pub use customer::{
+    BadExperienceBody, CustomerMeasuresBody, EmotionBody, LastScoreBody, LifetimeValueBody,
+    PointsBody, PointsReasonBody, StageBody,
+};
+pub use measure::{
+    CommentBody, CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, HoldoutBody,
+    JourneyBody, JourneyStageBody, JourneyStepBody, MeasureBody, MeasureGroupBody, MeasureQuery,
+    MeasuresBody, PopulationQuery, TouchpointBody,
+};
+pub use segment::{
+    ConditionBody, CountBody, MembersBody, MembersQuery, MembershipBody, PersonaBody, SegmentBody,
+    SegmentMemberBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
+};
+pub use transition::{
+    SubscriptionRequest, TransitionBody, TransitionCause, TransitionKind, TransitionsBody,
+    TransitionsQuery,
+};

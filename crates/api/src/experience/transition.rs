@@ -1,0 +1,134 @@
+//! The entries into segments and the exits from them.
+
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use crate::Position;
+
+/// The page of transitions to return.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub struct TransitionsQuery {
+    /// The `cursor` of the previous page, or `start` for the oldest transition that is kept.
+    /// Without it, the page is empty, and its cursor is the current end.
+    pub cursor: Option<String>,
+    /// The only segment.
+    pub segment: Option<String>,
+    /// Only the transitions that have fired, or only the others.
+    pub fired: Option<bool>,
+    /// The number of transitions after which a page ends, 1 to 1,000; by default 100.
+    pub limit: Option<usize>,
+    /// The time to wait for a transition if there is none yet, 0 to 30 seconds; by default 0.
+    pub wait: Option<u64>,
+}
+
+/// A page of transitions.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TransitionsBody {
+    /// The transitions, oldest first.
+    pub changes: Vec<TransitionBody>,
+    /// The cursor of the next page.
+    pub cursor: String,
+    /// Whether there are more transitions.
+    pub more: bool,
+}
+
+/// A change of the members of a segment.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TransitionBody {
+    /// The id of the transition, which is the same on every node and in every delivery.
+    pub id: String,
+    /// The name of the segment.
+    pub segment: String,
+    /// The kind.
+    pub kind: TransitionKind,
+    /// The profile id.
+    pub profile_id: String,
+    /// The profile ids from which the customer was merged or split.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub previous_ids: Vec<String>,
+    /// The time at which it was recorded.
+    pub since: String,
+    /// The cause.
+    pub cause: TransitionCause,
+    /// Whether it is a trigger. Act only on these.
+    pub fired: bool,
+    /// A position with which a read includes the cause.
+    #[schema(value_type = String)]
+    pub position: Position,
+}
+
+/// The kind of a transition. A copy of the members adds the id on `entered` and `inherited`, and
+/// removes it on the others.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum TransitionKind {
+    /// The customer has become a member.
+    Entered,
+    /// The customer is no member any more.
+    Exited,
+    /// A member has this id after a merge or a split. It never fires.
+    Inherited,
+    /// The id of a member names no customer any more. It never fires.
+    Ended,
+}
+
+impl TransitionKind {
+    /// The name in JSON.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Entered => "entered",
+            Self::Exited => "exited",
+            Self::Inherited => "inherited",
+            Self::Ended => "ended",
+        }
+    }
+}
+
+/// The cause of a transition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum TransitionCause {
+    /// A new message.
+    Message,
+    /// Time alone.
+    Time,
+    /// A merge or a split.
+    Identity,
+    /// A new, changed or disabled definition.
+    Definition,
+    /// Messages about the past.
+    Import,
+    /// A rebuild, a restore, a revocation, or other rules of the workspace.
+    Rebuild,
+}
+
+impl TransitionCause {
+    /// The name in JSON.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Message => "message",
+            Self::Time => "time",
+            Self::Identity => "identity",
+            Self::Definition => "definition",
+            Self::Import => "import",
+            Self::Rebuild => "rebuild",
+        }
+    }
+}
+
+/// A new webhook.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schema(as = NewWebhookBody)]
+pub struct SubscriptionRequest {
+    /// The address that receives the messages, such as `https://shop.example.com/hooks/customers`.
+    pub url: String,
+    /// The segments whose triggers it receives, or `*` for all. Without any, it receives the
+    /// changes of customers instead.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub segments: Vec<String>,
+}

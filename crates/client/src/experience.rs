@@ -1,0 +1,178 @@
+//! The calls for segments, measures and journeys.
+
+use acquaint_api::ReadOptions;
+use acquaint_api::changes::WebhookSecretBody;
+use acquaint_api::experience::{
+    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
+    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
+    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody, SubscriptionRequest,
+    TransitionsBody, TransitionsQuery,
+};
+use reqwest::Method;
+
+use crate::client::parameters;
+use crate::{Client, ClientError};
+
+impl Client {
+    /// Returns the segments with the numbers of their members.
+    pub async fn segments(&self, at: &ReadOptions) -> Result<SegmentsBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "segments"]);
+        self.read(call.query(&parameters(at))).await
+    }
+
+    /// Returns a segment with the number of its members.
+    pub async fn segment(&self, name: &str, at: &ReadOptions) -> Result<SegmentBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "segments", name]);
+        self.read(call.query(&parameters(at))).await
+    }
+
+    /// Creates or replaces a segment, which then covers all stored history.
+    pub async fn put_segment(
+        &self,
+        name: &str,
+        request: &SegmentRequest,
+    ) -> Result<SegmentBody, ClientError> {
+        let call = self.authorized(Method::PUT, &["v1", "segments", name]);
+        self.read(call.json(request)).await
+    }
+
+    /// Deletes a segment.
+    pub async fn delete_segment(&self, name: &str) -> Result<(), ClientError> {
+        let call = self.authorized(Method::DELETE, &["v1", "segments", name]);
+        self.command(call).await
+    }
+
+    /// Returns the size of an unsaved segment, and up to 20 members.
+    pub async fn preview_segment(
+        &self,
+        request: &SegmentRequest,
+        at: &ReadOptions,
+    ) -> Result<MembersBody, ClientError> {
+        let call = self.authorized(Method::POST, &["v1", "segments", "preview"]);
+        self.read(call.query(&parameters(at)).json(request)).await
+    }
+
+    /// Returns a page of the members of a segment.
+    pub async fn members(
+        &self,
+        name: &str,
+        query: &MembersQuery,
+        at: &ReadOptions,
+    ) -> Result<MembersBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "segments", name, "members"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns the measured facts about the members of a segment.
+    pub async fn persona(&self, name: &str, at: &ReadOptions) -> Result<PersonaBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "segments", name, "persona"]);
+        self.read(call.query(&parameters(at))).await
+    }
+
+    /// Returns the conditions that decide whether a customer is in a segment.
+    pub async fn explain_membership(
+        &self,
+        key: &str,
+        name: &str,
+        at: &ReadOptions,
+    ) -> Result<MembershipBody, ClientError> {
+        let call =
+            self.authorized(Method::GET, &["v1", "profiles", key, "segments", name, "explain"]);
+        self.read(call.query(&parameters(at))).await
+    }
+
+    /// Returns a page of the entries into segments and the exits from them.
+    pub async fn transitions(
+        &self,
+        query: &TransitionsQuery,
+        at: &ReadOptions,
+    ) -> Result<TransitionsBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "segments", "changes"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Creates a webhook that can receive the triggers of segments.
+    pub async fn subscribe_webhook(
+        &self,
+        request: &SubscriptionRequest,
+    ) -> Result<WebhookSecretBody, ClientError> {
+        let call = self.authorized(Method::POST, &["v1", "webhooks"]);
+        self.read(call.json(request)).await
+    }
+
+    /// Returns all measures of a population.
+    pub async fn measures(
+        &self,
+        query: &PopulationQuery,
+        at: &ReadOptions,
+    ) -> Result<MeasuresBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "measures"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns a measure of a population, whole and by groups.
+    pub async fn measure(
+        &self,
+        name: &str,
+        query: &MeasureQuery,
+        at: &ReadOptions,
+    ) -> Result<MeasureBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "measures", name]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns a page of the customers behind a measure.
+    pub async fn measure_customers(
+        &self,
+        name: &str,
+        query: &MeasureQuery,
+        at: &ReadOptions,
+    ) -> Result<MembersBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "measures", name, "customers"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns the stages and the touchpoints of a population.
+    pub async fn journey(
+        &self,
+        query: &PopulationQuery,
+        at: &ReadOptions,
+    ) -> Result<JourneyBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "journey"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns the recent comments of dissatisfied customers.
+    pub async fn comments(
+        &self,
+        query: &PopulationQuery,
+        at: &ReadOptions,
+    ) -> Result<CommentsBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "comments"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns the settings of journeys and measures, and the forecast.
+    pub async fn experience(&self) -> Result<ExperienceBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "experience"]);
+        self.read(call).await
+    }
+
+    /// Replaces the settings of journeys and measures.
+    pub async fn set_experience(
+        &self,
+        request: &serde_json::Value,
+    ) -> Result<ExperienceBody, ClientError> {
+        let call = self.authorized(Method::PUT, &["v1", "experience", "settings"]);
+        self.read(call.json(request)).await
+    }
+
+    /// Fits the forecast of orders to the stored ones.
+    pub async fn fit_forecast(
+        &self,
+        request: &ForecastRequest,
+    ) -> Result<ForecastBody, ClientError> {
+        let call = self.authorized(Method::POST, &["v1", "experience", "forecast"]);
+        self.read(call.json(request)).await
+    }
+}

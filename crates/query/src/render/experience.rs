@@ -1,0 +1,194 @@
+//! The segments, the measures, the stage and the emotion in a profile.
+//!
+//! They are evaluated for the lookup, so they include every write that the profile includes. Each
+//! value comes from all data of the customer, and is left out unless the caller may read this data.
+
+use acquaint_access::{Disclosed, Disclosure};
+use acquaint_api::experience::{
+    BadExperienceBody, CountBody, CustomerMeasuresBody, EmotionBody, LastScoreBody,
+    LifetimeValueBody, PointsBody, PointsReasonBody, StageBody,
+};
+use acquaint_api::profiles::{WithheldBody, WithheldReason};
+use acquaint_cx::{Data, Emotion, Measures, Number, Points, Score};
+use acquaint_identity::ProfileView;
+use acquaint_profile::Timestamp;
+use acquaint_replica::Error;
+use serde::ser::SerializeMap;
+
+use crate::options::ExperienceFields;
+use crate::{Depth, Folded, LookupOptions, ReadContext};
+
+/// The data that friction, bad experiences and risk read.
+pub static MEASURED_DATA: [Data; 5] =
+    [Data::Orders, Data::Surveys, Data::Sentiment, Data::Activity, Data::Interactions];
+
+/// The requested fields.
+#[derive(Default)]
+pub(crate) struct ExperienceJson {
+    segments: Option<Vec<String>>,
+    measures: Option<CustomerMeasuresBody>,
+    stage: Option<StageBody>,
+    emotion: Option<EmotionBody>,
+    pub(crate) withheld: Vec<WithheldBody>,
+    pub(crate) is_truncated: bool,
+    pub(crate) valid_until: Option<Timestamp>,
+}
+
+impl ExperienceJson {
+    pub(crate) fn of(
+        context: &ReadContext<'_>,
+        disclosed: &Disclosed<'_>,
+        view: &ProfileView,
+        folded: &Folded,
+        options: &LookupOptions,
+        at: Timestamp,
+    ) -> Result<Self, Error> {
+        let (mut json, asked) = (Self::default(), options.experience);
+        if asked == ExperienceFields::default() {
+            return Ok(json);
+        }
+        let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
+        let shows_segment = |name: &&String| experience.shows(name, disclosure);
+        let segments = || experience.enabled().map(|(name, _)| name);
+        let shows_stage = disclosure.shows_data(&experience.stage_reads);
+        let shows_emotion = disclosure.shows_data(&[Data::Sentiment, Data::Interactions]);
+        for (field, is_asked, is_whole) in [
+            ("segments", asked.segments, segments().all(|name| shows_segment(&name))),
+            ("measures", asked.measures, disclosure.shows_data(&MEASURED_DATA)),
+            ("stage", asked.stage, shows_stage),
+            ("emotion", asked.emotion, shows_emotion),
+        ] {
+            let reason = match disclosed.has_consent() {
+                true => disclosure.restriction().filter(|_| !is_whole),
+                false => Some(WithheldReason::Consent),
+            };
+            let reason = reason.filter(|_| is_asked);
+            json.withheld.extend(reason.map(|reason| WithheldBody { field: field.into(), reason }));
+        }
+        if !disclosed.has_consent() {
+            return Ok(json);
+        }
+        // A context costs the same after any number of clicks.
+        let depth = if options.story && !asked.segments { Depth::Recent } else { Depth::Notable };
+        let past = context.past(view, folded, &experience.definitions, depth, |_| ())?;
+        let customer = past.customer();
+        let moment = customer.at(at);
+        let own = segments().filter(shows_segment).filter(|name| moment.is_member(name));
+        json.segments = asked.segments.then(|| own.cloned().collect());
+        let stage = (asked.stage && shows_stage).then(|| moment.stage()).flatten();
+        json.stage =
+            stage.map(|stage| StageBody { name: stage.name, since: stage.since.to_string() });
+        if asked.measures || asked.emotion {
+            let all = moment.measures();
+            json.emotion =
+                (asked.emotion && shows_emotion).then(|| emotion(&all.emotion, disclosed));
+            json.measures = asked.measures.then(|| measures(&all, disclosure, disclosed));
+        }
+        (json.is_truncated, json.valid_until) = (customer.is_truncated(), moment.next_change());
+        Ok(json)
+    }
+
+    pub(super) fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
+        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
+        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
+        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
+        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))
+    }
+}
+
+/// A decimal as a number of JSON.
+pub fn json_number(number: Number) -> Option<serde_json::Number> {
+    number.to_json().as_number().cloned()
+}
+
+fn measures(
+    all: &Measures,
+    disclosure: &Disclosure,
+    disclosed: &Disclosed<'_>,
+) -> CustomerMeasuresBody {
+    let mut body = CustomerMeasuresBody::default();
+    if disclosure.shows_data(&[Data::Surveys]) {
+        [body.nps, body.csat, body.ces] =
+            [&all.nps, &all.csat, &all.ces].map(|last| last.as_ref().map(score));
+    }
+    if disclosure.shows_data(&[Data::Orders]) {
+        let values = all.values.iter().map(|worth| LifetimeValueBody {
+            currency: worth.currency.to_string(),
+            orders: worth.orders,
+            historic: worth.historic.to_string(),
+            aov: worth.aov.map(|amount| amount.to_string()),
+            predicted: worth.predicted.map(|amount| amount.to_string()),
+        });
+        (body.orders, body.clv) = (Some(all.orders), values.collect());
+        body.expected_orders = all.expected_orders.and_then(json_number);
+        body.days_since_order = all.days_since_order;
+        body.mean_gap_days = all.mean_gap_days.and_then(json_number);
+        body.next_order_at = all.next_order_at.map(|time| time.to_string());
+        body.rfm =
+            all.rfm.map(|[recency, frequency, value]| format!("{recency}{frequency}{value}"));
+    }
+    if disclosure.shows_data(&[Data::Orders, Data::Event("Order Completed".to_owned())]) {
+        body.categories = counts(&all.categories, disclosed);
+    }
+    if disclosure.shows_data(&[Data::Interactions]) {
+        body.last_asked = all.last_asked.map(|time| time.to_string());
+        body.preferred_channel = all.channels.first().map(|(name, _)| name.clone());
+        let counts = [
+            ("open_cases", all.open_cases),
+            ("open_promises", all.open_promises),
+            ("overdue_promises", all.overdue_promises),
+            ("contacts_7d", all.contacts_7d),
+            ("contacts_30d", all.contacts_30d),
+            ("invites", all.invites),
+        ];
+        body.counts = counts.map(|(name, count)| (name.to_owned(), count)).into();
+    }
+    if disclosure.shows_data(&MEASURED_DATA) {
+        let bad = all
+            .bad_experiences
+            .iter()
+            .map(|bad| BadExperienceBody { time: bad.time.to_string(), cause: bad.cause.into() });
+        body.bad_experiences = Some(bad.collect());
+        (body.friction, body.risk) = (Some(points(&all.friction)), Some(points(&all.risk)));
+    }
+    body
+}
+
+fn score(last: &Score) -> LastScoreBody {
+    LastScoreBody {
+        score: json_number(last.score),
+        scale: last.scale.clone(),
+        class: last.class.into(),
+        time: last.time.to_string(),
+    }
+}
+
+fn points(points: &Points) -> PointsBody {
+    let reasons = points.reasons.iter().map(|reason| PointsReasonBody {
+        name: reason.name.into(),
+        points: reason.points,
+        says: reason.says.clone(),
+    });
+    PointsBody { score: points.score, reasons: reasons.collect() }
+}
+
+fn emotion(emotion: &Emotion, disclosed: &Disclosed<'_>) -> EmotionBody {
+    EmotionBody {
+        n: emotion.n,
+        last: emotion.last.and_then(json_number),
+        mean: emotion.mean.and_then(json_number),
+        trend: emotion.trend.and_then(json_number),
+        peak: emotion.peak.and_then(json_number),
+        end: emotion.end.and_then(json_number),
+        peak_end: emotion.peak_end.and_then(json_number),
+        label: emotion.label.as_ref().map(|label| disclosed.text(label).into_owned()),
+        labels: counts(&emotion.labels, disclosed),
+    }
+}
+
+fn counts(counts: &[(String, u64)], disclosed: &Disclosed<'_>) -> Vec<CountBody> {
+    counts
+        .iter()
+        .map(|(name, count)| CountBody { name: disclosed.text(name).into_owned(), count: *count })
+        .collect()
+}

@@ -1,0 +1,99 @@
+//! A second RocksDB, for data that a node derives and can build again.
+//!
+//! Writes are atomic and not synced. After a power failure it has an earlier state.
+
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+use rocksdb::{
+    BlockBasedOptions, Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, WriteBatch,
+};
+
+use super::engine::database_options;
+use super::open_databases::OpenDatabase;
+use crate::Error;
+
+/// Its part of the reserve of open files.
+const OPEN_FILES_MAX: i32 = 32;
+
+/// A sorted map of bytes on disk.
+pub struct DerivedStore {
+    db: DB,
+    path: PathBuf,
+    _open: OpenDatabase,
+}
+
+/// One state of a [`DerivedStore`].
+pub struct DerivedView<'a> {
+    snapshot: Snapshot<'a>,
+    path: &'a Path,
+}
+
+impl DerivedStore {
+    /// Opens or creates a store. Its cache and its write buffers share the memory.
+    pub fn open(path: &Path, memory_bytes_max: usize) -> Result<Self, Error> {
+        let open = OpenDatabase::count();
+        let mut table = BlockBasedOptions::default();
+        table.set_block_cache(&Cache::new_lru_cache(memory_bytes_max / 2));
+        table.set_cache_index_and_filter_blocks(true);
+        table.set_block_size(16 << 10);
+        table.set_bloom_filter(10.0, false);
+        let mut options = database_options();
+        options.set_block_based_table_factory(&table);
+        options.set_write_buffer_size(memory_bytes_max / 4);
+        options.set_compression_type(DBCompressionType::Lz4);
+        options.set_max_open_files(OPEN_FILES_MAX);
+        let db = DB::open(&options, path).map_err(|error| failed(path, error))?;
+        Ok(Self { db, path: path.to_owned(), _open: open })
+    }
+
+    /// The present state.
+    pub fn view(&self) -> DerivedView<'_> {
+        DerivedView { snapshot: self.db.snapshot(), path: &self.path }
+    }
+
+    /// Writes rows in this order, and deletes those without a value.
+    pub fn write(&self, rows: Vec<(Vec<u8>, Option<Vec<u8>>)>) -> Result<(), Error> {
+        let mut batch = WriteBatch::default();
+        for (key, value) in rows {
+            match value {
+                Some(value) => batch.put(key, value),
+                None => batch.delete(key),
+            }
+        }
+        self.db.write(batch).map_err(|error| failed(&self.path, error))
+    }
+}
+
+impl DerivedView<'_> {
+    /// The value of a key.
+    pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
+        self.snapshot.get(key).map_err(|error| failed(self.path, error))
+    }
+
+    /// Visits the rows with a prefix from `start` on. Both `start` and the visited keys are without
+    /// the prefix.
+    pub fn for_each<E: From<Error>>(
+        &self,
+        prefix: &[u8],
+        start: &[u8],
+        mut visit: impl FnMut(&[u8], &[u8]) -> Result<ControlFlow<()>, E>,
+    ) -> Result<(), E> {
+        let mut options = ReadOptions::default();
+        options.set_iterate_range(rocksdb::PrefixRange(prefix));
+        let mut rows = self.snapshot.raw_iterator_opt(options);
+        rows.seek([prefix, start].concat());
+        while let Some((key, value)) = rows.item()
+            && visit(&key[prefix.len()..], value)?.is_continue()
+        {
+            rows.next();
+        }
+        Ok(rows.status().map_err(|error| failed(self.path, error))?)
+    }
+}
+
+fn failed(path: &Path, error: rocksdb::Error) -> Error {
+    let is_damaged =
+        error.kind() == ErrorKind::Corruption || error.as_ref().contains("No such file");
+    Error::Derived { path: path.to_owned(), is_damaged, message: error.into_string() }
+}
