@@ -22,6 +22,10 @@ ROUTES = (
     ("delete", "/v1/profiles/{key}/preferences/{topic}"),
     ("put", "/v1/profiles/{key}/consents/{purpose}"),
     ("get", "/v1/profiles/{key}/timeline"),
+    ("get", "/v1/profiles/{key}/orders"),
+    ("get", "/v1/profiles/{key}/matters"),
+    ("get", "/v1/profiles/{key}/conversations"),
+    ("post", "/v1/profiles/{key}/statements"),
     ("get", "/v1/search"),
     ("post", "/v1/batch"),
 )

@@ -15,6 +15,10 @@ from urllib.request import HTTPRedirectHandler, Request, build_opener
 
 from .models import (
     ContextBody,
+    ConversationsPage,
+    MatterKind,
+    MattersPage,
+    OrdersPage,
     PreferencesBody,
     ProfileBody,
     SearchBody,
@@ -26,6 +30,11 @@ from .models import (
 RETRIED_STATUSES = (429, 502, 503, 504)
 # The longest pause before a retry, in seconds, also if `Retry-After` asks for more.
 PAUSE_MAX = 20.0
+CLOSING_EVENTS = {
+    "promise": "Promise Kept",
+    "ticket": "Ticket Solved",
+    "feedback": "Feedback Addressed",
+}
 
 
 class AcquaintError(Exception):
@@ -60,7 +69,8 @@ class Client:
     - `timeout` is in seconds and applies to each attempt.
     - `retries` is the number of attempts after the first one. The client repeats a request only
       if the node was unreachable or overloaded. Repeating a write is safe: a message has an id
-      and counts once, and a statement replaces itself.
+      and counts once, and a preference or a consent replaces itself. `record` and `close_matter`
+      are repeated only after the status 429, which stores nothing.
     """
 
     def __init__(
@@ -229,6 +239,73 @@ class Client:
         }
         return cast(TimelinePage, self._request("GET", _profile(key, "timeline"), query))
 
+    def orders(
+        self,
+        key: str,
+        limit: Optional[int] = None,
+        *,
+        id: Optional[str] = None,
+        state: Optional[str] = None,
+        page: Optional[str] = None,
+        after: Optional[str] = None,
+        purpose: Optional[str] = None,
+    ) -> OrdersPage:
+        """The orders with products, parcels and steps, latest change first."""
+        query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
+        return cast(OrdersPage, self._request("GET", _profile(key, "orders"), query))
+
+    def matters(
+        self,
+        key: str,
+        limit: Optional[int] = None,
+        *,
+        id: Optional[str] = None,
+        state: Optional[str] = None,
+        page: Optional[str] = None,
+        after: Optional[str] = None,
+        purpose: Optional[str] = None,
+    ) -> MattersPage:
+        """The promises, tickets and feedback. `state` is `open`, `overdue` or `closed`."""
+        query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
+        return cast(MattersPage, self._request("GET", _profile(key, "matters"), query))
+
+    def conversations(
+        self,
+        key: str,
+        limit: Optional[int] = None,
+        *,
+        id: Optional[str] = None,
+        state: Optional[str] = None,
+        page: Optional[str] = None,
+        after: Optional[str] = None,
+        purpose: Optional[str] = None,
+    ) -> ConversationsPage:
+        """The conversations with their last words, latest first. `state` is `open` or `ended`."""
+        query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
+        return cast(ConversationsPage, self._request("GET", _profile(key, "conversations"), query))
+
+    def record(
+        self,
+        key: str,
+        event: str,
+        properties: Optional[dict[str, Any]] = None,
+        *,
+        channel: Optional[str] = None,
+        create: bool = False,
+    ) -> StatedBody:
+        """Stores a note, or a step of a matter such as `Promise Made`, which has a `matterId`."""
+        body = {"event": event, "properties": properties, "channel": channel, "create": create}
+        path = _profile(key, "statements")
+        return cast(StatedBody, self._request("POST", path, body=_without_none(body), once=True))
+
+    def close_matter(
+        self, key: str, kind: MatterKind, id: str, text: Optional[str] = None
+    ) -> StatedBody:
+        """Closes a matter, with the words of its outcome. One that is not open is an error."""
+        if kind not in CLOSING_EVENTS:
+            raise ValueError(f"unknown kind {kind!r}: expected promise, ticket or feedback")
+        return self.record(key, CLOSING_EVENTS[kind], _without_none({"id": id, "text": text}))
+
     def track(
         self,
         user_id: Optional[str] = None,
@@ -290,6 +367,7 @@ class Client:
         query: Optional[dict[str, Any]] = None,
         body: Optional[dict[str, Any]] = None,
         by: Optional[str] = None,
+        once: bool = False,
     ) -> Any:
         parameters = {
             name: str(value).lower() if isinstance(value, bool) else value
@@ -315,6 +393,8 @@ class Client:
             except (OSError, HTTPException) as error:
                 failure = AcquaintError(0, "unreachable", f"{self._url}: {error}")
                 failure.__cause__ = error
+            if once and failure.status != 429:
+                break
             if attempt < self._retries:
                 time.sleep(_pause(attempt, wanted))
         raise failure

@@ -119,6 +119,45 @@ class ContextFact(_ContextFact, total=False):
     source: Optional[str]  # The write key or import that sent the fact.
 
 
+class _ConversationBody(TypedDict):
+    agents: list[str]  # The agents, in the order in which they took part.
+    channel: str  # The channel.
+    event: str  # The name of its latest event.
+    handovers: int  # The number of changes from a bot to an employee, or between employees.
+    messages: dict[str, int]
+    source: str  # The write key or import of its first message.
+    startedAt: str  # The time of the first message, RFC 3339.
+    updatedAt: str  # The time of the latest message, RFC 3339.
+    words: list[WordsBody]  # The first text of the customer and the latest texts, oldest first.
+    wordsLeftOut: int  # The number of other texts.
+
+
+class ConversationBody(_ConversationBody, total=False):
+    """A conversation: the messages with one id, or those on one channel without a long pause."""
+
+    details: dict[str, str]  # The other properties as texts, by their names in snake_case.
+    endedAt: Optional[str]  # The time of its end, RFC 3339, if a message reports it.
+    firstResponseSeconds: Optional[int]
+    id: Optional[str]  # The conversation id.
+    sentiment: Optional[PeakEndBody]
+    subject: Optional[str]  # The subject or topic.
+
+
+class _ConversationsPage(TypedDict):
+    conversations: list[ConversationBody]  # The entries.
+    id: str  # The canonical profile id.
+    pending: bool  # Whether identity work on the customer is pending.
+    total: int  # The number of entries on all pages.
+
+
+class ConversationsPage(_ConversationsPage, total=False):
+    """A page of the conversations of a customer, latest message first."""
+
+    next: Optional[str]  # The token of the next page, for the parameter `page`.
+    truncated: bool  # Whether older messages are missing, because a limit was reached.
+    withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
+
+
 class _CustomerMatch(TypedDict):
     id: str  # The profile id, with which the profile can be read.
 
@@ -194,6 +233,47 @@ class InteractionBody(_InteractionBody, total=False):
     withheld: list[WithheldBody]  # The members that the caller may not see, or sees in part.
 
 
+class _MatterBody(TypedDict):
+    channel: str  # The channel of its first message.
+    id: str  # The id, given or made.
+    kind: MatterKind  # The kind.
+    lastStep: str  # The latest step in one word, such as `escalated` or `solved`.
+    overdue: bool  # Whether it is open and past its due time.
+    reopened: int  # The number of times that it was opened again.
+    source: str  # The write key or import of this message.
+    state: MatterState  # The state.
+    updatedAt: str  # The time of the latest step, RFC 3339.
+
+
+class MatterBody(_MatterBody, total=False):
+    """A matter."""
+
+    agent: Optional[str]  # The latest agent.
+    claimed: bool  # Whether this key is public, so that anybody can have sent it.
+    closedAt: Optional[str]  # The time of its end, RFC 3339.
+    details: dict[str, str]  # The other properties as texts, by their names in snake_case.
+    dueAt: Optional[str]  # The due time, RFC 3339, or a UTC day such as `2026-01-31`.
+    openedAt: Optional[str]  # The time of the opening, RFC 3339.
+    subject: Optional[str]  # The promise, or the subject.
+    text: Optional[str]  # The words of the opening.
+    update: Optional[str]  # The words or the reason of the latest further step.
+
+
+class _MattersPage(TypedDict):
+    id: str  # The canonical profile id.
+    matters: list[MatterBody]  # The entries.
+    pending: bool  # Whether identity work on the customer is pending.
+    total: int  # The number of entries on all pages.
+
+
+class MattersPage(_MattersPage, total=False):
+    """A page of the matters of a customer: open ones first, then by their latest change."""
+
+    next: Optional[str]  # The token of the next page, for the parameter `page`.
+    truncated: bool  # Whether older messages are missing, because a limit was reached.
+    withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
+
+
 class _MessageBatch(TypedDict):
     batch: list[BatchMessage]  # The messages.
 
@@ -216,7 +296,76 @@ class _MoneyBody(TypedDict):
 class MoneyBody(_MoneyBody, total=False):
     """The orders and refunds in one currency."""
 
+    cancelled: int  # The number of cancelled orders, which are in no other figure.
     claimed: int
+
+
+class _OrderBody(TypedDict):
+    channel: str  # The channel on which it was placed.
+    counted: bool  # Whether it is among the orders and the revenue of the profile.
+    parcels: list[ParcelBody]  # The parcels.
+    products: list[ProductBody]  # The products.
+    source: str  # The write key or import that reported this.
+    state: OrderState  # The state.
+    steps: list[OrderStepBody]  # The latest steps, oldest first.
+    updatedAt: str  # The time of the latest step, RFC 3339.
+
+
+class OrderBody(_OrderBody, total=False):
+    """An order: all messages of a customer with one order id."""
+
+    amount: Optional[str]  # The amount, such as `129.90`.
+    claimed: bool  # Whether only sources whose orders do not count have reported it.
+    currency: Optional[str]  # The currency.
+    id: Optional[str]  # The order id.
+    placedAt: Optional[str]  # The time at which it was placed, RFC 3339.
+    refunded: Optional[str]  # The sum of its refunds in its currency.
+
+
+class _OrderStepBody(TypedDict):
+    state: OrderState  # The kind of step.
+    time: str  # The time, RFC 3339.
+
+
+class OrderStepBody(_OrderStepBody, total=False):
+    """A step of an order."""
+
+    details: dict[str, str]  # The other properties as texts, by their names in snake_case.
+    products: list[ProductBody]  # The products, if the step is about some of those in the order.
+    reason: Optional[str]  # The reason.
+
+
+class _OrdersPage(TypedDict):
+    id: str  # The canonical profile id.
+    orders: list[OrderBody]  # The entries.
+    pending: bool  # Whether identity work on the customer is pending.
+    total: int  # The number of entries on all pages.
+
+
+class OrdersPage(_OrdersPage, total=False):
+    """A page of the orders of a customer, latest change first."""
+
+    next: Optional[str]  # The token of the next page, for the parameter `page`.
+    truncated: bool  # Whether older messages are missing, because a limit was reached.
+    withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
+
+
+class _ParcelBody(TypedDict):
+    number: str  # The tracking number.
+
+
+class ParcelBody(_ParcelBody, total=False):
+    """A parcel."""
+
+    carrier: Optional[str]  # The carrier.
+
+
+class PeakEndBody(TypedDict):
+    """The sentiment of a conversation, from -1 to 1."""
+
+    end: float  # The last score.
+    peak: float  # The score of the greatest strength.
+    peakEnd: float  # The mean of both.
 
 
 class _PreferenceBody(TypedDict):
@@ -266,6 +415,17 @@ class PreferencesBody(_PreferencesBody, total=False):
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
+class ProductBody(TypedDict, total=False):
+    """A product of an order."""
+
+    category: Optional[str]  # The category.
+    id: Optional[str]  # The SKU or product id.
+    name: Optional[str]  # The name.
+    price: Optional[str]  # The price of one.
+    quantity: Optional[str]  # The quantity.
+    variant: Optional[str]  # The variant, colour or size.
+
+
 class _ProfileBody(TypedDict):
     id: str  # The canonical profile id.
     pending: bool  # Whether identity work on the customer is pending.
@@ -288,6 +448,7 @@ class ProfileBody(_ProfileBody, total=False):
     preferences: Optional[list[PreferenceBody]]  # The preferences by topic and scope.
     seen: Optional[SeenBody]
     sentiment: Optional[SentimentBody]
+    story: Optional[StoryBody]
     surveys: Optional[dict[str, SurveyBody]]  # The survey answers by survey: `nps`, `csat`, `ces`.
     traits: Optional[dict[str, TraitBody]]
     truncated: list[str]
@@ -325,7 +486,7 @@ class SeenBody(_SeenBody, total=False):
     """The first and last interaction of a customer."""
 
     first: Optional[str]  # The time of the first interaction, RFC 3339.
-    last: Optional[str]  # The time of the last interaction, RFC 3339.
+    last: Optional[str]  # The time of the last act of the customer, RFC 3339.
 
 
 class SentimentBody(TypedDict):
@@ -373,8 +534,52 @@ class StatedBody(_StatedBody, total=False):
     customers: Optional[int]
     detail: Optional[str]
     effective: bool  # Whether the statement is in force.
+    matterId: Optional[str]  # The id of the matter that the statement has opened, or that it names.
     notes: list[Note]
     replaced: list[PreferenceBody]
+
+
+class _StatementRequest(TypedDict):
+    event: str  # The name of the event, such as `Promise Made` or `Consent Updated`.
+
+
+class StatementRequest(_StatementRequest, total=False):
+    """A statement about a customer: a note, a preference or a consent."""
+
+    channel: Optional[str]  # The channel; by default `server`.
+    create: bool  # Whether an unknown identifier becomes a new customer.
+    properties: dict[str, Any]  # The properties of the event, as in a tracking message.
+
+
+class _StoryBody(TypedDict):
+    conversations: list[ConversationBody]  # The conversations.
+    events: list[StoryEventBody]
+    matters: list[MatterBody]  # The matters, open ones first.
+    orders: list[OrderBody]  # The orders.
+
+
+class StoryBody(_StoryBody, total=False):
+    """The recent part of a story."""
+
+    more: dict[str, int]  # The number of further entries, by the name of their list.
+    truncated: bool  # Whether there are older messages, which `more` does not count.
+
+
+class _StoryEventBody(TypedDict):
+    channel: str  # The channel.
+    event: str  # The name of the event.
+    kind: StoryEventKind  # The kind.
+    source: str  # The write key or import.
+    time: str  # The time, RFC 3339.
+
+
+class StoryEventBody(_StoryEventBody, total=False):
+    """An event that is part of no order, matter or conversation."""
+
+    claimed: bool  # Whether this key is public, so that anybody can have sent it.
+    details: dict[str, str]  # The other properties as texts, by their names in snake_case.
+    reason: Optional[str]  # The reason.
+    text: Optional[str]  # The words.
 
 
 class SurveyBody(TypedDict):
@@ -417,6 +622,7 @@ class Verdict(_Verdict, total=False):
     """The verdict on one message."""
 
     detail: Optional[str]  # The reason in words, or the facts that were not taken.
+    matterId: Optional[str]  # The id that the node has made for a matter without one.
     messageId: Optional[str]  # The message id, given or derived.
     notes: list[Note]  # The corrections that the node made.
     reason: Optional[RejectReason]
@@ -439,12 +645,35 @@ class WordMatch(TypedDict):
     word: str  # The text in the query.
 
 
+class _WordsBody(TypedDict):
+    event: str  # The name of the event.
+    side: Side  # The side that speaks.
+    source: str  # The write key or import.
+    text: str  # The text, without markup and quoted mails.
+    time: str  # The time, RFC 3339.
+
+
+class WordsBody(_WordsBody, total=False):
+    """A text in a conversation."""
+
+    agent: Optional[str]  # The agent.
+    claimed: bool  # Whether this key is public, so that anybody can have sent it.
+
+
 Matching = Literal["exact", "similar", "partial"]
+# The kind of a matter.
+MatterKind = Literal["promise", "ticket", "feedback"]
+# The state of a matter.
+MatterState = Literal["open", "closed"]
 # A correction that the node made to an accepted message, or a part without effect.
 Note = Literal[
     "time_clamped", "time_dropped", "value_dropped", "fact_not_taken", "id_derived", "id_reused",
     "placeholder_dropped", "identity_unverified", "no_op", "kept_apart", "time_corrected",
     "time_doubtful", "revoked",
+]
+# The state of an order.
+OrderState = Literal[
+    "placed", "updated", "shipped", "delivered", "partially_refunded", "refunded", "cancelled",
 ]
 # The reason of a rejection.
 RejectReason = Literal[
@@ -452,6 +681,10 @@ RejectReason = Literal[
     "missing_identifier", "invalid_message_id", "invalid_identifier", "too_many_identifiers",
     "value_over_bound", "not_allowed",
 ]
+# The side that speaks.
+Side = Literal["customer", "agent", "bot", "unknown"]
+# The kind of an event in a story.
+StoryEventKind = Literal["note", "answer", "failure", "notable", "routine"]
 # A fixed-point number with three decimals.
 Thousandths = float
 # The value with its source and time if `verbose`, otherwise alone.

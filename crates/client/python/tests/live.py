@@ -85,6 +85,20 @@ expect(context["facts"] and context["tokens"] <= 200, "context as a list", conte
 customers = client.search(f"ada {name}", limit=5, after=sent["position"])["customers"]
 expect(customers and customers[0]["id"] == profile["id"], "search", customers)
 
+client.track(f"ada-{name}", "Order Completed", {"order_id": "A/1", "total": 20, "currency": "EUR"})
+client.track(f"ada-{name}", "Order Shipped", {"order_id": "A/1", "tracking_number": "PX7"})
+found = client.orders(email, id="A/1", state="shipped")["orders"]
+expect([order["parcels"] for order in found] == [[{"number": "PX7"}]], "orders", found)
+client.record(email, "Call Ended", {"text": "Asked for the parcel"}, channel="phone")
+found = client.conversations(email, limit=1)["conversations"]
+expect(found[0]["words"][0]["text"] == "Asked for the parcel", "conversations", found)
+made = client.record(email, "Promise Made", {"what": "Call back", "due_at": "2020-01-31"})
+found = client.matters(email, state="overdue", after=made["position"])["matters"]
+expect([matter["id"] for matter in found] == [made["matterId"]], "record and matters", found)
+client.close_matter(email, "promise", made["matterId"], "Called")
+found = client.matters(email, state="closed")["matters"]
+expect([matter["update"] for matter in found] == ["Called"], "close_matter", found)
+
 found = code(lambda: client.lookup(f"email:unknown-{name}@example.com"))
 expect(found == "profile_not_found", "the error of an unknown customer", found)
 found = code(lambda: client.track(f"ada-{name}"))

@@ -77,6 +77,12 @@ class Retries(unittest.TestCase):
         self.answers = [None, (200, {}, {"pending": False})]
         self.assertEqual(self.client.lookup("user_id:ada"), {"pending": False})
 
+    def test_a_note_that_may_be_stored_is_not_repeated(self) -> None:
+        self.answers = [(429, {}, UNAVAILABLE), None, (200, {}, {})]
+        with self.assertRaises(AcquaintError) as raised:
+            self.client.record("user_id:ada", "Promise Made")
+        self.assertEqual((raised.exception.code, len(self.requests)), ("unreachable", 2))
+
     def test_the_last_error_is_raised(self):
         self.answers = [(503, {}, UNAVAILABLE)] * 3
         with self.assertRaises(AcquaintError) as raised:

@@ -2,6 +2,10 @@
 
 import type {
   ContextBody,
+  ConversationsPage,
+  MatterKind,
+  MattersPage,
+  OrdersPage,
   PreferencesBody,
   ProfileBody,
   SearchBody,
@@ -15,6 +19,11 @@ export type * from "./models.js";
 const RETRIED_STATUSES = [429, 502, 503, 504];
 /** The longest pause before a retry, in milliseconds, also if `Retry-After` asks for more. */
 const PAUSE_MAX = 20_000;
+const CLOSING_EVENTS = new Map<MatterKind, string>([
+  ["promise", "Promise Kept"],
+  ["ticket", "Ticket Solved"],
+  ["feedback", "Feedback Addressed"],
+]);
 
 /**
  * The error of a request.
@@ -118,6 +127,23 @@ export interface TimelineOptions extends ReadOptions {
   page?: string;
 }
 
+export interface StoryOptions extends ReadOptions {
+  /** Only the entry with this id. */
+  id?: string;
+  /** Only entries in this state. */
+  state?: string;
+  limit?: number;
+  /** The `next` of the previous page. */
+  page?: string;
+}
+
+export interface RecordOptions {
+  /** The channel; by default `server`. */
+  channel?: string;
+  /** Whether an unknown identifier becomes a new customer; by default it is an error. */
+  create?: boolean;
+}
+
 /** The members of every message. It requires `userId` or `anonymousId`. */
 export interface MessageOptions {
   userId?: string;
@@ -141,6 +167,8 @@ interface Call {
   query?: object;
   body?: unknown;
   authorization?: string | undefined;
+  /** Whether a second request would be stored a second time. */
+  once?: boolean;
 }
 
 interface Answer {
@@ -152,7 +180,8 @@ interface Answer {
  * A client of one node.
  *
  * It repeats a request only if the node was unreachable or overloaded. Repeating a write is safe: a
- * message has an id and counts once, and a statement replaces itself.
+ * message has an id and counts once, and a preference or a consent replaces itself. `record` and
+ * `closeMatter` are repeated only after the status 429, which stores nothing.
  */
 export class Client {
   readonly #url: string;
@@ -225,6 +254,39 @@ export class Client {
     return this.#request("GET", profile(key, "timeline"), { query: options });
   }
 
+  /** The orders with products, parcels and steps, latest change first. */
+  orders(key: string, options: StoryOptions = {}): Promise<OrdersPage> {
+    return this.#request("GET", profile(key, "orders"), { query: options });
+  }
+
+  /** The promises, tickets and feedback. `state` is `open`, `overdue` or `closed`. */
+  matters(key: string, options: StoryOptions = {}): Promise<MattersPage> {
+    return this.#request("GET", profile(key, "matters"), { query: options });
+  }
+
+  /** The conversations with their last words, latest first. `state` is `open` or `ended`. */
+  conversations(key: string, options: StoryOptions = {}): Promise<ConversationsPage> {
+    return this.#request("GET", profile(key, "conversations"), { query: options });
+  }
+
+  /** Stores a note, or a step of a matter such as `Promise Made`, which has a `matterId`. */
+  record(
+    key: string,
+    event: string,
+    properties: Record<string, unknown> = {},
+    options: RecordOptions = {},
+  ): Promise<StatedBody> {
+    const body = { ...options, event, properties };
+    return this.#request("POST", profile(key, "statements"), { body, once: true });
+  }
+
+  /** Closes a matter, with the words of its outcome. One that is not open is an error. */
+  closeMatter(key: string, kind: MatterKind, id: string, text?: string): Promise<StatedBody> {
+    const event = CLOSING_EVENTS.get(kind);
+    if (!event) throw new TypeError(`unknown kind ${kind}: expected promise, ticket or feedback`);
+    return this.record(key, event, { id, text });
+  }
+
   /** Sends an event. It is part of the profile when the promise resolves. */
   track(message: TrackMessage): Promise<TrackingAnswer> {
     return this.#send("track", message);
@@ -263,7 +325,8 @@ export class Client {
       if (!(answer instanceof AcquaintError) && answer.response.ok) return JSON.parse(answer.text);
       const failure = answer instanceof AcquaintError ? answer : apiError(answer);
       const isTemporary = failure.status === 0 || RETRIED_STATUSES.includes(failure.status);
-      if (!isTemporary || attempt >= this.#retries) throw failure;
+      const isSafe = !call.once || failure.status === 429;
+      if (!isTemporary || !isSafe || attempt >= this.#retries) throw failure;
       const wanted = "response" in answer ? answer.response.headers.get("Retry-After") : null;
       await new Promise((resolve) => setTimeout(resolve, pause(attempt, wanted)));
     }

@@ -150,6 +150,70 @@ export interface components {
             /** @description The fact. */
             text: string;
         };
+        /** @description A conversation: the messages with one id, or those on one channel without a long pause. */
+        ConversationBody: {
+            /** @description The agents, in the order in which they took part. */
+            agents: string[];
+            /** @description The channel. */
+            channel: string;
+            /** @description The other properties as texts, by their names in snake_case. */
+            details?: {
+                [key: string]: string;
+            };
+            /** @description The time of its end, RFC 3339, if a message reports it. */
+            endedAt?: string | null;
+            /** @description The name of its latest event. */
+            event: string;
+            /**
+             * Format: int64
+             * @description The time from the customer's first message to the next one of an employee.
+             */
+            firstResponseSeconds?: number | null;
+            /**
+             * Format: int64
+             * @description The number of changes from a bot to an employee, or between employees.
+             */
+            handovers: number;
+            /** @description The conversation id. */
+            id?: string | null;
+            /** @description The number of messages by side: `customer`, `agent`, `bot` or `unknown`. */
+            messages: {
+                [key: string]: number;
+            };
+            sentiment?: components["schemas"]["PeakEndBody"] | null;
+            /** @description The write key or import of its first message. */
+            source: string;
+            /** @description The time of the first message, RFC 3339. */
+            startedAt: string;
+            /** @description The subject or topic. */
+            subject?: string | null;
+            /** @description The time of the latest message, RFC 3339. */
+            updatedAt: string;
+            /** @description The first text of the customer and the latest texts, oldest first. */
+            words: components["schemas"]["WordsBody"][];
+            /**
+             * Format: int64
+             * @description The number of other texts. The timeline has them.
+             */
+            wordsLeftOut: number;
+        };
+        /** @description A page of the conversations of a customer, latest message first. */
+        ConversationsPage: {
+            /** @description The entries. */
+            conversations: components["schemas"]["ConversationBody"][];
+            /** @description The canonical profile id. */
+            id: string;
+            /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
+            next?: string | null;
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The number of entries on all pages. */
+            total: number;
+            /** @description Whether older messages are missing, because a limit was reached. */
+            truncated?: boolean;
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
         /** @description A customer that a search found. */
         CustomerMatch: {
             explanation?: components["schemas"]["ScoreExplanation"] | null;
@@ -262,6 +326,80 @@ export interface components {
          * @enum {string}
          */
         Matching: "exact" | "similar" | "partial";
+        /** @description A matter. */
+        MatterBody: {
+            /** @description The latest agent. */
+            agent?: string | null;
+            /** @description The channel of its first message. */
+            channel: string;
+            /** @description Whether this key is public, so that anybody can have sent it. */
+            claimed?: boolean;
+            /** @description The time of its end, RFC 3339. */
+            closedAt?: string | null;
+            /** @description The other properties as texts, by their names in snake_case. */
+            details?: {
+                [key: string]: string;
+            };
+            /** @description The due time, RFC 3339, or a UTC day such as `2026-01-31`. */
+            dueAt?: string | null;
+            /**
+             * @description The id, given or made. In place of a masked id stands a pseudonym, which a statement accepts
+             *     too.
+             */
+            id: string;
+            /** @description The kind. */
+            kind: components["schemas"]["MatterKind"];
+            /** @description The latest step in one word, such as `escalated` or `solved`. */
+            lastStep: string;
+            /** @description The time of the opening, RFC 3339. Absent if no message reports it. */
+            openedAt?: string | null;
+            /** @description Whether it is open and past its due time. */
+            overdue: boolean;
+            /**
+             * Format: int64
+             * @description The number of times that it was opened again.
+             */
+            reopened: number;
+            /** @description The write key or import of this message. */
+            source: string;
+            /** @description The state. */
+            state: components["schemas"]["MatterState"];
+            /** @description The promise, or the subject. */
+            subject?: string | null;
+            /** @description The words of the opening. */
+            text?: string | null;
+            /** @description The words or the reason of the latest further step. */
+            update?: string | null;
+            /** @description The time of the latest step, RFC 3339. */
+            updatedAt: string;
+        };
+        /**
+         * @description The kind of a matter.
+         * @enum {string}
+         */
+        MatterKind: "promise" | "ticket" | "feedback";
+        /** @description A page of the matters of a customer: open ones first, then by their latest change. */
+        MattersPage: {
+            /** @description The canonical profile id. */
+            id: string;
+            /** @description The entries. */
+            matters: components["schemas"]["MatterBody"][];
+            /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
+            next?: string | null;
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The number of entries on all pages. */
+            total: number;
+            /** @description Whether older messages are missing, because a limit was reached. */
+            truncated?: boolean;
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /**
+         * @description The state of a matter.
+         * @enum {string}
+         */
+        MatterState: "open" | "closed";
         /** @description Up to 2,500 messages. */
         MessageBatch: {
             /** @description The messages. */
@@ -280,6 +418,11 @@ export interface components {
          *     round them.
          */
         MoneyBody: {
+            /**
+             * Format: int64
+             * @description The number of cancelled orders, which are in no other figure.
+             */
+            cancelled?: number;
             /**
              * Format: int64
              * @description The number of further orders that do not count, because the orders of other sources count.
@@ -305,6 +448,99 @@ export interface components {
          * @enum {string}
          */
         Note: "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived" | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart" | "time_corrected" | "time_doubtful" | "revoked";
+        /** @description An order: all messages of a customer with one order id. */
+        OrderBody: {
+            /** @description The amount, such as `129.90`. */
+            amount?: string | null;
+            /** @description The channel on which it was placed. */
+            channel: string;
+            /** @description Whether only sources whose orders do not count have reported it. */
+            claimed?: boolean;
+            /** @description Whether it is among the orders and the revenue of the profile. */
+            counted: boolean;
+            /** @description The currency. */
+            currency?: string | null;
+            /** @description The order id. An order or a refund without one stands alone. */
+            id?: string | null;
+            /** @description The parcels. */
+            parcels: components["schemas"]["ParcelBody"][];
+            /** @description The time at which it was placed, RFC 3339. Absent if no message reports this. */
+            placedAt?: string | null;
+            /** @description The products. */
+            products: components["schemas"]["ProductBody"][];
+            /** @description The sum of its refunds in its currency. */
+            refunded?: string | null;
+            /** @description The write key or import that reported this. */
+            source: string;
+            /** @description The state. */
+            state: components["schemas"]["OrderState"];
+            /** @description The latest steps, oldest first. */
+            steps: components["schemas"]["OrderStepBody"][];
+            /** @description The time of the latest step, RFC 3339. */
+            updatedAt: string;
+        };
+        /** @description A page of the orders of a customer, latest change first. */
+        OrdersPage: {
+            /** @description The canonical profile id. */
+            id: string;
+            /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
+            next?: string | null;
+            /** @description The entries. */
+            orders: components["schemas"]["OrderBody"][];
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The number of entries on all pages. */
+            total: number;
+            /** @description Whether older messages are missing, because a limit was reached. */
+            truncated?: boolean;
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /**
+         * @description The state of an order.
+         * @enum {string}
+         */
+        OrderState: "placed" | "updated" | "shipped" | "delivered" | "partially_refunded" | "refunded" | "cancelled";
+        /** @description A step of an order. */
+        OrderStepBody: {
+            /** @description The other properties as texts, by their names in snake_case. */
+            details?: {
+                [key: string]: string;
+            };
+            /** @description The products, if the step is about some of those in the order. */
+            products?: components["schemas"]["ProductBody"][];
+            /** @description The reason. */
+            reason?: string | null;
+            /** @description The kind of step. Every refund is `refunded`. */
+            state: components["schemas"]["OrderState"];
+            /** @description The time, RFC 3339. */
+            time: string;
+        };
+        /** @description A parcel. */
+        ParcelBody: {
+            /** @description The carrier. */
+            carrier?: string | null;
+            /** @description The tracking number. */
+            number: string;
+        };
+        /** @description The sentiment of a conversation, from -1 to 1. */
+        PeakEndBody: {
+            /**
+             * Format: double
+             * @description The last score.
+             */
+            end: number;
+            /**
+             * Format: double
+             * @description The score of the greatest strength. Of two, the negative one.
+             */
+            peak: number;
+            /**
+             * Format: double
+             * @description The mean of both.
+             */
+            peakEnd: number;
+        };
         /** @description A preference of a customer. */
         PreferenceBody: {
             claimed?: components["schemas"]["ClaimedPreference"] | null;
@@ -369,6 +605,21 @@ export interface components {
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
         };
+        /** @description A product of an order. Numbers are texts, as they were sent. */
+        ProductBody: {
+            /** @description The category. */
+            category?: string | null;
+            /** @description The SKU or product id. */
+            id?: string | null;
+            /** @description The name. */
+            name?: string | null;
+            /** @description The price of one. */
+            price?: string | null;
+            /** @description The quantity. */
+            quantity?: string | null;
+            /** @description The variant, colour or size. */
+            variant?: string | null;
+        };
         /** @description The profile of a customer. */
         ProfileBody: {
             activeDays?: components["schemas"]["ActiveDaysBody"] | null;
@@ -418,6 +669,7 @@ export interface components {
             preferences?: components["schemas"]["PreferenceBody"][] | null;
             seen?: components["schemas"]["SeenBody"] | null;
             sentiment?: components["schemas"]["SentimentBody"] | null;
+            story?: components["schemas"]["StoryBody"] | null;
             /** @description The survey answers by survey: `nps`, `csat`, `ces`. */
             surveys?: {
                 [key: string]: components["schemas"]["SurveyBody"];
@@ -487,7 +739,7 @@ export interface components {
              * @description The number of interactions.
              */
             interactions: number;
-            /** @description The time of the last interaction, RFC 3339. */
+            /** @description The time of the last act of the customer, RFC 3339. */
             last?: string | null;
         };
         /** @description The sentiment of a customer, from -1 to 1. */
@@ -521,6 +773,11 @@ export interface components {
             /** @description The time, RFC 3339. */
             time: string;
         };
+        /**
+         * @description The side that speaks.
+         * @enum {string}
+         */
+        Side: "customer" | "agent" | "bot" | "unknown";
         /** @description The value of a trait with its source and time. */
         SourcedTrait: {
             /** @description The write key or import that sent the value. */
@@ -550,6 +807,8 @@ export interface components {
             detail?: string | null;
             /** @description Whether the statement is in force. If not, `detail` has the reason. */
             effective?: boolean;
+            /** @description The id of the matter that the statement has opened, or that it names. */
+            matterId?: string | null;
             /** @description The id of the interaction that has the statement. */
             messageId: string;
             /** @description `kept_apart` if a server's statement takes precedence, `revoked` if the source is revoked. */
@@ -559,6 +818,64 @@ export interface components {
             /** @description The preferences that the statement has replaced or removed, if the caller may read them. */
             replaced?: components["schemas"]["PreferenceBody"][];
         };
+        /** @description A statement about a customer: a note, a preference or a consent. It is never an order. */
+        StatementRequest: {
+            /** @description The channel; by default `server`. */
+            channel?: string | null;
+            /** @description Whether an unknown identifier becomes a new customer. By default it is an error. */
+            create?: boolean;
+            /** @description The name of the event, such as `Promise Made` or `Consent Updated`. */
+            event: string;
+            /** @description The properties of the event, as in a tracking message. */
+            properties?: {
+                [key: string]: unknown;
+            };
+        };
+        /** @description The recent part of a story. Each list has its latest change first. */
+        StoryBody: {
+            /** @description The conversations. */
+            conversations: components["schemas"]["ConversationBody"][];
+            /** @description Notes, answers, failures, and the latest other events of each name. */
+            events: components["schemas"]["StoryEventBody"][];
+            /** @description The matters, open ones first. */
+            matters: components["schemas"]["MatterBody"][];
+            /** @description The number of further entries, by the name of their list. */
+            more?: {
+                [key: string]: number;
+            };
+            /** @description The orders. */
+            orders: components["schemas"]["OrderBody"][];
+            /** @description Whether there are older messages, which `more` does not count. */
+            truncated?: boolean;
+        };
+        /** @description An event that is part of no order, matter or conversation. */
+        StoryEventBody: {
+            /** @description The channel. */
+            channel: string;
+            /** @description Whether this key is public, so that anybody can have sent it. */
+            claimed?: boolean;
+            /** @description The other properties as texts, by their names in snake_case. */
+            details?: {
+                [key: string]: string;
+            };
+            /** @description The name of the event. A view has its type first, as in `page Checkout`. */
+            event: string;
+            /** @description The kind. */
+            kind: components["schemas"]["StoryEventKind"];
+            /** @description The reason. */
+            reason?: string | null;
+            /** @description The write key or import. */
+            source: string;
+            /** @description The words. */
+            text?: string | null;
+            /** @description The time, RFC 3339. */
+            time: string;
+        };
+        /**
+         * @description The kind of an event in a story.
+         * @enum {string}
+         */
+        StoryEventKind: "note" | "answer" | "failure" | "notable" | "routine";
         /** @description The answers to a survey. */
         SurveyBody: {
             /**
@@ -623,6 +940,8 @@ export interface components {
         Verdict: {
             /** @description The reason in words, or the facts that were not taken. */
             detail?: string | null;
+            /** @description The id that the node has made for a matter without one. */
+            matterId?: string | null;
             /** @description The message id, given or derived. Absent if a rejected message has none. */
             messageId?: string | null;
             /** @description The corrections that the node made. */
@@ -672,6 +991,23 @@ export interface components {
             /** @description The text in the query. */
             word: string;
         };
+        /** @description A text in a conversation. */
+        WordsBody: {
+            /** @description The agent. */
+            agent?: string | null;
+            /** @description Whether this key is public, so that anybody can have sent it. */
+            claimed?: boolean;
+            /** @description The name of the event. */
+            event: string;
+            /** @description The side that speaks. */
+            side: components["schemas"]["Side"];
+            /** @description The write key or import. */
+            source: string;
+            /** @description The text, without markup and quoted mails. */
+            text: string;
+            /** @description The time, RFC 3339. */
+            time: string;
+        };
     };
     responses: never;
     parameters: never;
@@ -688,6 +1024,8 @@ export type ConsentBody = components['schemas']['ConsentBody'];
 export type ConsentRequest = components['schemas']['ConsentRequest'];
 export type ContextBody = components['schemas']['ContextBody'];
 export type ContextFact = components['schemas']['ContextFact'];
+export type ConversationBody = components['schemas']['ConversationBody'];
+export type ConversationsPage = components['schemas']['ConversationsPage'];
 export type CustomerMatch = components['schemas']['CustomerMatch'];
 export type FacetValue = components['schemas']['FacetValue'];
 export type Fragment = components['schemas']['Fragment'];
@@ -695,12 +1033,23 @@ export type Highlight = components['schemas']['Highlight'];
 export type IdentifierBody = components['schemas']['IdentifierBody'];
 export type InteractionBody = components['schemas']['InteractionBody'];
 export type Matching = components['schemas']['Matching'];
+export type MatterBody = components['schemas']['MatterBody'];
+export type MatterKind = components['schemas']['MatterKind'];
+export type MattersPage = components['schemas']['MattersPage'];
+export type MatterState = components['schemas']['MatterState'];
 export type MessageBatch = components['schemas']['MessageBatch'];
 export type MoneyBody = components['schemas']['MoneyBody'];
 export type Note = components['schemas']['Note'];
+export type OrderBody = components['schemas']['OrderBody'];
+export type OrdersPage = components['schemas']['OrdersPage'];
+export type OrderState = components['schemas']['OrderState'];
+export type OrderStepBody = components['schemas']['OrderStepBody'];
+export type ParcelBody = components['schemas']['ParcelBody'];
+export type PeakEndBody = components['schemas']['PeakEndBody'];
 export type PreferenceBody = components['schemas']['PreferenceBody'];
 export type PreferenceRequest = components['schemas']['PreferenceRequest'];
 export type PreferencesBody = components['schemas']['PreferencesBody'];
+export type ProductBody = components['schemas']['ProductBody'];
 export type ProfileBody = components['schemas']['ProfileBody'];
 export type RejectReason = components['schemas']['RejectReason'];
 export type ScoreExplanation = components['schemas']['ScoreExplanation'];
@@ -708,9 +1057,14 @@ export type SearchBody = components['schemas']['SearchBody'];
 export type SeenBody = components['schemas']['SeenBody'];
 export type SentimentBody = components['schemas']['SentimentBody'];
 export type SentimentPoint = components['schemas']['SentimentPoint'];
+export type Side = components['schemas']['Side'];
 export type SourcedTrait = components['schemas']['SourcedTrait'];
 export type SpanBody = components['schemas']['SpanBody'];
 export type StatedBody = components['schemas']['StatedBody'];
+export type StatementRequest = components['schemas']['StatementRequest'];
+export type StoryBody = components['schemas']['StoryBody'];
+export type StoryEventBody = components['schemas']['StoryEventBody'];
+export type StoryEventKind = components['schemas']['StoryEventKind'];
 export type SurveyBody = components['schemas']['SurveyBody'];
 export type Thousandths = components['schemas']['Thousandths'];
 export type TimelinePage = components['schemas']['TimelinePage'];
@@ -721,5 +1075,6 @@ export type VerdictKind = components['schemas']['VerdictKind'];
 export type WithheldBody = components['schemas']['WithheldBody'];
 export type WithheldReason = components['schemas']['WithheldReason'];
 export type WordMatch = components['schemas']['WordMatch'];
+export type WordsBody = components['schemas']['WordsBody'];
 export type $defs = Record<string, never>;
 export type operations = Record<string, never>;

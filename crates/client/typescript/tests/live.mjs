@@ -88,6 +88,26 @@ await step("search", async () => {
   assert.equal(customers[0]?.id, profile.id);
 });
 
+await step("orders and conversations", async () => {
+  const properties = { order_id: "A/1", total: 20, currency: "EUR" };
+  await client.track({ userId, event: "Order Completed", properties });
+  await client.track({ userId, event: "Order Cancelled", properties });
+  const { orders } = await client.orders(email, { id: "A/1" });
+  assert.deepEqual(orders.map(({ state }) => state), ["cancelled"]);
+  await client.record(email, "Call Ended", { text: "Asked why" }, { channel: "phone" });
+  const { conversations } = await client.conversations(email, { limit: 1 });
+  assert.equal(conversations[0].words[0].text, "Asked why");
+});
+
+await step("record, matters and closeMatter", async () => {
+  const { matterId } = await client.record(email, "Ticket Opened", { subject: "Invoice" });
+  const { matters } = await client.matters(email, { state: "open" });
+  assert.deepEqual(matters.map(({ id }) => id), [matterId]);
+  await client.closeMatter(email, "ticket", matterId, "Sent");
+  assert.equal((await client.matters(email, { state: "open" })).total, 0);
+  await assert.rejects(client.closeMatter(email, "ticket", matterId), /already closed/);
+});
+
 await step("the errors of an unknown customer and of a message without an event", async () => {
   const unknown = client.lookup(`email:unknown-${name}@example.com`);
   await assert.rejects(unknown, { status: 404, code: "profile_not_found" });

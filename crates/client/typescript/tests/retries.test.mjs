@@ -63,6 +63,12 @@ test("a write is repeated with its message id after the wanted pause", async (co
   assert.equal(pauses(), 1);
 });
 
+test("a note that may be stored is not repeated", async () => {
+  answers = [[429, { "Retry-After": "0" }, UNAVAILABLE], null, [200, {}, {}]];
+  await assert.rejects(client.record("user_id:ada", "Promise Made"), { code: "unreachable" });
+  assert.equal(requests.length, 2);
+});
+
 test("a long pause is bounded", async (context) => {
   const pauses = skipPauses(context, 20_000);
   answers = [[429, { "Retry-After": "86400" }, UNAVAILABLE], [200, {}, { pending: false }]];
