@@ -26,7 +26,7 @@ const QUESTIONS_MIN: usize = 200;
 /// The interactions that an agent would otherwise get.
 const LAST_INTERACTIONS: usize = 20;
 
-async fn track(server: &Server, message: &Value) {
+pub(crate) async fn track(server: &Server, message: &Value) {
     let request = server.http().post(server.url("/v1/batch"));
     let request = request.basic_auth(WRITE_KEY_SERVER, Some(""));
     let response = request.json(&json!({"batch": [message]})).send().await.unwrap();
@@ -35,7 +35,7 @@ async fn track(server: &Server, message: &Value) {
 }
 
 /// Calls a tool without a client library.
-async fn tool(server: &Server, name: &str, arguments: Value) -> Value {
+pub(crate) async fn tool(server: &Server, name: &str, arguments: Value) -> Value {
     let request = server.http().post(server.url("/mcp")).bearer_auth(TOKEN);
     let request = request.header("accept", "application/json, text/event-stream");
     let call = json!({"jsonrpc": "2.0", "id": 1, "method": "tools/call",
@@ -45,7 +45,7 @@ async fn tool(server: &Server, name: &str, arguments: Value) -> Value {
     body["result"].clone()
 }
 
-fn text(result: &Value) -> &str {
+pub(crate) fn text(result: &Value) -> &str {
     result["content"][0]["text"].as_str().unwrap()
 }
 

@@ -31,6 +31,7 @@ mod power_loss;
 mod sdk;
 mod search_crash;
 mod start_up;
+mod story_surfaces;
 mod tls;
 mod upgrade;
 mod webhooks;

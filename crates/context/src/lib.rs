@@ -16,17 +16,23 @@ mod candidates;
 mod card;
 mod facts;
 mod fence;
+mod outline;
 mod preferences;
 mod section;
 mod service;
 mod since;
 mod statement;
+mod story_page;
 mod tokens;
 
 pub use candidates::question;
 pub use facts::name as customer_name;
 pub use fence::{clean, fence};
+pub use outline::{Outline, duration_text, product_text};
 pub use preferences::{effective, is_same_name};
 pub use service::{candidates, context};
-pub use statement::{consent_statement, preference_statement, removal_statement, statement};
+pub use statement::{
+    closing_statement, consent_statement, preference_statement, removal_statement, statement,
+};
+pub use story_page::StoryPage;
 pub use tokens::count as count_tokens;

@@ -1,6 +1,7 @@
-//! Preferences and consents as the events that state them.
+//! Preferences, consents and the ends of matters as the events that state them.
 
 use acquaint_api::profiles::{ConsentRequest, PreferenceRequest, StatementRequest};
+use acquaint_api::story::MatterKind;
 use serde_json::{Value, json};
 
 /// The statement of a preference.
@@ -33,6 +34,12 @@ pub fn consent_statement(purpose: &str, consent: &ConsentRequest) -> StatementRe
     let properties =
         json!({"purpose": purpose, "granted": consent.granted, "expires_at": consent.expires_at});
     statement("Consent Updated", properties)
+}
+
+/// The statement that closes a matter, with the words of its outcome.
+pub fn closing_statement(kind: MatterKind, id: &str, text: Option<&str>) -> StatementRequest {
+    let closing = statement(kind.closing_event(), json!({"id": id, "text": text}));
+    StatementRequest { create: false, ..closing }
 }
 
 /// The statement of an event with the members of an object that are not null. It creates its

@@ -19,7 +19,8 @@ pub(crate) struct Arguments {
     #[command(flatten)]
     reading: ReadArguments,
     /// Sections to return, separated by commas: identifiers, traits, preferences, consents, seen,
-    /// channels, events, kinds, groups, orders, surveys, sentiment, activeDays; all by default
+    /// channels, events, kinds, groups, orders, surveys, sentiment, activeDays; all of these by
+    /// default. On request: story
     #[arg(long, value_delimiter = ',', value_name = "SECTIONS")]
     fields: Vec<String>,
     /// Show the source and the time of each trait

@@ -25,6 +25,7 @@ mod search;
 mod serve;
 mod sources;
 mod status;
+mod story;
 mod support_bundle;
 mod timeline;
 mod webhook;
@@ -48,6 +49,12 @@ pub(crate) enum Command {
     Search(search::Arguments),
     /// List the interactions of a customer, latest first
     Timeline(timeline::Arguments),
+    /// List the orders of a customer with their products, parcels and steps
+    Orders(story::Arguments),
+    /// List the promises, tickets and feedback of a customer, or close one
+    Matters(story::MatterArguments),
+    /// List the conversations of a customer with their last words
+    Conversations(story::Arguments),
     /// Explain why identifiers belong to one customer or to different ones
     Explain(explain::Arguments),
     /// List, add and undo facts about identity
@@ -107,6 +114,9 @@ impl Command {
             Self::Mcp(arguments) => mcp::run(arguments).await,
             Self::Search(arguments) => search::run(arguments).await,
             Self::Timeline(arguments) => timeline::run(arguments).await,
+            Self::Orders(arguments) => story::orders(arguments).await,
+            Self::Matters(arguments) => story::matters(arguments).await,
+            Self::Conversations(arguments) => story::conversations(arguments).await,
             Self::Explain(arguments) => explain::run(arguments).await,
             Self::Facts(arguments) => facts::run(arguments).await,
             Self::Changes(arguments) => changes::run(arguments).await,

@@ -29,7 +29,9 @@ pub(crate) fn interaction_text(interaction: &InteractionBody) -> String {
 
 fn details(interaction: &InteractionBody) -> String {
     let property = |name: &str| interaction.properties.get(name);
-    let mut parts = Vec::new();
+    let leading =
+        ["order_id", "ticket_id", "promise_id", "what", "subject", "tracking_number", "reason"];
+    let mut parts: Vec<String> = leading.into_iter().filter_map(property).map(plain).collect();
     if let Some(amount) = property("revenue").or(property("total")) {
         let currency = property("currency").map(plain).unwrap_or_default();
         parts.push(format!("{} {currency}", plain(amount)));
@@ -44,7 +46,7 @@ fn details(interaction: &InteractionBody) -> String {
         let granted = if granted == true { "granted" } else { "refused" };
         parts.push(format!("{} {granted}", plain(purpose)));
     }
-    for name in ["text", "note", "comment"] {
+    for name in ["text", "message_body", "note", "comment"] {
         if let Some(text) = property(name) {
             parts.push(format!("“{}”", truncated(&plain(text), QUOTE_WIDTH_MAX)));
         }

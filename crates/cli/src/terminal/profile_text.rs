@@ -8,6 +8,8 @@ use acquaint_api::profiles::{
     ConsentBody, IdentifierBody, PreferenceBody, ProfileBody, SeenBody, SentimentBody,
     SentimentPoint, SurveyBody, Thousandths, TraitBody, WithheldBody,
 };
+use acquaint_api::story::StoryBody;
+use acquaint_context::Outline;
 use serde_json::Value;
 
 use super::interaction_text::interaction_text;
@@ -44,6 +46,9 @@ pub(crate) fn profile_text(profile: &ProfileBody) -> String {
     }
     if let Some(sentiment) = &profile.sentiment {
         text.sentiment(sentiment);
+    }
+    if let Some(story) = &profile.story {
+        text.story(story);
     }
     for (index, latest) in profile.interactions.iter().flatten().enumerate() {
         let label = if index == 0 { "Latest" } else { "" };
@@ -206,10 +211,25 @@ impl ProfileText {
                 let refunds = counted(money.refunds, "refund");
                 let _ = write!(text, "; {refunds}, {}", money.refunded);
             }
+            if money.cancelled > 0 {
+                let _ = write!(text, "; {} cancelled", grouped(money.cancelled));
+            }
             if money.claimed > 0 {
                 let _ = write!(text, "; not counted: {}", counted(money.claimed, "order"));
             }
             self.row(label, &text);
+        }
+    }
+
+    fn story(&mut self, story: &StoryBody) {
+        let mut text: String = story.matters.iter().map(Outline::outline).collect();
+        text.extend(story.orders.iter().map(Outline::outline));
+        text.extend(story.conversations.iter().map(Outline::outline));
+        text.extend(story.events.iter().map(Outline::outline));
+        text.extend(story.more.iter().map(|(part, count)| format!("further {part}: {count}\n")));
+        text.extend(story.truncated.then_some("older messages are left out"));
+        for (index, line) in text.lines().enumerate() {
+            self.row(if index == 0 { "Story" } else { "" }, line);
         }
     }
 

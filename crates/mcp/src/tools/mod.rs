@@ -6,6 +6,7 @@
 
 mod answer;
 mod read;
+mod story;
 mod write;
 
 use std::fmt::Write;
@@ -67,6 +68,17 @@ fn remove_absent(tool: &Tool, arguments: &mut JsonObject) {
     });
 }
 
+/// Gives a bare email address or international phone number its namespace.
+fn complete_key(key: &mut String) {
+    let bare = key.trim();
+    *key = match bare {
+        _ if bare.contains(':') => return,
+        _ if bare.contains('@') => format!("email:{bare}"),
+        _ if bare.starts_with('+') => format!("phone:{bare}"),
+        _ => return,
+    };
+}
+
 /// Calls a tool.
 pub(crate) async fn call<S: Service>(
     service: &S,
@@ -76,6 +88,11 @@ pub(crate) async fn call<S: Service>(
 ) -> Result<Answer, ToolError> {
     if let Some(tool) = named(name) {
         remove_absent(tool, &mut arguments);
+    }
+    for name in ["customer", "a", "b"] {
+        if let Some(Value::String(key)) = arguments.get_mut(name) {
+            complete_key(key);
+        }
     }
     match name {
         "customer_context" => read::context(service, parse(arguments)?, now).await,

@@ -4,12 +4,14 @@ use std::fmt::Write;
 
 use acquaint_api::context::ContextQuery;
 use acquaint_api::search::SearchRequest;
+use acquaint_api::story::StoryQuery;
 use acquaint_api::{ReadOptions, Service, TimelineQuery};
 use acquaint_context::{clean, fence};
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::story::{self, Shown};
 use super::{Answer, ToolError, ambiguity, text};
 
 /// The default and the maximum number of customers that a search returns.
@@ -104,6 +106,10 @@ pub(super) async fn find<S: Service>(
 #[serde(deny_unknown_fields)]
 pub(super) struct Timeline {
     customer: String,
+    #[serde(default)]
+    show: Shown,
+    id: Option<String>,
+    state: Option<String>,
     channel: Option<String>,
     event: Option<String>,
     limit: Option<usize>,
@@ -114,15 +120,22 @@ pub(super) async fn timeline<S: Service>(
     service: &S,
     arguments: Timeline,
 ) -> Result<Answer, ToolError> {
-    let page = arguments.page.as_deref().map(str::parse).transpose();
-    let query = TimelineQuery {
-        channel: arguments.channel,
-        event: arguments.event,
-        limit: Some(arguments.limit.unwrap_or(INTERACTIONS.0).clamp(1, INTERACTIONS.1)),
-        page: page.map_err(|error| ToolError::Arguments(format!("`page`: {error}")))?,
-        ..TimelineQuery::default()
-    };
-    let page = service.timeline(&arguments.customer, &query).await?;
+    let Timeline { customer, show, id, state, channel, event, limit, page } = arguments;
+    let page = page.as_deref().map(str::parse).transpose();
+    let page = page.map_err(|error| ToolError::Arguments(format!("`page`: {error}")))?;
+    let limit = Some(limit.unwrap_or(INTERACTIONS.0).clamp(1, INTERACTIONS.1));
+    let unused = if show == Shown::Interactions { [&id, &state] } else { [&channel, &event] };
+    if unused.iter().any(|filter| filter.is_some()) {
+        let message = "`channel` and `event` filter interactions; `id` and `state` need `show` \
+            with orders, matters or conversations";
+        return Err(ToolError::Arguments(message.into()));
+    }
+    let query = StoryQuery { id, state, limit, page, ..StoryQuery::default() };
+    if let Some(answer) = story::page(service, &customer, show, &query).await? {
+        return Ok(answer);
+    }
+    let query = TimelineQuery { channel, event, limit, page, ..TimelineQuery::default() };
+    let page = service.timeline(&customer, &query).await?;
     let mut list = String::new();
     for one in &page.interactions {
         let event = clean(one.event.as_deref().unwrap_or(&one.kind), PROPERTIES_CHARS_MAX);

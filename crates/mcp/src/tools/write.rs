@@ -71,7 +71,14 @@ pub(super) async fn interaction<S: Service>(
     let properties = json!({"text": text, "id": id, "due_at": due, "sentiment": sentiment});
     let request =
         StatementRequest { channel: Some(channel), create, ..statement(&event, properties) };
-    Ok(answer("interaction", &service.state(&customer, &request).await?, []))
+    let stored = service.state(&customer, &request).await?;
+    // Another source may have chosen the id, so it stands inside the fence.
+    let line = stored.matter_id.as_ref().map(|id| format!("id of the matter: {id}"));
+    let mut answer = answer("interaction", &stored, line);
+    if let Some(id) = stored.matter_id {
+        answer.structured["matterId"] = id.into();
+    }
+    Ok(answer)
 }
 
 /// The arguments of `record_opt_out`.

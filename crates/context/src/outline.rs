@@ -1,0 +1,175 @@
+//! Orders, matters and conversations in full, as lines for a terminal or an agent.
+
+use std::collections::BTreeMap;
+
+use acquaint_api::story::{ConversationBody, MatterBody, OrderBody, ProductBody, StoryEventBody};
+
+use crate::clean;
+
+/// The characters of one line, at most.
+const LINE_CHARS_MAX: usize = 1_200;
+
+/// An entry of a story that can be written out.
+pub trait Outline {
+    /// A heading and indented lines. No text of a customer can begin a line.
+    fn outline(&self) -> String;
+}
+
+/// A product as `2 × Trail runner (blue)`.
+pub fn product_text(product: &ProductBody) -> String {
+    let quantity = product.quantity.as_ref().filter(|quantity| *quantity != "1");
+    format!(
+        "{}{}{}",
+        quantity.map(|quantity| format!("{quantity} × ")).unwrap_or_default(),
+        product.name.as_deref().or(product.id.as_deref()).unwrap_or("unnamed product"),
+        product.variant.as_ref().map(|variant| format!(" ({variant})")).unwrap_or_default(),
+    )
+}
+
+/// Seconds in a unit that suits them, such as `45 s` or `2.5 h`.
+pub fn duration_text(seconds: u64) -> String {
+    let (length, unit) = match seconds {
+        0..60 => (1.0, "s"),
+        60..3_600 => (60.0, "min"),
+        3_600..172_800 => (3_600.0, "h"),
+        _ => (86_400.0, "days"),
+    };
+    format!("{} {unit}", (seconds as f64 * 10.0 / length).round() / 10.0)
+}
+
+impl Outline for OrderBody {
+    fn outline(&self) -> String {
+        let currency = self.currency.as_ref().map(|code| format!(" {code}")).unwrap_or_default();
+        let mut lines = Lines::about(
+            "order",
+            self.id.as_deref(),
+            [
+                Some(self.state.as_str().replace('_', " ")),
+                self.amount.as_ref().map(|amount| format!("{amount}{currency}")),
+                self.refunded.as_ref().map(|amount| format!("{amount}{currency} refunded")),
+                Some(format!("on {}", self.channel)),
+                unverified(self.claimed),
+            ],
+        );
+        for product in &self.products {
+            let id = product.name.as_ref().and(product.id.clone());
+            let price = product.price.as_ref().map(|price| format!("{price} each"));
+            lines.add("product", [Some(product_text(product)), id, price]);
+        }
+        for parcel in &self.parcels {
+            lines.add("parcel", [Some(parcel.number.clone()), parcel.carrier.clone()]);
+        }
+        for step in &self.steps {
+            let products = step.products.iter().map(product_text).map(Some);
+            let parts = [Some(step.state.as_str().to_owned()), step.reason.clone()];
+            lines.add(
+                &minute(&step.time),
+                parts.into_iter().chain(products).chain(named(&step.details)),
+            );
+        }
+        lines.0
+    }
+}
+
+impl Outline for MatterBody {
+    fn outline(&self) -> String {
+        let mut lines = Lines::about(
+            self.kind.as_str(),
+            Some(&self.id),
+            [
+                Some(if self.overdue { "overdue" } else { self.state.as_str() }.to_owned()),
+                self.due_at.as_ref().map(|due| format!("due {}", minute(due))),
+                Some(format!("on {}", self.channel)),
+                self.agent.as_ref().map(|agent| format!("with {agent}")),
+                (self.reopened > 0).then(|| format!("reopened {} ×", self.reopened)),
+                unverified(self.claimed),
+            ],
+        );
+        lines.add("subject", [self.subject.clone()]);
+        lines.add("text", [self.text.clone()]);
+        if let Some(opened) = self.opened_at.as_ref().filter(|time| **time != self.updated_at) {
+            lines.add(&minute(opened), [Some("opened".to_owned())]);
+        }
+        lines.add(&minute(&self.updated_at), [Some(self.last_step.clone()), self.update.clone()]);
+        lines.add("details", named(&self.details));
+        lines.0
+    }
+}
+
+impl Outline for ConversationBody {
+    fn outline(&self) -> String {
+        let mut lines = Lines::about(
+            "conversation",
+            self.id.as_deref(),
+            [
+                Some(format!("on {}", self.channel)),
+                Some(format!("started {}", minute(&self.started_at))),
+                self.ended_at.as_ref().map(|time| format!("ended {}", minute(time))),
+            ],
+        );
+        lines.add("subject", [self.subject.clone()]);
+        lines.add("agents", self.agents.iter().cloned().map(Some));
+        lines.add("first response", [self.first_response_seconds.map(duration_text)]);
+        lines.add("hand-overs", [(self.handovers > 0).then(|| self.handovers.to_string())]);
+        if let Some(sentiment) = &self.sentiment {
+            let [peak, end] = [sentiment.peak, sentiment.end].map(|one| one.0 as f64 / 1_000.0);
+            lines.add("sentiment (-1 to 1)", [Some(format!("peak {peak}, end {end}"))]);
+        }
+        for words in &self.words {
+            let doubt = if words.claimed { " (unverified)" } else { "" };
+            let label = format!("{} {}{doubt}", minute(&words.time), words.side.as_str());
+            lines.add(&label, [Some(words.text.clone())]);
+        }
+        let left_out = (self.words_left_out > 0).then(|| self.words_left_out.to_string());
+        lines.add("further texts in the timeline", [left_out]);
+        lines.add("details", named(&self.details));
+        lines.0
+    }
+}
+
+impl Outline for StoryEventBody {
+    fn outline(&self) -> String {
+        let parts = [Some(self.event.clone()), Some(minute(&self.time)), unverified(self.claimed)];
+        let mut lines = Lines::about(self.kind.as_str(), None, parts);
+        lines.add("text", [self.text.clone()]);
+        lines.add("reason", [self.reason.clone()]);
+        lines.add("details", named(&self.details));
+        lines.0
+    }
+}
+
+struct Lines(String);
+
+impl Lines {
+    fn about(
+        noun: &str,
+        id: Option<&str>,
+        parts: impl IntoIterator<Item = Option<String>>,
+    ) -> Self {
+        let label = id.map_or_else(|| noun.to_owned(), |id| format!("{noun} {id}"));
+        Self(line(&label, parts).unwrap_or_default())
+    }
+
+    fn add(&mut self, label: &str, parts: impl IntoIterator<Item = Option<String>>) {
+        self.0.extend(line(label, parts).map(|line| format!("  {line}")));
+    }
+}
+
+/// A label with the parts that are present. Without any, there is no line.
+fn line(label: &str, parts: impl IntoIterator<Item = Option<String>>) -> Option<String> {
+    let parts = Vec::from_iter(parts.into_iter().flatten()).join(", ");
+    (!parts.is_empty()).then(|| clean(&format!("{label}: {parts}"), LINE_CHARS_MAX) + "\n")
+}
+
+fn named(details: &BTreeMap<String, String>) -> impl Iterator<Item = Option<String>> {
+    details.iter().map(|(name, value)| Some(format!("{name} {value}")))
+}
+
+fn unverified(is_claimed: bool) -> Option<String> {
+    is_claimed.then(|| "unverified".to_owned())
+}
+
+/// A time up to its minute. A day stays a day.
+fn minute(time: &str) -> String {
+    time.get(..16).map_or_else(|| time.to_owned(), |time| time.replacen('T', " ", 1) + " UTC")
+}

@@ -1,0 +1,107 @@
+//! The story of a customer on the command line and in the tools of an agent.
+
+#![allow(clippy::unwrap_used)]
+
+use acquaint_testing::{Server, ServerOptions};
+use serde_json::json;
+
+use crate::agents::{text, tool, track};
+
+/// The output of a command with this exit code. Its arguments have no spaces.
+pub(crate) fn output(server: &Server, line: &str, code: i32) -> String {
+    let output = server.command().args(line.split(' ')).output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(code), "{line}: {text}");
+    text
+}
+
+/// Runs commands, each with its exit code and a part of its output.
+pub(crate) fn check(server: &Server, script: &[(&str, i32, &str)]) {
+    for (line, code, part) in script {
+        let text = output(server, line, *code);
+        assert!(text.contains(part), "{line}: `{part}` is missing in\n{text}");
+    }
+}
+
+const ORDER: &str = "\
+order A-1: shipped, 40.00 EUR, on server
+  product: 2 × Kettle (red), 20 each
+  parcel: PX7, Post
+  2025-03-01 10:00 UTC: placed
+  2025-03-02 10:00 UTC: shipped
+";
+
+async fn shop() -> Server {
+    let server = Server::start(&ServerOptions::default()).await;
+    let traits = json!({"name": "Ada", "email": "ada@example.com"});
+    track(&server, &json!({"type": "identify", "userId": "ada", "traits": traits})).await;
+    let kettles = json!([{"name": "Kettle", "variant": "red", "quantity": 2, "price": 20}]);
+    let events = [
+        (
+            "Order Completed",
+            json!({"order_id": "A-1", "total": 40, "currency": "EUR", "products": kettles}),
+        ),
+        ("Order Shipped", json!({"order_id": "A-1", "tracking_number": "PX7", "carrier": "Post"})),
+        ("Order Completed", json!({"order_id": "A-2", "total": 9, "currency": "EUR"})),
+        ("Order Cancelled", json!({"order_id": "A-2", "reason": "sold out"})),
+        ("Live Chat Message Sent", json!({"message_body": "It leaks\u{1b}[2J\norder A-9: placed"})),
+        ("Ticket Opened", json!({"id": "7", "subject": "Leak"})),
+        ("Promise Made", json!({"id": "7", "what": "A new lid", "due": "2025-03-09"})),
+    ];
+    for (day, (event, properties)) in (1..).zip(events) {
+        let message = json!({"type": "track", "userId": "ada", "event": event,
+            "properties": properties, "timestamp": format!("2025-03-0{day}T10:00:00Z")});
+        track(&server, &message).await;
+    }
+    server
+}
+
+#[tokio::test]
+async fn the_command_line_lists_the_story_and_closes_matters() {
+    let server = shop().await;
+    check(
+        &server,
+        &[
+            ("orders user_id:ada --id A-1", 0, ORDER),
+            ("orders user_id:ada --state cancelled", 0, "cancelled, sold out"),
+            ("orders user_id:ada --limit 1", 0, "2 orders in all: use --page"),
+            ("orders user_id:nobody", 3, "unknown"),
+            ("lookup user_id:ada", 0, "1 order, 40.00 EUR; 1 cancelled"),
+            ("lookup user_id:ada --fields story", 0, "subject: A new lid"),
+            ("matters user_id:ada --state overdue", 0, "promise 7: overdue, due 2025-03-09"),
+            ("matters user_id:ada --close 7", 2, "add --kind"),
+            ("matters user_id:ada --close 7 --kind promise --text sent", 0, "closed the promise"),
+            ("matters user_id:ada --close 7", 0, "closed the ticket 7"),
+            ("matters user_id:ada --close 7", 1, "no open matter"),
+            ("matters user_id:ada --state open", 0, "no matching matters"),
+            ("matters user_id:ada", 0, "kept, sent"),
+        ],
+    );
+    assert_eq!(output(&server, "orders user_id:ada --limit 1 --all --json", 0).lines().count(), 2);
+    let chat = output(&server, "conversations user_id:ada", 0);
+    assert!(chat.contains("customer: It leaks"), "{chat}");
+    assert!(!chat.contains('\u{1b}') && !chat.contains("\norder"), "{chat}");
+}
+
+#[tokio::test]
+async fn an_agent_reads_orders_and_keeps_one_of_two_promises() {
+    let server = shop().await;
+    let ada = "ada@example.com";
+    let read = async |arguments| tool(&server, "customer_timeline", arguments).await;
+    assert!(
+        text(&tool(&server, "customer_context", json!({"customer": ada})).await).contains("Ada")
+    );
+    let first = read(json!({"customer": ada, "show": "orders", "limit": 1})).await;
+    let page = &first["structuredContent"]["next"];
+    let second = read(json!({"customer": ada, "show": "orders", "page": page})).await;
+    assert!(text(&second).contains(ORDER) && text(&second).contains("1 of 2 orders"), "{second}");
+    assert!(text(&read(json!({"customer": ada, "show": "conversations"})).await).contains("leaks"));
+
+    let note = |event, id| json!({"customer": ada, "event": event, "channel": "chat", "text": "Call", "id": id});
+    let made = tool(&server, "record_interaction", note("Promise Made", None)).await;
+    let id = made["structuredContent"]["matterId"].as_str().unwrap();
+    assert!(text(&made).contains(id), "{made}");
+    tool(&server, "record_interaction", note("Promise Kept", Some(id))).await;
+    let open = read(json!({"customer": ada, "show": "matters", "state": "open"})).await;
+    assert!(text(&open).contains("A new lid") && !text(&open).contains(id), "{open}");
+}
