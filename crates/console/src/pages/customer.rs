@@ -2,11 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_api::profiles::{InteractionBody, ProfileBody};
+use acquaint_api::profiles::{InteractionBody, ProfileBody, Section};
+use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
 use jiff::civil::Date;
 use maud::{Markup, html};
 
+use super::statement::{self, Forms};
+use super::story;
+use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
@@ -29,7 +33,14 @@ pub(super) async fn read(
 
 /// A page about a customer, below the name and the tabs.
 pub(super) fn framed(profile: &ProfileBody, title: &'static str, content: Markup) -> Page {
-    let pages = [("Profile", ""), ("Timeline", "/timeline"), ("Identity", "/identity")];
+    let pages = [
+        ("Profile", ""),
+        ("Timeline", "/timeline"),
+        ("Orders", "/orders"),
+        ("Matters", "/matters"),
+        ("Conversations", "/conversations"),
+        ("Identity", "/identity"),
+    ];
     let content = html! {
         (heading(cards::name(profile), &profile.id))
         (tabs(title, &pages.map(|(label, path)| (label, Url::customer(&profile.id, path)))))
@@ -38,14 +49,30 @@ pub(super) fn framed(profile: &ProfileBody, title: &'static str, content: Markup
     Area::Customers.page(title, content)
 }
 
-pub(super) async fn profile(service: &impl Service, key: &str) -> Result<Page, ServiceError> {
-    let profile = read(service, key, ReadOptions::default()).await?;
-    let query = TimelineQuery { limit: Some(PLOTTED_MAX), ..TimelineQuery::default() };
+pub(super) async fn profile(
+    service: &impl Service,
+    viewer: &Viewer,
+    key: &str,
+    fields: &Fields,
+) -> Result<Page, ServiceError> {
+    let at = ReadOptions { after: fields.optional("after")?, ..ReadOptions::default() };
+    let names = Section::ALL.map(Section::as_str).into_iter().chain([STORY_FIELD]);
+    let query = ProfileQuery {
+        fields: names.map(str::to_owned).collect(),
+        verbose: true,
+        at,
+        interactions: 0,
+    };
+    let profile = service.profile(key, &query).await?;
+    let query =
+        TimelineQuery { limit: Some(PLOTTED_MAX), at: query.at, ..TimelineQuery::default() };
     let latest = service.timeline(key, &query).await?.interactions;
-    Ok(framed(&profile, "Profile", overview(&profile, &latest)))
+    let forms = Forms { viewer, id: &profile.id };
+    let content = html! { (statement::outcome(fields)) (overview(&profile, &latest, &forms)) };
+    Ok(framed(&profile, "Profile", content))
 }
 
-fn overview(profile: &ProfileBody, latest: &[InteractionBody]) -> Markup {
+fn overview(profile: &ProfileBody, latest: &[InteractionBody], forms: &Forms<'_>) -> Markup {
     html! {
         (incomplete(&profile.withheld, profile.pending))
         @if !profile.truncated.is_empty() {
@@ -53,11 +80,8 @@ fn overview(profile: &ProfileBody, latest: &[InteractionBody]) -> Markup {
         }
         (cards::figures(profile))
         .columns {
-            .stack {
-                (cards::traits(profile)) (cards::preferences(profile)) (cards::consents(profile))
-                (cards::surveys(profile)) (cards::groups(profile)) (cards::identifiers(profile))
-            }
             .stack.wide {
+                @if let Some(recent) = &profile.story { (story::opening(recent, forms)) }
                 (plots::journey(profile, latest).unwrap_or_default())
                 (plots::sentiment(profile, latest).unwrap_or_default())
                 @if !latest.is_empty() {
@@ -70,6 +94,13 @@ fn overview(profile: &ProfileBody, latest: &[InteractionBody]) -> Markup {
                         }
                     }))
                 }
+            }
+            .stack {
+                .actions {
+                    (forms.note()) (forms.consent(profile.consents.as_deref().unwrap_or_default()))
+                }
+                (cards::traits(profile)) (cards::preferences(profile)) (cards::consents(profile))
+                (cards::surveys(profile)) (cards::groups(profile)) (cards::identifiers(profile))
             }
         }
     }

@@ -8,6 +8,8 @@ mod identity;
 mod review;
 mod search;
 mod sources;
+mod statement;
+mod story;
 mod try_it;
 mod what_if;
 
@@ -27,7 +29,8 @@ pub(crate) async fn show(
 ) -> Result<Page, ServiceError> {
     match screen {
         Screen::Search => search::page(service, viewer, fields).await,
-        Screen::Profile(key) => customer::profile(service, key).await,
+        Screen::Profile(key) => customer::profile(service, viewer, key, fields).await,
+        Screen::Story(key, part) => story::page(service, viewer, key, *part, fields).await,
         Screen::Timeline(key) => customer::timeline(service, key, fields).await,
         Screen::Identity(key) => identity::page(service, viewer, key, fields).await,
         Screen::Candidates => review::candidates(service, viewer, fields).await,
@@ -52,6 +55,7 @@ pub(crate) async fn change(
     form: &Fields,
 ) -> Result<Url, ServiceError> {
     match change {
+        Change::Statement(key) => statement::store(service, key, form).await,
         Change::StateFact => decision::state(service, viewer, form).await,
         Change::UndoFact => decision::undo(service, form).await,
         Change::MoveLeader => cluster::move_leader(service, form).await,

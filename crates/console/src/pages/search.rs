@@ -3,6 +3,7 @@
 //! A viewer who may not search, such as one with a masked token, finds a customer by a whole
 //! identifier. So does everyone on a node without a search index.
 
+use acquaint_api::profiles::{LookupAnswer, LookupRequest};
 use acquaint_api::search::{CustomerMatch, Highlight, Matching, SearchBody, SearchRequest};
 use acquaint_api::{ErrorCode, ProfileKey, ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
@@ -41,7 +42,7 @@ pub(super) async fn page(
         ..SearchRequest::default()
     };
     let results = match service.search(&request, &ReadOptions::default()).await {
-        Ok(found) => results(&found, fields),
+        Ok(found) => results(&found, &orders(service, &found).await, fields),
         Err(error) if request.page.is_some() => return Err(error),
         Err(error) if matches!(error.code(), ErrorCode::Forbidden | ErrorCode::Unavailable) => {
             look_up(service, &request.query, &error).await
@@ -88,7 +89,17 @@ async fn look_up(service: &impl Service, query: &str, refusal: &ServiceError) ->
     }
 }
 
-fn results(found: &SearchBody, fields: &Fields) -> Markup {
+/// The orders of each result. The search is of use without them, too.
+async fn orders(service: &impl Service, found: &SearchBody) -> Vec<LookupAnswer> {
+    if found.customers.is_empty() {
+        return Vec::new();
+    }
+    let keys = found.customers.iter().map(|customer| customer.id.clone()).collect();
+    let request = LookupRequest { keys, fields: Some(vec!["orders".into()]), ..Default::default() };
+    service.profiles(&request).await.map(|body| body.answers).unwrap_or_default()
+}
+
+fn results(found: &SearchBody, orders: &[LookupAnswer], fields: &Fields) -> Markup {
     let closeness = match found.matching {
         _ if found.total == 0 => "",
         Matching::Exact => "",
@@ -97,12 +108,15 @@ fn results(found: &SearchBody, fields: &Fields) -> Markup {
     };
     html! {
         p.quiet { (counted(found.total, "customer")) (closeness) }
-        ul #items .card.rows.found { @for customer in &found.customers { (result(customer)) } }
+        ul #items .card.rows.found {
+            @for (at, one) in found.customers.iter().enumerate() { (result(one, orders.get(at))) }
+        }
         (more(Url::of("").keeping(fields, &["q", "sort"]), found.next.as_ref()))
     }
 }
 
-fn result(customer: &CustomerMatch) -> Markup {
+fn result(customer: &CustomerMatch, orders: Option<&LookupAnswer>) -> Markup {
+    let orders = orders.and_then(|answer| answer.profile.as_ref()?.orders.as_ref());
     let (names, others): (Vec<_>, Vec<_>) =
         customer.highlights.iter().partition(|highlight| highlight.field == "name");
     let name = customer.names.first().map_or("Customer without a name", String::as_str);
@@ -124,7 +138,12 @@ fn result(customer: &CustomerMatch) -> Markup {
                     small { (text(&other.field)) ": " (marked(other)) }
                 }
             }
-            @if let Some(time) = &customer.last_seen { small { "seen " (day(time)) } }
+            @for (currency, money) in orders.into_iter().flatten() {
+                p.amount {
+                    (money.revenue) " " (text(currency)) small { (counted(money.orders, "order")) }
+                }
+            }
+            @if let Some(time) = &customer.last_seen { small.seen { "seen " (day(time)) } }
         }
     }
 }

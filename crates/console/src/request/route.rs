@@ -20,6 +20,7 @@ pub(crate) enum Route {
 pub(crate) enum Screen {
     Search,
     Profile(String),
+    Story(String, Part),
     Timeline(String),
     Identity(String),
     Candidates,
@@ -36,8 +37,17 @@ pub(crate) enum Screen {
     Unknown,
 }
 
+/// A part of the story of a customer.
+#[derive(Clone, Copy)]
+pub(crate) enum Part {
+    Orders,
+    Matters,
+    Conversations,
+}
+
 /// A form that changes data and leads back to a page.
 pub(crate) enum Change {
+    Statement(String),
     StateFact,
     UndoFact,
     MoveLeader,
@@ -64,6 +74,7 @@ impl Route {
         match (method == Method::POST, &segments[..]) {
             (true, ["sign-in"]) => Self::SignIn,
             (true, ["sign-out"]) => Self::SignOut,
+            (true, ["customers", key]) => Self::Change(Change::Statement(decoded(key))),
             (true, ["review", "state"]) => Self::Change(Change::StateFact),
             (true, ["review", "undo"]) => Self::Change(Change::UndoFact),
             (true, ["cluster", "move"]) => Self::Change(Change::MoveLeader),
@@ -91,6 +102,9 @@ impl Screen {
         match segments {
             [] | ["sign-in"] => Self::Search,
             ["customers", key] => Self::Profile(decoded(key)),
+            ["customers", key, "orders"] => Self::Story(decoded(key), Part::Orders),
+            ["customers", key, "matters"] => Self::Story(decoded(key), Part::Matters),
+            ["customers", key, "conversations"] => Self::Story(decoded(key), Part::Conversations),
             ["customers", key, "timeline"] => Self::Timeline(decoded(key)),
             ["customers", key, "identity"] => Self::Identity(decoded(key)),
             ["review"] => Self::Candidates,

@@ -24,6 +24,7 @@ pub(crate) fn figures(profile: &ProfileBody) -> Markup {
                 (figure("Revenue", html! { (money.revenue) " " (text(currency)) }, html! {
                     (counted(money.orders, "order"))
                     @if money.refunds > 0 { ", " (money.refunded) " refunded" }
+                    @if money.cancelled > 0 { ", " (number(money.cancelled)) " cancelled" }
                 }))
             }
             @if let Some(seen) = &profile.seen {

@@ -1,17 +1,34 @@
 //! An interaction as an entry of a timeline.
 
 use acquaint_api::profiles::InteractionBody;
+use acquaint_context::clean;
 use maud::{Markup, html};
+use serde_json::Value;
 
-use super::text::{identifier, minute, spaced, text, value};
+use super::text::{identifier, minute, plain, spaced, text, value};
 
 /// The properties that summarize an interaction, in the order in which they are read.
-const SUMMARY: [&str; 10] = [
-    "name", "revenue", "total", "currency", "survey", "score", "topic", "value", "purpose",
-    "granted",
+const SUMMARY: [&str; 15] = [
+    "order_id",
+    "ticket_id",
+    "promise_id",
+    "what",
+    "subject",
+    "name",
+    "revenue",
+    "total",
+    "currency",
+    "survey",
+    "score",
+    "topic",
+    "value",
+    "purpose",
+    "reason",
 ];
 /// The properties with words of the customer or of an employee.
-const QUOTED: [&str; 3] = ["text", "note", "comment"];
+const QUOTED: [&str; 5] = ["text", "message_body", "summary", "note", "comment"];
+/// The other properties in the line, and the characters of each, at most.
+const OTHERS_MAX: (usize, usize) = (4, 80);
 
 /// One line that opens to everything in the interaction.
 pub(crate) fn interaction(one: &InteractionBody) -> Markup {
@@ -24,10 +41,9 @@ pub(crate) fn interaction(one: &InteractionBody) -> Markup {
                 span.badge { (text(&one.channel)) }
                 span.what {
                     strong { (text(one.event.as_ref().unwrap_or(&one.kind))) }
-                    span.quiet {
-                        @for part in SUMMARY.iter().filter_map(present) { " " (value(part)) }
-                    }
+                    @for part in SUMMARY.iter().filter_map(present) { " " (value(part)) }
                     @for words in QUOTED.iter().filter_map(present) { q { (value(words)) } }
+                    (others(one))
                 }
             }
             dl {
@@ -43,5 +59,26 @@ pub(crate) fn interaction(one: &InteractionBody) -> Markup {
                 @for note in &one.notes { dt { "Note" } dd { (spaced(note.as_str())) } }
             }
         } }
+    }
+}
+
+/// The first properties and traits that the summary lacks, whatever their names.
+fn others(one: &InteractionBody) -> Markup {
+    let is_shown = |name: &str| SUMMARY.contains(&name) || QUOTED.contains(&name);
+    let others = one.properties.iter().filter(|(name, _)| !is_shown(name)).chain(&one.traits);
+    html! {
+        small.facts {
+            @for (name, member) in others.take(OTHERS_MAX.0) {
+                span { (spaced(name)) ": " bdi { (clean(&brief(member), OTHERS_MAX.1)) } }
+            }
+        }
+    }
+}
+
+/// A value, in which things with a name, such as products, have only this.
+fn brief(value: &Value) -> String {
+    match value {
+        Value::Array(items) => Vec::from_iter(items.iter().map(brief)).join(", "),
+        _ => plain(value.get("name").unwrap_or(value)),
     }
 }

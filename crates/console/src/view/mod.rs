@@ -4,6 +4,7 @@ pub(crate) mod cards;
 mod interaction;
 mod parts;
 pub(crate) mod plots;
+pub(crate) mod story;
 mod text;
 mod url;
 

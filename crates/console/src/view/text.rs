@@ -40,7 +40,7 @@ pub(crate) fn value(value: &Value) -> Markup {
     text(&plain(value))
 }
 
-fn plain(value: &Value) -> String {
+pub(super) fn plain(value: &Value) -> String {
     let nested = |value: &Value| match value {
         Value::Array(_) | Value::Object(_) => format!("({})", plain(value)),
         _ => plain(value),

@@ -155,10 +155,16 @@ async fn all_surfaces_show_the_same_to_one_caller() {
         get("/v1/sources"),
         get("/console/customers/ID"),
         get("/console/customers/ID/timeline"),
+        get("/console/customers/ID/orders"),
+        get("/console/customers/ID/matters"),
+        get("/console/customers/ID/conversations"),
         get("/console/customers/ID/identity"),
         get("/console/review/decisions"),
         tool("customer_context", json!({"customer": id, "budget": 8000})),
         tool("customer_timeline", json!({"customer": id})),
+        tool("customer_timeline", json!({"customer": id, "show": "orders"})),
+        tool("customer_timeline", json!({"customer": id, "show": "matters"})),
+        tool("customer_timeline", json!({"customer": id, "show": "conversations"})),
         tool("explain_identity", json!({"a": id, "b": "user_id:other"})),
     ];
     for (caller, visible) in CALLERS {

@@ -1,0 +1,139 @@
+//! The forms of a profile: a note, a consent, and the end of a matter.
+//!
+//! Each stores a statement, and leads to the profile at the position of this write.
+
+use acquaint_api::profiles::{ConsentBody, ConsentRequest, StatementRequest};
+use acquaint_api::story::{MatterBody, MatterKind, MatterState};
+use acquaint_api::{ErrorCode, Service, ServiceError};
+use acquaint_context::{clean, closing_statement, consent_statement, statement};
+use maud::{Markup, html};
+use serde_json::json;
+
+use crate::Viewer;
+use crate::request::Fields;
+use crate::view::{Url, hidden, options, text};
+
+/// The event and the label of each kind of note.
+const NOTES: [(&str, &str); 3] =
+    [("Note Added", "Note"), ("Promise Made", "Promise"), ("Ticket Opened", "Ticket")];
+/// The characters of a typed text, at most.
+const CHARS_MAX: usize = 2_000;
+
+/// The forms about one customer. A viewer who may not write gets none.
+pub(super) struct Forms<'a> {
+    pub(super) viewer: &'a Viewer,
+    pub(super) id: &'a str,
+}
+
+impl Forms<'_> {
+    /// A form that opens from its label.
+    fn form(&self, name: &str, label: Markup, content: Markup) -> Markup {
+        html! {
+            @if self.viewer.may(&["ingest"]) {
+                details.opens {
+                    summary.button { (label) }
+                    form.stack method="post" action=(Url::customer(self.id, "")) {
+                        (hidden("form", name)) (content)
+                    }
+                }
+            }
+        }
+    }
+
+    pub(super) fn note(&self) -> Markup {
+        let content = html! {
+            label { "Text" textarea.prose name="text" rows="3" maxlength=(CHARS_MAX) required {} }
+            .controls {
+                label { "Kind" select name="event" { (options(NOTES, None)) } }
+                label { "Due (optional)" input type="date" name="due" max="9999-12-31"; }
+                button.primary { "Save" }
+            }
+        };
+        self.form("note", html! { "Add a note…" }, content)
+    }
+
+    pub(super) fn consent(&self, known: &[ConsentBody]) -> Markup {
+        let content = html! {
+            label { "Consent to" input name="purpose" list="purposes" autocomplete="off" required; }
+            datalist #purposes {
+                @for one in known { option value=(clean(&one.purpose, CHARS_MAX)) {} }
+            }
+            .controls {
+                label {
+                    "The customer"
+                    select name="granted" required {
+                        (options([("", "…"), ("false", "refuses"), ("true", "agrees")], None))
+                    }
+                }
+                button.primary { "Record" }
+            }
+        };
+        self.form("consent", html! { "Record a consent…" }, content)
+    }
+
+    pub(super) fn close(&self, matter: &MatterBody) -> Markup {
+        let action = match matter.kind {
+            _ if matter.state == MatterState::Closed => return html! {},
+            MatterKind::Promise => "Mark as kept",
+            MatterKind::Ticket => "Mark as solved",
+            MatterKind::Feedback => "Mark as addressed",
+        };
+        let content = html! {
+            (hidden("kind", matter.kind.as_str())) (hidden("id", &matter.id))
+            .controls {
+                label.wide { "Outcome (optional)" input name="text" maxlength=(CHARS_MAX); }
+                button.primary { (action) }
+            }
+        };
+        self.form("close", html! { "Close…" span.unseen { " " (text(&matter.id)) } }, content)
+    }
+}
+
+/// The notice on the profile after a form.
+pub(super) fn outcome(fields: &Fields) -> Markup {
+    let message = match fields.get("saved") {
+        Some("note") => "The note is saved.",
+        Some("consent") => "The customer's decision is recorded.",
+        Some("close") => "The matter is closed.",
+        _ => return html! {},
+    };
+    html! { p.notice.good tabindex="-1" autofocus { (message) } }
+}
+
+pub(super) async fn store(
+    service: &impl Service,
+    key: &str,
+    form: &Fields,
+) -> Result<Url, ServiceError> {
+    let request =
+        StatementRequest { channel: Some("console".into()), create: false, ..read(form)? };
+    let stated = service.state(key, &request).await?;
+    if !stated.effective {
+        let message =
+            format!("it is stored, but has no effect: {}", stated.detail.unwrap_or_default());
+        return Err(ServiceError::refused(ErrorCode::InvalidRequest, message));
+    }
+    let position = stated.position.to_string();
+    Ok(Url::customer(key, "").with("saved", form.get("form")).with("after", position.as_str()))
+}
+
+fn read(form: &Fields) -> Result<StatementRequest, ServiceError> {
+    let required = |name| form.required::<String>(name);
+    Ok(match form.get("form") {
+        Some("note") => {
+            let kind = NOTES.into_iter().find(|(event, _)| form.get("event") == Some(event));
+            let (event, _) = kind.ok_or_else(|| Fields::invalid("event"))?;
+            statement(event, json!({"text": required("text")?, "due_at": form.get("due")}))
+        }
+        Some("consent") => {
+            let consent = ConsentRequest { granted: form.required("granted")?, expires_at: None };
+            consent_statement(&required("purpose")?, &consent)
+        }
+        Some("close") => {
+            let kind = serde_json::from_value(form.get("kind").into());
+            let kind = kind.map_err(|_| Fields::invalid("kind"))?;
+            closing_statement(kind, &required("id")?, form.get("text"))
+        }
+        _ => return Err(Fields::invalid("form")),
+    })
+}

@@ -1,0 +1,160 @@
+//! Matters, orders, conversations and remarks, each as an entry of a list.
+
+use std::collections::BTreeMap;
+
+use acquaint_api::story::{
+    ConversationBody, MatterBody, MatterState, OrderBody, OrderState, ProductBody, Side,
+    StoryEventBody,
+};
+use acquaint_context::{duration_text, product_text};
+use maud::{Markup, html};
+
+use super::text::{counted, day, minute, score, spaced, text};
+
+/// A matter, with the control that closes it.
+pub(crate) fn matter(one: &MatterBody, control: Markup) -> Markup {
+    let (tone, state) = match one.state {
+        _ if one.overdue => ("bad", "overdue"),
+        MatterState::Open => ("warn", "open"),
+        MatterState::Closed => ("good", one.last_step.as_str()),
+    };
+    let mut words = one.subject.iter().chain(&one.text);
+    html! {
+        li {
+            .what {
+                p {
+                    span.badge.(tone) { (text(state)) } (unverified(one.claimed)) " "
+                    strong { (text(words.next().map_or("No subject", String::as_str))) }
+                }
+                @for more in words { p { (text(more)) } }
+                @if one.opened_at.as_ref() != Some(&one.updated_at) {
+                    p {
+                        span.quiet { (text(&one.last_step)) " " (day(&one.updated_at)) " " }
+                        @if let Some(update) = &one.update { (text(update)) }
+                    }
+                }
+                small.facts {
+                    span { (one.kind.as_str()) " " (text(&one.id)) }
+                    @if let Some(due) = &one.due_at {
+                        span { "due " @if due.contains('T') { (minute(due)) } @else { (day(due)) } }
+                    }
+                    @if let Some(time) = &one.opened_at { span { "opened " (day(time)) } }
+                    @if let Some(agent) = &one.agent { span { (text(agent)) } }
+                    @if one.reopened > 0 { span { "reopened " (counted(one.reopened, "time")) } }
+                    (details(&one.details))
+                }
+            }
+            (control)
+        }
+    }
+}
+
+pub(crate) fn order(one: &OrderBody) -> Markup {
+    let tone = match one.state {
+        OrderState::Placed | OrderState::Updated | OrderState::Shipped => "active",
+        OrderState::Delivered => "good",
+        OrderState::PartiallyRefunded | OrderState::Refunded => "warn",
+        OrderState::Cancelled => "bad",
+    };
+    let currency = text(one.currency.as_deref().unwrap_or_default());
+    html! {
+        li {
+            .what {
+                p {
+                    span.badge.(tone) { (spaced(one.state.as_str())) } (unverified(one.claimed)) " "
+                    strong { (text(one.id.as_deref().unwrap_or("No number"))) } " "
+                    (products(&one.products))
+                }
+                small.facts {
+                    @for step in &one.steps {
+                        span {
+                            (step.state.as_str()) " " (day(&step.time))
+                            @if !step.products.is_empty() { " (" (products(&step.products)) ")" }
+                            @if let Some(reason) = &step.reason { ": " (text(reason)) }
+                        }
+                        (details(&step.details))
+                    }
+                    @for parcel in &one.parcels {
+                        span {
+                            (text(parcel.carrier.as_deref().unwrap_or("parcel"))) " "
+                            (text(&parcel.number))
+                        }
+                    }
+                }
+            }
+            p.amount {
+                @if let Some(amount) = &one.amount { (amount) " " (currency) }
+                @if let Some(refunded) = &one.refunded { small { (refunded) " refunded" } }
+                @if one.amount.is_some() && !one.counted { small { "no revenue" } }
+            }
+        }
+    }
+}
+
+pub(crate) fn conversation(one: &ConversationBody) -> Markup {
+    html! {
+        li { .what {
+            p {
+                span.badge { (text(&one.channel)) } " "
+                strong { (text(one.subject.as_ref().unwrap_or(&one.event))) }
+            }
+            small.facts {
+                span { (minute(&one.started_at)) }
+                @if let Some(id) = &one.id { span { (text(id)) } }
+                @if let Some(seconds) = one.first_response_seconds {
+                    span { "first response after " (duration_text(seconds)) }
+                }
+                @if one.handovers > 0 { span { (counted(one.handovers, "hand-over")) } }
+                @if let Some(mood) = &one.sentiment {
+                    span { "sentiment: peak " (score(mood.peak)) ", end " (score(mood.end)) }
+                }
+                (details(&one.details))
+            }
+            @for words in &one.words {
+                @let is_ours = matches!(words.side, Side::Agent | Side::Bot);
+                p.words.ours[is_ours] title=(words.time) {
+                    small {
+                        @if words.side == Side::Unknown { (text(&words.event)) }
+                        @else { (words.side.as_str()) }
+                        @if let (true, Some(agent)) = (is_ours, &words.agent) { " " (text(agent)) }
+                        (unverified(words.claimed))
+                    }
+                    (text(&words.text))
+                }
+            }
+            @if one.words_left_out > 0 {
+                small { "The timeline has " (counted(one.words_left_out, "further text")) "." }
+            }
+        } }
+    }
+}
+
+/// A note, an answer, a failure or another notable event.
+pub(crate) fn remark(one: &StoryEventBody) -> Markup {
+    html! {
+        li { .what {
+            p {
+                strong { (text(&one.event)) } (unverified(one.claimed))
+                @for words in one.reason.iter().chain(&one.text) { " " (text(words)) }
+            }
+            small.facts {
+                span { (minute(&one.time)) } span { "from " (text(&one.source)) }
+                (details(&one.details))
+            }
+        } }
+    }
+}
+
+fn products(products: &[ProductBody]) -> Markup {
+    text(&Vec::from_iter(products.iter().map(product_text)).join(", "))
+}
+
+fn details(details: &BTreeMap<String, String>) -> Markup {
+    html! { @for (name, value) in details { span { (spaced(name)) ": " (text(value)) } } }
+}
+
+fn unverified(is_claimed: bool) -> Markup {
+    html! {
+        @if is_claimed { " " span.badge title="No trusted source has reported it" { "unverified" } }
+    }
+}
