@@ -23,7 +23,7 @@ test("a login returns to its page, hides its token, and ends with it", async () 
   assert.ok(!(await page.content()).includes("a-wrong-secret"));
   await assertUsable(page);
   await signIn(page, { token: secret });
-  await see(page, "Fanoven Lindenridge");
+  await see(page, "Elena Young");
   assert.equal(await page.evaluate(() => document.cookie), "");
   assert.equal((await page.request.get(`${NODES[0]}/v1/search`)).status(), 401);
   await press(page, "Sign out");
@@ -46,6 +46,8 @@ test("hostile text is only text, even without the content security policy", asyn
     { type: evil, userId: evil, messageId: evil },
     track(evil, { text: evil, [evil]: evil, sentiment: -1 }),
     track("Preference Stated", { topic: evil, value: evil, scope: evil }),
+    track("Order Completed", { order_id: evil, products: [{ name: evil }], tracking_number: evil }),
+    track("Promise Made", { id: evil, what: evil, agent: evil }),
     track("Consent Updated", { purpose: evil, granted: true }),
   );
   await api("POST", "/v1/facts", { kind: "must_link", a: key, b: other, author: evil, reason: evil });
@@ -60,11 +62,12 @@ test("hostile text is only text, even without the content security policy", asyn
   for (const path of [
     "?q=mallory", `?q=${encoded}`, "/sources", "/review/decisions", `/review?stated=${encoded}`,
     whatIf("split", other), customer(`${key}?`), customer(key, "/timeline"),
-    customer(key, "/identity"), customer(key),
+    customer(key, "/identity"), customer(key, "/orders"), customer(key, "/matters"), customer(key),
   ]) {
     await page.goto(CONSOLE + path);
     await assertHarmless();
   }
+  for (const form of await page.locator(".opens summary").all()) await form.click();
   await assertUsable(page);
   const drawing = await page.request.get(CONSOLE + customer(key, "/graph.svg"));
   assert.doesNotMatch(await drawing.text(), /<img/);
@@ -109,8 +112,9 @@ test("a masked token sees no identifier and changes nothing", async () => {
   const { secret } = await createToken("Masked", ["profiles:masked", "facts:read"]);
   const [page, id, before] = [await signedIn({ token: secret }), await profileId(EMAIL), await facts()];
   await page.getByLabel("Find a customer").fill(EMAIL);
-  await follow(page, "Fanoven Lindenridge");
-  await see(page, "l***@post.example");
+  await follow(page, "Elena Young");
+  await see(page, "y***@example.net");
+  assert.equal(await page.locator("main form").count(), 0);
   await follow(page, "Identity");
   await press(page, "Explain");
   await see(page, /^One customer/);
@@ -123,8 +127,9 @@ test("a masked token sees no identifier and changes nothing", async () => {
     html = html.replace(/ada@(example.com|console.example)/g, "");
     assert.deepEqual(html.match(/\w{2,}(@|%40)\w+|\d{4}555\d{4}/g), null, path);
   }
-  for (const path of ["/review/state", "/cluster/move"]) {
-    const form = { kind: "block", a: EMAIL, reason: "x", group: "registry", node: 1 };
+  for (const path of ["/review/state", "/cluster/move", customer(id)]) {
+    const form = { kind: "block", a: EMAIL, reason: "x", group: "registry", node: 1,
+      form: "consent", purpose: "ads", granted: true };
     const response = await page.request.post(CONSOLE + path, { form, headers: { origin: NODES[0] } });
     assert.match(await response.text(), /lacks the scope/);
   }
@@ -144,7 +149,7 @@ test("a purpose limits every page, and the audit log has the reason", async () =
   await open(page, customer(EMAIL), "Withheld for this purpose");
   for (const [, path] of PAGES) {
     const html = await (await page.request.get(CONSOLE + path)).text();
-    assert.doesNotMatch(html, /Lindenridge|post\.example|Order Completed|\d orders/, path);
+    assert.doesNotMatch(html, /Young|example\.net|two-person|Order Completed|\d orders/, path);
   }
   const auditor = await createToken("Auditor", ["audit:read"]);
   const filters = `key=${key.id}&action=read_profile&customer=${EMAIL}`;

@@ -9,7 +9,7 @@ const require = createRequire(`${process.env.CONSOLE_TOOLS}/`);
 export const NODES = process.env.CONSOLE_NODES.split(" ");
 export const CONSOLE = `${NODES[0]}/console`;
 /** Two identifiers of the first customer of the demo. */
-export const EMAIL = "email:lindenridge_fanoven0@post.example";
+export const EMAIL = "email:young_elena0@example.net";
 export const PHONE = "phone:+12015550100";
 
 const DESKTOP = { width: 1240, height: 800 };
@@ -20,9 +20,12 @@ export const whatIf = (kind, a, b = "") => `/review/what-if?${new URLSearchParam
 
 /** Every page: its name, its path, and a text that only its data can put there. */
 export const PAGES = [
-  ["search", "?q=fanoven", "fanoven0@post.example"],
+  ["search", "?q=elena+young", "elena0@example.net"],
   ["profile", customer(EMAIL), "Lowest:"],
   ["timeline", customer(EMAIL, "/timeline"), "Order Completed"],
+  ["orders", customer(EMAIL, "/orders"), "out of stock"],
+  ["matters", customer(EMAIL, "/matters"), "overdue"],
+  ["conversations", customer(EMAIL, "/conversations"), "arrived damaged"],
   ["identity", customer(EMAIL, "/identity"), "Seen in the same message"],
   ["candidates", "/review", "Keep apart…"],
   ["hubs", "/review/hubs", "may link"],
@@ -100,6 +103,8 @@ export async function signedIn(login, options) {
 }
 
 export const see = (within, text) => within.getByText(text).filter({ visible: true }).first().waitFor();
+export const card = (page, name) =>
+  page.locator("section").filter({ has: page.getByRole("heading", { name, exact: true }) });
 export const press = (within, name) => within.getByRole("button", { name }).first().click();
 export const follow = (within, name) => within.getByRole("link", { name }).first().click();
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import {
-  CONSOLE, EMAIL, PAGES, PHONE, api, assertUsable, browser, customer, follow, indexed, open, press,
-  profileId, see, send, signedIn,
+  CONSOLE, EMAIL, PAGES, PHONE, api, assertUsable, browser, card, customer, follow, indexed, open,
+  press, profileId, see, send, signedIn,
 } from "./browser.mjs";
 
 after(() => browser.close());
@@ -22,10 +22,10 @@ for (const [name, path, text] of PAGES) {
 for (const javaScriptEnabled of [true, false]) {
   test(`a newcomer does three tasks ${javaScriptEnabled ? "with" : "without"} scripts`, async () => {
     const page = await signedIn({}, { javaScriptEnabled });
-    await page.getByLabel("Find a customer").fill("fanovn lindenridge");
+    await page.getByLabel("Find a customer").fill("elena yuong");
     await press(page, "Search");
     await see(page, "similar spellings");
-    await follow(page, "Fanoven Lindenridge");
+    await follow(page, "Elena Young");
     await see(page, "Preferences");
 
     await follow(page, "Identity");
@@ -48,14 +48,52 @@ for (const javaScriptEnabled of [true, false]) {
   });
 }
 
+test("a profile opens with the story, and a timeline has the content", async () => {
+  await open(page, customer(EMAIL), "1 cancelled");
+  const headings = await page.locator("h2").allTextContents();
+  assert.deepEqual(headings.slice(0, 3), ["Open matters", "Last conversation", "Recent orders"]);
+  await see(card(page, "Open matters").locator("li").first(), /overdue Send a replacement/);
+  await open(page, customer(EMAIL, "/timeline"), /Promise Made P-\d+ Send a replacement/);
+  await see(page, /Order Completed A-\d+ .* Two-person tent, Gas stove/);
+});
+
+test("forms store a note and a consent, and close a matter, without scripts", async () => {
+  await send({ type: "identify", userId: "forms", traits: { name: "Fay Forms" } });
+  const page = await signedIn({}, { javaScriptEnabled: false });
+  const unfold = (name) => page.locator("summary", { hasText: name }).click();
+  await open(page, customer("user_id:forms"), "Fay Forms");
+  for (const [kind, title] of [["Note", "Notes and events"], ["Promise", "Open matters"]]) {
+    await unfold("Add a note");
+    await page.getByLabel("Text").fill(`${kind}: size < 40 & "narrow"`);
+    await page.getByLabel("Kind").selectOption(kind);
+    if (kind === "Promise") await page.getByLabel("Due").fill("2020-02-29");
+    await press(page, "Save");
+    await see(card(page, title), `${kind}: size < 40 & "narrow"`);
+  }
+  await see(page, "due 29 Feb 2020");
+  await unfold("Close");
+  await page.getByLabel("Outcome").fill("ordered");
+  await press(page, "Mark as kept");
+  await see(page, "The matter is closed.");
+  const { matters } = await api("GET", "/v1/profiles/user_id:forms/matters");
+  assert.deepEqual(matters.map(({ state, update }) => [state, update]), [["closed", "ordered"]]);
+  for (const [decision, state] of [["agrees", "granted"], ["refuses", "refused"]]) {
+    await unfold("Record a consent");
+    await page.getByLabel("Consent to").fill("sms_marketing");
+    await page.getByLabel("The customer").selectOption(decision);
+    await page.getByRole("button", { name: "Record", exact: true }).click();
+    await see(card(page, "Consents"), state);
+  }
+});
+
 test("the keyboard alone searches while typing, and opens a timeline", async () => {
   const keys = async (...names) => {
     for (const name of names) await page.keyboard.press(name);
   };
   await page.goto(CONSOLE);
   await page.locator("input:focus").waitFor();
-  await page.keyboard.type("lindenridge fanoven");
-  await page.waitForURL(/q=lindenridge\+fanoven&/);
+  await page.keyboard.type("young elena");
+  await page.waitForURL(/q=young\+elena&/);
   assert.match(await page.getByRole("status").textContent(), /\d+ customer/);
   await keys("ArrowDown", "Enter");
   await page.waitForURL(/customers/);

@@ -14,7 +14,7 @@ console.log("| page | median, ms | p95, ms |\n|---|--:|--:|");
 for (const [name, path] of [...PAGES, ["graph", customer(EMAIL, "/graph.svg")]]) {
   const times = [];
   for (const { id, names = [""] } of customers) {
-    const own = path.replace(customer(EMAIL), customer(id)).replace("fanoven", encodeURIComponent(names[0]));
+    const own = path.replace(customer(EMAIL), customer(id)).replace("elena+young", encodeURIComponent(names[0]));
     const start = performance.now();
     const response = await fetch(CONSOLE + own, { headers });
     await response.arrayBuffer();

@@ -64,8 +64,10 @@ impl Browser {
 fn load(node: &Server, arguments: &[&str]) {
     let file = node.dir().join("sample.ndjson");
     let file = file.to_str().unwrap();
-    let generated =
-        Command::new(binary()).args(["generate", "--out", file]).args(arguments).output();
+    let generated = Command::new(binary())
+        .args(["generate", "--until", "now", "--out", file])
+        .args(arguments)
+        .output();
     assert!(generated.unwrap().status.success());
     run_command(node, &["import", file]).unwrap();
 }

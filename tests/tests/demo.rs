@@ -36,6 +36,7 @@ fn the_demo_runs_to_its_end() {
     let again = format!("{} serve --data-dir {}", binary().display(), dir.path().display());
     assert!(text.contains(&again), "{again} is missing: {text}");
     assert!(text.contains("(inferred "), "an inferred preference is in force: {text}");
+    assert!(text.contains("Send a replacement") && text.contains("1 cancelled"), "{text}");
     let identifiers = text.lines().take_while(|line| !line.starts_with("Traits"));
     let phones = identifiers.filter(|line| line.contains(" phone  "));
     assert_eq!(phones.count(), 1, "each number is listed once: {text}");

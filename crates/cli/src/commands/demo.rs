@@ -3,6 +3,7 @@
 //! - Everything passes through the HTTP API, as with any other client.
 //! - The demo fails unless all identifiers of the customer lead to the same profile.
 //! - It is safe to repeat: messages that the store already has count as duplicates.
+//! - The sample ends at the first run on a store.
 
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -13,9 +14,10 @@ use acquaint_api::profiles::ProfileBody;
 use acquaint_api::{ProfileQuery, TimelineQuery};
 use acquaint_client::Client;
 use acquaint_node::{Config, Node};
-use acquaint_sample::{Options, Sample, generate};
+use acquaint_sample::{Options, Sample, generate, generate_until};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
+use jiff::{SignedDuration, Timestamp};
 use tokio::net::TcpListener;
 use tokio::sync::oneshot;
 
@@ -30,13 +32,14 @@ use crate::terminal::{
 
 /// The variable that ends the demo after its checks.
 const EXIT_VARIABLE: &str = "DEMO_EXIT";
-/// The file that marks a directory as made by the demo, which may therefore remove it.
+/// The file that marks a directory as made by the demo, which may therefore remove it. It has
+/// the end of the sample, or is empty if the store has the sample of 2025.
 const MARKER: &str = "made-by-acquaint-demo";
 /// The number of ports to try after an occupied one.
 const PORTS_MAX: u16 = 20;
 const TIMELINE_ROWS: usize = 12;
 /// The budget of the context that the demo shows.
-const CONTEXT_TOKENS: usize = 300;
+const CONTEXT_TOKENS: usize = 600;
 /// Keys are padded to this width.
 const KEY_WIDTH: usize = 40;
 /// Less than the default, so that the demo runs on a nearly full disk.
@@ -73,7 +76,10 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     };
     options.check().map_err(InvalidArguments)?;
     acquaint_telemetry::log::start("warn", false)?;
-    prepare(&arguments.data_dir, arguments.fresh)?;
+    let end = prepare(&arguments.data_dir, arguments.fresh)?;
+    if end.is_none_or(|end| end.duration_until(Timestamp::now()) > SignedDuration::from_hours(24)) {
+        eprintln!("the store has an older sample: --fresh replaces it by one that ends today");
+    }
     let listener = listen(arguments.port).await?;
     let address = listener.local_addr()?;
     let mut config = Config {
@@ -102,7 +108,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         serve::serve(node, &config, listener, stopped).await
     });
     let client = Client::new(&format!("http://{address}"))?;
-    let shown = show(&client, &options).await;
+    let shown = show(&client, &options, end).await;
     let mut server = server;
     if let Ok(keys) = &shown
         && !exits
@@ -125,8 +131,9 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     ended
 }
 
-/// Creates the directory. An existing one must be empty or made by the demo.
-fn prepare(data_dir: &Path, fresh: bool) -> anyhow::Result<()> {
+/// Creates the directory. An existing one must be empty or made by the demo. Returns the end of its
+/// sample.
+fn prepare(data_dir: &Path, fresh: bool) -> anyhow::Result<Option<Timestamp>> {
     let marker = data_dir.join(MARKER);
     let in_use = data_dir.read_dir().is_ok_and(|mut entries| entries.next().is_some());
     if in_use && !marker.exists() {
@@ -135,12 +142,18 @@ fn prepare(data_dir: &Path, fresh: bool) -> anyhow::Result<()> {
             data_dir.display()
         )));
     }
-    if in_use && fresh {
+    if in_use && !fresh {
+        let end = std::fs::read_to_string(&marker);
+        return Ok(end.with_context(|| format!("cannot read {}", marker.display()))?.parse().ok());
+    }
+    if in_use {
         std::fs::remove_dir_all(data_dir)
             .with_context(|| format!("cannot remove {}", data_dir.display()))?;
     }
+    let end = Timestamp::now();
     std::fs::create_dir_all(data_dir)
-        .and_then(|()| std::fs::write(&marker, ""))
+        .and_then(|()| std::fs::write(&marker, end.to_string()))
+        .map(|()| Some(end))
         .with_context(|| format!("cannot write to {}", data_dir.display()))
 }
 
@@ -161,8 +174,12 @@ async fn listen(port: u16) -> anyhow::Result<TcpListener> {
 
 /// Loads the sample, looks up one customer and checks that the responses agree. Returns the keys
 /// of the customer.
-async fn show(client: &Client, options: &Options) -> anyhow::Result<Vec<String>> {
-    let sample = generate(options);
+async fn show(
+    client: &Client,
+    options: &Options,
+    end: Option<Timestamp>,
+) -> anyhow::Result<Vec<String>> {
+    let sample = end.map_or_else(|| generate(options), |end| generate_until(options, end));
     print(&format!(
         "2. importing {} interactions of {} fictional customers over eight channels, and {} duplicates\n",
         grouped(options.interactions.into()),
@@ -238,7 +255,7 @@ async fn present(client: &Client, id: &str) -> anyhow::Result<()> {
         print(&fitted(&format!("  {}\n", interaction_text(interaction))))?;
     }
     let query = ContextQuery { budget: Some(CONTEXT_TOKENS), ..ContextQuery::default() };
-    let context = acquaint_context::context(client, id, &query, jiff::Timestamp::now()).await?;
+    let context = acquaint_context::context(client, id, &query, Timestamp::now()).await?;
     let text = context.text.context("the customer has no context")?;
     print(&format!("\n4. what an agent needs to know, in {} tokens\n\n{text}", context.tokens))?;
     Ok(())
@@ -255,6 +272,8 @@ fn next_steps(address: &str, keys: &[String]) -> String {
          \x20 {address}/metrics              metrics of the node\n\
          \x20 {program} context {first} --topic delivery{url}\n\
          \x20 {program} lookup {first}{url}\n\
+         \x20 {program} orders {first}{url}\n\
+         \x20 {program} matters {first} --state overdue{url}\n\
          \x20 {program} timeline {first} --channel chat{url}\n\
          \x20 {program} explain {first} {last}{url}\n\
          \x20 {program} export --output export.ndjson{url}\n\
@@ -282,9 +301,11 @@ mod tests {
     fn only_a_directory_of_the_demo_is_removed() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("demo");
-        prepare(&path, true).unwrap();
+        let end = prepare(&path, true).unwrap().unwrap();
         std::fs::write(path.join("row"), "x").unwrap();
-        prepare(&path, false).unwrap();
+        assert_eq!(prepare(&path, false).unwrap(), Some(end), "a second run has the same sample");
+        std::fs::write(path.join(MARKER), "").unwrap();
+        assert_eq!(prepare(&path, false).unwrap(), None);
         assert!(path.join("row").exists());
         prepare(&path, true).unwrap();
         assert!(!path.join("row").exists());

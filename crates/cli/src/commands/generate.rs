@@ -4,9 +4,10 @@ use std::fs::File;
 use std::io::BufWriter;
 use std::path::{Path, PathBuf};
 
-use acquaint_sample::{Options, Sample, generate};
+use acquaint_sample::{Options, Sample, generate, generate_until};
 use anyhow::Context;
 use clap::Args;
+use jiff::Timestamp;
 
 use crate::exit::{Exit, InvalidArguments};
 use crate::terminal::{self, grouped, quoted};
@@ -23,6 +24,10 @@ pub(crate) struct Arguments {
     /// Seed of the sample; each seed gives another shop
     #[arg(long, value_name = "NUMBER", default_value_t = Options::default().seed)]
     seed: u64,
+    /// Generate the sample of the demo, with everyday names, deliveries, tickets and promises. Its
+    /// year ends at this time (RFC 3339, or now)
+    #[arg(long, value_name = "TIME", value_parser = end)]
+    until: Option<Timestamp>,
     /// Output file, or - for standard output
     #[arg(long, short, visible_alias = "output", value_name = "FILE", default_value = "-")]
     out: PathBuf,
@@ -32,6 +37,13 @@ pub(crate) struct Arguments {
     /// Print the summary as JSON
     #[arg(long)]
     json: bool,
+}
+
+fn end(text: &str) -> Result<Timestamp, &'static str> {
+    let time = if text == "now" { Some(Timestamp::now()) } else { text.parse().ok() };
+    let year = |time: &Timestamp| time.to_zoned(jiff::tz::TimeZone::UTC).year();
+    time.filter(|time| (2001..3000).contains(&year(time)))
+        .ok_or("expected now, or a time from 2001 to 2999 such as 2026-01-31T12:00:00Z")
 }
 
 pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
@@ -44,7 +56,8 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         seed: arguments.seed,
     };
     options.check().map_err(InvalidArguments)?;
-    let sample = generate(&options);
+    let sample =
+        arguments.until.map_or_else(|| generate(&options), |end| generate_until(&options, end));
     if let Some(path) = &arguments.truth {
         let file = create(path)?;
         sample.write_truth(file).with_context(|| format!("cannot write {}", path.display()))?;

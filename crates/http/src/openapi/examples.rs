@@ -10,7 +10,7 @@ use utoipa::openapi::path::{Operation, ParameterBuilder, PathItem};
 use utoipa::openapi::{OpenApi, RefOr};
 
 /// The email address of the first customer of the demo.
-const EMAIL: &str = "email:lindenridge_fanoven0@post.example";
+const EMAIL: &str = "email:young_elena0@example.net";
 /// The phone number of the same customer.
 const PHONE: &str = "phone:+12015550100";
 /// A customer that only the examples have.
@@ -76,7 +76,7 @@ fn body(method: &str, path: &str) -> Option<Value> {
             json!({"when": {"did": "Product Added", "then_not": "Order Completed", "within": "24h"}})
         }
         ("put", "/v1/experience/settings") | ("post", "/v1/experience/forecast") => json!({}),
-        ("post", "/v1/search") => json!({"query": "fanoven", "facets": ["channel"]}),
+        ("post", "/v1/search") => json!({"query": "young", "facets": ["channel"]}),
         ("post", "/v1/facts") => statement,
         ("put", "/v1/facts/{id}") => {
             let mut fact = statement;

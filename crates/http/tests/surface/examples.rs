@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use acquaint_api::cluster::Consistency;
 use acquaint_node::ReadGuarantee;
-use acquaint_sample::{Options as SampleOptions, generate};
+use acquaint_sample::{Options as SampleOptions, generate_until};
 use form_urlencoded::byte_serialize;
 use serde_json::{Value, json};
 
@@ -35,7 +35,8 @@ pub(crate) const METHODS: [&str; 4] = ["put", "post", "get", "delete"];
 
 /// Sends the messages of the demo about its first customer.
 pub(crate) async fn load_demo_customer(surface: &Surface, authorization: &str) {
-    let sample = generate(&SampleOptions::default());
+    let sample =
+        generate_until(&SampleOptions::default(), std::time::SystemTime::now().try_into().unwrap());
     let user_id = sample.showcase.keys[0].strip_prefix("user_id:").unwrap();
     let messages: Vec<Value> = sample
         .lines()

@@ -2,6 +2,7 @@
 
 use crate::calendar::DAYS;
 use crate::catalog::{PRODUCTS, STORES};
+use crate::names::Names;
 use crate::options::Options;
 use crate::rng::Rng;
 use crate::showcase::Showcase;
@@ -95,11 +96,11 @@ struct Household {
 }
 
 impl Household {
-    fn new(seed: u64, number: u32) -> Self {
+    fn new(seed: u64, number: u32, kind: Names) -> Self {
         let mut rng = Rng::new(seed, "household", number);
         let members = rng.pick(&[1, 1, 1, 2, 2, 3, 4]);
         let tablet = Tablet { device_id: format!("tab-{}", rng.uuid()), anonymous_id: rng.uuid() };
-        let last = names::family_name(&mut rng);
+        let last = kind.family(&mut rng, number);
         let is_family = members > 1 && number > 0;
         let tablet = (is_family && rng.percent(60)).then_some(tablet);
         let email = names::family_email(&mut rng, &last, number);
@@ -119,28 +120,28 @@ pub(crate) struct Population {
 }
 
 impl Population {
-    pub(crate) fn new(options: &Options) -> Self {
+    pub(crate) fn new(options: &Options, kind: Names) -> Self {
         let mut customers = Vec::with_capacity(options.customers as usize);
-        let mut household = Household::new(options.seed, 0);
+        let mut household = Household::new(options.seed, 0, kind);
         let mut members = 0;
         for number in 0..options.customers {
             if members == household.members {
-                household = Household::new(options.seed, household.number + 1);
+                household = Household::new(options.seed, household.number + 1, kind);
                 members = 0;
             }
             members += 1;
-            customers.push(customer(options.seed, number, &household));
+            customers.push(customer(options.seed, number, &household, kind));
         }
         Self { customers, seed: options.seed }
     }
 
     /// The number of interactions of each customer. A few have many, and the sum is exact.
-    pub(crate) fn budgets(&self, interactions: u32) -> Vec<u32> {
+    pub(crate) fn budgets(&self, interactions: u32, showcase_weight: u64) -> Vec<u32> {
         let weights: Vec<u64> = self
             .customers
             .iter()
             .map(|customer| match customer.number {
-                0 => 240,
+                0 => showcase_weight,
                 number => {
                     let mut rng = Rng::new(self.seed, "budget", number);
                     let low = rng.between(5, 100);
@@ -181,11 +182,11 @@ impl Population {
     }
 }
 
-fn customer(seed: u64, number: u32, household: &Household) -> Customer {
+fn customer(seed: u64, number: u32, household: &Household, kind: Names) -> Customer {
     let mut rng = Rng::new(seed, "customer", number);
     let rng = &mut rng;
     let showcase = number == 0;
-    let first = names::first_name(rng);
+    let first = kind.first(rng);
     let last = household.last.clone();
     let email = names::email(rng, &first, &last, number);
     let user_id = format!("u-{:06}-{:04x}", number + 1, rng.below(0x1_0000));

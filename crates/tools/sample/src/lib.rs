@@ -1,6 +1,6 @@
 //! A sample of a fictional shop: the messages of its customers, for the demo, tests and benchmarks.
 //!
-//! All data is fictional: names consist of syllables, email addresses end in `example.com` or
+//! All data is fictional: names are random, email addresses end in `example.com` or
 //! `.example`, and phone numbers are in the 555 exchange. The stream has the properties of real
 //! ones: eight channels, shared household tablets and mailboxes, store kiosks and staff
 //! tablets, typing errors, several spellings of a phone number, recycled numbers, changed
@@ -11,6 +11,8 @@
 //! - The sample has exactly `interactions` distinct messages, and duplicates in addition.
 //! - Lines are in order of arrival, which differs from the order of time.
 //! - The first customer is the showcase: it uses every channel and shares no identifier.
+//! - The bytes of [`generate`] are frozen, for tests and benchmarks. [`generate_until`] is for
+//!   people to look at, and may change between versions.
 
 mod calendar;
 mod catalog;
@@ -28,5 +30,5 @@ mod tests;
 mod words;
 
 pub use options::{CUSTOMERS_MAX, INTERACTIONS_MAX, Options};
-pub use sample::{Sample, generate};
+pub use sample::{Sample, generate, generate_until};
 pub use showcase::Showcase;

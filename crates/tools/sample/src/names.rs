@@ -1,4 +1,4 @@
-//! Fictional names: syllables for first names, pairs of words from nature for last names.
+//! The names and addresses of fictional customers.
 
 use crate::rng::Rng;
 
@@ -22,13 +22,54 @@ const FAMILY_LAST: [&str; 22] = [
 ];
 const MAIL_DOMAINS: [&str; 6] =
     ["example.com", "example.org", "example.net", "mail.example", "post.example", "inbox.example"];
+const EVERYDAY_FIRST: &str = "\
+    Adam Aisha Alex Alice Amir Anna Ben Carlos Carmen Chloe Clara Daniel David Diego Elena \
+    Elif Emily Emma Eric Fatima Felix Frank George Grace Hannah Henry Ingrid Isabel Ivan Jack \
+    James Jonas Julia Karen Kenji Laura Leo Liam Linda Lucas Marco Maria Martin Maya Mei \
+    Michael Nadia Nina Noah Olivia Omar Oscar Paul Peter Priya Rachel Ravi Rosa Ruth Samuel \
+    Sarah Simon Sofia Thomas Victor Yusuf Zoe";
+const EVERYDAY_FAMILY: &str = "\
+    Adams Ahmed Allen Andersen Baker Bauer Becker Bennett Brooks Brown Campbell Carter Chen \
+    Clark Cohen Collins Cooper Costa Davis Diaz Dubois Edwards Evans Fischer Foster Garcia \
+    Gomez Green Gupta Hall Hansen Harris Hoffmann Hughes Jansen Johnson Keller Kelly Khan Kim \
+    Klein Kowalski Larsen Lewis Lopez Martinez Meyer Miller Mitchell Moore Morgan Murphy \
+    Nelson Nguyen Novak Okafor Parker Patel Perez Reed Richter Rivera Roberts Rossi Sanchez \
+    Santos Schmidt Schneider Scott Silva Singh Smith Stewart Sullivan Tanaka Taylor Torres \
+    Turner Wagner Walker Wang Watson Weber Wilson Wright Yilmaz";
 
-pub(crate) fn first_name(rng: &mut Rng) -> String {
-    format!("{}{}{}", rng.pick(&FIRST), rng.pick(&MIDDLE), rng.pick(&LAST))
+/// No other household has it, so a search for the showcase finds no namesake.
+const SHOWCASE_FAMILY: &str = "Young";
+
+/// The kind of names in a sample.
+#[derive(Clone, Copy)]
+pub(crate) enum Names {
+    /// Syllables for first names, pairs of words from nature for last names.
+    Invented,
+    /// Common first and last names, paired at random.
+    Everyday,
 }
 
-pub(crate) fn family_name(rng: &mut Rng) -> String {
-    format!("{}{}", rng.pick(&FAMILY_FIRST), rng.pick(&FAMILY_LAST))
+impl Names {
+    pub(crate) fn first(self, rng: &mut Rng) -> String {
+        match self {
+            Self::Invented => {
+                format!("{}{}{}", rng.pick(&FIRST), rng.pick(&MIDDLE), rng.pick(&LAST))
+            }
+            Self::Everyday => one_of(rng, EVERYDAY_FIRST),
+        }
+    }
+
+    pub(crate) fn family(self, rng: &mut Rng, household: u32) -> String {
+        match self {
+            Self::Invented => format!("{}{}", rng.pick(&FAMILY_FIRST), rng.pick(&FAMILY_LAST)),
+            Self::Everyday if household == 0 => SHOWCASE_FAMILY.to_owned(),
+            Self::Everyday => one_of(rng, EVERYDAY_FAMILY),
+        }
+    }
+}
+
+fn one_of(rng: &mut Rng, words: &str) -> String {
+    rng.pick(&Vec::from_iter(words.split(' '))).to_owned()
 }
 
 /// An email address, unique by its number.

@@ -6,6 +6,7 @@ use crate::calendar::{DAY_MS, HOUR_MS};
 use crate::customer::Population;
 use crate::journey::Journey;
 use crate::line::Line;
+use crate::names::Names;
 use crate::options::Options;
 use crate::rng::Rng;
 use crate::showcase::Showcase;
@@ -14,6 +15,8 @@ use crate::showcase::Showcase;
 const DUPLICATE_ONE_IN: u64 = 80;
 /// One of so many messages arrives hours or days late.
 const LATE_ONE_IN: u64 = 50;
+/// The activity of the showcase. That of the others is from 5 to 400.
+const SHOWCASE_WEIGHT: u64 = 240;
 
 /// A generated stream.
 pub struct Sample {
@@ -24,14 +27,28 @@ pub struct Sample {
     pub showcase: Showcase,
 }
 
-/// Generates a sample.
+/// Generates a sample of the year 2025.
 pub fn generate(options: &Options) -> Sample {
-    let population = Population::new(options);
+    build(options, Names::Invented, SHOWCASE_WEIGHT, |journey| journey.run())
+}
+
+/// Generates a sample whose year ends at this time. Its customers have everyday names and whole
+/// stories: deliveries, conversations, tickets and promises. Another end changes only the times.
+pub fn generate_until(options: &Options, end: jiff::Timestamp) -> Sample {
+    build(options, Names::Everyday, 2 * SHOWCASE_WEIGHT, |journey| journey.run_until(end))
+}
+
+fn build(
+    options: &Options,
+    names: Names,
+    showcase_weight: u64,
+    run: impl Fn(Journey<'_>),
+) -> Sample {
+    let population = Population::new(options, names);
+    let budgets = population.budgets(options.interactions, showcase_weight);
     let mut lines = Vec::with_capacity(options.interactions as usize);
-    for (customer, budget) in
-        population.customers.iter().zip(population.budgets(options.interactions))
-    {
-        Journey::new(customer, options.seed, budget, &mut lines).run();
+    for (customer, budget) in population.customers.iter().zip(budgets) {
+        run(Journey::new(customer, options.seed, budget, &mut lines));
     }
     let duplicates = disorder(&mut lines, options.seed);
     Sample { duplicates, showcase: population.showcase(), lines }

@@ -8,7 +8,7 @@ use data_encoding::HEXLOWER;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::{Options, Sample, generate, spelling};
+use crate::{Options, Sample, generate, generate_until, spelling};
 
 fn small() -> Options {
     Options { customers: 300, interactions: 9_000, seed: 1 }
@@ -200,4 +200,35 @@ fn the_truth_names_every_line() {
     let truth = String::from_utf8(truth).unwrap();
     assert!(truth.starts_with("messageId,customer,household,channel\n"));
     assert_eq!(truth.lines().count(), 1 + sample.lines().len());
+}
+
+#[test]
+fn stories_end_at_the_given_time_which_changes_nothing_else() {
+    let [one, other] = ["2027-03-01T09:30:00.000Z", "2031-12-31T00:00:01.000Z"].map(|end| {
+        let mut messages = messages(&generate_until(&small(), end.parse().unwrap()));
+        assert_eq!(messages.iter().filter_map(|one| one["timestamp"].as_str()).max(), Some(end));
+        for message in &mut messages {
+            for time in ["/timestamp", "/properties/due_at", "/properties/expires_at"] {
+                message.pointer_mut(time).map(Value::take);
+            }
+        }
+        messages
+    });
+    assert!(one == other);
+}
+
+#[test]
+fn stories_have_the_exact_size_and_only_recent_promises_are_open() {
+    for (customers, interactions) in [(1, 1), (40, 40), (3, 500), (300, 9_000)] {
+        let options = Options { customers, interactions, seed: 3 };
+        let sample = generate_until(&options, "2027-03-31T12:00:00Z".parse().unwrap());
+        assert_eq!(sample.lines.len() - sample.duplicates, interactions as usize);
+        let messages = messages(&sample);
+        let named = |event: &'static str| messages.iter().filter(move |one| one["event"] == event);
+        let id = |one: &Value| one["properties"]["promise_id"].to_string();
+        let kept: BTreeSet<String> = named("Promise Kept").map(id).collect();
+        let open = named("Promise Made").filter(|one| !kept.contains(&id(one)));
+        let oldest = open.filter_map(|one| one["timestamp"].as_str()).min();
+        assert_eq!(oldest.map(|time| &time[..7]), (interactions >= 500).then_some("2027-03"));
+    }
 }

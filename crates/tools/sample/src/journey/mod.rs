@@ -4,11 +4,13 @@ mod message;
 mod online;
 mod service;
 mod store;
+mod stories;
 
 use serde_json::Value;
 
 use self::message::Draft;
-use crate::calendar::{DAY_MS, DAYS, HOUR_MS, START_MS};
+use self::stories::Stories;
+use crate::calendar::{DAY_MS, DAYS, END_MS, HOUR_MS, START_MS};
 use crate::customer::Customer;
 use crate::line::Line;
 use crate::rng::Rng;
@@ -20,6 +22,8 @@ pub(crate) struct Journey<'a> {
     budget: u32,
     lines: &'a mut Vec<Line>,
     orders: u32,
+    /// Absent in the sample of 2025.
+    stories: Option<Stories>,
 }
 
 /// The kind of a visit.
@@ -56,7 +60,8 @@ impl<'a> Journey<'a> {
         budget: u32,
         lines: &'a mut Vec<Line>,
     ) -> Self {
-        Self { rng: Rng::new(seed, "journey", customer.number), customer, budget, lines, orders: 0 }
+        let rng = Rng::new(seed, "journey", customer.number);
+        Self { rng, customer, budget, lines, orders: 0, stories: None }
     }
 
     pub(crate) fn run(mut self) {
@@ -65,18 +70,17 @@ impl<'a> Journey<'a> {
         let mut round = 0;
         while self.budget > 0 {
             let at = self.moment(20, DAYS - 1);
-            // The showcase takes the kinds in turn, so that it uses every channel.
-            let visit = if self.customer.is_showcase() {
-                VISITS[round % VISITS.len()].1
-            } else {
-                self.draw()
-            };
+            let visit = self.draw(round);
             self.visit(visit, at);
             round += 1;
         }
     }
 
-    fn draw(&mut self) -> Visit {
+    fn draw(&mut self, round: usize) -> Visit {
+        // The showcase takes the kinds in turn, so that it uses every channel.
+        if self.customer.is_showcase() {
+            return VISITS[round % VISITS.len()].1;
+        }
         let mut roll = self.rng.below(100);
         for (share, visit) in VISITS {
             if roll < share {
@@ -117,13 +121,19 @@ impl<'a> Journey<'a> {
         ((at - START_MS) / DAY_MS) as u32
     }
 
-    /// Adds the message, unless the number of messages is reached.
-    fn emit(&mut self, draft: Draft) {
+    /// A time as it is sent.
+    fn moved(&self, at: i64) -> i64 {
+        at + self.stories.as_ref().map_or(0, |stories| stories.shift_ms)
+    }
+
+    /// Adds the message, unless the number of messages or the end of the stories is reached.
+    fn emit(&mut self, mut draft: Draft) {
         let message_id = self.rng.uuid();
-        if self.budget == 0 {
+        if self.budget == 0 || self.stories.is_some() && draft.time_ms > END_MS {
             return;
         }
         self.budget -= 1;
+        draft.time_ms = self.moved(draft.time_ms);
         let (arrival_ms, channel) = (draft.time_ms, draft.channel);
         self.lines.push(Line {
             arrival_ms,

@@ -61,7 +61,7 @@ impl Journey<'_> {
     }
 
     /// Adds the cookie, and the user id or the email address.
-    fn signed_in(&mut self, draft: Draft, at: i64) -> Draft {
+    pub(super) fn signed_in(&mut self, draft: Draft, at: i64) -> Draft {
         let draft = draft.anonymous(self.customer.browser_on(Self::day(at)));
         match &self.customer.user_id {
             Some(user_id) => draft.with("userId", user_id.as_str()),
@@ -154,12 +154,12 @@ impl Journey<'_> {
 
     /// A preference that a recommender inferred, from a server that has only the account or the
     /// email address.
-    fn inferred_preference(&mut self, at: i64) {
+    pub(super) fn inferred_preference(&mut self, at: i64) {
         let inferred = json!({
             "topic": "category",
             "value": self.customer.favourite,
             "confidence": self.rng.between(40, 95) as f64 / 100.0,
-            "expires_at": rfc3339(at + INFERRED_DAYS * DAY_MS),
+            "expires_at": rfc3339(self.moved(at) + INFERRED_DAYS * DAY_MS),
         });
         let draft = Draft::track("Preference Inferred", "app", at, inferred);
         let draft = match &self.customer.user_id {
@@ -189,7 +189,7 @@ impl Journey<'_> {
             self.emit(draft.external("email", &address));
             at = self.later(at);
         }
-        if self.rng.percent(40) {
+        if self.stories.is_none() && self.rng.percent(40) {
             self.survey("email", at, "nps", |draft| draft.external("email", &address));
         }
     }
@@ -200,10 +200,13 @@ impl Journey<'_> {
         };
         let sentiment = self.sentiment();
         let product = self.liked_product();
-        let properties = json!({
+        let mut properties = json!({
             "text": words::text(&mut self.rng, product.name, sentiment),
             "sentiment": hundredths(sentiment),
         });
+        if self.stories.is_some() {
+            properties["from"] = "customer".into();
+        }
         let draft = Draft::track("Direct Message Received", "social", at, properties);
         let draft = draft.external("social", handle);
         // Some customers mention their email address.
@@ -222,7 +225,15 @@ impl Journey<'_> {
         self.rng.pick(&liked)
     }
 
-    pub(super) fn order(&mut self, channel: &'static str, at: i64, product: &Product) -> Draft {
+    pub(super) fn order(
+        &mut self,
+        channel: &'static str,
+        at: i64,
+        product: &'static Product,
+    ) -> Draft {
+        if self.stories.is_some() {
+            return self.order_to_fulfil(channel, at, product);
+        }
         let quantity = self.rng.between(1, 3);
         let properties = json!({
             "order_id": self.order_id(),
@@ -234,7 +245,7 @@ impl Journey<'_> {
     }
 }
 
-fn describe(product: &Product) -> Value {
+pub(super) fn describe(product: &Product) -> Value {
     json!({
         "sku": product.sku,
         "name": product.name,

@@ -28,7 +28,7 @@ impl Journey<'_> {
     }
 
     /// A paper form with card, email address, phone number and name, with some typing errors.
-    fn card_application(&mut self, at: i64, email: &str) {
+    pub(super) fn card_application(&mut self, at: i64, email: &str) {
         let customer = self.customer;
         let Some(card) = &customer.loyalty_id else {
             return;
