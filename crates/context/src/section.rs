@@ -23,24 +23,29 @@ pub(crate) enum Section {
 }
 
 impl Section {
-    /// All sections, in their order.
+    /// All sections, in the order of the digests of a position. New ones go to the end.
     pub(crate) const ALL: [Self; 15] = [
         Self::Customer,
         Self::Avoid,
         Self::Open,
         Self::LastContact,
-        Self::Orders,
-        Self::Problems,
-        Self::Notes,
         Self::Preferences,
         Self::Consents,
         Self::Feelings,
         Self::Value,
         Self::Traits,
         Self::Activity,
-        Self::Closed,
         Self::Contacts,
+        Self::Orders,
+        Self::Problems,
+        Self::Notes,
+        Self::Closed,
     ];
+
+    /// The index of its digest in a position.
+    pub(crate) fn index(self) -> usize {
+        Self::ALL.iter().take_while(|section| **section != self).count()
+    }
 
     /// The heading, and the name in lists.
     pub(crate) fn as_str(self) -> &'static str {

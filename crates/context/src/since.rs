@@ -46,7 +46,8 @@ impl Since {
             Self::Position(earlier) => {
                 let now = position(facts.iter().filter(|fact| time(fact) <= earlier.latest_ms));
                 let differs = |section: &Section| {
-                    now.digests.get(*section as usize) != earlier.digests.get(*section as usize)
+                    now.digests[section.index()]
+                        != *earlier.digests.get(section.index()).unwrap_or(&0)
                 };
                 (earlier.latest_ms, Section::ALL.into_iter().filter(differs).collect())
             }
@@ -72,7 +73,7 @@ pub(crate) fn position<'a>(facts: impl IntoIterator<Item = &'a Fact>) -> Context
     for fact in facts {
         let time = time(fact);
         position.latest_ms = position.latest_ms.max(time);
-        let digest = &mut position.digests[fact.section as usize];
+        let digest = &mut position.digests[fact.section.index()];
         *digest = digest.wrapping_add(xxh3_64_with_seed(fact.text.as_bytes(), time) as u32);
     }
     position

@@ -80,6 +80,14 @@ impl<'a> Fields<'a> {
         (!words.is_empty()).then(|| clipped(words, WORDS_CHARS_MAX))
     }
 
+    /// Takes the reason of a failure or a change.
+    pub(crate) fn reason(&mut self) -> Option<String> {
+        match self.0.iter().position(|one| one.name.ends_with("reason")) {
+            Some(index) => short(self.0.remove(index).value),
+            None => self.text(&["error_message", "error", "cause", "resolution"]),
+        }
+    }
+
     /// Takes the properties that name a side.
     pub(crate) fn take_sides(&mut self) {
         self.0.retain(|one| {
@@ -123,7 +131,9 @@ impl<'a> Fields<'a> {
     pub(crate) fn details(self) -> Details {
         let mut details = Details::new();
         let named = self.0.iter().filter_map(|one| {
-            Some((clipped(plain_name(one.given).into_owned(), NAME_CHARS_MAX), short(one.value)?))
+            let text = short(one.value)?;
+            let text = if matches!(one.value, Value::Map(_)) { format!("({text})") } else { text };
+            Some((clipped(plain_name(one.given).into_owned(), NAME_CHARS_MAX), text))
         });
         extend(&mut details, named);
         details

@@ -13,18 +13,6 @@ use crate::fields::Fields;
 use crate::{Details, Due, Parcel, Product, made_matter_id};
 
 const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
-const REASONS: &[&str] = &[
-    "reason",
-    "failure_reason",
-    "decline_reason",
-    "cancellation_reason",
-    "cancel_reason",
-    "refund_reason",
-    "return_reason",
-    "error_message",
-    "error",
-    "resolution",
-];
 /// Properties with the name or the id of an agent, best first.
 pub const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username", "agent_id"];
 /// Further properties with words, in events that are known to have some.
@@ -101,7 +89,7 @@ impl Report {
             id: fields.text(ids).filter(|_| key(ids).is_some()),
             subject: has_people.then(|| fields.text(SUBJECTS)).flatten(),
             text: has_words.then(|| fields.words(WORDS).or_else(|| fields.words(NOTES))).flatten(),
-            reason: fields.text(REASONS),
+            reason: fields.reason(),
             agent: has_people.then(|| fields.text(AGENTS)).flatten(),
             side: sent.side(),
             sentiment: (fields.take(&["sentiment"]).and_then(Thousandths::parse))

@@ -48,7 +48,8 @@ fn line(order: &OrderBody) -> Line {
             (false, true) => line.add("; ", Some(name)),
             (false, false) => line.detail("; ", Some(name)),
         }
-        products(&mut line, "; only ", &step.products, is_essential);
+        let some = format!("; {}: ", step.state.as_str());
+        products(&mut line, if is_latest { &some } else { ": " }, &step.products, is_essential);
         line.text(", reason: ", step.reason.as_ref());
         line.properties(&step.details, is_essential);
     }

@@ -1,7 +1,7 @@
 //! The context answers model-labelled questions about the stories in `tests/stories`.
 //!
 //! A question with `line` is answered if one line of the context has all its strings, and one with
-//! `never` if no line has. `{day+3}` is a date. The weights were tuned on the first set only.
+//! `never` if no line has. `{day+3}` is a date. Tune weights on the first set only.
 
 use std::fs;
 
@@ -71,5 +71,5 @@ async fn the_first_set() {
 
 #[tokio::test]
 async fn the_held_out_set() {
-    assert!(judge("held-out").await >= 90);
+    assert!(judge("held-out").await >= 95);
 }
