@@ -9,7 +9,7 @@ use acquaint_search::SearchIndex;
 use tokio::sync::watch;
 
 use crate::experience::Results;
-use crate::experience::gauges::Gauges;
+use crate::experience::metrics::Gauges;
 use crate::search::directory;
 
 /// The data that a node derives from its feed, and the sender of its webhooks.

@@ -36,7 +36,7 @@ use data_encoding::HEXLOWER;
 use crate::samples::{self, POSITION, ROW, STRAND, TIME, WORKSPACE};
 
 /// The lines `name hexadecimal` of a frozen file.
-fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {
+pub(crate) fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {
     // Asked when run: work trees share a target directory, and the build of one serves the others.
     let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo tells where the crate is");
     let path = PathBuf::from(crate_dir).join("tests/frozen").join(file);
@@ -54,12 +54,12 @@ fn frozen(file: &str, now: &[(&str, Vec<u8>)]) -> BTreeMap<String, Vec<u8>> {
 }
 
 /// The samples encode to the frozen bytes, and the frozen bytes decode to the samples.
-fn check<T: Stored + PartialEq + Debug>(samples: &[(&str, T)]) {
+pub(crate) fn check<T: Stored + PartialEq + Debug>(samples: &[(&str, T)]) {
     check_file(&format!("{}.v{}.txt", T::NAME, samples[0].1.version()), samples);
 }
 
 /// Like [`check`], for variants that were added after the file of their version was frozen.
-fn check_file<T: Stored + PartialEq + Debug>(file: &str, samples: &[(&str, T)]) {
+pub(crate) fn check_file<T: Stored + PartialEq + Debug>(file: &str, samples: &[(&str, T)]) {
     let now: Vec<_> = samples.iter().map(|(name, value)| (*name, codec::encode(value))).collect();
     let frozen = frozen(file, &now);
     assert_eq!(frozen.len(), samples.len(), "{file}");
@@ -143,73 +143,6 @@ fn stories_are_frozen() {
     check_file("RegistryCommand.v1.story.txt", &[("rules", command)]);
     let command = AnchorsCommand::IndexStories { workspace, aliases };
     check_file("AnchorsCommand.v1.story.txt", &[("index", command)]);
-}
-
-#[test]
-fn segments_are_frozen() {
-    use acquaint_storage::command::RegistryCommand;
-    use acquaint_storage::row::MembershipCause::*;
-    use acquaint_storage::row::*;
-
-    let (workspace, profile) = (WORKSPACE, IdentifierId([7; 16]));
-    let keys = [
-        ("standings", Key::Standings { workspace, profile }),
-        ("subscription", Key::Subscription { workspace, webhook: 300 }),
-        ("transitions", Key::Transitions { workspace, number: 301 }),
-    ];
-    let bytes = frozen("keys.segments.txt", &keys.clone().map(|(name, key)| (name, key.encode())));
-    for (name, key) in keys {
-        assert_eq!((&key.encode(), &Key::decode(&bytes[name]).unwrap()), (&bytes[name], &key));
-    }
-    let segment = SegmentRow {
-        id: 1,
-        revision: 2,
-        changed_ms: TIME.0,
-        version: 3,
-        says: "all".into(),
-        when: r#"{"seen":true}"#.into(),
-        is_enabled: true,
-        purpose: Some("mail".into()),
-        cooldown: Some(("1m".into(), 60_000)),
-        once: false,
-        backfill: true,
-    };
-    let row = ExperienceRow {
-        revision: 6,
-        evaluated: 5,
-        configured: 4,
-        segments: [("seen".into(), segment)].into(),
-        settings: Some("{}".into()),
-        forecast: None,
-    };
-    let transitions = [Message, Time, Identity, Succession, Definition, Import, Rebuild]
-        .map(|cause| Transition { segment: 1, is_member: true, cause, fired: false });
-    let customers = vec![CustomerTransitions {
-        profile,
-        previous: vec![profile],
-        transitions: transitions.into(),
-    }];
-    let rows = vec![TransitionsRow { time: TIME, revision: 5, position: "p".into(), customers }];
-    let standing = Standing { since: Some(TIME), fired: None, is_muted: true };
-    let standings = vec![(profile, StandingsRow([(1, standing)].into()))];
-    let (webhook, subscription) =
-        (samples::registry::webhook(), SubscriptionRow(["*".into()].into()));
-    check(&[("transitions", rows[0].clone())]);
-    check(&[("standings", standings[0].1.clone())]);
-    check(&[("subscription", subscription.clone())]);
-    check_file(
-        "SettingRow.v1.experience.txt",
-        &[("experience", SettingRow::Experience(row.clone()))],
-    );
-    let commands = [
-        ("set", RegistryCommand::SetExperience { workspace, row }),
-        ("record", RegistryCommand::RecordTransitions { workspace, after: 300, rows, standings }),
-        (
-            "subscribe",
-            RegistryCommand::SubscribeWebhook { workspace, id: 300, webhook, subscription },
-        ),
-    ];
-    check_file("RegistryCommand.v1.segments.txt", &commands);
 }
 
 #[test]

@@ -20,7 +20,7 @@ use crate::Derived;
 
 /// The measures of each touchpoint.
 const OF_TOUCHPOINTS: [&str; 6] = ["touches", "friction", "drop_offs", "csat", "ces", "peak_end"];
-/// The comments of a response, and the customers with the latest complaints that they are taken from.
+/// The comments of a response, and the latest complainers that they are taken from.
 const COMMENTS_MAX: usize = 20;
 const COMPLAINERS_MAX: usize = 100;
 

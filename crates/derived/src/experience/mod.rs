@@ -17,6 +17,7 @@ pub(crate) mod gauges;
 mod journey;
 mod measures;
 mod members;
+pub(crate) mod metrics;
 mod population;
 mod recorder;
 mod rows;
@@ -36,7 +37,6 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use self::rows::WorkspaceProgress;
-use crate::Derived;
 
 /// The state that the evaluator shares with requests.
 #[derive(Default)]
@@ -59,18 +59,6 @@ struct Evaluated {
     workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
     /// The start of the last step that left neither a change nor a timer waiting.
     caught_up: Option<Instant>,
-}
-
-impl Derived {
-    /// Stops the clock of segments and measures at a time, for tests. It must not go back.
-    pub fn simulate_time(&self, time: Timestamp) {
-        *self.results.simulated.lock() = Some(time);
-        self.local.wake_followers();
-    }
-
-    fn now(&self) -> Timestamp {
-        self.results.simulated.lock().unwrap_or_else(acquaint_access::now)
-    }
 }
 
 fn invalid(message: impl ToString) -> Error {

@@ -116,6 +116,16 @@ impl<'a> Population<'a> {
 }
 
 impl Derived {
+    /// Stops the clock of segments and measures at a time, for tests. It must not go back.
+    pub fn simulate_time(&self, time: Timestamp) {
+        *self.results.simulated.lock() = Some(time);
+        self.local.wake_followers();
+    }
+
+    pub(super) fn now(&self) -> Timestamp {
+        self.results.simulated.lock().unwrap_or_else(acquaint_access::now)
+    }
+
     /// Runs a read of a population in the pool.
     pub(super) async fn read_population<T: Send + 'static>(
         self: &Arc<Self>,

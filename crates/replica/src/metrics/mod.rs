@@ -1,4 +1,4 @@
-//! The metrics of a node. All of them are declared here.
+//! The metrics of a node. All but those of segments and measures are declared here.
 //!
 //! Names begin with `acquaint_` and end with their unit, and `docs/reference/metrics.md` lists
 //! them.

@@ -7,6 +7,7 @@ mod audit_class;
 mod identity_key;
 mod key;
 mod key_bytes;
+mod key_decoding;
 mod key_hash;
 mod key_range;
 mod key_text;

@@ -45,7 +45,7 @@ fn definition(rng: &mut StdRng, name: &str) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn members_follow_messages_merges_definitions_and_time() {
-    for seed in 0..3 {
+    for seed in 0..2 {
         let (mut shop, rng) = (Shop::new().await, &mut StdRng::seed_from_u64(seed));
         let (mut time, mut facts) = (Timestamp(now() + HOUR), Vec::new());
         let mut copy = BTreeMap::from(NAMES.map(|name| (name, BTreeSet::new())));

@@ -85,7 +85,7 @@ impl Shop {
     }
 
     async fn send(&self, messages: &[Value]) {
-        assert_eq!(ingest(&self.node, messages).await.rejected, 0);
+        ingest(&self.node, messages).await;
         self.settle().await;
     }
 

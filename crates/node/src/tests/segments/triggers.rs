@@ -16,7 +16,7 @@ async fn only_news_fire() {
     assert_eq!(shop.news().await, "entered definition");
     shop.send(&[call("live", 0), identify("imported", json!({}))]).await;
     assert_eq!(shop.news().await, "entered message!");
-    shop.send(&[call("imported", 48 * HOUR), call("unknown", 48 * HOUR)]).await;
+    shop.send(&[call("imported", 48 * HOUR), call("stranger", 48 * HOUR)]).await;
     assert_eq!(shop.news().await, "entered import, entered import");
     shop.put("callers", json!({"when": {"did": "Called", "within": "24h"}})).await.unwrap();
     assert_eq!(shop.news().await, "exited definition, exited definition");
