@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::changes::ChangeCursor;
 use crate::limits::MESSAGE_ID_CHARS_MAX;
+use crate::profiles::ProfileChangeCursor;
 use crate::tracking::Message;
 use crate::tracking::json::{items, members, read_json};
 use crate::{PageToken, Position, ProfileKey, TokenOrigin, token};
@@ -27,7 +28,12 @@ fn is_text_of<T: FromStr + Display + PartialEq + Debug>(text: &str) -> bool {
 }
 
 fn is_token(text: &str) -> bool {
-    let kinds = [is_text_of::<Position>, is_text_of::<PageToken>, is_text_of::<ChangeCursor>];
+    let kinds = [
+        is_text_of::<Position>,
+        is_text_of::<PageToken>,
+        is_text_of::<ChangeCursor>,
+        is_text_of::<ProfileChangeCursor>,
+    ];
     kinds.iter().filter(|is_of_kind| is_of_kind(text)).count() == 1
 }
 
@@ -49,6 +55,7 @@ fn tokens() {
     let texts = [
         Position::default().to_string(),
         position.to_string(),
+        ProfileChangeCursor { index: 7, seq: 1 }.to_string(),
         PageToken { query: 5, time: -12, row: [9; 16] }.to_string(),
         cursor.to_string(),
     ];
@@ -59,7 +66,10 @@ fn tokens() {
     });
     Target::new("tokens", corpus, 20_000).test(|input| {
         let Some((kind, payload)) = input.split_first() else { return false };
-        let text = token::seal(*kind, payload);
+        let mut first = token::Seal::of_version(token::FIRST_VERSION, *kind, payload.len());
+        first.put(payload);
+        let first = first.text();
+        let text = if is_token(&first) { first } else { token::seal(*kind, payload) };
         let is_valid = is_token(&text);
         if is_valid {
             let accepted = damaged(&text).find(|damaged| is_token(damaged));

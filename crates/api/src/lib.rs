@@ -59,3 +59,7 @@ pub use read_options::ReadOptions;
 pub use service::{NdjsonStream, Reply, Service};
 pub use service_error::ServiceError;
 pub use token::{TokenError, TokenOrigin};
+
+/// The earlier name of [`profiles::ProfileChangeCursor`].
+#[deprecated(note = "use `profiles::ProfileChangeCursor`")]
+pub type ChangeCursor = profiles::ProfileChangeCursor;

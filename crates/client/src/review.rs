@@ -1,7 +1,7 @@
 //! The calls for the review of identity decisions.
 
 use acquaint_api::ReadOptions;
-use acquaint_api::profiles::FactStatement;
+use acquaint_api::profiles::{FactStatement, ProfileChangesBody};
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
 use reqwest::{Method, RequestBuilder};
 
@@ -25,6 +25,16 @@ impl Client {
     /// Returns a page of the recent merges and splits, latest first.
     pub async fn merges(&self, query: &ReviewQuery) -> Result<MergesBody, ClientError> {
         self.read(self.review_page("merges", query)).await
+    }
+
+    /// Returns the changes of profile ids after a cursor or after `now`, or else the oldest ones.
+    pub async fn profile_changes(
+        &self,
+        cursor: Option<&str>,
+        limit: Option<usize>,
+    ) -> Result<ProfileChangesBody, ClientError> {
+        let request = self.authorized(Method::GET, &["v1", "identity", "changes"]);
+        self.read(request.query(&[("cursor", cursor)]).query(&[("limit", limit)])).await
     }
 
     /// Returns the effect that a fact would have, without stating it.

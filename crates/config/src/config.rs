@@ -350,6 +350,10 @@ impl Config {
         self.log.check()?;
         self.backup.check()?;
         self.oauth.check(&self.workspaces)?;
+        // Only release 25b63bb accepted such a file. The next one named tokens by their digest.
+        if self.workspaces.iter().flat_map(|one| &one.write_keys).any(|key| key.name.is_empty()) {
+            self.workspaces.iter_mut().for_each(WorkspaceConfig::name_keys_by_place);
+        }
         access_check::check(&self.workspaces)
     }
 }

@@ -327,30 +327,17 @@ fn workspaces_are_told_apart() {
 
 /// The name of a key is the source of messages and the author of facts.
 #[test]
-fn every_key_and_token_has_a_name_of_its_own() {
+fn a_name_has_one_trust() {
     const WEB: &str = "[[workspace.write_key]]\nname = \"web\"\nkey = \"key-of-the-web\"\n";
     let long = "x".repeat(65);
     for (second, expected) in [
-        (
-            "[[workspace.write_key]]\nkey = \"key-without-a-name\"\n",
-            "write_key 2 of workspace `shop` has no name: add `name = ",
-        ),
-        (
-            "[[workspace.write_key]]\nkey = \"key-without-a-name\"\nname = \"\"\n",
-            "write_key 2 of workspace `shop` has no name",
-        ),
-        (
-            "[[workspace.write_key]]\nname = \"web\"\nkey = \"another-key\"\n",
-            "write_key 2 of workspace `shop` has the name `web`, which another key or token has: choose another name, \
-             or to replace a key, move the old one to `previous_keys`",
-        ),
         (
             "[[workspace.write_key]]\nname = \"web\"\ntrust = \"server\"\nkey = \"another-key\"\n",
             "write_key 2 of workspace `shop` has the name `web`",
         ),
         (
             "[[workspace.token]]\nname = \"web\"\ntoken = \"another-token\"\nscopes = []\n",
-            "move the old one to `previous_tokens`",
+            "token 1 of workspace `shop` has the name `web` of a key with another trust",
         ),
         (
             &format!(
@@ -374,6 +361,9 @@ fn every_key_and_token_has_a_name_of_its_own() {
     let (first, both) = (authors(tokens[1].clone()), authors(tokens.concat()));
     assert_eq!(first[0], both[1]);
     assert_ne!(both[0], both[1]);
+    // Beside a write key without a name, it does.
+    let unnamed = "[[workspace.write_key]]\nkey = \"key-without-a-name\"\n";
+    assert_eq!(authors(tokens.concat() + unnamed), ["token-1", "token-2"]);
 }
 
 #[test]

@@ -65,6 +65,14 @@ impl Feed {
         ends.collect()
     }
 
+    /// The index after which this node has all changes of a workspace in a group.
+    pub fn start(workspace: WorkspaceId, group: GroupId, view: &View<'_>) -> Result<u64, Error> {
+        let range = KeyRange::feed_changes(workspace, group);
+        let first = view.scan::<FeedChangeRow>(&range, Order::Ascending, 1)?.pop();
+        let deleted = first.map_or(0, |(_, row)| row.previous);
+        Ok(deleted.max(position(group, StateMeta::Installed, view)?))
+    }
+
     /// The next changes of all workspaces. `None` if the cursor is lost.
     pub fn after(&self, cursor: &FeedCursor, view: &View<'_>) -> Result<Option<FeedPage>, Error> {
         let Some(ends) = self.ends(cursor, view)? else {

@@ -29,7 +29,7 @@ use crate::statements::Refusal;
 const STEP_BYTES: usize = 32 << 10;
 
 /// The messages of a request, with the rejections of those that cannot be parsed.
-type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
+pub(crate) type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
 
 /// The condition for a response.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -166,6 +166,8 @@ impl Ingest {
             delivery: &delivery,
             rollup_version: rollups::version_of_new(self.local.store())?,
         };
+        let messages =
+            if normalizer.may_restore { self.with_trust(&workspace, messages) } else { messages };
         let mut request = self.normalize_all(&normalizer, messages, &mut in_progress).await?;
         let refusals = std::mem::take(&mut request.refusals);
         let mut report = if normalizer.may_restore && request.has_recorded {

@@ -19,6 +19,7 @@
 mod admission;
 mod batcher;
 mod ingest;
+mod legacy;
 mod normalize;
 mod server_orders;
 mod statements;
@@ -26,4 +27,5 @@ mod statements;
 pub use batcher::gather::ingest;
 pub use batcher::load_monitor::LoadMonitor;
 pub use ingest::{Ack, Ingest, IngestOptions, stored_source};
+pub use legacy::SourceTrust;
 pub use normalize::contribution::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};

@@ -46,7 +46,9 @@ impl Node {
                 .with_label_values(&[group.id().to_string()])
                 .set(signed(group.applied()));
         }
-        for worker in self.workers().workers {
+        let workers = self.workers().workers;
+        metrics.cluster.read_workers(&workers);
+        for worker in workers {
             let is_retrying = worker.state == WorkerState::Retrying;
             metrics.worker_retrying.with_label_values(&[worker.name]).set(is_retrying.into());
         }

@@ -324,7 +324,10 @@ fn everything(reason: AllChanged) -> ChangeBody {
 }
 
 /// A change of profile ids.
-fn of_profiles(context: &ReadContext<'_>, change: ProfileChange) -> Result<ChangeBody, Error> {
+pub(crate) fn of_profiles(
+    context: &ReadContext<'_>,
+    change: ProfileChange,
+) -> Result<ChangeBody, Error> {
     let ids = |ids: BTreeSet<IdentifierId>| -> Vec<String> {
         ids.into_iter().map(render::profile_id).collect()
     };

@@ -30,6 +30,7 @@ mod lookup;
 mod options;
 pub mod parsed;
 mod pool;
+mod profile_changes;
 mod query;
 mod render;
 mod review;

@@ -24,6 +24,7 @@
 
 pub mod codec;
 pub mod command;
+pub mod legacy;
 pub mod row;
 
 mod digest;

@@ -48,6 +48,9 @@ pub struct InteractionBody {
     pub source: String,
     /// The trust in the message: `public`, `verified` (a public message that proved its login) or
     /// `server`.
+    // Release 25b63bb wrote none.
+    #[serde(default)]
+    #[schema(required = true)]
     pub trust: String,
     /// Whether an order or refund counts because its source is in the list of order sources. Absent
     /// if there was no list.

@@ -1,5 +1,6 @@
 //! Profiles, timelines, explanations, facts, findings and identity rules.
 
+mod changes;
 mod doctor;
 mod evidence;
 mod explanation;
@@ -18,6 +19,7 @@ mod score;
 mod summary;
 mod withheld;
 
+pub use changes::{ProfileChangeBody, ProfileChangeCursor, ProfileChangesBody};
 pub use doctor::{DoctorBody, FindingBody, FindingCode};
 pub use evidence::{EvidenceLine, PartitionBody};
 pub use explanation::{ExplanationBody, ExplanationVerdict, LinkBody, RefusalBody};
@@ -42,3 +44,11 @@ pub use summary::{
     ActiveDaysBody, MoneyBody, SeenBody, SentimentBody, SentimentPoint, SpanBody, SurveyBody,
 };
 pub use withheld::{WithheldBody, WithheldReason};
+
+/// The earlier path of [`crate::changes::ChangeCause`].
+#[deprecated(note = "use `changes::ChangeCause`")]
+pub type ChangeCause = crate::changes::ChangeCause;
+
+/// The earlier path of [`crate::changes::ChangeKind`].
+#[deprecated(note = "use `changes::ChangeKind`")]
+pub type ChangeKind = crate::changes::ChangeKind;

@@ -15,7 +15,7 @@ pub struct Recorded {
     pub identifiers: Vec<String>,
     /// The source.
     pub source: String,
-    /// The trust class.
+    /// The trust class. Empty in an export of release 25b63bb.
     pub trust: String,
     /// The day of receipt, if it counts as evidence.
     pub received_on: Option<String>,

@@ -48,6 +48,8 @@ pub enum RejectReason {
     TooManyIdentifiers,
     /// The depth, length or number of values exceeds a limit.
     ValueOverBound,
+    /// No longer sent: a time that cannot be read gets the note `time_dropped`.
+    InvalidTime,
     /// The message is from an export, and the sender lacks the scope `restore`.
     NotAllowed,
 }
@@ -66,6 +68,7 @@ impl RejectReason {
             Self::InvalidMessageId => "invalid_message_id",
             Self::InvalidIdentifier => "invalid_identifier",
             Self::TooManyIdentifiers => "too_many_identifiers",
+            Self::InvalidTime => "invalid_time",
             Self::ValueOverBound => "value_over_bound",
             Self::NotAllowed => "not_allowed",
         }

@@ -32,8 +32,9 @@ pub struct WorkspaceConfig {
     pub region: String,
     /// Whether a login that is an email address matches in any letter case, and is found by the
     /// address. It cannot change after the workspace is created.
-    #[serde(default = "default_login_addresses")]
-    pub login_addresses: bool,
+    /// By default an existing workspace keeps its setting, and a new one has `true`.
+    #[serde(default)]
+    pub login_addresses: Option<bool>,
     /// Additional namespaces. They cannot change after the workspace is created.
     #[serde(default, rename = "namespace")]
     pub namespaces: Vec<NamespaceConfig>,
@@ -117,14 +118,21 @@ fn default_region() -> String {
     "US".to_owned()
 }
 
-fn default_login_addresses() -> bool {
-    true
-}
-
 impl WorkspaceConfig {
     /// The rules for stories.
     pub fn story_rules(&self) -> StoryRules {
         StoryRules { aliases: self.aliases.plain(), separate_orders: self.orders.separate.clone() }
+    }
+
+    /// Gives keys and tokens without a name the default names of release 25b63bb.
+    pub fn name_keys_by_place(&mut self) {
+        let keys = self.write_keys.iter_mut().map(|key| ("write-key", &mut key.name));
+        let tokens = self.tokens.iter_mut().map(|token| ("token", &mut token.name));
+        for ((kind, name), number) in keys.zip(1..).chain(tokens.zip(1_usize..)) {
+            if name.is_empty() {
+                *name = format!("{kind}-{number}");
+            }
+        }
     }
 
     /// The bytes of the secret, if it is configured.
@@ -136,7 +144,7 @@ impl WorkspaceConfig {
     pub fn all_namespaces(&self) -> Result<Namespaces, acquaint_profile::Error> {
         let own: Result<Vec<_>, _> = self.namespaces.iter().map(NamespaceConfig::custom).collect();
         let all = own.and_then(Namespaces::with_custom)?;
-        Ok(if self.login_addresses { all } else { all.with_exact_logins() })
+        Ok(if self.login_addresses.unwrap_or(true) { all } else { all.with_exact_logins() })
     }
 
     /// The text of the first identity rules.
@@ -231,8 +239,7 @@ pub enum NamespaceForm {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WriteKeyConfig {
-    /// The name of the source that sends with this key. It is mandatory, and unique among the keys
-    /// and tokens of the workspace.
+    /// The name of the source that sends with this key. By default `write-key-N`, by its place.
     #[serde(default)]
     pub name: String,
     /// The key.
@@ -267,8 +274,8 @@ pub enum TrustClass {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TokenConfig {
-    /// The name in logs, which is also the author of facts. It is unique among the keys and tokens
-    /// of the workspace. By default it is derived from the token.
+    /// The name in logs, which is also the author of facts. By default
+    /// it is derived from the token.
     #[serde(default)]
     pub name: String,
     /// The token, sent as `Authorization: Bearer <token>`.

@@ -1,11 +1,11 @@
 //! Checks the workspaces of a configuration: unique names and keys, valid secrets, rules and
 //! privacy policies.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::{Interaction, Namespaces};
 
-use super::access::WorkspaceConfig;
+use super::access::{TrustClass, WorkspaceConfig};
 use crate::secret::Secret;
 
 /// The minimum length of an identity secret. A visitor knows the hash of an own login, and can
@@ -105,26 +105,20 @@ fn check_rules(workspace: &WorkspaceConfig) -> Result<(), Problem> {
 }
 
 /// Checks the names of keys and tokens. The name is the source of messages and the author of facts,
-/// so it must stay the same, whatever else is in the configuration.
+/// so keys that share one must have the same trust.
 fn check_sources(workspace: &WorkspaceConfig) -> Result<(), Problem> {
     let keys = (1..).zip(&workspace.write_keys);
-    let keys =
-        keys.map(|(number, entry)| ("write_key", number, "previous_keys", entry.name.clone()));
+    let keys = keys.map(|(number, entry)| ("write_key", number, entry.trust, entry.name.clone()));
     let tokens = (1..).zip(&workspace.tokens);
-    let tokens = tokens.map(|(number, entry)| ("token", number, "previous_tokens", entry.author()));
-    let mut names = BTreeSet::new();
-    for (kind, number, previous, name) in keys.chain(tokens) {
+    let tokens =
+        tokens.map(|(number, entry)| ("token", number, TrustClass::Server, entry.author()));
+    let mut names = BTreeMap::new();
+    for (kind, number, trust, name) in keys.chain(tokens) {
         let max = Interaction::SOURCE_BYTES_MAX;
-        let problem = if name.is_empty() {
-            "has no name: add `name = \"…\"`, the name of the sender, which never changes"
-                .to_owned()
-        } else if name.len() > max {
+        let problem = if name.len() > max {
             format!("has an invalid name `{name}`: expected 1 to {max} bytes")
-        } else if !names.insert(name.clone()) {
-            format!(
-                "has the name `{name}`, which another key or token has: choose another name, or to \
-                 replace a key, move the old one to `{previous}`"
-            )
+        } else if *names.entry(name.clone()).or_insert(trust) != trust {
+            format!("has the name `{name}` of a key with another trust: choose another name")
         } else {
             continue;
         };

@@ -73,8 +73,12 @@ pub(crate) async fn read(
     // A stream that connects again sends the same URL as at first.
     let last = if is_stream { text("last-event-id") } else { None };
     let cursor = last.or(parameters.cursor.as_deref()).map(str::parse).transpose();
-    let cursor: Option<ChangeCursor> = cursor.map_err(|error: TokenError| {
-        Failure::new(ErrorCode::InvalidToken, format!("`cursor`: {error}"))
+    let cursor: Option<ChangeCursor> = cursor.map_err(|error| match error {
+        TokenError::Version(1) => Failure::new(
+            ErrorCode::CursorExpired,
+            "the cursor is one of /v1/identity/changes: get a new one with a request without one",
+        ),
+        error => Failure::new(ErrorCode::InvalidToken, format!("`cursor`: {error}")),
     })?;
     let ChangesParameters { limit, wait, .. } = parameters;
     let query = ChangesQuery { cursor, limit, wait_seconds: wait, purpose: None };

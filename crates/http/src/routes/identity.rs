@@ -1,15 +1,17 @@
-//! The identity data of a workspace: evidence and findings.
+//! The identity data of a workspace: evidence, findings and changes of profile ids.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::profiles::{DoctorBody, RebuildBody, RebuildRequest};
+use acquaint_api::profiles::{DoctorBody, ProfileChangesBody, RebuildBody, RebuildRequest};
 use axum::Json;
 use axum::extract::State;
 use axum::response::Response;
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use crate::access::{Admin, Caller, Export, FactsRead};
 use crate::app::App;
 use crate::failure::Failure;
-use crate::request::JsonBody;
+use crate::request::{JsonBody, ReadParameters, ReadQuery};
 use crate::routes::export;
 
 const EVIDENCE_FILE: &str = "attachment; filename=\"evidence.ndjson\"";
@@ -69,4 +71,38 @@ pub(crate) async fn doctor(
     // It reads as many rows as an export.
     let _place = app.begin_export(caller.workspace.0)?;
     Ok(Json(caller.node().query.examine_identity(&caller).await?))
+}
+
+/// The page of changes of profile ids to return.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ProfileChangesParameters {
+    /// The `cursor` of the previous page, or `now`. By default the page has the oldest changes.
+    cursor: Option<String>,
+    /// The maximum number of changes, 1 to 1,000; by default 100.
+    limit: Option<usize>,
+}
+
+/// Read the changes of profile ids. `GET /v1/changes` has them too, with all other changes.
+#[utoipa::path(
+    get,
+    path = "/v1/identity/changes",
+    operation_id = "read_profile_changes",
+    tag = "identity",
+    params(ProfileChangesParameters, ReadParameters),
+    responses(
+        (status = 200, description = "The changes.", body = ProfileChangesBody),
+        (status = 400, description = "A parameter is invalid.", body = ErrorBody),
+        (status = 410, description = "The cursor has expired.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn changes(
+    caller: Caller<Export>,
+    ReadQuery { parameters, at }: ReadQuery<ProfileChangesParameters>,
+) -> Result<Response, Failure> {
+    let freshness = caller.wait_for(&at).await?;
+    let ProfileChangesParameters { cursor, limit } = parameters;
+    let page = caller.node().query.profile_changes(&caller, cursor.as_deref(), limit).await;
+    Ok(freshness.with(page.map(Json)))
 }

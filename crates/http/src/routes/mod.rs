@@ -100,6 +100,7 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(privacy::policy, privacy::replace))
         .routes(routes!(changes::read))
         .routes(routes!(segments::transitions))
+        .routes(routes!(identity::changes))
         .routes(routes!(webhooks::list, webhooks::create))
         .routes(routes!(webhooks::rotate, webhooks::delete))
         .routes(routes!(webhooks::dead_letters))

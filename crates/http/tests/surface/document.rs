@@ -33,6 +33,7 @@ const ROUTES: &[&str] = &[
     "GET /v1/export",
     "GET /v1/facts",
     "GET /v1/identity/candidates",
+    "GET /v1/identity/changes",
     "GET /v1/identity/doctor",
     "GET /v1/identity/evidence",
     "GET /v1/identity/hubs",

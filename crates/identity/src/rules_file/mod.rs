@@ -45,6 +45,15 @@ static STANDARD: LazyLock<Table> =
 static STANDARD_NAMES: LazyLock<NameRules> =
     LazyLock::new(|| Rules::standard(&[("user_id", true)]).names);
 
+/// The keys that release 25b63bb named differently: section, earlier name, present name.
+const RENAMED: [(&str, &str, &str); 5] = [
+    ("own_namespaces", "before_things", "before_assets"),
+    ("own_namespaces", "after_things", "after_assets"),
+    ("thresholds", "operator_foreign_min", "staff_foreign_min"),
+    ("limits", "profile_nodes_max", "profile_vertices_max"),
+    ("limits", "region_nodes_max", "region_vertices_max"),
+];
+
 impl NameRules {
     /// The rules of names in the standard rules.
     #[must_use]
@@ -71,8 +80,9 @@ impl Rules {
             let message = format!("the rules file exceeds the limit of {RULES_BYTES_MAX} bytes");
             return Err(RulesError::whole(message));
         }
-        let given: Table =
+        let mut given: Table =
             toml::from_str(text).map_err(|error| RulesError::syntax(text, &error))?;
+        rename_keys(&mut given).map_err(|error| error.in_text(text))?;
         let known = known_namespaces(&given, namespaces);
         let mut whole = STANDARD.clone();
         lay_over(&mut whole, given);
@@ -107,6 +117,19 @@ fn known_namespaces(given: &Table, namespaces: &[(&str, bool)]) -> Result<(), In
             let all: Vec<&str> = namespaces.iter().map(|(name, _)| *name).collect();
             let message = format!("unknown namespace: expected {}", all.join(", "));
             return Err(InvalidKey::at(format!("namespaces.{name}"), message));
+        }
+    }
+    Ok(())
+}
+
+fn rename_keys(given: &mut Table) -> Result<(), InvalidKey> {
+    for (section, earlier, present) in RENAMED {
+        if let Some(Value::Table(keys)) = given.get_mut(section)
+            && let Some(value) = keys.remove(earlier)
+            && keys.insert(present.to_owned(), value).is_some()
+        {
+            let message = format!("the earlier name of `{present}`: set only one of them");
+            return Err(InvalidKey::at(format!("{section}.{earlier}"), message));
         }
     }
     Ok(())

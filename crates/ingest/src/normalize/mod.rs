@@ -11,7 +11,7 @@ pub(crate) mod contribution;
 mod fuzz;
 mod login_proof;
 pub(crate) mod message_id;
-mod order_sources;
+pub(crate) mod order_sources;
 mod receipt;
 mod time;
 
@@ -266,7 +266,7 @@ fn event(message: &Message) -> Result<Option<String>, Refused> {
     }
 }
 
-fn of_interaction(trust: Trust) -> acquaint_profile::Trust {
+pub(crate) fn of_interaction(trust: Trust) -> acquaint_profile::Trust {
     match trust {
         Trust::Public => acquaint_profile::Trust::Public,
         Trust::Verified => acquaint_profile::Trust::Verified,

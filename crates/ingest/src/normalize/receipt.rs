@@ -8,7 +8,7 @@
 use acquaint_access::Scope;
 use acquaint_api::tracking::{Message, Recorded, RejectReason};
 use acquaint_identity::Trust;
-use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, Timestamp};
+use acquaint_profile::{Flags, Form, Identifier, Identifiers, Interaction, Timestamp};
 
 use super::{Normalizer, Refused, invalid, time};
 
@@ -91,7 +91,8 @@ fn identifiers(normalizer: &Normalizer<'_>, texts: &[String]) -> Result<Identifi
     let read = |text: &String| {
         let given: Identifier = text.parse()?;
         let (_, spec) = namespaces.require(given.namespace.as_str())?;
-        match Identifier::parse(spec, &given.value)? == given {
+        let parsed = Identifier::parse(spec, &given.value);
+        match was_canonical(spec.form, &given.value, &parsed) || parsed? == given {
             true => Ok(given),
             false => Err(acquaint_profile::Error::Invalid {
                 what: format!("identifier `{text}`"),
@@ -103,6 +104,30 @@ fn identifiers(normalizer: &Normalizer<'_>, texts: &[String]) -> Result<Identifi
     found
         .and_then(|found| Identifiers::new(namespaces, found))
         .map_err(invalid(RejectReason::InvalidIdentifier))
+}
+
+/// Whether release 25b63bb could store the value. It knew fewer placeholders, and removed less from
+/// addresses and numbers.
+fn was_canonical(
+    form: Form,
+    value: &str,
+    parsed: &Result<Identifier, acquaint_profile::Error>,
+) -> bool {
+    let is_plain = (1..=Identifier::BYTES_MAX).contains(&value.len())
+        && value.trim() == value
+        && !value.contains(char::is_control);
+    is_plain
+        && match form {
+            Form::Email => {
+                let is_foreign = |c: char| c.is_ascii_uppercase() || " <>,;".contains(c);
+                value.matches('@').count() == 1 && !value.contains(is_foreign)
+            }
+            Form::Phone => {
+                let digits = value.strip_prefix('+').unwrap_or(value);
+                (3..=32).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
+            }
+            _ => matches!(parsed, Err(acquaint_profile::Error::Placeholder { .. })),
+        }
 }
 
 fn time_of(name: &str, text: &str) -> Result<Timestamp, Refused> {

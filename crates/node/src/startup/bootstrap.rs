@@ -114,16 +114,7 @@ pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error>
             ));
         }
     };
-    let made = row.slot_map.anchors_groups;
-    if made != config.anchors_groups {
-        return Err(Error::FrozenSetting {
-            setting: "anchors_groups",
-            detail: format!(
-                "the data directory has {made} groups, the configuration {}: set anchors_groups = {made}, or import into a new data_dir",
-                config.anchors_groups
-            ),
-        });
-    }
+    check_groups(&row, config)?;
     let others = members(&store.view())?.len() > 1 || !row.peers.is_empty();
     if others && config.cluster.is_alone() {
         return Err(Error::FrozenSetting {
@@ -138,7 +129,21 @@ pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error>
     Ok(row)
 }
 
-fn first(anchors_groups: u16) -> NodeRow {
+pub(super) fn check_groups(row: &NodeRow, config: &Config) -> Result<(), Error> {
+    let made = row.slot_map.anchors_groups;
+    if made != config.anchors_groups {
+        return Err(Error::FrozenSetting {
+            setting: "anchors_groups",
+            detail: format!(
+                "the data directory has {made} groups, the configuration {}: set anchors_groups = {made}, or import into a new data_dir",
+                config.anchors_groups
+            ),
+        });
+    }
+    Ok(())
+}
+
+pub(super) fn first(anchors_groups: u16) -> NodeRow {
     NodeRow {
         cluster: rand::rng().random(),
         node: FIRST_NODE,
@@ -152,11 +157,14 @@ fn first(anchors_groups: u16) -> NodeRow {
 /// Opens the configured store.
 pub(super) fn open_store(config: &Config) -> Result<Store, Error> {
     acquaint_backup::check_start(config)?;
-    let store = Store::open(&StoreOptions {
+    Ok(Store::open(&store_options(config))?)
+}
+
+pub(super) fn store_options(config: &Config) -> StoreOptions {
+    StoreOptions {
         cache_bytes: usize::try_from(config.cache_bytes).unwrap_or(usize::MAX),
         free_bytes_min: config.disk_free_bytes_min,
         open_files_max: OpenFiles::of_process().for_store(),
         ..StoreOptions::new(&config.data_dir)
-    });
-    Ok(store?)
+    }
 }

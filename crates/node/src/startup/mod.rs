@@ -1,5 +1,6 @@
 //! The startup of a node.
 
 pub(crate) mod bootstrap;
+mod conversion;
 mod open;
 mod provision;

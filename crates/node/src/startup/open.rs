@@ -19,7 +19,8 @@ use acquaint_storage::row::NodeRow;
 use acquaint_transport::{ClusterId, NodeId, TcpOptions, TcpTransport};
 use futures::future::BoxFuture;
 
-use super::bootstrap::{node_row, open_store};
+use super::bootstrap::node_row;
+use super::conversion::open_converted;
 use super::provision::{provision, slot_map};
 use crate::Node;
 use crate::admin::admission::RegistryAdmission;
@@ -52,7 +53,7 @@ impl Node {
     }
 
     async fn open_unboxed(config: Config) -> Result<Arc<Self>, Error> {
-        let store = open_store(&config)?;
+        let store = open_converted(&config).await?;
         let row = node_row(&store, &config)?;
         let slot_map = slot_map(&store, &row)?;
         let transport = bind(&config, &row).await?;
@@ -182,7 +183,7 @@ async fn bind(config: &Config, row: &NodeRow) -> Result<Option<Arc<TcpTransport>
 }
 
 /// Applies the configuration to the options of the groups.
-fn adjust(
+pub(super) fn adjust(
     options: &mut Options,
     config: &Config,
     row: &NodeRow,

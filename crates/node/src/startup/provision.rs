@@ -98,7 +98,7 @@ fn default_workspace() -> WorkspaceConfig {
         name: DEFAULT_WORKSPACE.to_owned(),
         secret: None,
         region: Region::default().to_string(),
-        login_addresses: true,
+        login_addresses: None,
         namespaces: Vec::new(),
         identity_rules: None,
         privacy: None,
@@ -255,7 +255,7 @@ async fn define_rules(
     }
 }
 
-async fn register(node: &Node, command: RegistryCommand) -> Result<(), Error> {
+pub(super) async fn register(node: &Node, command: RegistryCommand) -> Result<(), Error> {
     match node.local.register(command).await? {
         RegistryOutcome::Done => Ok(()),
         RegistryOutcome::Refused { reason } => Err(Error::Configuration(reason)),
@@ -273,17 +273,20 @@ fn compare(
     let name = &known.name;
     let frozen = |setting, detail| Err(Error::FrozenSetting { setting, detail });
     let exact = |namespaces: &Namespaces| namespaces.clone().with_exact_logins();
-    if *namespaces != known.namespaces && exact(namespaces) == exact(&known.namespaces) {
+    if let Some(given) = configured.login_addresses
+        && *namespaces != known.namespaces
+        && exact(namespaces) == exact(&known.namespaces)
+    {
         return frozen(
             "workspace.login_addresses",
             format!(
                 "workspace `{name}` was created with login_addresses = {}, and its identity graph depends \
                  on it: restore it, or import into a new workspace",
-                !configured.login_addresses
+                !given
             ),
         );
     }
-    if *namespaces != known.namespaces {
+    if exact(namespaces) != exact(&known.namespaces) {
         let order: Vec<&str> = known.namespaces.iter().map(|spec| spec.name.as_str()).collect();
         return frozen(
             "workspace.namespace",

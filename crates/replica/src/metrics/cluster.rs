@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use acquaint_api::cluster::WorkerBody;
 use acquaint_consensus::runtime::Instant as _;
 use acquaint_consensus::{Consensus, Count, Counters, Role, Runtime, Status};
 use acquaint_transport::{Lane, TcpTransport};
@@ -29,6 +30,8 @@ pub struct ClusterMetrics {
     counters: Vec<(IntCounter, Counted)>,
     /// The metrics that copy a sum of microseconds, in seconds.
     durations: Vec<(Counter, Counted)>,
+    outbox_retries: IntCounter,
+    step_retries: IntCounter,
     staleness_seconds: Gauge,
     peer_bytes: IntCounterVec,
     peer_connects: IntCounterVec,
@@ -69,6 +72,17 @@ impl ClusterMetrics {
             )?,
             counters: counters(registry)?,
             durations: durations(registry)?,
+            outbox_retries: added(
+                registry,
+                IntCounter::new("acquaint_outbox_retries_total", "Errors of evidence deliveries.")?,
+            )?,
+            step_retries: added(
+                registry,
+                IntCounter::new(
+                    "acquaint_identity_step_retries_total",
+                    "Errors of identity steps.",
+                )?,
+            )?,
             staleness_seconds: added(
                 registry,
                 Gauge::new(
@@ -129,6 +143,16 @@ impl ClusterMetrics {
         self.staleness_seconds.set(seconds);
     }
 
+    /// Reads the errors of the workers that also have a metric of their own.
+    pub fn read_workers(&self, workers: &[WorkerBody]) {
+        for (metric, name) in
+            [(&self.outbox_retries, "evidence-delivery/"), (&self.step_retries, "identity-steps/")]
+        {
+            let named = workers.iter().filter(|worker| worker.name.starts_with(name));
+            raise(metric, named.map(|worker| worker.errors).sum());
+        }
+    }
+
     fn read_group(&self, status: &Status) {
         let group = status.group.to_string();
         let set = |metric: &IntGaugeVec, value: u64| {
@@ -174,7 +198,17 @@ impl ClusterMetrics {
 }
 
 fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheus::Error> {
-    let counters: [(&str, &str, Counted); 15] = [
+    let counters: [(&str, &str, Counted); 17] = [
+        (
+            "acquaint_proposals_microseconds_total",
+            "Earlier form of acquaint_proposals_seconds_total.",
+            |counters| &counters.proposals_micros,
+        ),
+        (
+            "acquaint_apply_microseconds_total",
+            "Earlier form of acquaint_apply_seconds_total.",
+            |counters| &counters.apply_micros,
+        ),
         (
             "acquaint_peer_requests_refused_total",
             "Requests of other nodes that came from the wrong node, such as a removed one.",

@@ -121,6 +121,9 @@ impl Store {
     pub fn open(options: &StoreOptions) -> Result<Self, Error> {
         let open = OpenDatabase::count();
         let path = &options.path;
+        if !options.read_only {
+            crate::legacy::staging::settle(path)?;
+        }
         let rows_bytes = options.cache_bytes / ROW_CACHE_PART;
         // A hit takes no lock. With 0, the cache adapts its table to the size of the blocks.
         let cache = Cache::new_hyper_clock_cache(options.cache_bytes - rows_bytes, 0);
@@ -226,9 +229,17 @@ impl Store {
 
     /// The node and cluster of this data directory, if they are set.
     pub fn node(&self) -> Result<Option<NodeRow>, Error> {
+        self.node_bytes()?.map(|bytes| codec::decode(&bytes)).transpose()
+    }
+
+    pub(crate) fn node_bytes(&self) -> Result<Option<Vec<u8>>, Error> {
         let found = self.db().get_cf(family(self.db(), META)?, NODE_KEY);
-        let bytes = found.map_err(Error::engine("read the node of the data directory"))?;
-        bytes.map(|bytes| codec::decode(&bytes)).transpose()
+        found.map_err(Error::engine("read the node of the data directory"))
+    }
+
+    /// Whether another handle keeps the database open.
+    pub fn is_shared(&self) -> bool {
+        Arc::strong_count(&self.inner) > 1
     }
 
     /// Sets the node and cluster of this data directory. The data is on disk when this returns.
