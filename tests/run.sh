@@ -115,7 +115,8 @@ releases() {
         return
     fi
     python3 -B -m unittest discover --quiet -s tests/releases &&
-        python3 -B tests/releases/replay.py "$CARGO_TARGET_DIR/debug/acquaint"
+        python3 -B tests/releases/replay.py "$CARGO_TARGET_DIR/debug/acquaint" &&
+        python3 -B tests/releases/conversion.py "$CARGO_TARGET_DIR/debug/acquaint"
 }
 
 # Each skipped test has written a line `name: reason`. In CI, tests/allowed-skips.txt has to list
@@ -188,6 +189,7 @@ part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
 if [ "$mode" = all ]; then
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
+    part upgrade-first make upgrade-first
     part install sh tests/installation.sh
 fi
 part skips skips

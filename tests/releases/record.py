@@ -60,6 +60,12 @@ def census(rows: list[Json]) -> dict[str, int]:
     return counts
 
 
+def pack(folder: Path, files: list[str], sample: Path) -> None:
+    sample.mkdir()
+    tar = ["tar", "-czf", sample / "node.tar.gz", "--exclude=LOG*", "--owner=0", "--group=0"]
+    subprocess.run([*tar, "data", *files], cwd=folder, check=True)
+
+
 def record(program: Path, folder: Path, sample: Path) -> None:
     shutil.copytree(HERE / "config", folder)
     files = sorted(path.name for path in folder.iterdir())
@@ -70,9 +76,7 @@ def record(program: Path, folder: Path, sample: Path) -> None:
     print(*(f"{count:6} {kind}" for kind, count in counts.items()), sep="\n")
     if missing := [kind for kind, count in counts.items() if count == 0]:
         sys.exit(f"cannot record: history.py leaves no {missing}")
-    sample.mkdir()
-    pack = ["tar", "-czf", sample / "node.tar.gz", "--exclude=LOG*", "--owner=0", "--group=0"]
-    subprocess.run([*pack, "data", *files], cwd=folder, check=True)
+    pack(folder, files, sample)
 
     with unpacked(program, sample) as node, node.running(CLOCK):
         node.settle()

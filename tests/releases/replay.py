@@ -17,6 +17,14 @@ import surface
 from answers import CLOCK, ask, by_name, differences, unexplained
 from node import HERE, Json, Node
 
+# Its data is converted at the start.
+FIRST_RELEASE = "25b63bb"
+# Schemas of its OpenAPI document that the next release names differently. The JSON is the same.
+RENAMED = {
+    "schema ExportLine.interaction.profileId": "schema ExportLineInteraction.profileId",
+    "schema TrackingBody": "schema TrackMessage",
+}
+
 
 def read_lines(path: Path) -> list[Json]:
     return [json.loads(line) for line in path.read_text().splitlines() if line]
@@ -38,20 +46,36 @@ def replay(program: Path, sample: Path) -> list[str]:
 
     export = by_name(read_lines(sample / "export.ndjson"))
     with unpacked(program, sample) as node:
+        if sample.name == FIRST_RELEASE:
+            with node.running(CLOCK):
+                facts = node.ok("GET /v1/facts")["facts"]
         problems = [f"unreadable row: {row}" for row in node.rows() if is_unreadable(row)]
         with node.running(CLOCK):
             node.settle()
-            gone = set((sample / "surface.txt").read_text().splitlines()) - set(surface.names(node))
+            names = (sample / "surface.txt").read_text().splitlines()
+            gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
             problems += [f"removed or renamed: {name}" for name in sorted(gone)]
             compare("export", export, by_name(node.ok("GET /v1/export")))
             for question in read_lines(sample / "answers.ndjson"):
                 compare(question["name"], question["answer"], ask(node, question))
         shutil.rmtree(node.folder / "data")
+        file = Path(shutil.copy(sample / "export.ndjson", node.folder))
+        if sample.name == FIRST_RELEASE:
+            prepare_import(node, file, facts)
         with node.running(CLOCK):
-            node.command("import", shutil.copy(sample / "export.ndjson", node.folder))
+            node.command("import", str(file))
             node.settle()
             compare("imported export", export, by_name(node.ok("GET /v1/export")))
     return [*problems, *unexplained(found, read_lines(sample / "corrections.ndjson"))]
+
+
+def prepare_import(node: Node, file: Path, facts: list[Json]) -> None:
+    """The steps of docs/operating/upgrade.md for an export of the first release."""
+    config = node.folder / "acquaint.toml"
+    text = config.read_text().replace('"export"', '"export", "restore"')
+    config.write_text(text.replace("region =", "login_addresses = false\nregion ="))
+    with file.open("a") as lines:
+        lines.writelines(json.dumps({"fact": fact}) + "\n" for fact in facts)
 
 
 def is_unreadable(row: Json) -> bool:

@@ -20,11 +20,12 @@ DATA, LOG = 1, 2  # column families
 PENDING_KEY = re.compile(rb"\x10\x00g.{8}l", re.DOTALL)
 
 
-def hold_back_state(data_dir: Path) -> None:
+def hold_back_state(data_dir: Path, *, is_behind: bool = False) -> None:
+    """With `is_behind`, no entry since the last start is applied."""
     path = max((data_dir / "db").glob("*.log"))
     written = list(batches(path.read_bytes()))
     first, _ = BATCH.unpack_from(written[0])
-    kept, is_behind = [], False
+    kept = []
     for batch in written:
         parts = list(operations(batch))
         kept += [whole for kind, _, whole in parts if not is_behind or kind == (PUT, LOG)]
