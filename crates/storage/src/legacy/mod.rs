@@ -13,14 +13,15 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::{IdentifierId, Interaction, StrandId, WorkspaceId};
 
-pub use self::frozen::LegacyRules;
-pub use self::identity::LegacyIdentity;
-pub use self::staging::Staging;
 use crate::row::{AccessKeyRow, EntryRow, NodeRow, PayloadRow, PositionRow, WorkspaceRow};
 use crate::{
     Error, GroupId, Key, KeyDigest, KeyRange, MessageHash, Order, Read, RowBytes, Slot, StateMeta,
     Store, codec,
 };
+
+pub use frozen::LegacyRules;
+pub use identity::LegacyIdentity;
+pub use staging::Staging;
 
 /// The interactions of a page. One has up to about 100 KiB.
 const PAGE_ROWS: usize = 512;
