@@ -51,6 +51,7 @@ async fn convert(mut old: LegacyStore, config: &Config) -> Result<(), Error> {
     let mut config = Config { data_dir: staging.path(), ..config.clone() };
     config.ingest.wait_ms_max = STEP_MS_MAX;
     config.search.enabled = false;
+    config.backup.url.clear();
     config.workspaces.iter_mut().for_each(|workspace| workspace.name_keys_by_place());
     // The commit syncs it.
     let new = Store::open(&StoreOptions { sync: false, ..store_options(&config) })?;
