@@ -24,8 +24,6 @@ const TRAITS: [(&str, &str); 12] = [
 ];
 /// Traits whose members count as traits.
 const NESTED: [&str; 2] = ["address", "company"];
-/// The values that a question offers, at most.
-const CHOICES_MAX: usize = 3;
 /// A character in values that are masked.
 const MASK: char = '*';
 
@@ -48,25 +46,17 @@ pub(crate) fn bodies(profiles: &[ProfileBody]) -> Vec<CandidateBody> {
 }
 
 /// The question that tells customers apart, from a trait that all of them have. The one with most
-/// different values is best.
+/// different values is best. The question names no value, since the caller is one of them at most.
 pub fn question(candidates: &[CandidateBody]) -> Option<String> {
-    let mut best: Option<(BTreeSet<&String>, &str)> = None;
+    let mut best = (1, None);
     for (_, label) in TRAITS {
         let values = candidates.iter().map(|candidate| candidate.traits.get(label));
-        let Some(values) = values.collect::<Option<BTreeSet<_>>>() else {
-            continue;
-        };
-        if values.len() > best.as_ref().map_or(1, |(best, _)| best.len()) {
-            best = Some((values, label));
+        let count = values.collect::<Option<BTreeSet<_>>>().map_or(0, |values| values.len());
+        if count > best.0 {
+            best = (count, Some(label));
         }
     }
-    let (values, label) = best?;
-    if values.len() > CHOICES_MAX {
-        return Some(format!("What is your {label}?"));
-    }
-    let values: Vec<&str> = values.into_iter().map(String::as_str).collect();
-    let (last, others) = values.split_last()?;
-    Some(format!("Is your {label} {} or {last}?", others.join(", ")))
+    best.1.map(|label| format!("What is your {label}?"))
 }
 
 fn traits(profile: &ProfileBody) -> BTreeMap<&'static str, String> {
@@ -107,11 +97,11 @@ mod tests {
             assert_eq!(question(&bodies(&profiles)).as_deref(), expected, "{traits:?}");
         };
         let (berlin, bonn) = (json!({"city": "Berlin"}), json!({"city": "Bonn"}));
-        check(&[berlin.clone(), bonn], Some("Is your city Berlin or Bonn?"));
+        check(&[berlin.clone(), bonn], Some("What is your city?"));
         check(&[berlin.clone(), berlin.clone()], None);
         check(&[berlin, json!({"plan": "pro"})], None);
         let at = |code: &str| json!({"address": {"postcode": code}, "city": "Berlin"});
-        check(&[at("10115"), at("80331")], Some("Is your postcode 10115 or 80331?"));
+        check(&[at("10115"), at("80331")], Some("What is your postcode?"));
         check(&[at("1***5"), at("80331")], None);
         let four = [at("10115"), at("10117"), at("10119"), at("10178")];
         check(&four, Some("What is your postcode?"));

@@ -18,7 +18,7 @@ use acquaint_identity::{ProfileView, Scope};
 use acquaint_profile::{Day, IdentifierId, ProfileId, StrandId, WorkspaceId};
 use acquaint_query::{Attribution, ReadContext};
 use acquaint_replica::{Error, LocalReplica};
-use acquaint_storage::row::{AddedInteractions, AllChanged, FeedChange};
+use acquaint_storage::row::{AddedInteractions, AllChanged, FactSections, FeedChange};
 use tokio::sync::watch;
 
 /// The different anchors and profile ids after which no further page of the feed is read.
@@ -62,6 +62,8 @@ pub struct FeedPart {
 pub struct WorkspaceChanges {
     /// Whether every profile may have changed.
     pub all: bool,
+    /// Whether stored interactions may have changed, as by a revocation.
+    pub(crate) revised: bool,
     /// The profile ids that identity has reported.
     ids: BTreeSet<acquaint_identity::IdentifierId>,
     /// The strands and days of the new interactions, by anchor.
@@ -146,7 +148,8 @@ impl WorkspaceChanges {
     fn add(&mut self, change: FeedChange) -> usize {
         match change {
             FeedChange::Interactions(added) => {
-                for &AddedInteractions { anchor, strand, day, .. } in &added {
+                for &AddedInteractions { anchor, strand, day, facts } in &added {
+                    self.revised |= facts == FactSections::ALL;
                     self.added.entry(anchor).or_default().insert((strand, day));
                 }
                 added.len()

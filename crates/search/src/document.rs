@@ -14,7 +14,13 @@ use crate::{Field, Measure, Period};
 pub const VALUES_MAX: usize = 100;
 /// The limit of the texts of interactions and notes, in bytes for all of them. The first ones
 /// count.
-pub const TEXT_BYTES_MAX: usize = 4_096;
+pub const TEXT_BYTES_MAX: usize = 16_384;
+/// The limit of the notes, and of the texts.
+const TEXTS_MAX: usize = 500;
+/// The limit of the references.
+const REFERENCES_MAX: usize = 2_000;
+/// The limit of the products.
+const PRODUCTS_MAX: usize = 500;
 /// The limit of any other value. The rest of a longer one does not count.
 pub const VALUE_BYTES_MAX: usize = 512;
 /// The limit of the terms of one kind of values, in bytes. Each word has a term with its path.
@@ -41,6 +47,15 @@ impl Named {
     fn terms_bytes(&self) -> usize {
         terms_bytes(&self.name, &self.value)
     }
+}
+
+/// A number that a customer can quote, such as that of an order.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Reference {
+    /// The kind, without a colon: `order`, `ticket`, `parcel`, `booking`.
+    pub kind: String,
+    /// The number, with the event of its interaction.
+    pub number: Named,
 }
 
 /// The searchable content of a profile. Lists are in order of importance, because the index has a
@@ -83,6 +98,21 @@ pub struct ProfileDocument {
     /// The texts of interactions, such as chat messages, with their event.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub texts: Vec<Named>,
+    /// The numbers of orders, matters, parcels and the like.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub references: Vec<Reference>,
+    /// The products, with the event of their interactions.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub products: Vec<Named>,
+    /// The names and ids of the groups.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub companies: Vec<String>,
+    /// The latest scores by their names, such as `nps`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub scores: Vec<Named>,
+    /// The kinds of open matters, each with its earliest due time or a text for none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub open: Vec<Named>,
     /// The names of events.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub events: Vec<String>,
@@ -104,6 +134,9 @@ pub struct ProfileDocument {
     /// The value of the orders in millionths, in the currency with the largest sum.
     #[serde(default)]
     pub revenue: i64,
+    /// This currency.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
 }
 
 fn no_workspace() -> WorkspaceId {
@@ -126,6 +159,11 @@ impl ProfileDocument {
             expiring_consents: Vec::new(),
             notes: Vec::new(),
             texts: Vec::new(),
+            references: Vec::new(),
+            products: Vec::new(),
+            companies: Vec::new(),
+            scores: Vec::new(),
+            open: Vec::new(),
             events: Vec::new(),
             channels: Vec::new(),
             first_seen: None,
@@ -133,6 +171,7 @@ impl ProfileDocument {
             interactions: 0,
             orders: 0,
             revenue: 0,
+            currency: None,
         }
     }
 
@@ -154,8 +193,10 @@ impl ProfileDocument {
     /// The approximate memory of the document and its terms, until it is written.
     pub fn memory_bytes(&self) -> usize {
         let named = [&self.identifiers, &self.traits, &self.preferences, &self.notes, &self.texts];
-        let named = named.into_iter().flatten().map(Named::terms_bytes);
-        let plain = [&self.names, &self.consents, &self.events, &self.channels];
+        let named = named.into_iter().flatten().chain(&self.products);
+        let named =
+            named.chain(self.references.iter().map(|one| &one.number)).map(Named::terms_bytes);
+        let plain = [&self.names, &self.companies, &self.consents, &self.events, &self.channels];
         let plain = plain.into_iter().flatten().map(|value| terms_bytes(value, value));
         size_of::<Self>() + named.chain(plain).sum::<usize>()
     }
@@ -163,14 +204,26 @@ impl ProfileDocument {
     /// Cuts lists and values to their limits. Events and channels are then sorted, so that a
     /// repeated event changes only the measures.
     pub fn bound(&mut self) {
-        for values in [&mut self.names, &mut self.consents, &mut self.events, &mut self.channels] {
+        for values in [
+            &mut self.names,
+            &mut self.companies,
+            &mut self.consents,
+            &mut self.events,
+            &mut self.channels,
+        ] {
             values.truncate(VALUES_MAX);
             values.iter_mut().for_each(|value| cut(value, VALUE_BYTES_MAX));
         }
         self.events.sort_unstable();
         self.channels.sort_unstable();
-        for values in [&mut self.identifiers, &mut self.traits, &mut self.preferences] {
-            values.truncate(VALUES_MAX);
+        self.references.truncate(REFERENCES_MAX);
+        for (values, count_max) in [
+            (&mut self.identifiers, VALUES_MAX),
+            (&mut self.traits, VALUES_MAX),
+            (&mut self.preferences, VALUES_MAX),
+            (&mut self.products, PRODUCTS_MAX),
+        ] {
+            values.truncate(count_max);
             let mut bytes = 0;
             values.retain_mut(|named| {
                 cut(&mut named.value, VALUE_BYTES_MAX);
@@ -180,7 +233,7 @@ impl ProfileDocument {
         }
         let mut bytes_left = TEXT_BYTES_MAX;
         for texts in [&mut self.notes, &mut self.texts] {
-            texts.truncate(VALUES_MAX);
+            texts.truncate(TEXTS_MAX);
             texts.retain_mut(|text| {
                 cut(&mut text.value, bytes_left);
                 bytes_left -= text.value.len();
@@ -205,15 +258,23 @@ impl ProfileDocument {
             let period = self.periods.get(&index).copied().unwrap_or(Period::ALWAYS);
             (Field::Preference(&named.name, period), named.value.as_str())
         });
+        let references = self.references.iter().map(|Reference { kind, number }| {
+            (Field::Reference(kind, &number.name), number.value.as_str())
+        });
         names
             .chain([(Field::Id, id)])
             .chain(all(&self.identifiers, Field::Identifier))
+            .chain(references)
             .chain(all(&self.traits, Field::Trait))
+            .chain(self.companies.iter().map(|name| (Field::Company, name.as_str())))
             .chain(preferences)
             .chain(all(&self.notes, Field::Note))
             .chain(all(&self.texts, Field::Text))
+            .chain(all(&self.products, Field::Product))
             .chain(events)
             .chain(channels)
+            .chain(all(&self.scores, Field::Score))
+            .chain(all(&self.open, Field::Open))
     }
 
     /// The value of a measure.

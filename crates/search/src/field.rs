@@ -4,11 +4,15 @@
 //! |---|---|---|
 //! | names | `name` | 100 |
 //! | identifiers | `email`, `phone`, any namespace; `id` is the profile id | 90 |
+//! | references | `reference`, or the kind: `order`, `ticket`, `parcel` | 90 |
+//! | groups | `company` | 50 |
 //! | traits | the name of the trait, `city` or `traits.city` | 50 |
 //! | preferences | `preference`, or the topic | 30 |
 //! | notes | `note` | 30 |
 //! | channels, events | `channel`, `event` | 20 |
 //! | texts of interactions | `text` | 20 |
+//! | products | `product` | 20 |
+//! | scores, open matters | `nps`, `open`, `overdue` | filters only |
 
 use std::borrow::Cow;
 use std::fmt;
@@ -48,6 +52,16 @@ pub enum Field<'a> {
     Channel,
     /// A text in an interaction of this type and event.
     Text(&'a str),
+    /// A reference of this kind, in an interaction of this type and event.
+    Reference(&'a str, &'a str),
+    /// A product in an interaction of this type and event.
+    Product(&'a str),
+    /// The name or id of a group.
+    Company,
+    /// The latest score with this name.
+    Score(&'a str),
+    /// The earliest due time of the open matters of this kind.
+    Open(&'a str),
 }
 
 impl<'a> Field<'a> {
@@ -55,10 +69,22 @@ impl<'a> Field<'a> {
     pub(crate) fn weight(self) -> u32 {
         match self {
             Self::Name => 100,
-            Self::Id | Self::Identifier(_) => 90,
-            Self::Trait(_) => 50,
+            Self::Id | Self::Identifier(_) | Self::Reference(..) => 90,
+            Self::Trait(_) | Self::Company => 50,
             Self::Preference(..) | Self::Note(_) => 30,
-            Self::Event(_) | Self::Channel | Self::Text(_) => 20,
+            Self::Event(_) | Self::Channel | Self::Text(_) | Self::Product(_) => 20,
+            Self::Score(_) | Self::Open(_) => 0,
+        }
+    }
+
+    /// Whether it has the name of a person or a company.
+    pub(crate) fn is_name(self) -> bool {
+        match self {
+            Self::Name | Self::Company => true,
+            Self::Trait(path) => {
+                matches!(path, "company" | "company.name" | "company_name" | "companyName")
+            }
+            _ => false,
         }
     }
 
@@ -85,12 +111,21 @@ impl<'a> Field<'a> {
             Self::Event(event) => ('e', event),
             Self::Channel => ('c', ""),
             Self::Text(event) => ('x', event),
+            Self::Reference(kind, _) => ('r', kind),
+            Self::Product(event) => ('u', event),
+            Self::Company => ('g', ""),
+            Self::Score(name) => ('s', name),
+            Self::Open(kind) => ('m', kind),
         };
         term.push(letter);
         if let ('P', Self::Preference(_, period)) = (letter, self) {
             term.push_str(&period.encode());
         }
         term.extend(printable(detail));
+        if let Self::Reference(_, event) = self {
+            term.push(':');
+            term.extend(printable(event));
+        }
     }
 
     /// The field of a term in the index.
@@ -109,6 +144,11 @@ impl<'a> Field<'a> {
             'e' => Self::Event(detail),
             'c' => Self::Channel,
             'x' => Self::Text(detail),
+            'r' => detail.split_once(':').map(|(kind, event)| Self::Reference(kind, event))?,
+            'u' => Self::Product(detail),
+            'g' => Self::Company,
+            's' => Self::Score(detail),
+            'm' => Self::Open(detail),
             _ => Self::Identifier(SHORT_NAMESPACES.iter().find(|(own, _)| *own == letter)?.1),
         })
     }
@@ -127,6 +167,10 @@ impl fmt::Display for Field<'_> {
             Self::Event(_) => f.write_str("event"),
             Self::Channel => f.write_str("channel"),
             Self::Text(_) => f.write_str("text"),
+            Self::Reference(name, _) | Self::Score(name) => f.write_str(name),
+            Self::Product(_) => f.write_str("product"),
+            Self::Company => f.write_str("company"),
+            Self::Open(kind) => write!(f, "open.{kind}"),
         }
     }
 }
@@ -173,7 +217,16 @@ impl Selector {
         };
         match field {
             Field::Identifier(namespace) => plain(namespace) == *name,
-            Field::Trait(path) => is_path(path, "traits.", name),
+            Field::Trait(path) => {
+                is_path(path, "traits.", name) || name == "company" && field.is_name()
+            }
+            Field::Reference(kind, _) => {
+                let thing =
+                    ["id", "number"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(name);
+                name == "reference"
+                    || thing == plain(kind)
+                    || (thing, kind) == ("tracking", "parcel")
+            }
             Field::Preference(topic, _) => {
                 name == "preference" || is_path(topic, "preference.", name)
             }
@@ -201,7 +254,12 @@ pub(crate) fn plain(name: &str) -> String {
 mod tests {
     use super::*;
 
-    const FIELDS: [Field<'static>; 9] = [
+    const FIELDS: [Field<'static>; 14] = [
+        Field::Reference("order", "track:Order: Paid"),
+        Field::Product("track:Order Completed"),
+        Field::Company,
+        Field::Score("nps"),
+        Field::Open("ticket"),
         Field::Id,
         Field::Name,
         Field::Identifier("user_id"),

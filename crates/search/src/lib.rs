@@ -35,7 +35,9 @@ mod span;
 mod text;
 mod visibility;
 
-pub use document::{Named, ProfileDocument, TEXT_BYTES_MAX, VALUE_BYTES_MAX, VALUES_MAX};
+pub use document::{
+    Named, ProfileDocument, Reference, TEXT_BYTES_MAX, VALUE_BYTES_MAX, VALUES_MAX,
+};
 pub use error::Error;
 pub use field::{Field, path_root};
 pub use index::{IndexSize, Options, SearchIndex, Update};

@@ -116,6 +116,11 @@ impl Report {
         report.details = fields.details();
         report
     }
+
+    /// The id of its order, matter or conversation as it was sent or made, without any mask.
+    pub fn key(&self) -> Option<&str> {
+        self.key.as_deref()
+    }
 }
 
 /// The properties with the id of the order, matter or conversation of an interaction.

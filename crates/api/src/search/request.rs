@@ -34,3 +34,14 @@ pub struct SearchRequest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
+
+impl SearchRequest {
+    /// A search for a finished text. Its last word can be the beginning of a name, but a number, an
+    /// address or a filter is complete: order `Z-123` is not order `Z-1234`.
+    #[must_use]
+    pub fn of_text(text: &str) -> Self {
+        let last = text.split_whitespace().next_back().unwrap_or_default();
+        let complete = last.contains(char::is_numeric) || last.contains(['@', ':']);
+        Self { query: text.trim_end().to_owned(), complete, ..Self::default() }
+    }
+}

@@ -23,6 +23,9 @@ pub struct SearchBody {
     pub total: u64,
     /// How closely the customers match the words of the query.
     pub matching: Matching,
+    /// Remarks on the query: a filter that no customer has, or a query that was read as plain text.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// The most frequent values of each requested facet.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub facets: BTreeMap<String, Vec<FacetValue>>,
@@ -59,7 +62,7 @@ impl Matching {
 }
 
 /// A customer that a search found.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct CustomerMatch {
     /// The profile id, with which the profile can be read.
@@ -73,6 +76,18 @@ pub struct CustomerMatch {
     /// The time of the last interaction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_seen: Option<String>,
+    /// The number of orders. Absent if there are none, or they are not visible.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub orders: Option<u64>,
+    /// Their revenue as a decimal number, in the currency with the largest sum.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revenue: Option<String>,
+    /// This currency.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    /// The words of the query that this customer does not match, in a partial search.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unmatched: Vec<String>,
     /// The values that match the query.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub highlights: Vec<Highlight>,

@@ -16,11 +16,20 @@ use crate::view::{
 };
 use crate::{ROOT, Viewer};
 
-const ORDERS: [(&str, &str); 4] = [
+const ORDERS: [(&str, &str); 5] = [
     ("", "Best match"),
     ("last_seen", "Last seen"),
     ("revenue", "Revenue"),
+    ("orders", "Orders"),
     ("interactions", "Interactions"),
+];
+/// Queries that have a link.
+const FILTERS: [(&str, &str); 5] = [
+    ("open:any", "Open matters"),
+    ("overdue:any", "Overdue"),
+    ("nps:<7", "NPS below 7"),
+    ("sentiment:<0", "Negative sentiment"),
+    ("orders:>=3", "Three orders or more"),
 ];
 /// The identifiers and the matching values of one result, at most.
 const DETAILS_MAX: usize = 3;
@@ -50,11 +59,15 @@ pub(super) async fn page(
         Err(error) => problem(&error),
     };
     let about = html! {
-        "Search by name, email, phone or words from a chat. Filter with " code { "orders:>=3" }
+        "Search by name, email, phone, order number, product or words from a chat. Filter with "
+        code { "orders:>=3" }
         " or " code { "channel:store" } "."
     };
     let content = html! {
         (heading("Customers", about))
+        p.actions.shortcuts {
+            @for (query, label) in FILTERS { a href=(Url::of("").with("q", query)) { (label) } }
+        }
         form.controls role="search" action=(ROOT) data-updates="results" {
             label.wide {
                 "Find a customer"
@@ -104,9 +117,10 @@ fn results(found: &SearchBody, orders: &[LookupAnswer], fields: &Fields) -> Mark
         _ if found.total == 0 => "",
         Matching::Exact => "",
         Matching::Similar => ", with similar spellings",
-        Matching::Partial => ", matching some of the words",
+        Matching::Partial => ", matching some of the words (partial match)",
     };
     html! {
+        @for note in &found.notes { p.notice { (sentence(note)) } }
         p.quiet { (counted(found.total, "customer")) (closeness) }
         ul #items .card.rows.found {
             @for (at, one) in found.customers.iter().enumerate() { (result(one, orders.get(at))) }
@@ -136,6 +150,9 @@ fn result(customer: &CustomerMatch, orders: Option<&LookupAnswer>) -> Markup {
                 }
                 @for other in others.into_iter().take(DETAILS_MAX) {
                     small { (text(&other.field)) ": " (marked(other)) }
+                }
+                @if !customer.unmatched.is_empty() {
+                    small { "does not match: " (text(&customer.unmatched.join(", "))) }
                 }
             }
             @for (currency, money) in orders.into_iter().flatten() {

@@ -6,16 +6,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_access::text_origin;
 use acquaint_identity::ProfileView;
 use acquaint_ingest::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
+use acquaint_profile::reading::plain_name;
 use acquaint_profile::rollup::Tally;
 use acquaint_profile::{IdentifierId, Interaction, Profile, ProfileId, Timestamp};
 use acquaint_query::{ReadContext, is_complete, timeline};
 use acquaint_replica::Error;
 use acquaint_search::{Named, Period, ProfileDocument, VALUES_MAX};
+use acquaint_story::readable;
 
-/// The latest interactions whose texts are indexed.
+use super::story_cache::StoryCache;
+
+/// The latest interactions whose texts are indexed in full, even if they are not notable.
 const INTERACTIONS_MAX: usize = 50;
 /// The namespace whose identifiers are indexed in the form in which they match.
 const PHONE: &str = "phone";
+/// The code of amounts without a currency.
+const NO_CURRENCY: &str = "XXX";
 /// Traits that are also identifiers, which are indexed already.
 const IDENTIFIER_TRAITS: [&str; 2] = ["email", "phone"];
 
@@ -23,13 +29,16 @@ const IDENTIFIER_TRAITS: [&str; 2] = ["email", "phone"];
 pub(crate) fn document(
     context: &ReadContext<'_>,
     view: &ProfileView,
+    stories: &StoryCache,
     at: Timestamp,
 ) -> Result<ProfileDocument, Error> {
     let folded = context.fold(view)?;
     let id = ProfileId(IdentifierId(view.canonical.0));
-    let mut document = ProfileDocument::new(context.workspace.id, id);
+    let mut document = stories.document(context, id, view, &folded)?;
     add_identifiers(&mut document, context, view);
     add_traits(&mut document, &folded.profile);
+    add_companies(&mut document, &folded.profile);
+    add_scores(&mut document, &folded.profile);
     add_preferences(&mut document, &folded.profile, at);
     if is_complete(view, &folded) {
         add_consents(&mut document, &folded.profile);
@@ -84,6 +93,27 @@ fn add_traits(document: &mut ProfileDocument, profile: &Profile) {
     }
 }
 
+fn add_companies(document: &mut ProfileDocument, profile: &Profile) {
+    for (id, traits) in profile.groups() {
+        let names = traits
+            .value
+            .iter()
+            .filter(|(name, _)| matches!(&*plain_name(name), "name" | "company" | "company_name"));
+        document.companies.extend(names.filter_map(|(_, name)| Some(name.as_str()?.to_owned())));
+        document.companies.push(id.to_owned());
+    }
+}
+
+fn add_scores(document: &mut ProfileDocument, profile: &Profile) {
+    let surveys =
+        profile.rollup.surveys.entries.iter().map(|(survey, scores)| (survey.as_str(), scores));
+    for (name, scores) in surveys.chain([("sentiment", &profile.rollup.sentiment)]) {
+        document
+            .scores
+            .extend(scores.last.iter().map(|last| Named::new(name, last.value.to_string())));
+    }
+}
+
 /// Adds the preferences with their periods. When one expires, another can take its place.
 fn add_preferences(document: &mut ProfileDocument, profile: &Profile, at: Timestamp) {
     let mut periods = BTreeMap::new();
@@ -124,10 +154,13 @@ fn add_counts(document: &mut ProfileDocument, context: &ReadContext<'_>, profile
     document.first_seen = rollup.seen.first;
     document.last_seen = rollup.seen.last;
     document.interactions = rollup.seen.count;
-    for orders in profile.orders(context.workspace.order_rules()).values() {
+    for (currency, orders) in profile.orders(context.workspace.order_rules()) {
         document.orders += orders.counted.orders;
         let revenue = i64::try_from(orders.counted.revenue.0).unwrap_or(i64::MAX);
-        document.revenue = document.revenue.max(revenue);
+        if revenue > document.revenue {
+            document.revenue = revenue;
+            document.currency = Some(currency.to_string()).filter(|code| code != NO_CURRENCY);
+        }
     }
 }
 
@@ -137,15 +170,31 @@ fn latest_first<'a>(names: impl Iterator<Item = (&'a str, &'a Tally)>) -> Vec<St
     names.into_iter().map(|(_, name)| name.to_owned()).collect()
 }
 
-/// Adds the notes and texts of an interaction. Interactions arrive latest first, so a text that is
-/// sent again has the place of the latest.
+/// Adds the notes and texts of an interaction, after those of the story.
 fn add_texts(document: &mut ProfileDocument, interaction: &Interaction) {
+    let event = interaction.event.as_deref();
     let add = |texts: &mut Vec<Named>, text: &str| {
-        let named = Named::new(text_origin(interaction), text);
-        if !texts.contains(&named) {
-            texts.push(named);
+        let named = Named::new(text_origin(interaction.kind, event), readable(text));
+        // The story has only the beginning of a long text.
+        let is_start = |known: &str| {
+            known.strip_suffix('…').is_some_and(|start| named.value.starts_with(start))
+        };
+        let mut own = texts.iter_mut().filter(|known| known.name == named.name);
+        match own.find(|known| known.value == named.value || is_start(&known.value)) {
+            Some(known) => *known = named,
+            None => texts.push(named),
         }
     };
+    // The description of a viewed product is the shop's text, and would make each click a write.
+    let is_browsing = || {
+        ["viewed", "clicked"]
+            .iter()
+            .any(|word| plain_name(event.unwrap_or_default()).contains(word))
+    };
+    let catalogue = interaction.properties.get("description").filter(|_| is_browsing());
+    let catalogue = catalogue.and_then(|text| text.as_str()).map(str::trim);
     interaction.notes().for_each(|note| add(&mut document.notes, note));
-    interaction.texts().for_each(|text| add(&mut document.texts, text));
+    for text in interaction.texts().filter(|text| Some(*text) != catalogue) {
+        add(&mut document.texts, text);
+    }
 }

@@ -27,6 +27,7 @@ use acquaint_search::{ProfileDocument, SearchIndex, Update};
 
 use super::document::document;
 use super::progress::{IndexProgress, WorkspaceScan};
+use super::story_cache::StoryCache;
 use crate::Derived;
 use crate::follower::{ChangedProfile, FeedPart, Followed, Follower};
 
@@ -36,7 +37,7 @@ const READER: &str = "search";
 /// fewer profiles would take most of the time.
 const SCAN_PROFILES: usize = 1_000;
 
-/// The share of `search.memory_bytes_max` for the documents of one commit.
+/// The share of `search.memory_bytes_max` for the documents of one commit, and again for stories.
 const DOCUMENTS_SHARE: u64 = 4;
 
 /// The longest time without a commit. Until then, progress without documents is only in memory.
@@ -49,6 +50,7 @@ const FAILURES_MAX: u32 = 12;
 /// The state of the indexer.
 pub(crate) struct Indexing {
     follower: Follower,
+    stories: StoryCache,
     /// None until the feed has given a cursor to begin with.
     progress: Option<IndexProgress>,
     committed: Instant,
@@ -83,7 +85,8 @@ impl Indexing {
         });
         let stored = progress.as_ref().map(|progress| progress.feed.clone());
         let follower = Follower::new(&derived.local, READER, stored);
-        Self { follower, progress, committed: Instant::now(), failures: 0 }
+        let stories = StoryCache::new(documents_bytes_max(derived));
+        Self { follower, stories, progress, committed: Instant::now(), failures: 0 }
     }
 
     /// Waits until there may be changes.
@@ -147,8 +150,8 @@ impl Indexing {
         };
         let (changes, mut progress) = changes;
         let (mut update, more) = (Update::default(), changes.more);
-        add_changes(derived, changes, &mut progress, &mut update)?;
-        add_scan(derived, &mut progress, &mut update)?;
+        add_changes(derived, &self.stories, changes, &mut progress, &mut update)?;
+        add_scan(derived, &self.stories, &mut progress, &mut update)?;
         let has_documents = !(update.documents.is_empty()
             && update.removed.is_empty()
             && update.expired.is_empty());
@@ -172,6 +175,7 @@ impl Indexing {
         feed: FeedCursor,
         has_gap: bool,
     ) -> Result<(), Error> {
+        self.stories.clear();
         let workspaces = derived.local.workspaces().all();
         let workspaces = workspaces.iter().map(|workspace| workspace.id);
         let progress = IndexProgress { has_gap, ..IndexProgress::of_build(feed, workspaces) };
@@ -227,12 +231,16 @@ fn commit_part(
 /// Adds the changed profiles.
 fn add_changes(
     derived: &Derived,
+    stories: &StoryCache,
     changes: FeedPart,
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
     let (index, bytes_max, mut bytes) = (derived.search_index(), documents_bytes_max(derived), 0);
     for (id, changes) in changes.workspaces {
+        if changes.all || changes.revised {
+            stories.clear();
+        }
         if changes.all {
             progress.scan_again(id);
         }
@@ -247,7 +255,7 @@ fn add_changes(
                         commit_part(index, std::mem::take(update), progress, is_building)?;
                         bytes = 0;
                     }
-                    let document = document(&context, &view, at)?;
+                    let document = document(&context, &view, stories, at)?;
                     bytes += document.memory_bytes();
                     update.documents.push(ProfileDocument { edition, ..document });
                 }
@@ -263,6 +271,7 @@ fn add_changes(
 /// Adds the next profiles of the first workspace that is indexed as a whole.
 fn add_scan(
     derived: &Derived,
+    stories: &StoryCache,
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
@@ -278,7 +287,7 @@ fn add_scan(
     for view in &page {
         last = Some(view);
         if context.is_customer(view)? {
-            let document = document(&context, view, at)?;
+            let document = document(&context, view, stories, at)?;
             bytes += document.memory_bytes();
             update.documents.push(ProfileDocument { edition, ..document });
         }

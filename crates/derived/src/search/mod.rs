@@ -14,6 +14,8 @@ mod document;
 pub(crate) mod indexer;
 mod indexing;
 mod progress;
+mod story;
+mod story_cache;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,7 +44,8 @@ impl Derived {
         }
         let workspace = self.local.workspace(caller.workspace)?;
         self.local.check_lookup_quota(&workspace, 1)?;
-        let visibility = Disclosure::to(caller, &workspace)?.visibility()?;
+        let visibility =
+            Disclosure::to(caller, &workspace)?.visibility(&workspace.story.aliases)?;
         let (derived, searched) = (Arc::clone(self), Arc::clone(&workspace));
         // The read stays in its thread until it ends. It is short, and its memory is bounded.
         let search = move |trail: Option<Trail>| {

@@ -25,6 +25,7 @@ mod purposes;
 mod reading;
 mod review;
 mod running_node;
+mod search;
 mod server;
 mod service;
 mod statements;

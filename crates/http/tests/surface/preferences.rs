@@ -184,7 +184,7 @@ async fn a_shared_identifier_gives_candidates_and_a_question() {
     let path = "/v1/profiles/email:office@example.com/context";
     let context = surface.get(path).await.json();
     assert_eq!(context["candidates"].as_array().map(Vec::len), Some(2), "{context}");
-    assert_eq!(context["question"], "Is your city Berlin or Bonn?", "{context}");
+    assert_eq!(context["question"], "What is your city?", "{context}");
     let refused = surface.ask(&format!("GET {path}"), READER, "").await;
     assert_eq!(refused.failure(), (409, "identifier_shared".to_owned()), "{refused:?}");
 }

@@ -92,6 +92,7 @@ async fn one_customer_of_several_is_not_shown_as_the_only_one() {
 #[tokio::test]
 async fn null_and_empty_optional_arguments_are_absent() {
     let surface = with_ada().await;
+    surface.get("/v1/search?q=ada&consistency=strong").await;
     let tools = tools(&surface).await;
     let note = json!({"customer": ADA, "event": "Call Ended", "channel": "phone", "text": "fine"});
     for (name, required) in [

@@ -5,6 +5,7 @@
 //! members. The schemas do not say so, because Google's SDK fails on `additionalProperties`.
 
 mod answer;
+mod find;
 mod read;
 mod story;
 mod write;
@@ -96,7 +97,7 @@ pub(crate) async fn call<S: Service>(
     }
     match name {
         "customer_context" => read::context(service, parse(arguments)?, now).await,
-        "find_customer" => read::find(service, parse(arguments)?).await,
+        "find_customer" => find::find(service, parse(arguments)?).await,
         "customer_timeline" => read::timeline(service, parse(arguments)?).await,
         "what_changed" => read::changes(service, parse(arguments)?, now).await,
         "explain_identity" => read::explain(service, parse(arguments)?).await,
@@ -136,8 +137,8 @@ fn text(context: &ContextBody) -> String {
     ambiguity("Several customers share this identifier.", list, context.question.as_deref())
 }
 
-/// A list of customers with the question that tells them apart. The question quotes their traits,
-/// so it is inside the fence.
+/// A list of customers with the question that tells them apart. An earlier node quotes their traits
+/// in it, so it is inside the fence.
 fn ambiguity(summary: &str, mut list: String, question: Option<&str>) -> String {
     let advice = match question {
         Some(question) => {
@@ -191,7 +192,7 @@ mod tests {
             let unknown = JsonObject::from_iter([("unknown".to_owned(), Value::Null)]);
             let error = match tool.name.as_ref() {
                 "customer_context" => parse::<read::Context>(unknown).map(drop),
-                "find_customer" => parse::<read::Find>(unknown).map(drop),
+                "find_customer" => parse::<find::Find>(unknown).map(drop),
                 "customer_timeline" => parse::<read::Timeline>(unknown).map(drop),
                 "what_changed" => parse::<read::Changes>(unknown).map(drop),
                 "explain_identity" => parse::<read::Explain>(unknown).map(drop),

@@ -3,7 +3,6 @@
 use std::fmt::Write;
 
 use acquaint_api::context::ContextQuery;
-use acquaint_api::search::SearchRequest;
 use acquaint_api::story::StoryQuery;
 use acquaint_api::{ReadOptions, Service, TimelineQuery};
 use acquaint_context::{clean, fence};
@@ -12,10 +11,8 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::story::{self, Shown};
-use super::{Answer, ToolError, ambiguity, text};
+use super::{Answer, ToolError, text};
 
-/// The default and the maximum number of customers that a search returns.
-const FOUND: (usize, usize) = (5, 10);
 /// The default and the maximum number of interactions.
 const INTERACTIONS: (usize, usize) = (10, 30);
 /// The longest text of a property in a timeline.
@@ -64,41 +61,6 @@ async fn read<S: Service>(
 ) -> Result<Answer, ToolError> {
     let context = acquaint_context::context(service, customer, query, now).await?;
     Ok(Answer { text: text(&context), structured: json!(context) })
-}
-
-/// The arguments of `find_customer`.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Find {
-    query: String,
-    limit: Option<usize>,
-}
-
-pub(super) async fn find<S: Service>(
-    service: &S,
-    Find { query, limit }: Find,
-) -> Result<Answer, ToolError> {
-    let limit = Some(limit.unwrap_or(FOUND.0).clamp(1, FOUND.1));
-    let request = SearchRequest { query, limit, complete: true, ..SearchRequest::default() };
-    let found = service.search(&request, &ReadOptions::default()).await?;
-    let mut list = String::new();
-    for customer in &found.customers {
-        let names = customer.names.join(", ");
-        let known = customer.identifiers.iter().take(3).cloned().collect::<Vec<_>>().join(", ");
-        let seen = customer.last_seen.as_deref().and_then(|time| time.get(..10)).unwrap_or("?");
-        let line = format!("{names}; {known}; last seen {seen}");
-        let _ = writeln!(list, "- {}: {}", customer.id, clean(&line, PROPERTIES_CHARS_MAX));
-    }
-    let ids: Vec<_> = found.customers.into_iter().map(|customer| customer.id).collect();
-    let text = match ids.len() {
-        0 => "No customer matches. Try fewer words, or another identifier.".to_owned(),
-        1 if found.total <= 1 => fence(&list),
-        _ => {
-            let (_, question) = acquaint_context::candidates(service, &ids, None).await?;
-            ambiguity(&format!("{} customers match.", found.total), list, question.as_deref())
-        }
-    };
-    Ok(Answer { text, structured: json!({"ids": ids, "total": found.total}) })
 }
 
 /// The arguments of `customer_timeline`.

@@ -32,7 +32,7 @@ pub(crate) use amendments::{Amendments, Placed, SegmentAmendments};
 pub(crate) use schema::Schema;
 pub(crate) use snapshot::Snapshot;
 pub(crate) use terms::{
-    Class, PHONE, START_CHARS_MAX, Terms, ValueTerm, last_member, phone_digits, phone_parts,
+    Class, DUE, PHONE, START_CHARS_MAX, Terms, ValueTerm, last_member, phone_digits, phone_parts,
     value_terms,
 };
 

@@ -6,8 +6,10 @@
 //! | digits | three adjacent digits of a phone number, or its last two and an end mark |
 //! | start | the first one or two letters of a name |
 //! | sound | the sound of a name |
-//! | whole | an identifier or a profile id, without punctuation |
-//! | number | the name of a trait, and its value in an order that can be searched |
+//! | joined | adjacent words of a name without their gaps |
+//! | present | nothing: the profile has a value in the field |
+//! | whole | an identifier, a reference or a profile id, without punctuation |
+//! | number | the name of a trait or a score, and its value in an order that can be searched |
 //! | value | the name of a field, and its value for facets |
 //! | consent | a consent that the customer has granted, with its expiry if it has one |
 //! | edition, everyone | keys by which documents are deleted and selected |
@@ -28,6 +30,10 @@ use crate::text::{self, Word, compact};
 
 /// The namespace of phone numbers.
 pub(crate) const PHONE: &str = "phone";
+/// The name of the number that is the due time of a matter. No trait has it.
+pub(crate) const DUE: &str = "#due";
+/// The letters of a word such as `van` or `Mc`, which begins a family name.
+const PARTICLE_CHARS_MAX: usize = 3;
 /// The digits in one term of a phone number.
 const DIGITS: usize = 3;
 /// The end mark of a phone number.
@@ -48,6 +54,8 @@ pub(crate) enum Class {
     Digits,
     Start,
     Sound,
+    Joined,
+    Present,
     Whole,
     Number,
     Value,
@@ -57,11 +65,13 @@ pub(crate) enum Class {
 }
 
 impl Class {
-    const ALL: [Self; 10] = [
+    const ALL: [Self; 12] = [
         Self::Word,
         Self::Digits,
         Self::Start,
         Self::Sound,
+        Self::Joined,
+        Self::Present,
         Self::Whole,
         Self::Number,
         Self::Value,
@@ -76,6 +86,8 @@ impl Class {
             Self::Digits => 'd',
             Self::Start => 's',
             Self::Sound => 'o',
+            Self::Joined => 'j',
+            Self::Present => 'p',
             Self::Whole => 'i',
             Self::Number => 'n',
             Self::Value => 'v',
@@ -155,8 +167,18 @@ pub(crate) struct ValueTerm {
 /// profiles by them.
 pub(crate) fn value_terms(field: Field<'_>, value: &str) -> Vec<ValueTerm> {
     let mut terms = Vec::new();
-    // A profile id is copied as a whole.
-    let words = if field == Field::Id { Vec::new() } else { field_words(field, value) };
+    let words = field_words(field, value);
+    // These are no forms of a word: `Anna` would be the beginning of `Ann Adams`.
+    for first in (0..words.len()).filter(|_| field.is_name()) {
+        let start = words[first].start;
+        terms.extend(text::without_gaps(&words[first..]).map(|(content, end)| ValueTerm {
+            class: Class::Joined,
+            content,
+            is_form: false,
+            start,
+            end,
+        }));
+    }
     for Word { start, end, forms } in words {
         let mut add = |class, content: &str, is_form| {
             terms.push(ValueTerm { class, content: content.to_owned(), is_form, start, end });
@@ -170,12 +192,32 @@ pub(crate) fn value_terms(field: Field<'_>, value: &str) -> Vec<ValueTerm> {
             text::sound(form).iter().for_each(|sound| add(Class::Sound, sound, false));
         }
     }
+    add_whole_terms(field, value, &mut terms);
+    terms
+}
+
+/// Adds the terms that stand for a value as a whole.
+fn add_whole_terms(field: Field<'_>, value: &str, terms: &mut Vec<ValueTerm>) {
     let mut add = |class, content| {
         let (start, end) = (0, value.len());
         terms.push(ValueTerm { class, content, is_form: false, start, end });
     };
+    if let Field::Identifier(_)
+    | Field::Trait(_)
+    | Field::Preference(..)
+    | Field::Reference(..)
+    | Field::Score(_)
+    | Field::Company = field
+    {
+        add(Class::Present, String::new());
+    }
     match field {
-        Field::Id => add(Class::Whole, compact(value)),
+        Field::Id | Field::Reference(..) => add(Class::Whole, compact(value)),
+        Field::Open(_) => {
+            // A matter that is due on a day is overdue after its end.
+            let due = Span::time(value).map_or(f64::MAX, |span| span.last);
+            add(Class::Number, format!("{DUE}{SEPARATOR}{}", sortable(due)));
+        }
         Field::Identifier(namespace) => {
             add(Class::Whole, compact(value));
             if namespace == PHONE {
@@ -183,7 +225,7 @@ pub(crate) fn value_terms(field: Field<'_>, value: &str) -> Vec<ValueTerm> {
                 parts.into_iter().for_each(|part| add(Class::Digits, part));
             }
         }
-        Field::Trait(path) => {
+        Field::Trait(path) | Field::Score(path) => {
             let name = last_member(path);
             if let Some(span) = Span::of_trait(value) {
                 add(Class::Number, format!("{name}{SEPARATOR}{}", sortable(span.first)));
@@ -198,7 +240,6 @@ pub(crate) fn value_terms(field: Field<'_>, value: &str) -> Vec<ValueTerm> {
         }
         _ => {}
     }
-    terms
 }
 
 /// The content of a term for facets, if the value is short enough.
@@ -265,7 +306,12 @@ fn field_words(field: Field<'_>, value: &str) -> Vec<Word> {
     {
         return ends.into();
     }
-    let mut words = text::words(value);
+    let mut words = match field {
+        // A profile id is copied as a whole, and the others are only filters.
+        Field::Id | Field::Score(_) | Field::Open(_) => return Vec::new(),
+        Field::Reference(..) => return text::reference_words(value),
+        _ => text::written_out_words(value),
+    };
     if let Field::Identifier(_) = field {
         for word in &mut words {
             let name = word.main().trim_end_matches(|letter: char| letter.is_ascii_digit());
@@ -279,6 +325,19 @@ fn field_words(field: Field<'_>, value: &str) -> Vec<Word> {
     {
         let joined = format!("{}{}", first.main(), second.main());
         first.add_form(joined);
+    }
+    for index in (1..words.len()).filter(|_| field == Field::Name) {
+        // The beginning `vanderl` finds van der Linde, and `dwyer` finds O'Dwyer.
+        let word = &words[index];
+        let is_particle = (2..=PARTICLE_CHARS_MAX).contains(&word.main().len());
+        let joined = text::without_gaps(&words[index..])
+            .last()
+            .filter(|_| is_particle && word.main().is_ascii());
+        let rest =
+            value[word.start..word.end].split_once(['\'', '’']).map(|(_, rest)| compact(rest));
+        for form in joined.map(|(form, _)| form).into_iter().chain(rest) {
+            words[index].add_form(form);
+        }
     }
     words
 }

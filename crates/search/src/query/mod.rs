@@ -9,11 +9,14 @@
 //! ```
 
 mod error;
+#[cfg(test)]
+mod fuzz;
 mod parser;
+mod plain_text;
 
 pub use error::QueryError;
 
-pub(crate) use parser::parse;
+pub(crate) use plain_text::{bare, is_filler, is_key, read};
 
 /// A part of a query.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,11 +1,12 @@
 //! Reads a query.
 
+use super::plain_text::SCHEMES;
 use super::{Clause, End, Node, QueryError, Value};
 
 /// The limit of the length of a query, in characters.
 const CHARS_MAX: usize = 500;
 /// The limit of the clauses of a query.
-const CLAUSES_MAX: usize = 32;
+pub(super) const CLAUSES_MAX: usize = 32;
 /// The limit of brackets within brackets, and of `-` before `-`.
 const DEPTH_MAX: usize = 8;
 
@@ -119,6 +120,8 @@ impl Parser<'_> {
         if self.clauses > CLAUSES_MAX {
             return Err(self.error(format!("the query exceeds the limit of {CLAUSES_MAX} words")));
         }
+        let is_scheme =
+            |name: &String| SCHEMES.contains(&format!("{}:", name.to_lowercase()).as_str());
         let field = self.field();
         let column = self.at + 1;
         let value = match (self.peek(), &field) {
@@ -132,6 +135,7 @@ impl Parser<'_> {
             (Some('<' | '>'), Some(_)) => Some(self.comparison()?),
             _ => self.word(field.is_some())?,
         };
+        let field = field.filter(|name| !is_scheme(name));
         Ok(value.map(|value| Node::Clause(Clause { field, value, column })))
     }
 

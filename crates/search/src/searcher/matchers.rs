@@ -3,7 +3,7 @@
 //! | matcher | finds |
 //! |---|---|
 //! | [`WordMatcher`] | words, in any field |
-//! | [`NameMatcher`] | names by their first letters, and by their sound |
+//! | [`NameMatcher`] | names by their first letters, without their gaps, and by their sound |
 //! | [`IdentifierMatcher`] | identifiers as a whole |
 //! | [`NumberMatcher`] | traits with a number or a date in a range |
 
@@ -32,6 +32,8 @@ pub(super) struct WordMatcher {
     nicknames: BTreeSet<String>,
     /// The beginnings of words that match.
     prefixes: Vec<String>,
+    /// The beginnings that only match in names.
+    beginnings: Vec<String>,
     typos: Vec<Typos>,
 }
 
@@ -42,6 +44,7 @@ impl WordMatcher {
             whole: BTreeMap::from([(word.main().to_owned(), Quality::EXACT)]),
             nicknames: BTreeSet::new(),
             prefixes: Vec::new(),
+            beginnings: Vec::new(),
             typos: Vec::new(),
         }
     }
@@ -74,6 +77,14 @@ impl WordMatcher {
         }
         matcher
     }
+
+    /// Also finds the names that begin with the word.
+    pub(super) fn add_beginnings(&mut self, word: &Word) {
+        let is_long = |form: &&String| {
+            form.chars().count() > START_CHARS_MAX && !form.contains(char::is_numeric)
+        };
+        self.beginnings.extend(word.forms.iter().filter(is_long).cloned());
+    }
 }
 
 impl TermMatcher for WordMatcher {
@@ -86,8 +97,11 @@ impl TermMatcher for WordMatcher {
             self.whole.keys().chain(&self.nicknames).map(|word| {
                 Lookup::Prefix(format!("{}{SEPARATOR}", terms.start(Class::Word, word)))
             });
-        let prefixes =
-            self.prefixes.iter().map(|prefix| Lookup::Prefix(terms.start(Class::Word, prefix)));
+        let prefixes = self
+            .prefixes
+            .iter()
+            .chain(&self.beginnings)
+            .map(|prefix| Lookup::Prefix(terms.start(Class::Word, prefix)));
         let typos = self.typos.iter().map(|typos| Lookup::Typos(typos.terms(terms)));
         whole.chain(prefixes).chain(typos).collect()
     }
@@ -99,9 +113,13 @@ impl TermMatcher for WordMatcher {
         let whole = self.whole.get(content).copied();
         let is_nickname = field == Field::Name && self.nicknames.contains(content);
         let prefixes = self.prefixes.iter().filter(|prefix| content.starts_with(prefix.as_str()));
-        let typos = self.typos.iter().filter_map(|typos| typos.quality(content));
+        let begins = field.is_name() && self.beginnings.iter().any(|one| content.starts_with(one));
+        // A reference with another letter is that of another customer.
+        let typos = self.typos.iter().filter(|_| !matches!(field, Field::Reference(..)));
+        let typos = typos.filter_map(|typos| typos.quality(content));
         whole
             .into_iter()
+            .chain(begins.then_some(Quality::BEGINNING))
             .chain(is_nickname.then_some(Quality::NICKNAME))
             .chain(prefixes.map(|prefix| Quality::prefix(prefix, content)))
             .chain(typos)
@@ -115,22 +133,32 @@ impl fmt::Debug for WordMatcher {
     }
 }
 
-/// Finds names by their first letters, and by their sound.
+/// Finds names by their first letters, without their gaps, and by their sound.
 #[derive(Debug)]
 pub(super) struct NameMatcher {
     start: Option<String>,
     sound: Option<String>,
+    joined: Vec<String>,
 }
 
 impl NameMatcher {
-    /// The matcher of a word. None if it has nothing to find.
-    pub(super) fn new(word: &Word, is_prefix: bool, is_similar: bool) -> Option<Self> {
+    /// The matcher of a word and its compounds.
+    pub(super) fn new(
+        word: &Word,
+        compounds: &[String],
+        is_prefix: bool,
+        is_similar: bool,
+    ) -> Self {
         let start = word.main();
         let is_start = is_prefix && start.chars().count() <= START_CHARS_MAX;
         let sound = word.forms.iter().find_map(|form| text::sound(form));
-        let matcher =
-            Self { start: is_start.then(|| start.to_owned()), sound: sound.filter(|_| is_similar) };
-        (matcher.start.is_some() || matcher.sound.is_some()).then_some(matcher)
+        // The other forms of `Anna-Lena` are among the compounds.
+        let joined = word.forms.iter().take(1).chain(compounds).cloned().collect();
+        Self {
+            start: is_start.then(|| start.to_owned()),
+            sound: sound.filter(|_| is_similar),
+            joined,
+        }
     }
 }
 
@@ -141,13 +169,17 @@ impl TermMatcher for NameMatcher {
         };
         let start = self.start.iter().map(|start| lookup(Class::Start, start));
         let sound = self.sound.iter().map(|sound| lookup(Class::Sound, sound));
-        start.chain(sound).collect()
+        let joined = self.joined.iter().map(|joined| lookup(Class::Joined, joined));
+        start.chain(sound).chain(joined).collect()
     }
 
     fn quality(&self, class: Class, content: &str, _: Field<'_>) -> Option<Quality> {
         let (expected, quality) = match class {
             Class::Start => (&self.start, Quality::START),
             Class::Sound => (&self.sound, Quality::SOUND),
+            Class::Joined if self.joined.iter().any(|one| one == content) => {
+                return Some(Quality::COMPOUND);
+            }
             _ => return None,
         };
         (expected.as_deref() == Some(content)).then_some(quality)

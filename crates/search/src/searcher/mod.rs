@@ -7,10 +7,12 @@
 //! ```
 
 mod facets;
+mod filters;
 mod highlights;
 mod matchers;
 mod measures;
 mod page;
+mod partial;
 mod plan;
 mod planner;
 mod ranking;
@@ -29,11 +31,12 @@ use acquaint_api::search::{
     WordMatch,
 };
 use acquaint_identity::NameRules;
-use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_profile::{Money, Timestamp, WorkspaceId};
 use tantivy::DocAddress;
-use tantivy::query::{BooleanQuery, Occur};
+use tantivy::query::{BooleanQuery, Occur, Query};
 
 use self::page::{Order, Page, PageCollector};
+use self::partial::Enough;
 use self::plan::{Plan, everyone, with_consent};
 use self::planner::Planner;
 use self::terms_query::Scope;
@@ -41,7 +44,7 @@ use self::typos::TypoBudget;
 use self::values::{Found, Values};
 use crate::field::Selector;
 use crate::index::{Snapshot, Terms};
-use crate::query::{Node, parse};
+use crate::query::{self, Node};
 use crate::{Error, Field, Measure, ProfileDocument, Visibility};
 
 /// The customers below which a search is repeated with more tolerance.
@@ -63,6 +66,8 @@ pub struct Searcher<'n> {
 struct Search<'r> {
     request: &'r SearchRequest,
     query: Node,
+    /// The reason why the query was read as plain text.
+    note: Option<String>,
     order: Order,
     limit: usize,
     digest: u32,
@@ -102,12 +107,14 @@ impl<'n> Searcher<'n> {
             SearchPage { query: search.digest, matching, time: search.now, key: *key, tie: *tie }
         });
         let total = page.total;
-        Ok(SearchBody { customers, position: None, total, matching, facets, next })
+        let filters = self.filter_notes(&search.query, total > 0)?;
+        let notes = search.note.into_iter().chain(filters).collect();
+        Ok(SearchBody { customers, position: None, total, matching, notes, facets, next })
     }
 
     /// Validates a request.
     fn read<'r>(&self, request: &'r SearchRequest, now: Timestamp) -> Result<Search<'r>, Error> {
-        let query = parse(&request.query, !request.complete)?;
+        let (query, note) = query::read(&request.query, !request.complete)?;
         let limit = request.limit.unwrap_or(SEARCH_PAGE_DEFAULT);
         if !(1..=SEARCH_PAGE_MAX).contains(&limit) {
             let message = format!("`limit` must be between 1 and {SEARCH_PAGE_MAX}");
@@ -130,7 +137,7 @@ impl<'n> Searcher<'n> {
             return Err(Error::OtherPage);
         }
         let now = after.map_or(now.0, |after| after.time);
-        Ok(Search { request, query, order, limit, digest, after, now })
+        Ok(Search { request, query, note, order, limit, digest, after, now })
     }
 
     fn order(&self, sort: &str, query: &Node) -> Result<Order, Error> {
@@ -183,15 +190,42 @@ impl<'n> Searcher<'n> {
         search: &Search<'_>,
         matching: Matching,
     ) -> Result<(Matching, Plan, Page), Error> {
-        let Self { terms, visibility, names, index } = self;
-        let typos = TypoBudget::default();
-        let plan =
-            Planner { terms: *terms, visibility, names, matching, typos }.plan(&search.query)?;
-        let mut parts =
-            vec![(Occur::Must, everyone(index, *terms)), (Occur::Must, plan.query(index, *terms)?)];
-        if let Some((purpose, now)) = visibility.consent() {
-            parts.push((Occur::Must, with_consent(index, *terms, purpose, *now)));
+        let Self { terms, visibility, names, .. } = self;
+        let attempt = |enough| {
+            let typos = TypoBudget::default();
+            let planner =
+                Planner { terms: *terms, visibility, names, matching, typos, now: search.now };
+            let mut plan = planner.node(&search.query)?;
+            if matching == Matching::Partial {
+                plan = planner.partial(plan, enough);
+            }
+            self.page(search, &plan).map(|page| (matching, plan, page))
+        };
+        // Many customers have half of the words of a sentence, but only one has its number.
+        let (first, second) = match words(&search.query) > SURE_WORDS {
+            true => (Enough::Key, Enough::Half),
+            false => (Enough::Half, Enough::Key),
+        };
+        let found = attempt(first)?;
+        if matching == Matching::Partial && found.2.total == 0 {
+            attempt(second)
+        } else {
+            Ok(found)
         }
+    }
+
+    /// A query within the customers that the caller may find.
+    fn visible(&self, query: Box<dyn Query>) -> BooleanQuery {
+        let mut parts =
+            vec![(Occur::Must, everyone(&self.index, self.terms)), (Occur::Must, query)];
+        if let Some((purpose, now)) = self.visibility.consent() {
+            parts.push((Occur::Must, with_consent(&self.index, self.terms, purpose, *now)));
+        }
+        BooleanQuery::new(parts)
+    }
+
+    fn page(&self, search: &Search<'_>, plan: &Plan) -> Result<Page, Error> {
+        let Self { terms, visibility, index, .. } = self;
         let collector = PageCollector {
             order: search.order,
             tie: index.schema.tie_column(),
@@ -201,8 +235,7 @@ impl<'n> Searcher<'n> {
             now: visibility.sees_measure(Measure::LastSeen).then_some(search.now),
             keeps_all: !search.request.facets.is_empty(),
         };
-        let page = index.searcher.search(&BooleanQuery::new(parts), &collector)?;
-        Ok((matching, plan, page))
+        Ok(index.searcher.search(&self.visible(plan.query(index, *terms)?), &collector)?)
     }
 
     fn facet(&self, name: &str, page: &Page) -> Result<Vec<FacetValue>, Error> {
@@ -231,7 +264,12 @@ impl<'n> Searcher<'n> {
         });
         let last_seen =
             document.last_seen.filter(|_| self.visibility.sees_measure(Measure::LastSeen));
+        let shows = |measure| document.orders > 0 && self.visibility.sees_measure(measure);
         Ok(CustomerMatch {
+            orders: shows(Measure::Orders).then_some(document.orders),
+            revenue: shows(Measure::Revenue).then(|| Money(document.revenue.into()).to_string()),
+            currency: document.currency.clone().filter(|_| shows(Measure::Revenue)),
+            unmatched: plan.unmatched(&values),
             names: names.take(SHOWN_MAX).map(|value| value.text.to_owned()).collect(),
             identifiers: identifiers.take(SHOWN_MAX).collect(),
             last_seen: last_seen.map(|time| time.to_string()),
@@ -279,7 +317,7 @@ fn words(query: &Node) -> usize {
             let is_measure =
                 clause.field.as_deref().is_some_and(|name| Measure::parse(name).is_some());
             let is_range = matches!(clause.value, crate::query::Value::Range { .. });
-            usize::from(!is_measure && !is_range)
+            usize::from(!is_measure && !is_range && filters::OpenFilter::of(clause).is_none())
         }
     }
 }

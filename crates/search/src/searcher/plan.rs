@@ -14,6 +14,7 @@ use super::text_clause::TextClause;
 use super::values::{Found, Values};
 use crate::Measure;
 use crate::index::{Class, Snapshot, Terms};
+use crate::query::bare;
 
 /// The score of a filter.
 const NO_POINTS: Score = 0.0;
@@ -64,6 +65,30 @@ impl Plan {
                 Box::new(ConstScoreQuery::new(Box::new(range), NO_POINTS))
             }
         })
+    }
+
+    /// The words that a partial match of one profile does without.
+    pub(super) fn unmatched(&self, values: &Values<'_>) -> Vec<String> {
+        match self {
+            Self::All(parts) => parts.iter().flat_map(|part| part.unmatched(values)).collect(),
+            // The sides of `OR` are lists, so only the words of a partial plan are texts here.
+            Self::Some(parts, _) => {
+                let missed = parts
+                    .iter()
+                    .filter_map(Self::optional)
+                    .filter(|text| text.find(values).is_none());
+                missed.map(|text| bare(&text.text).to_owned()).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// The text, if a partial match can do without it.
+    pub(super) fn optional(&self) -> Option<&TextClause> {
+        match self {
+            Self::Text(text) if text.is_optional => Some(text),
+            _ => None,
+        }
     }
 
     /// The matches in one profile. None if it does not match.

@@ -6,22 +6,25 @@ use std::sync::Arc;
 use acquaint_api::search::Matching;
 use acquaint_identity::NameRules;
 
+use super::filters::{OpenFilter, SCORES};
 use super::matchers::{IdentifierMatcher, NameMatcher, NumberMatcher, WordMatcher};
 use super::plan::Plan;
 use super::terms_query::{Scope, TermMatcher};
 use super::text_clause::{TextClause, Way, WordPart};
 use super::typos::TypoBudget;
-use crate::field::{SEPARATOR, Selector};
+use crate::field::{SEPARATOR, Selector, plain};
 use crate::index::{Terms, last_member, phone_digits};
 use crate::query::{Clause, End, Node, QueryError, Value};
 use crate::span::{Span, sortable};
-use crate::text::{Word, uuid_ends, words};
+use crate::text::{JOINED_WORDS_MAX, Word, words, written_out_words};
 use crate::{Measure, Visibility};
 
 /// The digits from which a text can be a part of a phone number.
 const PHONE_DIGITS_MIN: usize = 3;
 /// The digits from which several numbers in a row are one phone number.
 const SPACED_PHONE_DIGITS_MIN: usize = 6;
+/// The letters of a group in a number that is read aloud, as in `JJD 0001 23`.
+const GROUP_CHARS_MAX: usize = 3;
 /// The factor of money in the index.
 const MILLIONTHS: f64 = 1e6;
 
@@ -33,6 +36,8 @@ pub(super) struct Planner<'a> {
     /// The tolerance.
     pub(super) matching: Matching,
     pub(super) typos: TypoBudget,
+    /// The time of the search, in milliseconds.
+    pub(super) now: i64,
 }
 
 /// A text of a query without a field.
@@ -42,24 +47,8 @@ struct FreeText<'q> {
 }
 
 impl Planner<'_> {
-    /// The plan of a whole query. With partial matching, at least half of the words match.
-    pub(super) fn plan(&self, query: &Node) -> Result<Plan, QueryError> {
-        let plan = self.node(query)?;
-        match plan {
-            Plan::All(parts) if self.matching == Matching::Partial => {
-                let is_word = |part: &Plan| matches!(part, Plan::Text(text) if text.is_optional);
-                let (words, mut others): (Vec<_>, Vec<_>) = parts.into_iter().partition(is_word);
-                if !words.is_empty() {
-                    let required = words.len().div_ceil(2);
-                    others.push(Plan::Some(words, required));
-                }
-                Ok(Plan::All(others))
-            }
-            plan => Ok(plan),
-        }
-    }
-
-    fn node(&self, node: &Node) -> Result<Plan, QueryError> {
+    /// The plan of a query, or of a part of one.
+    pub(super) fn node(&self, node: &Node) -> Result<Plan, QueryError> {
         Ok(match node {
             Node::All(parts) => Plan::All(self.all(parts)?),
             Node::Any(parts) => {
@@ -106,7 +95,7 @@ impl Planner<'_> {
             texts.push((parts.join(" "), run[index + length - 1].is_prefix));
             index += length;
         }
-        let all: Vec<Vec<Word>> = texts.iter().map(|(text, _)| words(text)).collect();
+        let all: Vec<Vec<Word>> = texts.iter().map(|(text, _)| written_out_words(text)).collect();
         let flat: Vec<&Word> = all.iter().flatten().collect();
         let mut first = 0;
         let mut plans = Vec::new();
@@ -125,16 +114,29 @@ impl Planner<'_> {
         if let Some(measure) = measure {
             return self.measure(measure, clause);
         }
+        if let Some(open) = OpenFilter::of(clause) {
+            let part = WordPart {
+                word: "open".to_owned(),
+                matchers: vec![Arc::new(open.matcher(self.now))],
+            };
+            let ways = vec![Way::Words(vec![part])];
+            return Ok(Plan::Filter(self.text_clause("open", open.field.as_deref(), ways)));
+        }
+        let name = field.unwrap_or_default();
+        let is_score = SCORES.contains(&plain(name).as_str());
         Ok(match &clause.value {
+            Value::Word { text, .. } if is_score && Span::number(text).is_some() => {
+                let end = End { text: text.clone(), is_included: true };
+                Plan::Filter(self.numbers(name, Some(&end), Some(&end), clause.column)?)
+            }
             Value::Word { text, is_prefix } => {
-                let own = words(text);
+                let own = written_out_words(text);
                 let flat: Vec<&Word> = own.iter().collect();
                 let around = Around { all: &flat, first: 0 };
                 Plan::Text(self.text(text, &own, *is_prefix, field, &around))
             }
             Value::Phrase(text) => Plan::Text(self.phrase(text, field)),
             Value::Range { from, to } => {
-                let name = field.unwrap_or_default();
                 Plan::Filter(self.numbers(name, from.as_ref(), to.as_ref(), clause.column)?)
             }
         })
@@ -157,7 +159,15 @@ impl Planner<'_> {
         let last = own.len().saturating_sub(1);
         let parts = own.iter().enumerate().map(|(index, word)| {
             let is_prefix = is_prefix && index == last;
-            self.word(&text[word.start..word.end], word, is_prefix, &around.compounds(index))
+            // The request says whether the last word is complete.
+            let may_begin = own.len() == 1 && around.first + 1 < around.all.len();
+            self.word(
+                &text[word.start..word.end],
+                word,
+                is_prefix,
+                may_begin,
+                &around.compounds(index),
+            )
         });
         let mut ways = vec![Way::Words(parts.collect())];
         // The beginning of a single word is already found as a word.
@@ -170,22 +180,35 @@ impl Planner<'_> {
         self.text_clause(text, field, ways)
     }
 
-    fn text_clause(&self, text: &str, field: Option<&str>, ways: Vec<Way>) -> TextClause {
+    pub(super) fn text_clause(
+        &self,
+        text: &str,
+        field: Option<&str>,
+        ways: Vec<Way>,
+    ) -> TextClause {
         TextClause { text: text.to_owned(), scope: self.scope(field), ways, is_optional: false }
     }
 
-    fn word(&self, text: &str, word: &Word, is_prefix: bool, compounds: &[String]) -> WordPart {
+    fn word(
+        &self,
+        text: &str,
+        word: &Word,
+        is_prefix: bool,
+        may_begin: bool,
+        compounds: &[String],
+    ) -> WordPart {
         let is_similar = self.matching != Matching::Exact;
         let typos = is_similar.then_some(&self.typos);
-        let matcher = WordMatcher::new(word, compounds, is_prefix, typos, self.names);
-        let mut matchers: Vec<Arc<dyn TermMatcher>> = vec![Arc::new(matcher)];
-        if let Some(matcher) = NameMatcher::new(word, is_prefix, is_similar) {
-            matchers.push(Arc::new(matcher));
+        let mut matcher = WordMatcher::new(word, compounds, is_prefix, typos, self.names);
+        if is_similar && may_begin {
+            matcher.add_beginnings(word);
         }
+        let names = NameMatcher::new(word, compounds, is_prefix, is_similar);
+        let matchers: Vec<Arc<dyn TermMatcher>> = vec![Arc::new(matcher), Arc::new(names)];
         WordPart { word: text.to_owned(), matchers }
     }
 
-    fn phrase(&self, text: &str, field: Option<&str>) -> TextClause {
+    pub(super) fn phrase(&self, text: &str, field: Option<&str>) -> TextClause {
         let own = words(text);
         let way = match &own[..] {
             [word] => Way::Words(vec![WordPart {
@@ -195,8 +218,9 @@ impl Planner<'_> {
             own => Way::Phrase(own.iter().map(|word| word.main().to_owned()).collect()),
         };
         let mut ways = vec![way];
-        // An identifier that is a UUID does not have all of its words.
-        let whole = uuid_ends(text).and_then(|_| IdentifierMatcher::new(text, false));
+        // A reference, and an identifier that is a UUID, do not have all of their words.
+        let whole = IdentifierMatcher::new(text, false)
+            .filter(|_| own.len() > 1 && text.contains(char::is_numeric));
         ways.extend(whole.map(|whole| Way::Identifier(Arc::new(whole), own.len())));
         self.text_clause(text, field, ways)
     }
@@ -255,14 +279,25 @@ struct Around<'w> {
 }
 
 impl Around<'_> {
-    /// The compounds of a word of the text with the one before and the one after it.
+    /// The compounds of a word of the text with those beside it: a few words of a name, or all
+    /// groups of a number or letters of a name that is spelled.
     fn compounds(&self, index: usize) -> Vec<String> {
         let place = self.first + index;
-        let pair = |first: usize| {
-            let (first, second) = (self.all.get(first)?, self.all.get(first + 1)?);
-            Some(format!("{}{}", first.main(), second.main()))
-        };
-        place.checked_sub(1).and_then(pair).into_iter().chain(pair(place)).collect()
+        let short = (2..=JOINED_WORDS_MAX).flat_map(|count| {
+            ((place + 1).saturating_sub(count)..=place).map(move |first| first..first + count)
+        });
+        let long = [0, 1, GROUP_CHARS_MAX].map(|chars_max| {
+            let is_group = |word: &&&Word| {
+                word.main().len() <= chars_max || word.main().contains(char::is_numeric)
+            };
+            let (before, after) = self.all.split_at(place);
+            let first = place - before.iter().rev().take_while(is_group).count();
+            first..place + after.iter().take_while(is_group).count()
+        });
+        let long =
+            long.into_iter().filter(|run| run.len() > JOINED_WORDS_MAX && run.contains(&place));
+        let runs = short.chain(long).filter_map(|run| self.all.get(run));
+        runs.map(|run| run.iter().map(|word| word.main()).collect()).collect()
     }
 }
 
@@ -277,7 +312,7 @@ fn free_text(part: &Node) -> Option<FreeText<'_>> {
 }
 
 /// Whether the text has digits, and no letters.
-fn is_number(text: &str) -> bool {
+pub(super) fn is_number(text: &str) -> bool {
     text.contains(char::is_numeric) && !text.contains(char::is_alphabetic)
 }
 

@@ -29,7 +29,7 @@ pub(crate) enum Kind {
     Exact,
     /// The words of a phrase.
     Phrase,
-    /// The same word in another script.
+    /// The same word in another script, or with written-out letters.
     Script,
     /// Two words that are written as one, or the reverse.
     Compound,
@@ -80,6 +80,8 @@ impl Quality {
     pub(crate) const NICKNAME: Self = Self::new(80, Kind::Nickname);
     /// The first one or two letters of a name.
     pub(crate) const START: Self = Self::new(70, Kind::Prefix);
+    /// The beginning of a name, which the query does not mark as one.
+    pub(crate) const BEGINNING: Self = Self::new(55, Kind::Prefix);
     pub(crate) const ONE_TYPO: Self = Self::new(60, Kind::Typo);
     pub(crate) const PREFIX_TYPO: Self = Self::new(45, Kind::Typo);
     pub(crate) const TWO_TYPOS: Self = Self::new(40, Kind::Typo);

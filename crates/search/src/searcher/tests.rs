@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use acquaint_profile::{IdentifierId, ProfileId};
 
 use super::*;
-use crate::{Named, Options, SearchIndex, Update};
+use crate::{Named, Options, Reference, SearchIndex, Update};
 
 const WORKSPACE: WorkspaceId = WorkspaceId(3);
 const NOW: i64 = 1_790_000_000_000;
@@ -29,7 +29,19 @@ const NAMES: [&str; 12] = [
 const CITIES: [&str; 5] = ["Berlin", "New York", "York", "Bern", "Berlingen"];
 const TEXTS: [&str; 4] =
     ["my lamp is broken", "the broken lamp", "Anna called about the lamp", "lamp 4711 refund"];
-const QUERIES: [&str; 46] = [
+const QUERIES: [&str; 58] = [
+    "WS-1007",
+    "ws 1007",
+    "1007",
+    "order:\"WS-1007\"",
+    "annavogt",
+    "rob mill",
+    "nps:<4",
+    "nps:3 anna",
+    "open:any -overdue:ticket",
+    "Re: (lamp",
+    "where is my order WS-1007, asks Bob Miller",
+    "where is my",
     "",
     "anna",
     "anna ",
@@ -93,6 +105,12 @@ fn document(number: usize) -> ProfileDocument {
     document.traits.push(Named::new("address.city", CITIES[number % CITIES.len()]));
     document.traits.push(Named::new("floor", (number % 6).to_string()));
     document.texts.push(Named::new("Chat Message", TEXTS[number % TEXTS.len()]));
+    let order = Named::new("track:Order Completed", format!("WS-{}", 1_000 + number % 40));
+    document.references.push(Reference { kind: "order".to_owned(), number: order });
+    document.scores.push(Named::new("nps", (number % 11).to_string()));
+    document.open.extend(
+        ["2026-01-01", "2099-01-01", "none"].get(number % 7).map(|due| Named::new("ticket", *due)),
+    );
     document.events.push("Order Completed".to_owned());
     document.last_seen = Some(Timestamp(NOW - (number as i64 % 9) * 40 * 86_400_000));
     document.orders = number as u64 % 5;

@@ -306,6 +306,6 @@ fn place_of_phrase(value: &FieldValue<'_>, words: &[String]) -> Option<(usize, u
     let has_words = |part: &&[(usize, usize, Vec<&str>)]| {
         part.iter().zip(words).all(|((_, _, forms), word)| forms.contains(&word.as_str()))
     };
-    let part = places.windows(words.len()).find(has_words)?;
+    let part = places.windows(words.len().max(1)).find(has_words)?;
     Some((part.first()?.0, part.last()?.1))
 }

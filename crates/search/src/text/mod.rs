@@ -12,8 +12,10 @@
 
 mod latin;
 mod sound;
+mod spellings;
 mod words;
 
 pub(crate) use latin::latin;
 pub(crate) use sound::sound;
+pub(crate) use spellings::{JOINED_WORDS_MAX, reference_words, without_gaps, written_out_words};
 pub(crate) use words::{Word, compact, uuid_ends, words};

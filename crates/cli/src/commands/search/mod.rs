@@ -47,14 +47,12 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let client = arguments.connection.client()?;
     let at = ReadOptions::from(arguments.reading);
     let request = SearchRequest {
-        query: arguments.query.join(" "),
         limit: Some(arguments.limit),
         page: arguments.page,
         sort: arguments.sort,
         facets: arguments.facets,
-        complete: true,
         explain: arguments.explain,
-        after: None,
+        ..SearchRequest::of_text(&arguments.query.join(" "))
     };
     if request.query.is_empty() && !arguments.json {
         if !(std::io::stdin().is_terminal() && std::io::stdout().is_terminal()) {
@@ -76,8 +74,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
 
 /// The response for people.
 fn text(found: &SearchBody) -> String {
+    let notes: Vec<_> =
+        found.notes.iter().map(|note| format!("note: {}\n", printable(note))).collect();
+    let notes = notes.concat();
     if found.customers.is_empty() {
-        return "no matching customers\n".to_owned();
+        return format!("no matching customers\n{notes}");
     }
     let mut text =
         table(["name", "identifier", "last seen", "match"], found.customers.iter().map(row));
@@ -109,20 +110,22 @@ fn text(found: &SearchBody) -> String {
     let how = match found.matching {
         Matching::Exact => "",
         Matching::Similar => ", also with typing errors",
-        Matching::Partial => ", by some of the words",
+        Matching::Partial => ", by some of the words (partial match)",
     };
-    text.push_str(&format!("\n{total}{how}\n"));
+    text.push_str(&format!("\n{total}{how}\n{notes}"));
     text
 }
 
 fn row(customer: &CustomerMatch) -> [String; 4] {
     // A name is in its own column.
     let highlight = customer.highlights.iter().find(|highlight| highlight.field != "name");
+    let lacking = (!customer.unmatched.is_empty())
+        .then(|| format!("does not match: {}", printable(&customer.unmatched.join(", "))));
     [
         name(customer),
         customer.identifiers.first().map_or_else(|| customer.id.clone(), |one| printable(one)),
         customer.last_seen.as_deref().map_or_else(String::new, minute),
-        highlight.map_or_else(String::new, matched),
+        Vec::from_iter(highlight.map(matched).into_iter().chain(lacking)).join("; "),
     ]
 }
 
@@ -154,7 +157,7 @@ mod tests {
             identifiers: vec!["email:mira@example.com".to_owned()],
             last_seen: Some("2026-01-02T03:04:05.000Z".to_owned()),
             highlights: vec![Highlight { field: "text".to_owned(), fragments }],
-            explanation: None,
+            ..CustomerMatch::default()
         };
         let channel = vec![FacetValue { value: "chat".to_owned(), count: 1_200 }];
         let found = SearchBody {
@@ -164,6 +167,7 @@ mod tests {
             matching: Matching::Similar,
             facets: BTreeMap::from([("channel".to_owned(), channel)]),
             next: None,
+            notes: Vec::new(),
         };
         let expected = "\
 name       identifier              last seen             match
