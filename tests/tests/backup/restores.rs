@@ -110,6 +110,53 @@ async fn a_restored_node_reaches_neither_webhooks_nor_the_backup_until_it_takes_
     target.assert_restores(&server, &format!("--cluster {}", old.as_str().unwrap())).await;
 }
 
+/// The profile ids of the members of the segment `mailed`, once there are so many.
+async fn members(server: &Server, count: usize) -> Vec<String> {
+    let mut ids = Vec::new();
+    until(server, "the members", async || {
+        let text = server.get("/v1/segments/mailed/members").await.1["members"].to_string();
+        ids = text.split('"').filter(|word| word.starts_with("pf_")).map(str::to_owned).collect();
+        ids.len() == count && server.get("/v1/segments/mailed").await.1["state"] == "ready"
+    })
+    .await;
+    ids
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_segment_is_restored_and_fires_only_for_new_members() {
+    let (target, receiver) = (Target::new(), RecordingProxy::start(None, &[]).await);
+    let subscribe = async |server: &Server, user: &str| {
+        call(server, "POST /v1/identify", json!({"userId": user, "traits": {"letter": 1}})).await;
+    };
+    let entries = || {
+        let bodies = receiver.recorded().into_iter().map(|request| request.json().to_string());
+        bodies.collect::<String>().matches("Audience Entered").count()
+    };
+    let mut server = target.start().await;
+    send(&server, 0..5).await;
+    call(&server, "PUT /v1/segments/mailed", json!({"when": {"trait": "letter", "exists": true}}))
+        .await;
+    let webhook = json!({"url": receiver.host(), "segments": ["mailed"]});
+    let id = call(&server, "POST /v1/webhooks", webhook).await["webhook"]["id"].take();
+    members(&server, 0).await;
+    subscribe(&server, "u-1").await;
+    until(&server, "the trigger", async || entries() == 1).await;
+    let expected = members(&server, 1).await;
+    next_point(&server).await;
+    server.stop().await;
+
+    let restored = target.restore("", 3).await;
+    assert_eq!(members(&restored, 1).await, expected);
+    assert_eq!(receiver.recorded().len(), 1);
+    succeeds(at(&restored, &format!("webhook replay {}", id.as_str().unwrap())));
+    until(&restored, "the webhook", async || receiver.recorded().len() > 1).await;
+    assert_eq!(receiver.recorded()[1].json()["type"], "segments.missed");
+    subscribe(&restored, "u-2").await;
+    until(&restored, "the next trigger", async || entries() > 1).await;
+    assert_eq!(entries(), 2);
+    assert!(!receiver.recorded()[2].json().to_string().contains(&expected[0]));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_drill_of_the_manual_works() {
     let mut server = Server::prepare(&OPTIONS);
