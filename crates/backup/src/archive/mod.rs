@@ -5,6 +5,7 @@
 //!                        points/<point>                  written after its pages, if absent
 //!                        entries/<point>-<attempt>-<page>
 //!                        bases/<point>                   written after its pages
+//!                        claims/<point>                  written before them, if absent
 //!                        rows/<point>-<page>
 //!                        ledger/<fingerprint>
 //! ```
@@ -205,6 +206,10 @@ impl Archive {
 
     pub(crate) fn base_name(&self, number: u64) -> String {
         self.name(&format!("bases/{number:012}"))
+    }
+
+    pub(crate) fn claim_name(&self, number: u64) -> String {
+        self.name(&format!("claims/{number:012}"))
     }
 
     pub(crate) fn rows_name(&self, base: u64, page: u32) -> String {

@@ -61,6 +61,10 @@ pub(crate) struct Base {
     pub(crate) bytes: u64,
 }
 
+/// Reserves the number of a point for one base.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Claim;
+
 /// A page of a base: keys and values, in the order of the keys.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Rows(pub(crate) Vec<(Bytes, Bytes)>);
@@ -89,4 +93,4 @@ macro_rules! first_version {
     )+};
 }
 
-first_version!(Point, Head, Base, Rows, Entries, Ledger);
+first_version!(Point, Head, Base, Claim, Rows, Entries, Ledger);

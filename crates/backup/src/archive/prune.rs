@@ -43,6 +43,7 @@ impl Archive {
         }
         self.delete("bases", 0..first).await?;
         self.delete("rows", 0..first).await?;
+        self.delete("claims", 0..first).await?;
         self.delete("points", 0..after + 1).await?;
         self.delete("entries", 0..after + 1).await?;
         *pruned = first;

@@ -42,13 +42,13 @@ pub(super) fn is_due(newest: Option<&Base>, last: &Point, config: &BackupConfig)
 
 impl Backup {
     pub(super) async fn write_base(self: &Arc<Self>) -> Result<(), Error> {
-        let (archive, before) = (self.archive()?, self.add_point().await?);
+        let (archive, before) = (self.archive()?, self.claim_point().await?);
         let ((viewed, indexes), (read, pages)) = (oneshot::channel(), mpsc::channel(1));
         let backup = Arc::clone(self);
         let reader =
             self.local.background().spawn_blocking(move || backup.read_rows(viewed, &read));
         let Ok(indexes) = indexes.await else { return reader.await? };
-        let point = self.add_point().await?;
+        let point = self.claim_point().await?;
         if point.chain != before.chain {
             return Err(Error::Refused(
                 "cannot begin a base: the archived log has a gap".to_owned(),

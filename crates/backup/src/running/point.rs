@@ -15,20 +15,32 @@ use bytes::Bytes;
 
 use super::{Backup, End};
 use crate::Error;
-use crate::archive::objects::{Entries, Head, Ledger, Mark, PAGE_BYTES, Point};
+use crate::archive::objects::{Claim, Entries, Head, Ledger, Mark, PAGE_BYTES, Point};
 
 /// The attempts to add a point while other nodes add theirs.
-const ATTEMPTS_MAX: usize = 8;
+const ATTEMPTS_MAX: usize = 16;
 
 impl Backup {
-    /// Adds a point, also without new entries.
-    pub(super) async fn add_point(self: &Arc<Self>) -> Result<Point, Error> {
+    /// A point that began after the call, that this node has applied, and that no other base uses.
+    /// A busy leader can always come first, so its points serve too.
+    pub(super) async fn claim_point(self: &Arc<Self>) -> Result<Point, Error> {
         let _turn = self.turn.lock().await;
+        let (archive, began) = (self.archive()?, now());
+        // The next point may have begun already.
+        let mut unusable = self.read_end().await?.number + 1;
         for _ in 0..ATTEMPTS_MAX {
-            if let Some(point) = self.append(self.read_end().await?, true).await? {
+            let end = self.read_end().await?;
+            let point = match &end.point {
+                Some(last) if last.number > unusable && last.time >= began => end.point,
+                _ => self.append(end, true).await?,
+            };
+            let Some(point) = point else { continue };
+            if archive.target.create(&archive.claim_name(point.number), Claim).await? {
+                self.local.barrier().await?;
                 self.set_paused(false);
                 return Ok(point);
             }
+            unusable = point.number;
         }
         Err(Error::Refused("cannot add a restore point: other nodes keep coming first".to_owned()))
     }
