@@ -27,6 +27,18 @@ ROUTES = (
     ("get", "/v1/profiles/{key}/conversations"),
     ("post", "/v1/profiles/{key}/statements"),
     ("get", "/v1/search"),
+    ("get", "/v1/segments"),
+    ("put", "/v1/segments/{name}"),
+    ("get", "/v1/segments/{name}/members"),
+    ("get", "/v1/segments/{name}/persona"),
+    ("get", "/v1/segments/changes"),
+    ("get", "/v1/profiles/{key}/segments/{name}/explain"),
+    ("get", "/v1/measures"),
+    ("get", "/v1/journey"),
+    ("get", "/v1/comments"),
+    ("get", "/v1/experience"),
+    ("post", "/v1/experience/forecast"),
+    ("post", "/v1/webhooks"),
     ("post", "/v1/batch"),
 )
 OUTPUT = Path(__file__).resolve().parent / "acquaint" / "models.py"
@@ -147,10 +159,11 @@ def class_text(name, schema, members):
 
 def body(name, base, total, members, schema):
     if not all(key.isidentifier() and not keyword.iskeyword(key) for key in members):
-        fields = ", ".join(f"{json.dumps(key)}: {json.dumps(m[2])}" for key, m in members.items())
         if base != "TypedDict":
-            raise SystemExit(f"{name}: an optional member has a name that no class can have")
-        return f"{name} = TypedDict({json.dumps(name)}, {{{fields}}}, total={total})"
+            rest = body(f"_{name}Rest", "TypedDict", total, members, None)
+            return f"{rest}\n\n\nclass {name}({base}, _{name}Rest):\n    pass"
+        fields = "".join(f'        "{key}": {json.dumps(m[2])},\n' for key, m in members.items())
+        return f'{name} = TypedDict(\n    "{name}",\n    {{\n{fields}    }},\n    total={total},\n)'
     lines = [f"class {name}({base}{'' if total else ', total=False'}):"]
     text = first_sentence(schema or {})
     if text and len(text) + 10 <= COLUMNS_MAX:
@@ -181,7 +194,8 @@ def generate(document, routes=ROUTES):
         operation = document["paths"].get(path, {}).get(method)
         if operation is None:
             raise SystemExit(f"the document has no route {method.upper()} {path}")
-        bodies = [operation.get("requestBody", {}), operation["responses"].get("200", {})]
+        responses = [operation["responses"].get(status, {}) for status in ("200", "201")]
+        bodies = [operation.get("requestBody", {}), *responses]
         for content in bodies:
             schema = content.get("content", {}).get("application/json", {}).get("schema")
             if schema:

@@ -63,6 +63,16 @@ impl Client {
         self.read(call.query(query).query(&parameters(at))).await
     }
 
+    /// Streams all members of a segment as CSV.
+    pub async fn members_csv(
+        &self,
+        name: &str,
+        at: &ReadOptions,
+    ) -> Result<reqwest::Response, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "segments", name, "members"]);
+        self.call(call.query(&[("format", "csv")]).query(&parameters(at))).await
+    }
+
     /// Returns the measured facts about the members of a segment.
     pub async fn persona(&self, name: &str, at: &ReadOptions) -> Result<PersonaBody, ClientError> {
         let call = self.authorized(Method::GET, &["v1", "segments", name, "persona"]);

@@ -29,6 +29,18 @@ const ROUTES = [
   ["get", "/v1/profiles/{key}/conversations"],
   ["post", "/v1/profiles/{key}/statements"],
   ["get", "/v1/search"],
+  ["get", "/v1/segments"],
+  ["put", "/v1/segments/{name}"],
+  ["get", "/v1/segments/{name}/members"],
+  ["get", "/v1/segments/{name}/persona"],
+  ["get", "/v1/segments/changes"],
+  ["get", "/v1/profiles/{key}/segments/{name}/explain"],
+  ["get", "/v1/measures"],
+  ["get", "/v1/journey"],
+  ["get", "/v1/comments"],
+  ["get", "/v1/experience"],
+  ["post", "/v1/experience/forecast"],
+  ["post", "/v1/webhooks"],
   ["post", "/v1/batch"],
 ];
 const OUTPUT = new URL("src/models.ts", import.meta.url);
@@ -56,7 +68,7 @@ function usedSchemas(document) {
   for (const [method, path] of ROUTES) {
     const operation = document.paths[path]?.[method];
     if (!operation) throw new Error(`the document has no route ${method.toUpperCase()} ${path}`);
-    for (const body of [operation.requestBody, operation.responses["200"]]) {
+    for (const body of [operation.requestBody, operation.responses[200], operation.responses[201]]) {
       visit(body?.content?.["application/json"]?.schema);
     }
   }

@@ -10,9 +10,10 @@ import uuid
 from http.client import HTTPException
 from typing import Any, Iterable, Literal, Optional, Union, cast
 from urllib.error import HTTPError
-from urllib.parse import quote, urlencode
+from urllib.parse import urlencode
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
+from .experience import ExperienceCalls
 from .models import (
     ContextBody,
     ConversationsPage,
@@ -26,6 +27,7 @@ from .models import (
     TimelinePage,
     TrackingAnswer,
 )
+from .paths import path_of
 
 RETRIED_STATUSES = (429, 502, 503, 504)
 # The longest pause before a retry, in seconds, also if `Retry-After` asks for more.
@@ -61,7 +63,7 @@ class _NoRedirects(HTTPRedirectHandler):
         return None
 
 
-class Client:
+class Client(ExperienceCalls):
     """A client of one node. It keeps no state, so several threads can share it.
 
     - `token` reads customers and states preferences. `write_key` sends messages; without one,
@@ -140,9 +142,11 @@ class Client:
         after: Optional[str] = None,
         *,
         purpose: Optional[str] = None,
+        segments: bool = False,
     ) -> PreferencesBody:
         """The preferences and consents; with scopes, narrowest first, those in force there."""
         query = {"topic": topic, "scope": _list(scope), "after": after, "purpose": purpose}
+        query["segments"] = "true" if segments else None
         return cast(PreferencesBody, self._request("GET", _profile(key, "preferences"), query))
 
     def set_preference(
@@ -384,7 +388,9 @@ class Client:
             wanted: Optional[str] = None
             try:
                 with self._opener.open(request, timeout=self._timeout) as response:
-                    return json.loads(response.read())
+                    if response.headers.get_content_type() == "text/csv":
+                        return response.read().decode()
+                    return None if response.status == 204 else json.loads(response.read())
             except HTTPError as error:
                 failure = _api_error(error)
                 wanted = error.headers.get("Retry-After")
@@ -420,10 +426,7 @@ def _api_error(error: HTTPError) -> AcquaintError:
 
 
 def _profile(key: str, *rest: str) -> str:
-    """The path of a customer. A segment of dots could lead to another route."""
-    if any(segment in ("", ".", "..") for segment in (key, *rest)):
-        raise ValueError("a key, topic or purpose is empty or consists of dots")
-    return "/".join(["/v1/profiles", *(quote(segment, safe="") for segment in (key, *rest))])
+    return path_of("profiles", key, *rest)
 
 
 def _list(values: Union[str, Iterable[str], None]) -> Optional[str]:

@@ -16,6 +16,13 @@ class ActiveDaysBody(_ActiveDaysBody, total=False):
     last: Optional[str]  # The last day.
 
 
+class BadExperienceBody(TypedDict):
+    """A bad experience."""
+
+    cause: str  # The cause.
+    time: str  # The time.
+
+
 class _BatchMessage(TypedDict):
     type: Literal["identify", "track", "page", "screen", "group", "alias"]  # The type of a message.
 
@@ -63,6 +70,44 @@ class ClaimedPreference(TypedDict):
     source: str  # The write key that sent the value.
     time: str  # The time of the value, RFC 3339.
     value: Any  # The value.
+
+
+class _CommentBody(TypedDict):
+    customer: SegmentMemberBody  # The customer.
+    survey: str  # The survey.
+    text: str  # The text.
+    time: str  # The time.
+    touchpoint: str  # The touchpoint.
+
+
+class CommentBody(_CommentBody, total=False):
+    """The text of a negative answer."""
+
+    score: Optional[float]  # The score.
+
+
+class _CommentsBody(TypedDict):
+    comments: list[CommentBody]  # Up to 20 comments, newest first.
+
+
+class CommentsBody(_CommentsBody, total=False):
+    """The recent comments of dissatisfied customers."""
+
+    building: Optional[int]
+
+
+class _ConditionBody(TypedDict):
+    condition: Any  # The condition.
+    decides: bool  # Whether it decides the membership.
+    holds: bool  # Whether it holds.
+    pointer: str  # The place in the definition, as a JSON pointer.
+    value: Any  # The value of the customer that was compared.
+
+
+class ConditionBody(_ConditionBody, total=False):
+    """The result of a single condition."""
+
+    since: Optional[str]  # The time of that value.
 
 
 class _ConsentBody(TypedDict):
@@ -158,6 +203,13 @@ class ConversationsPage(_ConversationsPage, total=False):
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
+class CountBody(TypedDict):
+    """A name with a count."""
+
+    count: int  # The count.
+    name: str  # The name.
+
+
 class _CustomerMatch(TypedDict):
     id: str  # The profile id, with which the profile can be read.
 
@@ -172,11 +224,79 @@ class CustomerMatch(_CustomerMatch, total=False):
     names: list[str]  # The names, most important first.
 
 
+class CustomerMeasuresBody(TypedDict, total=False):
+    """The measures of a customer."""
+
+    badExperiences: Optional[list[BadExperienceBody]]  # The bad experiences of 90 days.
+    categories: list[CountBody]  # The categories of orders, most frequent first.
+    ces: Optional[LastScoreBody]
+    clv: list[LifetimeValueBody]  # The lifetime value by currency, the main one first.
+    counts: dict[str, int]
+    csat: Optional[LastScoreBody]
+    daysSinceOrder: Optional[int]  # The days since the last order.
+    expectedOrders: Optional[float]
+    friction: Optional[PointsBody]
+    lastAsked: Optional[str]  # The time of the last survey that was sent.
+    meanGapDays: Optional[float]  # The mean time between two orders.
+    nextOrderAt: Optional[str]  # The time of the last order plus that gap.
+    nps: Optional[LastScoreBody]
+    orders: Optional[int]  # The number of orders.
+    preferredChannel: Optional[str]  # The channel that was used most in 90 days.
+    rfm: Optional[str]  # Recency, frequency and value, each a digit from 1 to 5.
+    risk: Optional[PointsBody]
+
+
+class _EmotionBody(TypedDict):
+    n: int  # The number of scores.
+
+
+class EmotionBody(_EmotionBody, total=False):
+    """The emotion of a customer."""
+
+    end: Optional[float]  # The last score of the same period.
+    label: Optional[str]  # The newest label.
+    labels: list[CountBody]  # The labels with their counts.
+    last: Optional[float]  # The last score.
+    mean: Optional[float]  # The mean.
+    peak: Optional[float]  # The most intense score.
+    peakEnd: Optional[float]  # The mean of peak and end.
+    trend: Optional[float]
+
+
+class _ExperienceBody(TypedDict):
+    settings: Any  # The stages, touchpoints, points and thresholds, with their defaults.
+
+
+class ExperienceBody(_ExperienceBody, total=False):
+    """The settings and the forecast of a workspace."""
+
+    forecast: Optional[ForecastBody]
+
+
 class FacetValue(TypedDict):
     """A value of a facet."""
 
     count: int  # The number of matching customers with this value.
     value: str  # The value.
+
+
+class _ForecastBody(TypedDict):
+    customers: int  # The customers with an order.
+    parameters: dict[str, float]  # The parameters `r`, `alpha`, `a` and `b`, for times in weeks.
+    until: str  # The last day.
+
+
+class ForecastBody(_ForecastBody, total=False):
+    """A fitted BG/NBD model of orders."""
+
+    holdout: Optional[HoldoutBody]
+
+
+class ForecastRequest(TypedDict, total=False):
+    """The orders to which the forecast is fitted."""
+
+    holdoutDays: Optional[int]
+    until: Optional[str]  # The last UTC day; by default that of the last order.
 
 
 class _Fragment(TypedDict):
@@ -194,6 +314,20 @@ class Highlight(TypedDict):
 
     field: str  # The field, such as `name`, `email` or `traits.city`.
     fragments: list[Fragment]  # The value in pieces.
+
+
+class _HoldoutBody(TypedDict):
+    actual: int  # Their real orders.
+    customers: int  # The customers with an order before them.
+    days: int  # The number of these days.
+    parameters: dict[str, float]  # The parameters of the fit to the earlier days.
+
+
+class HoldoutBody(_HoldoutBody, total=False):
+    """The test of a forecast on days that its fit has not seen."""
+
+    mae: Optional[float]  # The mean absolute error of the orders of a customer.
+    predicted: Optional[float]  # The predicted orders of all customers.
 
 
 class _IdentifierBody(TypedDict):
@@ -231,6 +365,66 @@ class InteractionBody(_InteractionBody, total=False):
     receivedOn: Optional[str]  # The day of receipt, `2026-01-31`.
     traits: dict[str, Any]  # The traits.
     withheld: list[WithheldBody]  # The members that the caller may not see, or sees in part.
+
+
+class _JourneyBody(TypedDict):
+    stages: list[JourneyStageBody]  # The stages in their order: the measure `stages` by `stage`.
+    touchpoints: list[TouchpointBody]  # The touchpoints, most friction first.
+    transitions: list[JourneyStepBody]
+
+
+class JourneyBody(_JourneyBody, total=False):
+    """The journey of a population."""
+
+    building: Optional[int]
+
+
+class JourneyStageBody(TypedDict):
+    """A stage of the journey."""
+
+    customers: int  # The customers in it.
+    name: str  # The name.
+
+
+JourneyStepBody = TypedDict(
+    "JourneyStepBody",
+    {
+        "count": "int",
+        "from": "str",
+        "to": "str",
+    },
+    total=True,
+)
+
+
+_LastScoreBody = TypedDict(
+    "_LastScoreBody",
+    {
+        "class": "str",
+        "scale": "str",
+        "time": "str",
+    },
+    total=True,
+)
+
+
+class LastScoreBody(_LastScoreBody, total=False):
+    """The last answer to a survey."""
+
+    score: Optional[float]  # The score.
+
+
+class _LifetimeValueBody(TypedDict):
+    currency: str  # The currency.
+    historic: str  # The revenue less refunds.
+    orders: int  # The number of orders.
+
+
+class LifetimeValueBody(_LifetimeValueBody, total=False):
+    """The lifetime value in one currency."""
+
+    aov: Optional[str]  # The mean value of an order.
+    predicted: Optional[str]
 
 
 class _MatterBody(TypedDict):
@@ -274,6 +468,89 @@ class MattersPage(_MattersPage, total=False):
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
+class _MeasureBody(TypedDict):
+    customers: int  # The number of customers that it rests on.
+    den: int  # The denominator.
+    hiddenGroups: int  # The agents that are left out, because their `n` is below 5.
+    leftOut: int  # The scores that are left out, because they are outside their scale.
+    n: int  # The number of answers, orders, conversations or customers that it rests on.
+    name: str  # The name.
+    says: str  # The meaning.
+    to: str  # The last day.
+    unit: str  # The unit of the value.
+
+
+_MeasureBodyRest = TypedDict(
+    "_MeasureBodyRest",
+    {
+        "alsoIn": "list[str]",
+        "building": "Optional[int]",
+        "classes": "dict[str, int]",
+        "from": "Optional[str]",
+        "groups": "list[MeasureGroupBody]",
+        "measuredIn": "Optional[str]",
+        "num": "Optional[float]",
+        "truncated": "bool",
+        "value": "Optional[float]",
+    },
+    total=False,
+)
+
+
+class MeasureBody(_MeasureBody, _MeasureBodyRest):
+    pass
+
+
+class _MeasureGroupBody(TypedDict):
+    customers: int  # The number of customers that it rests on.
+    den: int  # The denominator.
+    key: str  # The day, channel, touchpoint or other value that the group shares.
+    n: int  # The number of answers, orders, conversations or customers that it rests on.
+
+
+class MeasureGroupBody(_MeasureGroupBody, total=False):
+    """A measure of one group."""
+
+    classes: dict[str, int]  # The parts of `n` by class, such as `detractor`.
+    num: Optional[float]  # The exact numerator.
+    value: Optional[float]  # The value.
+
+
+class MeasuresBody(TypedDict):
+    """All measures that the caller may read."""
+
+    measures: list[MeasureBody]  # The measures, without groups.
+
+
+class _MembersBody(TypedDict):
+    members: list[SegmentMemberBody]  # The customers, in a fixed order.
+    total: int  # The number of customers on all pages.
+
+
+class MembersBody(_MembersBody, total=False):
+    """A page of the customers of a segment or of a measure."""
+
+    building: Optional[int]
+    next: Optional[str]  # The token of the next page, if there is one.
+    position: Optional[str]  # The position that the page includes.
+    sampled: bool  # Whether `total` is an estimate from a sample.
+    truncated: bool  # Whether some customers have more interactions than an evaluation reads.
+
+
+class _MembershipBody(TypedDict):
+    conditions: list[ConditionBody]  # The single conditions of the definition.
+    id: str  # The profile id.
+    member: bool  # Whether the condition holds.
+    segment: str  # The name of the segment.
+
+
+class MembershipBody(_MembershipBody, total=False):
+    """The reason why a customer is a member of a segment, or is none."""
+
+    nextChange: Optional[str]  # The earliest time at which the result can change without a message.
+    truncated: bool  # Whether the customer has more interactions than an evaluation reads.
+
+
 class _MessageBatch(TypedDict):
     batch: list[BatchMessage]  # The messages.
 
@@ -298,6 +575,16 @@ class MoneyBody(_MoneyBody, total=False):
 
     cancelled: int  # The number of cancelled orders, which are in no other figure.
     claimed: int
+
+
+class _NewWebhookBody(TypedDict):
+    url: str
+
+
+class NewWebhookBody(_NewWebhookBody, total=False):
+    """A new webhook."""
+
+    segments: list[str]  # The segments whose triggers it receives, or `*` for all.
 
 
 class _OrderBody(TypedDict):
@@ -368,6 +655,38 @@ class PeakEndBody(TypedDict):
     peakEnd: float  # The mean of both.
 
 
+class _PersonaBody(TypedDict):
+    answers: list[CountBody]
+    categories: list[CountBody]  # The members by category of their orders, most first.
+    channels: list[CountBody]  # The members by preferred channel, most first.
+    friction: list[CountBody]  # The members by cause of friction, most first.
+    sample: int  # The number of members that the counts below are taken from.
+    segment: str  # The name of the segment.
+    total: int  # The number of members.
+
+
+class PersonaBody(_PersonaBody, total=False):
+    """The measured facts about the members of a segment."""
+
+    building: Optional[int]
+    says: str  # Its description.
+
+
+class PointsBody(TypedDict):
+    """A score with its reasons."""
+
+    reasons: list[PointsReasonBody]  # The reasons.
+    score: int  # The sum of the points, at most 100.
+
+
+class PointsReasonBody(TypedDict):
+    """A reason of a score."""
+
+    name: str  # The stable name.
+    points: int  # Its points.
+    says: str  # The reason in words.
+
+
 class _PreferenceBody(TypedDict):
     source: str  # The write key or import that sent the value.
     stated: bool  # Whether the customer stated the preference.
@@ -411,6 +730,7 @@ class PreferencesBody(_PreferencesBody, total=False):
 
     defaults: dict[str, Any]  # The values of the workspace for topics without a preference.
     id: Optional[str]  # The profile id.
+    segments: Optional[list[str]]  # The names of the segments, if they were requested.
     truncated: list[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -438,16 +758,20 @@ class ProfileBody(_ProfileBody, total=False):
     aliases: list[str]
     channels: Optional[dict[str, int]]  # The number of interactions by channel.
     consents: Optional[list[ConsentBody]]  # The granted and refused purposes.
+    emotion: Optional[EmotionBody]
     events: Optional[dict[str, int]]  # The number of interactions by event.
     expiresAt: Optional[str]  # The end of the consent that the purpose needs, RFC 3339.
     groups: Optional[dict[str, dict[str, Any]]]
     identifiers: Optional[list[IdentifierBody]]  # The identifiers, strongest namespace first.
     interactions: Optional[list[InteractionBody]]
     kinds: Optional[dict[str, int]]
+    measures: Optional[CustomerMeasuresBody]
     orders: Optional[dict[str, MoneyBody]]  # The orders, revenue and refunds by currency.
     preferences: Optional[list[PreferenceBody]]  # The preferences by topic and scope.
     seen: Optional[SeenBody]
+    segments: Optional[list[str]]  # The names of the segments, if `fields` has `segments`.
     sentiment: Optional[SentimentBody]
+    stage: Optional[StageBody]
     story: Optional[StoryBody]
     surveys: Optional[dict[str, SurveyBody]]  # The survey answers by survey: `nps`, `csat`, `ces`.
     traits: Optional[dict[str, TraitBody]]
@@ -489,6 +813,51 @@ class SeenBody(_SeenBody, total=False):
     last: Optional[str]  # The time of the last act of the customer, RFC 3339.
 
 
+class _SegmentBody(TypedDict):
+    name: str  # The name.
+    state: SegmentState  # The state on the node that responds.
+    total: int  # The number of members.
+    trigger: TriggerBody  # The limits on the transitions that fire.
+    version: int
+    when: Any  # The condition.
+
+
+class SegmentBody(_SegmentBody, total=False):
+    """A segment."""
+
+    building: Optional[int]
+    says: str  # A description for people.
+
+
+class _SegmentMemberBody(TypedDict):
+    id: str  # The profile id.
+
+
+class SegmentMemberBody(_SegmentMemberBody, total=False):
+    """A customer in a list, as far as the caller may see."""
+
+    email: Optional[str]  # The email address.
+    name: Optional[str]  # The name.
+    since: Optional[str]  # The time of the entry into the segment, once its transition is recorded.
+    userId: Optional[str]  # The user id.
+
+
+class SegmentRequest(TypedDict, total=False):
+    """The definition of a segment."""
+
+    enabled: Optional[bool]  # Whether the segment is evaluated; by default true.
+    name: Optional[str]  # The name.
+    says: Optional[str]  # A description for people.
+    trigger: Optional[TriggerBody]
+    when: Any  # The condition.
+
+
+class SegmentsBody(TypedDict):
+    """The segments of a workspace."""
+
+    segments: list[SegmentBody]  # The segments that the caller may read, by name.
+
+
 class SentimentBody(TypedDict):
     """The sentiment of a customer, from -1 to 1."""
 
@@ -520,6 +889,13 @@ class SpanBody(TypedDict):
 
     first: str  # The first time.
     last: str  # The last time.
+
+
+class StageBody(TypedDict):
+    """The stage of a customer in the journey."""
+
+    name: str  # The name.
+    since: str  # The time at which it began.
 
 
 class _StatedBody(TypedDict):
@@ -606,12 +982,54 @@ class TimelinePage(_TimelinePage, total=False):
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
+class TouchpointBody(TypedDict):
+    """A touchpoint of the journey."""
+
+    measures: dict[str, MeasureGroupBody]
+    momentOfTruth: bool  # Whether the settings mark it as decisive.
+    name: str  # The name.
+
+
 class TrackingAnswer(TypedDict):
     """The response to a request whose messages have been processed."""
 
     position: str  # The position of the messages.
     success: bool  # Always true.
     verdicts: list[Verdict]  # The verdicts, in the order of the messages.
+
+
+class _TransitionBody(TypedDict):
+    cause: TransitionCause  # The cause.
+    fired: bool  # Whether it is a trigger.
+    id: str  # The id of the transition, which is the same on every node and in every delivery.
+    kind: TransitionKind  # The kind.
+    position: str  # A position with which a read includes the cause.
+    profileId: str  # The profile id.
+    segment: str  # The name of the segment.
+    since: str  # The time at which it was recorded.
+
+
+class TransitionBody(_TransitionBody, total=False):
+    """A change of the members of a segment."""
+
+    previousIds: list[str]  # The profile ids from which the customer was merged or split.
+
+
+class TransitionsBody(TypedDict):
+    """A page of transitions."""
+
+    changes: list[TransitionBody]  # The transitions, oldest first.
+    cursor: str  # The cursor of the next page.
+    more: bool  # Whether there are more transitions.
+
+
+class TriggerBody(TypedDict, total=False):
+    """The transitions of a segment that fire: only these reach webhooks."""
+
+    backfill: bool
+    cooldown: Optional[str]
+    once: bool  # Whether only the first entry of a customer fires.
+    purpose: Optional[str]  # The consent that a customer must have granted.
 
 
 class _Verdict(TypedDict):
@@ -626,6 +1044,29 @@ class Verdict(_Verdict, total=False):
     messageId: Optional[str]  # The message id, given or derived.
     notes: list[Note]  # The corrections that the node made.
     reason: Optional[RejectReason]
+
+
+class _WebhookBody(TypedDict):
+    created: str  # The time of creation.
+    deadLetters: int  # The number of messages that the address did not accept in time.
+    id: str  # The id.
+    url: str  # The address that receives the messages.
+
+
+class WebhookBody(_WebhookBody, total=False):
+    """A webhook without its secret."""
+
+    disabled: bool  # Whether the address has responded with 410.
+    failingSince: Optional[str]
+    lastError: Optional[str]  # The reason of the last failure.
+    segments: list[str]  # The segments whose triggers it receives.
+
+
+class WebhookSecretBody(TypedDict):
+    """A webhook with its secret, which is never shown again."""
+
+    secret: str
+    webhook: WebhookBody  # The webhook.
 
 
 class WithheldBody(TypedDict):
@@ -681,6 +1122,8 @@ RejectReason = Literal[
     "missing_identifier", "invalid_message_id", "invalid_identifier", "too_many_identifiers",
     "value_over_bound", "not_allowed",
 ]
+# The state of a segment.
+SegmentState = Literal["disabled", "building", "ready"]
 # The side that speaks.
 Side = Literal["customer", "agent", "bot", "unknown"]
 # The kind of an event in a story.
@@ -689,6 +1132,10 @@ StoryEventKind = Literal["note", "answer", "failure", "notable", "routine"]
 Thousandths = float
 # The value with its source and time if `verbose`, otherwise alone.
 TraitBody = Union[SourcedTrait, Any]
+# The cause of a transition.
+TransitionCause = Literal["message", "time", "identity", "definition", "import", "rebuild"]
+# The kind of a transition.
+TransitionKind = Literal["entered", "exited", "inherited", "ended"]
 # The outcome of a message.
 VerdictKind = Literal["accepted", "duplicate", "rejected"]
 # The reason why a field is withheld.

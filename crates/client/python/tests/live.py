@@ -4,7 +4,8 @@
     ACQUAINT_URL=http://127.0.0.1:8080 python3 tests/live.py
 
 `ACQUAINT_TOKEN` and `ACQUAINT_WRITE_KEY` are necessary if the node has access keys. The token needs
-the scopes `ingest` and `profiles:read`. The test uses an installed package if there is one.
+the scopes `ingest`, `profiles:read`, `export` and `admin`. The test uses an installed package if
+there is one.
 """
 
 import os
@@ -17,8 +18,9 @@ sys.path.append(str(Path(__file__).resolve().parent.parent))
 
 from acquaint import AcquaintError, Client  # noqa: E402
 
+url = os.environ.get("ACQUAINT_URL", "http://127.0.0.1:8080")
 client = Client(
-    os.environ.get("ACQUAINT_URL", "http://127.0.0.1:8080"),
+    url,
     token=os.environ.get("ACQUAINT_TOKEN"),
     write_key=os.environ.get("ACQUAINT_WRITE_KEY"),
 )
@@ -103,3 +105,45 @@ found = code(lambda: client.lookup(f"email:unknown-{name}@example.com"))
 expect(found == "profile_not_found", "the error of an unknown customer", found)
 found = code(lambda: client.track(f"ada-{name}"))
 expect(found == "invalid_message", "the error of a track message without an event", found)
+
+when = {"trait": "lastName", "is": name}
+answer = {"survey": "nps", "score": 3, "text": "Too slow"}
+client.track(f"ada-{name}", "Survey Answered", answer)
+cursor = client.transitions()["cursor"]
+found = client.put_segment(name, when, says="One customer", trigger={"backfill": True})
+expect(found["when"] == when, "put_segment", found)
+found = {"changes": [], "cursor": cursor}
+for _ in range(30):
+    if not found["changes"]:
+        found = client.transitions(cursor=found["cursor"], segment=name, fired=True, wait=2)
+expect([one["profileId"] for one in found["changes"]] == [profile["id"]], "transitions", found)
+for subject, found in {
+    "segments": next(one for one in client.segments()["segments"] if one["name"] == name),
+    "segment": client.segment(name),
+    "preview_segment": client.preview_segment(when),
+    "members": client.members(name, limit=1),
+    "persona": client.persona(name),
+    "measure_customers": client.measure_customers("nps", segment=name, class_="detractor"),
+}.items():
+    expect(found["total"] == 1, subject, found)
+found = client.members_csv(name)
+expect(found.splitlines()[1].startswith(profile["id"]), "members_csv", found)
+found = client.explain_membership(email, name)
+expect(found["member"] and found["conditions"][0]["value"] == name, "explain_membership", found)
+found = client.preferences(email, segments=True)
+expect(name in found["segments"], "preferences with segments", found)
+found = client.measure("nps", segment=name, from_="2020-01-01", by="day")
+expect((found["value"], len(found["groups"])) == (-100, 1), "measure", found)
+found = {one["name"]: one["value"] for one in client.measures(segment=name)["measures"]}
+expect(found["aov"] == 20, "measures", found)
+found = client.journey(segment=name)["stages"]
+expect(sum(stage["customers"] for stage in found) == 1, "journey", found)
+found = client.comments(segment=name)["comments"]
+expect([one["text"] for one in found] == ["Too slow"], "comments", found)
+found = client.experience()["settings"]
+expect(client.set_experience(found)["settings"] == found, "experience and set_experience", found)
+found = code(lambda: client.fit_forecast(until="1999-01-01"))
+expect(found == "invalid_request", "fit_forecast without orders", found)
+client.delete_segment(name)
+found = code(lambda: client.subscribe_webhook(url, name))
+expect(found == "segment_not_found", "subscribe_webhook after delete_segment", found)

@@ -1,20 +1,57 @@
 // The client of the HTTP API.
 
 import type {
+  CommentsBody,
   ContextBody,
   ConversationsPage,
+  ExperienceBody,
+  ForecastBody,
+  ForecastRequest,
+  JourneyBody,
   MatterKind,
   MattersPage,
+  MeasureBody,
+  MeasuresBody,
+  MembersBody,
+  MembershipBody,
   OrdersPage,
+  PersonaBody,
   PreferencesBody,
   ProfileBody,
   SearchBody,
+  SegmentBody,
+  SegmentRequest,
+  SegmentsBody,
   StatedBody,
   TimelinePage,
   TrackingAnswer,
+  TransitionsBody,
+  WebhookSecretBody,
 } from "./models.js";
+import type {
+  ClientOptions,
+  ContextOptions,
+  IdentifyMessage,
+  LookupOptions,
+  MeasureCustomersOptions,
+  MeasureOptions,
+  MessageOptions,
+  PageOptions,
+  PopulationOptions,
+  PreferenceOptions,
+  PreferencesOptions,
+  ReadOptions,
+  RecordOptions,
+  RemovalOptions,
+  SearchOptions,
+  StoryOptions,
+  TimelineOptions,
+  TrackMessage,
+  TransitionsOptions,
+} from "./options.js";
 
 export type * from "./models.js";
+export type * from "./options.js";
 
 const RETRIED_STATUSES = [429, 502, 503, 504];
 /** The longest pause before a retry, in milliseconds, also if `Retry-After` asks for more. */
@@ -42,125 +79,6 @@ export class AcquaintError extends Error {
   ) {
     super(message, options);
   }
-}
-
-export interface ClientOptions {
-  /** The token that reads customers and states preferences. */
-  token?: string;
-  /** The write key that sends messages. Without one, the token does. */
-  writeKey?: string;
-  /** The time for each attempt, in milliseconds; by default 10,000. */
-  timeout?: number;
-  /** The number of attempts after the first one; by default 3. */
-  retries?: number;
-}
-
-export interface ReadOptions {
-  /** The `position` of a write that the response must include. */
-  after?: string;
-  /** The purpose of the read. */
-  purpose?: string;
-}
-
-export interface LookupOptions extends ReadOptions {
-  /** The sections to return; by default all. */
-  fields?: string[];
-  /** The number of latest interactions to return. */
-  interactions?: number;
-}
-
-export interface ContextOptions extends ReadOptions {
-  /** The maximum number of tokens. */
-  budget?: number;
-  /** The subject of the conversation. */
-  topic?: string;
-  /** Only what has changed since an earlier context: its `asOf`. */
-  since?: string;
-  /** The form of the facts; by default one text. */
-  format?: "text" | "json";
-}
-
-export interface PreferencesOptions extends ReadOptions {
-  /** The only topic. */
-  topic?: string;
-  /** The situation, narrowest scope first. Each topic then has only the values in force. */
-  scope?: string | string[];
-}
-
-export interface PreferenceOptions {
-  /** The brand, channel or category to which the preference applies. */
-  scope?: string;
-  /** Whether the preference was inferred; by default the customer has stated it. */
-  inferred?: boolean;
-  /** Whether the value is added to the others of the topic. */
-  several?: boolean;
-  /** The confidence, from 0 to 1. */
-  confidence?: number;
-  /** The time of expiry, RFC 3339. */
-  expiresAt?: string;
-}
-
-export interface RemovalOptions {
-  /** The scope of the preference. */
-  scope?: string;
-  /** The value to remove, if the topic has several. */
-  value?: string;
-}
-
-export interface SearchOptions extends ReadOptions {
-  limit?: number;
-  /** The `next` of the previous page. */
-  page?: string;
-  sort?: string;
-  facets?: string[];
-  /** Whether the last word is complete; by default it is also taken as a beginning. */
-  complete?: boolean;
-}
-
-export interface TimelineOptions extends ReadOptions {
-  limit?: number;
-  channel?: string;
-  event?: string;
-  from?: string;
-  to?: string;
-  /** The `next` of the previous page. */
-  page?: string;
-}
-
-export interface StoryOptions extends ReadOptions {
-  /** Only the entry with this id. */
-  id?: string;
-  /** Only entries in this state. */
-  state?: string;
-  limit?: number;
-  /** The `next` of the previous page. */
-  page?: string;
-}
-
-export interface RecordOptions {
-  /** The channel; by default `server`. */
-  channel?: string;
-  /** Whether an unknown identifier becomes a new customer; by default it is an error. */
-  create?: boolean;
-}
-
-/** The members of every message. It requires `userId` or `anonymousId`. */
-export interface MessageOptions {
-  userId?: string;
-  anonymousId?: string;
-  context?: Record<string, unknown>;
-  timestamp?: string;
-  /** The id of the message, which counts once; by default a new one. */
-  messageId?: string;
-}
-
-export interface TrackMessage extends MessageOptions {
-  event: string;
-  properties?: Record<string, unknown>;
-}
-
-export interface IdentifyMessage extends MessageOptions {
-  traits?: Record<string, unknown>;
 }
 
 interface Call {
@@ -287,6 +205,102 @@ export class Client {
     return this.record(key, event, { id, text });
   }
 
+  /** The segments with the numbers of their members. */
+  segments(query: ReadOptions = {}): Promise<SegmentsBody> {
+    return this.#request("GET", pathOf("segments"), { query });
+  }
+
+  /** A segment with the number of its members. */
+  segment(name: string, query: ReadOptions = {}): Promise<SegmentBody> {
+    return this.#request("GET", pathOf("segments", name), { query });
+  }
+
+  /** A page of the members. It takes `limit` and `page`. */
+  members(name: string, query: PageOptions = {}): Promise<MembersBody> {
+    return this.#request("GET", pathOf("segments", name, "members"), { query });
+  }
+
+  /** The typical channels, categories, friction and answers of the members. */
+  persona(name: string, query: ReadOptions = {}): Promise<PersonaBody> {
+    return this.#request("GET", pathOf("segments", name, "persona"), { query });
+  }
+
+  /** The conditions that decide whether a customer is in a segment. */
+  explainMembership(key: string, name: string, query: ReadOptions = {}): Promise<MembershipBody> {
+    return this.#request("GET", pathOf("profiles", key, "segments", name, "explain"), { query });
+  }
+
+  /** Entries and exits after `cursor`. A `wait` must be shorter than the timeout. */
+  transitions(query: TransitionsOptions = {}): Promise<TransitionsBody> {
+    return this.#request("GET", pathOf("segments", "changes"), { query });
+  }
+
+  /** All measures of a population. */
+  measures(query: PopulationOptions = {}): Promise<MeasuresBody> {
+    return this.#request("GET", pathOf("measures"), { query });
+  }
+
+  /** A measure such as `nps`, with its groups `by` day, channel or the like. */
+  measure(name: string, query: MeasureOptions = {}): Promise<MeasureBody> {
+    return this.#request("GET", pathOf("measures", name), { query });
+  }
+
+  /** A page of the customers behind a measure, or behind a group or a class of it. */
+  measureCustomers(name: string, query: MeasureCustomersOptions = {}): Promise<MembersBody> {
+    return this.#request("GET", pathOf("measures", name, "customers"), { query });
+  }
+
+  /** The stages of a population, the steps between them, and the touchpoints. */
+  journey(query: PopulationOptions = {}): Promise<JourneyBody> {
+    return this.#request("GET", pathOf("journey"), { query });
+  }
+
+  /** The recent comments of dissatisfied customers. */
+  comments(query: PopulationOptions = {}): Promise<CommentsBody> {
+    return this.#request("GET", pathOf("comments"), { query });
+  }
+
+  /** All members as CSV. */
+  membersCsv(name: string, options: ReadOptions = {}): Promise<string> {
+    const query = { ...options, format: "csv" };
+    return this.#request("GET", pathOf("segments", name, "members"), { query });
+  }
+
+  /** The number of customers for whom a condition holds, and up to 20 of them. */
+  previewSegment(when: object, query: ReadOptions = {}): Promise<MembersBody> {
+    return this.#request("POST", "/v1/segments/preview", { query, body: { when } });
+  }
+
+  /** Creates or replaces a segment. Without `when`, a known one keeps what is not given. */
+  putSegment(name: string, definition: SegmentRequest): Promise<SegmentBody> {
+    return this.#request("PUT", pathOf("segments", name), { body: definition });
+  }
+
+  /** Deletes a segment. */
+  deleteSegment(name: string): Promise<void> {
+    return this.#request("DELETE", pathOf("segments", name), { once: true });
+  }
+
+  /** Creates a webhook for the triggers of segments, or with `*` of all. */
+  subscribeWebhook(url: string, segments: string[]): Promise<WebhookSecretBody> {
+    return this.#request("POST", "/v1/webhooks", { body: { url, segments }, once: true });
+  }
+
+  /** The settings of journeys and measures, and the forecast. */
+  experience(): Promise<ExperienceBody> {
+    return this.#request("GET", "/v1/experience", {});
+  }
+
+  /** Replaces the settings. What they lack has its default. */
+  setExperience(settings: object): Promise<ExperienceBody> {
+    return this.#request("PUT", "/v1/experience/settings", { body: settings });
+  }
+
+  /** Fits the forecast of orders and lifetime values to the stored orders. */
+  fitForecast(options: ForecastRequest = {}): Promise<ForecastBody> {
+    return this.#request("POST", "/v1/experience/forecast", { body: options });
+  }
+
   /** Sends an event. It is part of the profile when the promise resolves. */
   track(message: TrackMessage): Promise<TrackingAnswer> {
     return this.#send("track", message);
@@ -322,7 +336,7 @@ export class Client {
     }
     for (let attempt = 0; ; attempt += 1) {
       const answer = await this.#attempt(url, init);
-      if (!(answer instanceof AcquaintError) && answer.response.ok) return JSON.parse(answer.text);
+      if (!(answer instanceof AcquaintError) && answer.response.ok) return content(answer) as T;
       const failure = answer instanceof AcquaintError ? answer : apiError(answer);
       const isTemporary = failure.status === 0 || RETRIED_STATUSES.includes(failure.status);
       const isSafe = !call.once || failure.status === 429;
@@ -350,6 +364,12 @@ function pause(attempt: number, wanted: string | null): number {
   return Math.min(250 * 2 ** attempt, PAUSE_MAX) * (0.5 + Math.random() / 2);
 }
 
+/** The body of a successful response. */
+function content({ response, text }: Answer): unknown {
+  if (response.headers.get("Content-Type")?.startsWith("text/csv")) return text;
+  return response.status === 204 ? undefined : JSON.parse(text);
+}
+
 /** The error in a response. Tracking routes have its members at the top. */
 function apiError({ response, text }: Answer): AcquaintError {
   try {
@@ -368,12 +388,16 @@ function reason(error: unknown): string {
   return error.cause instanceof Error ? error.cause.message : error.message;
 }
 
-/** The path of a customer. A segment of dots would lead to another route. */
 function profile(...segments: string[]): string {
+  return pathOf("profiles", ...segments);
+}
+
+/** A path below `/v1`. A segment of dots would lead to another route. */
+function pathOf(...segments: string[]): string {
   if (segments.some((segment) => ["", ".", ".."].includes(segment))) {
-    throw new TypeError("a key, topic or purpose is empty or consists of dots");
+    throw new TypeError("a key, name, topic or purpose is empty or consists of dots");
   }
-  return ["/v1/profiles", ...segments.map(encodeURIComponent)].join("/");
+  return ["/v1", ...segments.map(encodeURIComponent)].join("/");
 }
 
 /** The parameters that have a value; lists are separated by commas. */

@@ -16,6 +16,13 @@ export interface components {
             /** @description The last day. */
             last?: string | null;
         };
+        /** @description A bad experience. */
+        BadExperienceBody: {
+            /** @description The cause. */
+            cause: string;
+            /** @description The time. */
+            time: string;
+        };
         /** @description A message of any type, with the members of that type. */
         BatchMessage: {
             /** @description The id of the browser or device. */
@@ -83,6 +90,50 @@ export interface components {
             /** @description The time of the value, RFC 3339. */
             time: string;
             /** @description The value. Null is a removal. */
+            value: unknown;
+        };
+        /** @description The text of a negative answer. */
+        CommentBody: {
+            /** @description The customer. */
+            customer: components["schemas"]["SegmentMemberBody"];
+            /**
+             * Format: double
+             * @description The score.
+             */
+            score?: number | null;
+            /** @description The survey. */
+            survey: string;
+            /** @description The text. */
+            text: string;
+            /** @description The time. */
+            time: string;
+            /** @description The touchpoint. */
+            touchpoint: string;
+        };
+        /** @description The recent comments of dissatisfied customers. */
+        CommentsBody: {
+            /**
+             * Format: int32
+             * @description The progress in thousandths while the node is still evaluating customers. Until then, the
+             *     response is incomplete.
+             */
+            building?: number | null;
+            /** @description Up to 20 comments, newest first. */
+            comments: components["schemas"]["CommentBody"][];
+        };
+        /** @description The result of a single condition. */
+        ConditionBody: {
+            /** @description The condition. */
+            condition: unknown;
+            /** @description Whether it decides the membership. */
+            decides: boolean;
+            /** @description Whether it holds. */
+            holds: boolean;
+            /** @description The place in the definition, as a JSON pointer. */
+            pointer: string;
+            /** @description The time of that value. */
+            since?: string | null;
+            /** @description The value of the customer that was compared. */
             value: unknown;
         };
         /** @description The consent for a purpose. */
@@ -214,6 +265,16 @@ export interface components {
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
         };
+        /** @description A name with a count. */
+        CountBody: {
+            /**
+             * Format: int64
+             * @description The count.
+             */
+            count: number;
+            /** @description The name. */
+            name: string;
+        };
         /** @description A customer that a search found. */
         CustomerMatch: {
             explanation?: components["schemas"]["ScoreExplanation"] | null;
@@ -228,6 +289,106 @@ export interface components {
             /** @description The names, most important first. */
             names?: string[];
         };
+        /**
+         * @description The measures of a customer. A member is absent without data, or if the caller may not read its
+         *     data.
+         */
+        CustomerMeasuresBody: {
+            /** @description The bad experiences of 90 days. */
+            badExperiences?: components["schemas"]["BadExperienceBody"][] | null;
+            /** @description The categories of orders, most frequent first. */
+            categories?: components["schemas"]["CountBody"][];
+            ces?: components["schemas"]["LastScoreBody"] | null;
+            /** @description The lifetime value by currency, the main one first. */
+            clv?: components["schemas"]["LifetimeValueBody"][];
+            /**
+             * @description `open_cases`, `open_promises`, `overdue_promises`, `contacts_7d`, `contacts_30d` and
+             *     `invites`.
+             */
+            counts?: {
+                [key: string]: number;
+            };
+            csat?: components["schemas"]["LastScoreBody"] | null;
+            /**
+             * Format: int32
+             * @description The days since the last order.
+             */
+            daysSinceOrder?: number | null;
+            /**
+             * Format: double
+             * @description The expected orders of the next 365 days, once the forecast is fitted.
+             */
+            expectedOrders?: number | null;
+            friction?: components["schemas"]["PointsBody"] | null;
+            /** @description The time of the last survey that was sent. */
+            lastAsked?: string | null;
+            /**
+             * Format: double
+             * @description The mean time between two orders.
+             */
+            meanGapDays?: number | null;
+            /** @description The time of the last order plus that gap. */
+            nextOrderAt?: string | null;
+            nps?: components["schemas"]["LastScoreBody"] | null;
+            /**
+             * Format: int64
+             * @description The number of orders.
+             */
+            orders?: number | null;
+            /** @description The channel that was used most in 90 days. */
+            preferredChannel?: string | null;
+            /** @description Recency, frequency and value, each a digit from 1 to 5. */
+            rfm?: string | null;
+            risk?: components["schemas"]["PointsBody"] | null;
+        };
+        /** @description The emotion of a customer. Scores are from -1 to 1. */
+        EmotionBody: {
+            /**
+             * Format: double
+             * @description The last score of the same period.
+             */
+            end?: number | null;
+            /** @description The newest label. */
+            label?: string | null;
+            /** @description The labels with their counts. */
+            labels?: components["schemas"]["CountBody"][];
+            /**
+             * Format: double
+             * @description The last score.
+             */
+            last?: number | null;
+            /**
+             * Format: double
+             * @description The mean.
+             */
+            mean?: number | null;
+            /**
+             * Format: int64
+             * @description The number of scores.
+             */
+            n: number;
+            /**
+             * Format: double
+             * @description The most intense score.
+             */
+            peak?: number | null;
+            /**
+             * Format: double
+             * @description The mean of peak and end.
+             */
+            peakEnd?: number | null;
+            /**
+             * Format: double
+             * @description The mean of 30 days less that of the 90 days before, if both have three scores.
+             */
+            trend?: number | null;
+        };
+        /** @description The settings and the forecast of a workspace. */
+        ExperienceBody: {
+            forecast?: components["schemas"]["ForecastBody"] | null;
+            /** @description The stages, touchpoints, points and thresholds, with their defaults. */
+            settings: unknown;
+        };
         /** @description A value of a facet. */
         FacetValue: {
             /**
@@ -237,6 +398,32 @@ export interface components {
             count: number;
             /** @description The value. */
             value: string;
+        };
+        /** @description A fitted BG/NBD model of orders. */
+        ForecastBody: {
+            /**
+             * Format: int64
+             * @description The customers with an order.
+             */
+            customers: number;
+            holdout?: components["schemas"]["HoldoutBody"] | null;
+            /** @description The parameters `r`, `alpha`, `a` and `b`, for times in weeks. */
+            parameters: {
+                [key: string]: number;
+            };
+            /** @description The last day. */
+            until: string;
+        };
+        /** @description The orders to which the forecast is fitted. */
+        ForecastRequest: {
+            /**
+             * Format: int32
+             * @description The last days, on which a fit to the earlier ones is tested; by default half of all, and at
+             *     most 365.
+             */
+            holdoutDays?: number | null;
+            /** @description The last UTC day; by default that of the last order. */
+            until?: string | null;
         };
         /** @description A piece of a value. */
         Fragment: {
@@ -251,6 +438,38 @@ export interface components {
             field: string;
             /** @description The value in pieces. A long one is shortened around the first match. */
             fragments: components["schemas"]["Fragment"][];
+        };
+        /** @description The test of a forecast on days that its fit has not seen. */
+        HoldoutBody: {
+            /**
+             * Format: int64
+             * @description Their real orders.
+             */
+            actual: number;
+            /**
+             * Format: int64
+             * @description The customers with an order before them.
+             */
+            customers: number;
+            /**
+             * Format: int32
+             * @description The number of these days.
+             */
+            days: number;
+            /**
+             * Format: double
+             * @description The mean absolute error of the orders of a customer.
+             */
+            mae?: number | null;
+            /** @description The parameters of the fit to the earlier days. */
+            parameters: {
+                [key: string]: number;
+            };
+            /**
+             * Format: double
+             * @description The predicted orders of all customers.
+             */
+            predicted?: number | null;
         };
         /** @description An identifier. */
         IdentifierBody: {
@@ -317,6 +536,73 @@ export interface components {
              *     the page or the profile has the list.
              */
             withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /** @description The journey of a population. */
+        JourneyBody: {
+            /**
+             * Format: int32
+             * @description The progress in thousandths while the node is still evaluating customers. Until then, the
+             *     response is incomplete.
+             */
+            building?: number | null;
+            /** @description The stages in their order: the measure `stages` by `stage`. */
+            stages: components["schemas"]["JourneyStageBody"][];
+            /** @description The touchpoints, most friction first. */
+            touchpoints: components["schemas"]["TouchpointBody"][];
+            /** @description The steps between stages: the measure `transitions` by `stage`, with keys `from>to`. */
+            transitions: components["schemas"]["JourneyStepBody"][];
+        };
+        /** @description A stage of the journey. */
+        JourneyStageBody: {
+            /**
+             * Format: int64
+             * @description The customers in it.
+             */
+            customers: number;
+            /** @description The name. */
+            name: string;
+        };
+        /** @description The steps from one stage to another. */
+        JourneyStepBody: {
+            /**
+             * Format: int64
+             * @description The number of steps.
+             */
+            count: number;
+            /** @description The earlier stage. */
+            from: string;
+            /** @description The later stage. */
+            to: string;
+        };
+        /** @description The last answer to a survey. */
+        LastScoreBody: {
+            /** @description Its class, such as `detractor`. */
+            class: string;
+            /** @description Its scale, such as `0-10`. */
+            scale: string;
+            /**
+             * Format: double
+             * @description The score.
+             */
+            score?: number | null;
+            /** @description The time. */
+            time: string;
+        };
+        /** @description The lifetime value in one currency. Amounts are decimal strings. */
+        LifetimeValueBody: {
+            /** @description The mean value of an order. */
+            aov?: string | null;
+            /** @description The currency. */
+            currency: string;
+            /** @description The revenue less refunds. */
+            historic: string;
+            /**
+             * Format: int64
+             * @description The number of orders.
+             */
+            orders: number;
+            /** @description The expected revenue of the next 365 days, once the forecast is fitted. */
+            predicted?: string | null;
         };
         /**
          * @description How closely customers match the words of a query.
@@ -400,6 +686,150 @@ export interface components {
          * @enum {string}
          */
         MatterState: "open" | "closed";
+        /** @description A measure of a population. */
+        MeasureBody: {
+            /** @description The other currencies or scales with data. */
+            alsoIn?: string[];
+            /**
+             * Format: int32
+             * @description The progress in thousandths while the node is still evaluating customers. Until then, the
+             *     response is incomplete.
+             */
+            building?: number | null;
+            /** @description The parts of `n` by class, such as `detractor`. */
+            classes?: {
+                [key: string]: number;
+            };
+            /**
+             * Format: int64
+             * @description The number of customers that it rests on.
+             */
+            customers: number;
+            /**
+             * Format: int64
+             * @description The denominator.
+             */
+            den: number;
+            /** @description The first day, if the period has one. */
+            from?: string | null;
+            /** @description The groups of `by`. */
+            groups?: components["schemas"]["MeasureGroupBody"][];
+            /**
+             * Format: int64
+             * @description The agents that are left out, because their `n` is below 5.
+             */
+            hiddenGroups: number;
+            /**
+             * Format: int64
+             * @description The scores that are left out, because they are outside their scale.
+             */
+            leftOut: number;
+            /** @description The currency or scale. Several are never mixed. */
+            measuredIn?: string | null;
+            /**
+             * Format: int64
+             * @description The number of answers, orders, conversations or customers that it rests on.
+             */
+            n: number;
+            /** @description The name. */
+            name: string;
+            /**
+             * Format: double
+             * @description The exact numerator.
+             */
+            num?: number | null;
+            /** @description The meaning. */
+            says: string;
+            /** @description The last day. */
+            to: string;
+            /** @description Whether a limit on the groups, or on the interactions of a customer, was reached. */
+            truncated?: boolean;
+            /** @description The unit of the value. */
+            unit: string;
+            /**
+             * Format: double
+             * @description The value. Null without data.
+             */
+            value?: number | null;
+        };
+        /** @description A measure of one group. */
+        MeasureGroupBody: {
+            /** @description The parts of `n` by class, such as `detractor`. */
+            classes?: {
+                [key: string]: number;
+            };
+            /**
+             * Format: int64
+             * @description The number of customers that it rests on.
+             */
+            customers: number;
+            /**
+             * Format: int64
+             * @description The denominator.
+             */
+            den: number;
+            /** @description The day, channel, touchpoint or other value that the group shares. */
+            key: string;
+            /**
+             * Format: int64
+             * @description The number of answers, orders, conversations or customers that it rests on.
+             */
+            n: number;
+            /**
+             * Format: double
+             * @description The exact numerator.
+             */
+            num?: number | null;
+            /**
+             * Format: double
+             * @description The value. Null without data.
+             */
+            value?: number | null;
+        };
+        /** @description All measures that the caller may read. */
+        MeasuresBody: {
+            /** @description The measures, without groups. */
+            measures: components["schemas"]["MeasureBody"][];
+        };
+        /** @description A page of the customers of a segment or of a measure. */
+        MembersBody: {
+            /**
+             * Format: int32
+             * @description The progress in thousandths while the node is still evaluating customers. Until then, the
+             *     response is incomplete.
+             */
+            building?: number | null;
+            /** @description The customers, in a fixed order. */
+            members: components["schemas"]["SegmentMemberBody"][];
+            /** @description The token of the next page, if there is one. */
+            next?: string | null;
+            /** @description The position that the page includes. */
+            position?: string | null;
+            /** @description Whether `total` is an estimate from a sample. Only in a preview. */
+            sampled?: boolean;
+            /**
+             * Format: int64
+             * @description The number of customers on all pages.
+             */
+            total: number;
+            /** @description Whether some customers have more interactions than an evaluation reads. */
+            truncated?: boolean;
+        };
+        /** @description The reason why a customer is a member of a segment, or is none. */
+        MembershipBody: {
+            /** @description The single conditions of the definition. */
+            conditions: components["schemas"]["ConditionBody"][];
+            /** @description The profile id. */
+            id: string;
+            /** @description Whether the condition holds. */
+            member: boolean;
+            /** @description The earliest time at which the result can change without a message. */
+            nextChange?: string | null;
+            /** @description The name of the segment. */
+            segment: string;
+            /** @description Whether the customer has more interactions than an evaluation reads. */
+            truncated?: boolean;
+        };
         /** @description Up to 2,500 messages. */
         MessageBatch: {
             /** @description The messages. */
@@ -442,6 +872,16 @@ export interface components {
             refunds: number;
             /** @description The total of the orders, such as `129.90`. */
             revenue: string;
+        };
+        /** @description A new webhook. */
+        NewWebhookBody: {
+            /**
+             * @description The segments whose triggers it receives, or `*` for all. Without any, it receives the
+             *     changes of customers instead.
+             */
+            segments?: string[];
+            /** @description The address that receives the messages, such as `https://shop.example.com/hooks/customers`. */
+            url: string;
         };
         /**
          * @description A correction that the node made to an accepted message, or a part without effect.
@@ -541,6 +981,59 @@ export interface components {
              */
             peakEnd: number;
         };
+        /** @description The measured facts about the members of a segment. */
+        PersonaBody: {
+            /** @description The members by their last answers, such as `nps promoter`, most first. */
+            answers: components["schemas"]["CountBody"][];
+            /**
+             * Format: int32
+             * @description The progress in thousandths while the node is still evaluating customers. Until then, the
+             *     response is incomplete.
+             */
+            building?: number | null;
+            /** @description The members by category of their orders, most first. */
+            categories: components["schemas"]["CountBody"][];
+            /** @description The members by preferred channel, most first. */
+            channels: components["schemas"]["CountBody"][];
+            /** @description The members by cause of friction, most first. */
+            friction: components["schemas"]["CountBody"][];
+            /**
+             * Format: int64
+             * @description The number of members that the counts below are taken from.
+             */
+            sample: number;
+            /** @description Its description. */
+            says?: string;
+            /** @description The name of the segment. */
+            segment: string;
+            /**
+             * Format: int64
+             * @description The number of members.
+             */
+            total: number;
+        };
+        /** @description A score with its reasons. */
+        PointsBody: {
+            /** @description The reasons. */
+            reasons: components["schemas"]["PointsReasonBody"][];
+            /**
+             * Format: int32
+             * @description The sum of the points, at most 100.
+             */
+            score: number;
+        };
+        /** @description A reason of a score. */
+        PointsReasonBody: {
+            /** @description The stable name. */
+            name: string;
+            /**
+             * Format: int32
+             * @description Its points.
+             */
+            points: number;
+            /** @description The reason in words. */
+            says: string;
+        };
         /** @description A preference of a customer. */
         PreferenceBody: {
             claimed?: components["schemas"]["ClaimedPreference"] | null;
@@ -600,6 +1093,8 @@ export interface components {
             pending: boolean;
             /** @description The preferences by topic and scope. */
             preferences: components["schemas"]["PreferenceBody"][];
+            /** @description The names of the segments, if they were requested. */
+            segments?: string[] | null;
             /** @description The names of the sections of the profile that are incomplete because they reached a limit. */
             truncated?: string[];
             /** @description The fields that the caller may not see, or sees in part. */
@@ -634,6 +1129,7 @@ export interface components {
             } | null;
             /** @description The granted and refused purposes. */
             consents?: components["schemas"]["ConsentBody"][] | null;
+            emotion?: components["schemas"]["EmotionBody"] | null;
             /** @description The number of interactions by event. */
             events?: {
                 [key: string]: number;
@@ -659,6 +1155,7 @@ export interface components {
             kinds?: {
                 [key: string]: number;
             } | null;
+            measures?: components["schemas"]["CustomerMeasuresBody"] | null;
             /** @description The orders, revenue and refunds by currency. */
             orders?: {
                 [key: string]: components["schemas"]["MoneyBody"];
@@ -668,7 +1165,10 @@ export interface components {
             /** @description The preferences by topic and scope. */
             preferences?: components["schemas"]["PreferenceBody"][] | null;
             seen?: components["schemas"]["SeenBody"] | null;
+            /** @description The names of the segments, if `fields` has `segments`. */
+            segments?: string[] | null;
             sentiment?: components["schemas"]["SentimentBody"] | null;
+            stage?: components["schemas"]["StageBody"] | null;
             story?: components["schemas"]["StoryBody"] | null;
             /** @description The survey answers by survey: `nps`, `csat`, `ces`. */
             surveys?: {
@@ -742,6 +1242,70 @@ export interface components {
             /** @description The time of the last act of the customer, RFC 3339. */
             last?: string | null;
         };
+        /** @description A segment. */
+        SegmentBody: {
+            /**
+             * Format: int32
+             * @description The progress in thousandths while the node is still evaluating customers. Until then, the
+             *     response is incomplete.
+             */
+            building?: number | null;
+            /** @description The name. */
+            name: string;
+            /** @description A description for people. */
+            says?: string;
+            /** @description The state on the node that responds. */
+            state: components["schemas"]["SegmentState"];
+            /**
+             * Format: int64
+             * @description The number of members.
+             */
+            total: number;
+            /** @description The limits on the transitions that fire. */
+            trigger: components["schemas"]["TriggerBody"];
+            /**
+             * Format: int32
+             * @description The number of conditions that it has had. 0 for a stock definition that was never stored.
+             */
+            version: number;
+            /** @description The condition. */
+            when: unknown;
+        };
+        /** @description A customer in a list, as far as the caller may see. */
+        SegmentMemberBody: {
+            /** @description The email address. */
+            email?: string | null;
+            /** @description The profile id. */
+            id: string;
+            /** @description The name. */
+            name?: string | null;
+            /** @description The time of the entry into the segment, once its transition is recorded. */
+            since?: string | null;
+            /** @description The user id. */
+            userId?: string | null;
+        };
+        /** @description The definition of a segment. */
+        SegmentRequest: {
+            /** @description Whether the segment is evaluated; by default true. */
+            enabled?: boolean | null;
+            /** @description The name. It must be that in the path. */
+            name?: string | null;
+            /** @description A description for people. */
+            says?: string | null;
+            trigger?: components["schemas"]["TriggerBody"] | null;
+            /** @description The condition. Without one, a known segment keeps all that the request does not name. */
+            when?: unknown;
+        };
+        /** @description The segments of a workspace. */
+        SegmentsBody: {
+            /** @description The segments that the caller may read, by name. */
+            segments: components["schemas"]["SegmentBody"][];
+        };
+        /**
+         * @description The state of a segment.
+         * @enum {string}
+         */
+        SegmentState: "disabled" | "building" | "ready";
         /** @description The sentiment of a customer, from -1 to 1. */
         SentimentBody: {
             /**
@@ -793,6 +1357,13 @@ export interface components {
             first: string;
             /** @description The last time. */
             last: string;
+        };
+        /** @description The stage of a customer in the journey. */
+        StageBody: {
+            /** @description The name. */
+            name: string;
+            /** @description The time at which it began. */
+            since: string;
         };
         /** @description A statement about a customer that was stored. */
         StatedBody: {
@@ -925,6 +1496,20 @@ export interface components {
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
         };
+        /** @description A touchpoint of the journey. */
+        TouchpointBody: {
+            /**
+             * @description Its groups in the measures `touches`, `friction`, `drop_offs`, `csat`, `ces` and `peak_end`,
+             *     as far as it has data.
+             */
+            measures: {
+                [key: string]: components["schemas"]["MeasureGroupBody"];
+            };
+            /** @description Whether the settings mark it as decisive. */
+            momentOfTruth: boolean;
+            /** @description The name. */
+            name: string;
+        };
         /** @description The response to a request whose messages have been processed. */
         TrackingAnswer: {
             /** @description The position of the messages. A read with `after=<position>` includes them. */
@@ -936,6 +1521,58 @@ export interface components {
         };
         /** @description The value with its source and time if `verbose`, otherwise alone. */
         TraitBody: components["schemas"]["SourcedTrait"] | unknown;
+        /** @description A change of the members of a segment. */
+        TransitionBody: {
+            /** @description The cause. */
+            cause: components["schemas"]["TransitionCause"];
+            /** @description Whether it is a trigger. Act only on these. */
+            fired: boolean;
+            /** @description The id of the transition, which is the same on every node and in every delivery. */
+            id: string;
+            /** @description The kind. */
+            kind: components["schemas"]["TransitionKind"];
+            /** @description A position with which a read includes the cause. */
+            position: string;
+            /** @description The profile ids from which the customer was merged or split. */
+            previousIds?: string[];
+            /** @description The profile id. */
+            profileId: string;
+            /** @description The name of the segment. */
+            segment: string;
+            /** @description The time at which it was recorded. */
+            since: string;
+        };
+        /**
+         * @description The cause of a transition.
+         * @enum {string}
+         */
+        TransitionCause: "message" | "time" | "identity" | "definition" | "import" | "rebuild";
+        /**
+         * @description The kind of a transition. A copy of the members adds the id on `entered` and `inherited`, and
+         *     removes it on the others.
+         * @enum {string}
+         */
+        TransitionKind: "entered" | "exited" | "inherited" | "ended";
+        /** @description A page of transitions. */
+        TransitionsBody: {
+            /** @description The transitions, oldest first. */
+            changes: components["schemas"]["TransitionBody"][];
+            /** @description The cursor of the next page. */
+            cursor: string;
+            /** @description Whether there are more transitions. */
+            more: boolean;
+        };
+        /** @description The transitions of a segment that fire: only these reach webhooks. */
+        TriggerBody: {
+            /** @description Whether a new or changed definition, a rebuild and an import of history fire too. */
+            backfill?: boolean;
+            /** @description The shortest time between two entries of a customer that fire, such as `7d`. */
+            cooldown?: string | null;
+            /** @description Whether only the first entry of a customer fires. */
+            once?: boolean;
+            /** @description The consent that a customer must have granted. */
+            purpose?: string | null;
+        };
         /** @description The verdict on one message. */
         Verdict: {
             /** @description The reason in words, or the facts that were not taken. */
@@ -955,6 +1592,32 @@ export interface components {
          * @enum {string}
          */
         VerdictKind: "accepted" | "duplicate" | "rejected";
+        /** @description A webhook without its secret. */
+        WebhookBody: {
+            /** @description The time of creation. */
+            created: string;
+            /** @description The number of messages that the address did not accept in time. They can be sent again. */
+            deadLetters: number;
+            /** @description Whether the address has responded with 410. It receives nothing until a replay. */
+            disabled?: boolean;
+            /** @description The time since which the address has accepted no message, if the last one failed. */
+            failingSince?: string | null;
+            /** @description The id. */
+            id: string;
+            /** @description The reason of the last failure. */
+            lastError?: string | null;
+            /** @description The segments whose triggers it receives. Without any, it receives the changes of customers. */
+            segments?: string[];
+            /** @description The address that receives the messages. */
+            url: string;
+        };
+        /** @description A webhook with its secret, which is never shown again. */
+        WebhookSecretBody: {
+            /** @description The secret that signs the messages, in the form of the Standard Webhooks libraries. */
+            secret: string;
+            /** @description The webhook. */
+            webhook: components["schemas"]["WebhookBody"];
+        };
         /**
          * @description A field of a response that is absent, incomplete or masked.
          *
@@ -1016,29 +1679,51 @@ export interface components {
     pathItems: never;
 }
 export type ActiveDaysBody = components['schemas']['ActiveDaysBody'];
+export type BadExperienceBody = components['schemas']['BadExperienceBody'];
 export type BatchMessage = components['schemas']['BatchMessage'];
 export type CandidateBody = components['schemas']['CandidateBody'];
 export type ClaimedConsent = components['schemas']['ClaimedConsent'];
 export type ClaimedPreference = components['schemas']['ClaimedPreference'];
+export type CommentBody = components['schemas']['CommentBody'];
+export type CommentsBody = components['schemas']['CommentsBody'];
+export type ConditionBody = components['schemas']['ConditionBody'];
 export type ConsentBody = components['schemas']['ConsentBody'];
 export type ConsentRequest = components['schemas']['ConsentRequest'];
 export type ContextBody = components['schemas']['ContextBody'];
 export type ContextFact = components['schemas']['ContextFact'];
 export type ConversationBody = components['schemas']['ConversationBody'];
 export type ConversationsPage = components['schemas']['ConversationsPage'];
+export type CountBody = components['schemas']['CountBody'];
 export type CustomerMatch = components['schemas']['CustomerMatch'];
+export type CustomerMeasuresBody = components['schemas']['CustomerMeasuresBody'];
+export type EmotionBody = components['schemas']['EmotionBody'];
+export type ExperienceBody = components['schemas']['ExperienceBody'];
 export type FacetValue = components['schemas']['FacetValue'];
+export type ForecastBody = components['schemas']['ForecastBody'];
+export type ForecastRequest = components['schemas']['ForecastRequest'];
 export type Fragment = components['schemas']['Fragment'];
 export type Highlight = components['schemas']['Highlight'];
+export type HoldoutBody = components['schemas']['HoldoutBody'];
 export type IdentifierBody = components['schemas']['IdentifierBody'];
 export type InteractionBody = components['schemas']['InteractionBody'];
+export type JourneyBody = components['schemas']['JourneyBody'];
+export type JourneyStageBody = components['schemas']['JourneyStageBody'];
+export type JourneyStepBody = components['schemas']['JourneyStepBody'];
+export type LastScoreBody = components['schemas']['LastScoreBody'];
+export type LifetimeValueBody = components['schemas']['LifetimeValueBody'];
 export type Matching = components['schemas']['Matching'];
 export type MatterBody = components['schemas']['MatterBody'];
 export type MatterKind = components['schemas']['MatterKind'];
 export type MattersPage = components['schemas']['MattersPage'];
 export type MatterState = components['schemas']['MatterState'];
+export type MeasureBody = components['schemas']['MeasureBody'];
+export type MeasureGroupBody = components['schemas']['MeasureGroupBody'];
+export type MeasuresBody = components['schemas']['MeasuresBody'];
+export type MembersBody = components['schemas']['MembersBody'];
+export type MembershipBody = components['schemas']['MembershipBody'];
 export type MessageBatch = components['schemas']['MessageBatch'];
 export type MoneyBody = components['schemas']['MoneyBody'];
+export type NewWebhookBody = components['schemas']['NewWebhookBody'];
 export type Note = components['schemas']['Note'];
 export type OrderBody = components['schemas']['OrderBody'];
 export type OrdersPage = components['schemas']['OrdersPage'];
@@ -1046,6 +1731,9 @@ export type OrderState = components['schemas']['OrderState'];
 export type OrderStepBody = components['schemas']['OrderStepBody'];
 export type ParcelBody = components['schemas']['ParcelBody'];
 export type PeakEndBody = components['schemas']['PeakEndBody'];
+export type PersonaBody = components['schemas']['PersonaBody'];
+export type PointsBody = components['schemas']['PointsBody'];
+export type PointsReasonBody = components['schemas']['PointsReasonBody'];
 export type PreferenceBody = components['schemas']['PreferenceBody'];
 export type PreferenceRequest = components['schemas']['PreferenceRequest'];
 export type PreferencesBody = components['schemas']['PreferencesBody'];
@@ -1055,11 +1743,17 @@ export type RejectReason = components['schemas']['RejectReason'];
 export type ScoreExplanation = components['schemas']['ScoreExplanation'];
 export type SearchBody = components['schemas']['SearchBody'];
 export type SeenBody = components['schemas']['SeenBody'];
+export type SegmentBody = components['schemas']['SegmentBody'];
+export type SegmentMemberBody = components['schemas']['SegmentMemberBody'];
+export type SegmentRequest = components['schemas']['SegmentRequest'];
+export type SegmentsBody = components['schemas']['SegmentsBody'];
+export type SegmentState = components['schemas']['SegmentState'];
 export type SentimentBody = components['schemas']['SentimentBody'];
 export type SentimentPoint = components['schemas']['SentimentPoint'];
 export type Side = components['schemas']['Side'];
 export type SourcedTrait = components['schemas']['SourcedTrait'];
 export type SpanBody = components['schemas']['SpanBody'];
+export type StageBody = components['schemas']['StageBody'];
 export type StatedBody = components['schemas']['StatedBody'];
 export type StatementRequest = components['schemas']['StatementRequest'];
 export type StoryBody = components['schemas']['StoryBody'];
@@ -1068,10 +1762,18 @@ export type StoryEventKind = components['schemas']['StoryEventKind'];
 export type SurveyBody = components['schemas']['SurveyBody'];
 export type Thousandths = components['schemas']['Thousandths'];
 export type TimelinePage = components['schemas']['TimelinePage'];
+export type TouchpointBody = components['schemas']['TouchpointBody'];
 export type TrackingAnswer = components['schemas']['TrackingAnswer'];
 export type TraitBody = components['schemas']['TraitBody'];
+export type TransitionBody = components['schemas']['TransitionBody'];
+export type TransitionCause = components['schemas']['TransitionCause'];
+export type TransitionKind = components['schemas']['TransitionKind'];
+export type TransitionsBody = components['schemas']['TransitionsBody'];
+export type TriggerBody = components['schemas']['TriggerBody'];
 export type Verdict = components['schemas']['Verdict'];
 export type VerdictKind = components['schemas']['VerdictKind'];
+export type WebhookBody = components['schemas']['WebhookBody'];
+export type WebhookSecretBody = components['schemas']['WebhookSecretBody'];
 export type WithheldBody = components['schemas']['WithheldBody'];
 export type WithheldReason = components['schemas']['WithheldReason'];
 export type WordMatch = components['schemas']['WordMatch'];

@@ -4,14 +4,15 @@
 //     ACQUAINT_URL=http://127.0.0.1:8080 node tests/live.mjs
 //
 // `ACQUAINT_TOKEN` and `ACQUAINT_WRITE_KEY` are necessary if the node has access keys. The token
-// needs the scopes `ingest` and `profiles:read`.
+// needs the scopes `ingest`, `profiles:read`, `export` and `admin`.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
 import { Client } from "../dist/index.js";
 
-const client = new Client(process.env.ACQUAINT_URL || "http://127.0.0.1:8080", {
+const url = process.env.ACQUAINT_URL || "http://127.0.0.1:8080";
+const client = new Client(url, {
   token: process.env.ACQUAINT_TOKEN,
   writeKey: process.env.ACQUAINT_WRITE_KEY,
 });
@@ -112,4 +113,41 @@ await step("the errors of an unknown customer and of a message without an event"
   const unknown = client.lookup(`email:unknown-${name}@example.com`);
   await assert.rejects(unknown, { status: 404, code: "profile_not_found" });
   await assert.rejects(client.track({ userId }), { status: 400, code: "invalid_message" });
+});
+
+await step("a segment, its members and its transitions", async () => {
+  const properties = { survey: "nps", score: 3, text: "Too slow" };
+  await client.track({ userId, event: "Survey Answered", properties });
+  const when = { trait: "lastName", is: name };
+  let page = await client.transitions();
+  await client.putSegment(name, { when });
+  for (let round = 0; round < 30 && page.changes.length === 0; round += 1) {
+    page = await client.transitions({ cursor: page.cursor, segment: name, wait: 2 });
+  }
+  assert.deepEqual(page.changes.map(({ kind, fired }) => [kind, fired]), [["entered", false]]);
+  for (const method of ["segment", "members", "persona"]) {
+    assert.equal((await client[method](name)).total, 1, method);
+  }
+  assert.equal((await client.previewSegment(when)).members[0].id, profile.id);
+  assert.ok((await client.segments()).segments.some((one) => one.name === name));
+  assert.ok((await client.membersCsv(name)).includes(`\r\n${profile.id},`));
+  assert.ok((await client.explainMembership(email, name)).member);
+  assert.ok((await client.preferences(email, { segments: true })).segments.includes(name));
+});
+
+await step("measures, the journey and comments", async () => {
+  const options = { segment: name, within: "7d" };
+  assert.equal((await client.measure("nps", options)).value, -100);
+  assert.equal((await client.measures(options)).measures.find((one) => one.name === "nps").n, 1);
+  assert.equal((await client.measureCustomers("nps", { ...options, class: "detractor" })).total, 1);
+  assert.ok((await client.journey(options)).stages.some(({ customers }) => customers === 1));
+  assert.equal((await client.comments(options)).comments[0].text, "Too slow");
+});
+
+await step("settings, a forecast without orders, and a webhook without its segment", async () => {
+  const { settings } = await client.experience();
+  assert.deepEqual((await client.setExperience(settings)).settings, settings);
+  await assert.rejects(client.fitForecast({ until: "1999-01-01" }), { code: "invalid_request" });
+  await client.deleteSegment(name);
+  await assert.rejects(client.subscribeWebhook(url, [name]), { code: "segment_not_found" });
 });

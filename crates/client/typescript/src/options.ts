@@ -1,0 +1,166 @@
+// The options of the client and of its calls.
+
+export interface ClientOptions {
+  /** The token that reads customers and states preferences. */
+  token?: string;
+  /** The write key that sends messages. Without one, the token does. */
+  writeKey?: string;
+  /** The time for each attempt, in milliseconds; by default 10,000. */
+  timeout?: number;
+  /** The number of attempts after the first one; by default 3. */
+  retries?: number;
+}
+
+export interface ReadOptions {
+  /** The `position` of a write that the response must include. */
+  after?: string;
+  /** The purpose of the read. */
+  purpose?: string;
+}
+
+export interface LookupOptions extends ReadOptions {
+  /** The sections to return; by default all. */
+  fields?: string[];
+  /** The number of latest interactions to return. */
+  interactions?: number;
+}
+
+export interface ContextOptions extends ReadOptions {
+  /** The maximum number of tokens. */
+  budget?: number;
+  /** The subject of the conversation. */
+  topic?: string;
+  /** Only what has changed since an earlier context: its `asOf`. */
+  since?: string;
+  /** The form of the facts; by default one text. */
+  format?: "text" | "json";
+}
+
+export interface PreferencesOptions extends ReadOptions {
+  /** The only topic. */
+  topic?: string;
+  /** The situation, narrowest scope first. Each topic then has only the values in force. */
+  scope?: string | string[];
+  /** Whether the response has the segments of the customer, too. */
+  segments?: boolean;
+}
+
+export interface PreferenceOptions {
+  /** The brand, channel or category to which the preference applies. */
+  scope?: string;
+  /** Whether the preference was inferred; by default the customer has stated it. */
+  inferred?: boolean;
+  /** Whether the value is added to the others of the topic. */
+  several?: boolean;
+  /** The confidence, from 0 to 1. */
+  confidence?: number;
+  /** The time of expiry, RFC 3339. */
+  expiresAt?: string;
+}
+
+export interface RemovalOptions {
+  /** The scope of the preference. */
+  scope?: string;
+  /** The value to remove, if the topic has several. */
+  value?: string;
+}
+
+export interface SearchOptions extends ReadOptions {
+  limit?: number;
+  /** The `next` of the previous page. */
+  page?: string;
+  sort?: string;
+  facets?: string[];
+  /** Whether the last word is complete; by default it is also taken as a beginning. */
+  complete?: boolean;
+}
+
+export interface TimelineOptions extends ReadOptions {
+  limit?: number;
+  channel?: string;
+  event?: string;
+  from?: string;
+  to?: string;
+  /** The `next` of the previous page. */
+  page?: string;
+}
+
+export interface StoryOptions extends ReadOptions {
+  /** Only the entry with this id. */
+  id?: string;
+  /** Only entries in this state. */
+  state?: string;
+  limit?: number;
+  /** The `next` of the previous page. */
+  page?: string;
+}
+
+export interface RecordOptions {
+  /** The channel; by default `server`. */
+  channel?: string;
+  /** Whether an unknown identifier becomes a new customer; by default it is an error. */
+  create?: boolean;
+}
+
+/** The members of every message. It requires `userId` or `anonymousId`. */
+export interface MessageOptions {
+  userId?: string;
+  anonymousId?: string;
+  context?: Record<string, unknown>;
+  timestamp?: string;
+  /** The id of the message, which counts once; by default a new one. */
+  messageId?: string;
+}
+
+export interface TrackMessage extends MessageOptions {
+  event: string;
+  properties?: Record<string, unknown>;
+}
+
+export interface IdentifyMessage extends MessageOptions {
+  traits?: Record<string, unknown>;
+}
+
+export interface PageOptions extends ReadOptions {
+  limit?: number;
+  /** The `next` of the previous page. */
+  page?: string;
+}
+
+export interface TransitionsOptions extends ReadOptions {
+  /** The `cursor` of the previous page, or `start`. Without one, the page is the current end. */
+  cursor?: string;
+  segment?: string;
+  /** Only the triggers, or only the other transitions. */
+  fired?: boolean;
+  limit?: number;
+  /** The seconds to wait for a transition. */
+  wait?: number;
+}
+
+export interface PopulationOptions extends ReadOptions {
+  /** Only the present members of this segment. */
+  segment?: string;
+  /** The first UTC day, such as `2026-01-31`. */
+  from?: string;
+  /** The last UTC day; by default today. */
+  to?: string;
+  /** The length of the period instead of `from`, such as `30d`. */
+  within?: string;
+}
+
+export interface MeasureOptions extends PopulationOptions {
+  /** The groups, such as `day`, `week`, `channel`, `touchpoint` or `agent`. */
+  by?: string;
+  /** Whether all answers count, or the newest of each customer. */
+  basis?: "responses" | "customers";
+  currency?: string;
+  scale?: string;
+}
+
+export interface MeasureCustomersOptions extends MeasureOptions, PageOptions {
+  /** Only the customers of the group with this key. */
+  group?: string;
+  /** Only those of this class, such as `detractor`. */
+  class?: string;
+}
