@@ -37,6 +37,9 @@ fn the_demo_runs_to_its_end() {
     assert!(text.contains(&again), "{again} is missing: {text}");
     assert!(text.contains("(inferred "), "an inferred preference is in force: {text}");
     assert!(text.contains("Send a replacement") && text.contains("1 cancelled"), "{text}");
+    let row = |name| text.lines().find(|line| line.starts_with(name)).unwrap_or_default();
+    assert!(row("nps ").contains(" +") && row("promise_overdue ").contains(" members"), "{text}");
+    assert!(!text.contains("no predicted lifetime value"), "{text}");
     let identifiers = text.lines().take_while(|line| !line.starts_with("Traits"));
     let phones = identifiers.filter(|line| line.contains(" phone  "));
     assert_eq!(phones.count(), 1, "each number is listed once: {text}");

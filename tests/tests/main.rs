@@ -30,6 +30,7 @@ mod operations;
 mod power_loss;
 mod sdk;
 mod search_crash;
+mod segment_commands;
 mod start_up;
 mod story_surfaces;
 mod tls;

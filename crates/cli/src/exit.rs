@@ -18,7 +18,7 @@ pub enum Exit {
     Failure,
     /// The arguments are invalid; clap exits with this code, too.
     Usage,
-    /// There is no such profile, fact or node.
+    /// There is no such profile, fact, segment or node.
     NotFound,
     /// An import finished, but some lines were rejected.
     Rejected,
@@ -34,7 +34,7 @@ Exit codes:
   0  success
   1  failure: no connection, a refused request, an input or output error
   2  invalid arguments
-  3  not found: no such profile, fact or node
+  3  not found: no such profile, fact, segment or node
   4  imported, but some lines were rejected; the rejects file lists them
   5  invalid configuration or identity rules
   6  the node could not start, or had to stop";
@@ -98,7 +98,10 @@ impl Exit {
         let code = error.downcast_ref::<ClientError>().and_then(ClientError::code);
         match code {
             Some(
-                ErrorCode::ProfileNotFound | ErrorCode::FactNotFound | ErrorCode::NodeNotFound,
+                ErrorCode::ProfileNotFound
+                | ErrorCode::FactNotFound
+                | ErrorCode::SegmentNotFound
+                | ErrorCode::NodeNotFound,
             ) => Self::NotFound,
             _ => Self::Failure,
         }

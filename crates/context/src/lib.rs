@@ -24,6 +24,7 @@ mod since;
 mod statement;
 mod story_page;
 mod tokens;
+mod wording;
 
 pub use candidates::question;
 pub use facts::name as customer_name;
@@ -36,3 +37,4 @@ pub use statement::{
 };
 pub use story_page::StoryPage;
 pub use tokens::count as count_tokens;
+pub use wording::{condition_text, experience_rows, measure_caveats, measure_text};

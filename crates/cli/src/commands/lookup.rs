@@ -20,7 +20,7 @@ pub(crate) struct Arguments {
     reading: ReadArguments,
     /// Sections to return, separated by commas: identifiers, traits, preferences, consents, seen,
     /// channels, events, kinds, groups, orders, surveys, sentiment, activeDays; all of these by
-    /// default. On request: story
+    /// default. On request: story, measures, stage, emotion, segments
     #[arg(long, value_delimiter = ',', value_name = "SECTIONS")]
     fields: Vec<String>,
     /// Show the source and the time of each trait

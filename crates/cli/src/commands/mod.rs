@@ -10,6 +10,7 @@ mod completions;
 mod config;
 mod context;
 mod demo;
+mod experience;
 mod explain;
 mod export;
 mod facts;
@@ -55,6 +56,14 @@ pub(crate) enum Command {
     Matters(story::MatterArguments),
     /// List the conversations of a customer with their last words
     Conversations(story::Arguments),
+    /// Show NPS, churn and other measures, and the customers behind them
+    Measure(Box<experience::measure::Arguments>),
+    /// Show the stages of customers, and the friction at each touchpoint
+    Journey(experience::measure::Population),
+    /// Define live segments, list their members, follow entries and exits
+    Segment(experience::segment::Arguments),
+    /// Read comments of detractors, configure journeys, fit the forecast
+    Experience(experience::Arguments),
     /// Explain why identifiers belong to one customer or to different ones
     Explain(explain::Arguments),
     /// List, add and undo facts about identity
@@ -117,6 +126,10 @@ impl Command {
             Self::Orders(arguments) => story::orders(arguments).await,
             Self::Matters(arguments) => story::matters(arguments).await,
             Self::Conversations(arguments) => story::conversations(arguments).await,
+            Self::Measure(arguments) => experience::measure::run(*arguments).await,
+            Self::Journey(arguments) => experience::measure::journey(arguments).await,
+            Self::Segment(arguments) => experience::segment::run(arguments).await,
+            Self::Experience(arguments) => experience::run(arguments).await,
             Self::Explain(arguments) => explain::run(arguments).await,
             Self::Facts(arguments) => facts::run(arguments).await,
             Self::Changes(arguments) => changes::run(arguments).await,

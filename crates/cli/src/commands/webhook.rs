@@ -2,9 +2,8 @@
 //!
 //! A new secret is the only output on standard output, so that a script can store it.
 
-use acquaint_api::changes::{
-    DeadLetterBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
-};
+use acquaint_api::changes::{DeadLetterBody, WebhookBody, WebhookSecretBody, WebhooksBody};
+use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::RotateKeyBody;
 use clap::{Args, Subcommand};
 
@@ -27,6 +26,9 @@ enum Command {
         /// Address, such as https://shop.example.com/hooks/customers
         #[arg(value_name = "URL")]
         address: String,
+        /// Send the triggers of these segments instead, or with '*' those of all
+        #[arg(long = "segment", value_name = "NAMES", value_delimiter = ',')]
+        segments: Vec<String>,
         #[command(flatten)]
         connection: Connection,
     },
@@ -70,9 +72,9 @@ struct Webhook {
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
-        Command::Create { address, connection } => {
-            let webhook = NewWebhookBody { url: address };
-            print_secret(&connection.client()?.create_webhook(&webhook).await?, "created")?;
+        Command::Create { address, segments, connection } => {
+            let webhook = SubscriptionRequest { url: address, segments };
+            print_secret(&connection.client()?.subscribe_webhook(&webhook).await?, "created")?;
         }
         Command::Rotate { webhook: Webhook { id, connection }, overlap } => {
             let rotation = RotateKeyBody { overlap_seconds: overlap };
@@ -131,7 +133,10 @@ fn row(webhook: &WebhookBody) -> [String; 5] {
     let state = if webhook.disabled { "disabled until a replay: " } else { "" };
     [
         printable(&webhook.id),
-        printable(&webhook.url),
+        printable(&match &webhook.segments[..] {
+            [] => webhook.url.clone(),
+            names => format!("{} (segments: {})", webhook.url, names.join(", ")),
+        }),
         webhook.failing_since.as_deref().map_or_else(|| "-".to_owned(), minute),
         format!("{state}{}", printable(webhook.last_error.as_deref().unwrap_or("-"))),
         webhook.dead_letters.to_string(),
@@ -152,6 +157,7 @@ mod tests {
             last_error: failing.then(|| "no response: it took too long".to_owned()),
             dead_letters: 0,
             disabled: false,
+            segments: Vec::new(),
         };
         let expected = "\
 id    address             failing since         last error                     dead letters

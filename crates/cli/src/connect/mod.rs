@@ -3,9 +3,11 @@
 mod connection;
 mod key;
 mod read_arguments;
+mod reader;
 mod response_lines;
 
 pub(crate) use connection::{Connection, DEFAULT_URL, advice, url_flag};
 pub(crate) use key::key;
 pub(crate) use read_arguments::ReadArguments;
+pub(crate) use reader::{Output, Reader};
 pub(crate) use response_lines::each_line;

@@ -9,7 +9,7 @@ use acquaint_api::profiles::{
     SentimentPoint, SurveyBody, Thousandths, TraitBody, WithheldBody,
 };
 use acquaint_api::story::StoryBody;
-use acquaint_context::Outline;
+use acquaint_context::{Outline, experience_rows};
 use serde_json::Value;
 
 use super::interaction_text::interaction_text;
@@ -47,6 +47,7 @@ pub(crate) fn profile_text(profile: &ProfileBody) -> String {
     if let Some(sentiment) = &profile.sentiment {
         text.sentiment(sentiment);
     }
+    text.experience(profile);
     if let Some(story) = &profile.story {
         text.story(story);
     }
@@ -218,6 +219,16 @@ impl ProfileText {
                 let _ = write!(text, "; not counted: {}", counted(money.claimed, "order"));
             }
             self.row(label, &text);
+        }
+    }
+
+    fn experience(&mut self, profile: &ProfileBody) {
+        for (index, (name, value, details)) in experience_rows(profile).into_iter().enumerate() {
+            let parts = [vec![value], details].concat();
+            self.entry("Experience", index, name, &printable(&parts.join(" · ")));
+        }
+        if let Some(names) = profile.segments.as_ref().map(|names| names.join(", ")) {
+            self.row("Segments", if names.is_empty() { "none" } else { &names });
         }
     }
 

@@ -1,4 +1,4 @@
-//! A year with stories: customers come and go, orders are delivered, and some things go wrong.
+//! A year with stories: customers come and go, orders are delivered, and some go wrong.
 //!
 //! An episode is sent whole or not at all, so only the end of the year leaves one unfinished.
 

@@ -9,7 +9,7 @@ use crate::journey::Journey;
 use crate::journey::message::{Draft, money};
 use crate::journey::online::describe;
 
-/// In the last days of the year, deliveries go wrong twice as often. The trends show it.
+/// In the last days of the year, deliveries go wrong twice as often.
 const BAD_DAYS: i64 = 28;
 const PRAISE: [&str; 4] = [
     "It fits perfectly and arrived a day early.",

@@ -5,6 +5,8 @@
 //! - It is safe to repeat: messages that the store already has count as duplicates.
 //! - The sample ends at the first run on a store.
 
+mod population;
+
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -186,12 +188,14 @@ async fn show(
         grouped(options.customers.into()),
         grouped(sample.duplicates as u64),
     ))?;
+    population::define(client).await?;
     load(client, &sample).await?;
     let showcase = &sample.showcase;
     print(&format!("3. looking up {} by {} identifiers\n", showcase.name, showcase.keys.len()))?;
     let id = same_profile(client, &showcase.keys).await?;
     print(&format!("   all lead to one profile: {id}\n\n"))?;
     present(client, &id).await?;
+    population::present(client).await?;
     Ok(sample.showcase.keys)
 }
 
@@ -268,6 +272,7 @@ fn next_steps(address: &str, keys: &[String]) -> String {
     let (first, last) = (key(keys.first()), key(keys.last()));
     format!(
         "\nNext steps:\n\
+         \x20 {address}/console/experience   trends, the journey map, comments of detractors\n\
          \x20 {address}/docs                 documentation and test page of the API\n\
          \x20 {address}/metrics              metrics of the node\n\
          \x20 {program} context {first} --topic delivery{url}\n\
@@ -276,6 +281,8 @@ fn next_steps(address: &str, keys: &[String]) -> String {
          \x20 {program} matters {first} --state overdue{url}\n\
          \x20 {program} timeline {first} --channel chat{url}\n\
          \x20 {program} explain {first} {last}{url}\n\
+         \x20 {program} measure nps --within 90d --by week{url}\n\
+         \x20 {program} segment explain promise_overdue {first}{url}\n\
          \x20 {program} export --output export.ndjson{url}\n\
          An AI agent finds its tools at {address}/mcp (docs/guides/agents.md has the configuration).\n\
          Ctrl-C stops the demo. Its store stays, and a second run adds only duplicates.\n"

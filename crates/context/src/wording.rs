@@ -1,0 +1,175 @@
+//! Measures and conditions in words, the same on a page and on a terminal.
+
+use acquaint_api::experience::{CustomerMeasuresBody, EmotionBody, MeasureBody, PointsBody};
+use acquaint_api::profiles::ProfileBody;
+use serde_json::{Map, Number, Value};
+
+use crate::duration_text;
+
+/// The fields that name the kind of a single condition.
+const KINDS: [&str; 15] = [
+    "measure",
+    "trait",
+    "preference",
+    "group",
+    "identifier",
+    "consent",
+    "did",
+    "did_not",
+    "first_did",
+    "last_did",
+    "seen",
+    "active_days",
+    "stage",
+    "emotion",
+    "in_segment",
+];
+
+/// A value of a measure, or of one of its groups, with its unit.
+pub fn measure_text(measure: &MeasureBody, value: Option<&Number>) -> String {
+    let Some(value) = value.and_then(Number::as_f64) else {
+        return "no data".to_owned();
+    };
+    let measured_in = measure.measured_in.as_deref().unwrap_or_default();
+    match measure.unit.as_str() {
+        "percent" => format!("{value:.1} %"),
+        "points" => format!("{value:+.1}"),
+        "money" => format!("{value:.2} {measured_in}"),
+        "score" => format!("{value:.1} ({measured_in})"),
+        "seconds" if measure.name.ends_with(".mean") => duration_text(value.round() as u64),
+        // A quantile is the upper edge of its class.
+        "seconds" => format!("≤ {}", duration_text(value.round() as u64)),
+        "days" => format!("{value} days"),
+        "per_1000" => format!("{value:.1} ‰"),
+        _ => value.to_string(),
+    }
+}
+
+/// The reasons why a measure does not cover all data.
+pub fn measure_caveats(measure: &MeasureBody) -> Vec<String> {
+    let MeasureBody { also_in, hidden_groups, left_out, truncated, .. } = measure;
+    let caveats = [
+        (!also_in.is_empty(), format!("not included: data in {}", also_in.join(", "))),
+        (*hidden_groups > 0, format!("agents that are left out for an n below 5: {hidden_groups}")),
+        (*left_out > 0, format!("scores outside their scale, which do not count: {left_out}")),
+        (*truncated, "a limit on groups or on a customer's interactions is reached".to_owned()),
+    ];
+    caveats.into_iter().filter_map(|(holds, text)| holds.then_some(text)).collect()
+}
+
+/// A condition, such as `orders at least 2 and not (stage "support")`.
+pub fn condition_text(condition: &Value) -> String {
+    let nested = |part: &Value| match part.get("all").or(part.get("any")) {
+        Some(_) => format!("({})", condition_text(part)),
+        None => condition_text(part),
+    };
+    for (name, word) in [("all", " and "), ("any", " or ")] {
+        if let Some(parts) = condition[name].as_array() {
+            return Vec::from_iter(parts.iter().map(nested)).join(word);
+        }
+    }
+    match (condition.get("not"), condition) {
+        (Some(part), _) => format!("not ({})", condition_text(part)),
+        (None, Value::Object(fields)) => fields_text(fields),
+        (None, other) => other.to_string(),
+    }
+}
+
+fn fields_text(fields: &Map<String, Value>) -> String {
+    let mut fields = Vec::from_iter(fields);
+    fields.sort_by_key(|(name, _)| (!KINDS.contains(&name.as_str()), *name != "channel"));
+    let parts = fields.into_iter().map(|(name, value)| match (name.replace('_', " "), value) {
+        (name, Value::String(text)) if name == "measure" => text.clone(),
+        (name, Value::String(text)) if name == "within" => format!("within {text}"),
+        (name, Value::Object(inner)) if name == "times" => format!("{} times", fields_text(inner)),
+        (name, Value::Object(inner)) => format!("{name} {}", fields_text(inner)),
+        (name, other) => format!("{name} {other}"),
+    });
+    Vec::from_iter(parts).join(" ")
+}
+
+/// The stage, the measures and the emotion of a customer: each a label, a value and its details.
+/// The texts are not cleaned.
+pub fn experience_rows(profile: &ProfileBody) -> Vec<(&'static str, String, Vec<String>)> {
+    let mut rows = Rows(Vec::new());
+    if let Some(stage) = &profile.stage {
+        rows.add("stage", Some(&stage.name), [Some(format!("since {}", day(&stage.since)))]);
+    }
+    if let Some(measures) = &profile.measures {
+        rows.feelings(measures);
+        rows.habits(measures);
+    }
+    if let Some(EmotionBody { last, trend, peak_end, label, .. }) = &profile.emotion {
+        let details = [named("trend", trend), named("peak–end", peak_end), label.clone()];
+        let value = last.as_ref().map(|last| format!("{last} (-1 to 1)"));
+        rows.add("emotion", value.or(label.as_ref().map(|_| "no score".into())), details);
+    }
+    rows.0
+}
+
+struct Rows(Vec<(&'static str, String, Vec<String>)>);
+
+impl Rows {
+    fn add(
+        &mut self,
+        label: &'static str,
+        value: Option<impl ToString>,
+        details: impl IntoIterator<Item = Option<String>>,
+    ) {
+        let details = details.into_iter().flatten().collect();
+        self.0.extend(value.map(|value| (label, value.to_string(), details)));
+    }
+
+    fn feelings(&mut self, measures: &CustomerMeasuresBody) {
+        for (label, points) in [("risk", &measures.risk), ("friction", &measures.friction)] {
+            let Some(PointsBody { score, reasons }) = points else { continue };
+            let reasons = reasons.iter().map(|one| Some(format!("+{} {}", one.points, one.says)));
+            self.add(label, Some(format!("{score} of 100")), reasons);
+        }
+        let bad = measures.bad_experiences.as_deref().unwrap_or_default();
+        let causes =
+            bad.iter().map(|one| format!("{} {}", day(&one.time), one.cause.replace('_', " ")));
+        self.add(
+            "bad experiences",
+            (!bad.is_empty()).then(|| format!("{} in 90 days", bad.len())),
+            causes.map(Some),
+        );
+        for (label, last) in
+            [("NPS", &measures.nps), ("CSAT", &measures.csat), ("CES", &measures.ces)]
+        {
+            let Some(last) = last else { continue };
+            let score = last.score.as_ref();
+            self.add(
+                label,
+                score.map(|score| format!("{score} ({}), {}", last.scale, last.class)),
+                [],
+            );
+        }
+    }
+
+    fn habits(&mut self, measures: &CustomerMeasuresBody) {
+        for worth in &measures.clv {
+            let details =
+                [named("mean order", &worth.aov), named("expected in a year", &worth.predicted)];
+            self.add(
+                "lifetime value",
+                Some(format!("{} {}", worth.historic, worth.currency)),
+                details,
+            );
+        }
+        self.add("RFM", measures.rfm.as_ref(), []);
+        let next = measures.next_order_at.as_deref().map(|time| format!("due {}", day(time)));
+        self.add("next order", next, []);
+        self.add("channel", measures.preferred_channel.as_ref(), []);
+        let categories = Vec::from_iter(measures.categories.iter().map(|one| one.name.as_str()));
+        self.add("categories", (!categories.is_empty()).then(|| categories.join(", ")), []);
+    }
+}
+
+fn named(name: &str, value: &Option<impl std::fmt::Display>) -> Option<String> {
+    value.as_ref().map(|value| format!("{name} {value}"))
+}
+
+fn day(time: &str) -> &str {
+    time.get(..10).unwrap_or(time)
+}
