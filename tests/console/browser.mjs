@@ -1,6 +1,7 @@
 // The browser and the nodes of the scripts in this folder. tests/tests/console.rs starts the nodes,
 // and sets CONSOLE_NODES, CONSOLE_TOKEN, CONSOLE_TOOLS and CONSOLE_CHROMIUM.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
 const require = createRequire(`${process.env.CONSOLE_TOOLS}/`);
@@ -27,6 +28,12 @@ export const PAGES = [
   ["matters", customer(EMAIL, "/matters"), "overdue"],
   ["conversations", customer(EMAIL, "/conversations"), "arrived damaged"],
   ["identity", customer(EMAIL, "/identity"), "Seen in the same message"],
+  ["membership", customer(EMAIL, "/segments?segment=promise_overdue"), "A member of"],
+  ["experience", "/experience", "I had to chase the replacement"],
+  ["measure", "/experience/measure?name=nps&class=detractor&within=7d", "Elena Young"],
+  ["segments", "/segments", "Buy camping gear"],
+  ["segment", "/segments/promise_overdue", "Elena Young"],
+  ["segment-form", "/segments/win_back/edit", /\d+ customers/],
   ["candidates", "/review", "Keep apart…"],
   ["hubs", "/review/hubs", "may link"],
   ["decisions", "/review/decisions", /^(Undo|There are none.)$/],
@@ -67,6 +74,27 @@ export async function indexed() {
     while (!(await isCurrent())) await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
+
+/** Waits until each node has evaluated all customers. */
+export async function evaluated() {
+  const end = Date.now() + 120_000;
+  for (const node of NODES) {
+    const read = () => api("GET", `${node}/v1/segments`);
+    while ((await read()).segments.some((segment) => "building" in segment)) {
+      assert.ok(Date.now() < end, "the segments are still building");
+      await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+  }
+}
+
+/** Defines the segments of the demo. */
+export async function segmented() {
+  const file = new URL("../../crates/cli/src/commands/demo/segments.json", import.meta.url);
+  const segments = Object.entries(JSON.parse(readFileSync(file, "utf8")));
+  await Promise.all(segments.map(([name, body]) => api("PUT", `/v1/segments/${name}`, body)));
+  await evaluated();
+}
+
 export const profileId = async (key) =>
   (await api("GET", `/v1/profiles/${encodeURIComponent(key)}?consistency=strong`)).id;
 export const createToken = (name, scopes, purposes = []) =>

@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 
 import {
   EMAIL, NODES, PAGES, PHONE, api, assertUsable, browser, indexed, open, press, profileId, see,
-  send, signedIn, whatIf,
+  segmented, send, signedIn, whatIf,
 } from "./browser.mjs";
 
 after(() => browser.close());
@@ -13,6 +13,7 @@ await send(...Array.from({ length: 30 }, (_, number) => (
   { type: "identify", userId: `guest-${number}`, anonymousId: "kiosk" }
 )));
 await indexed();
+await segmented();
 const page = await signedIn();
 const [first, second] = NODES.map((node) => `${node}/console`);
 // Behind a load balancer, all nodes have one name and receive the same cookie.

@@ -4,11 +4,12 @@ import { after, test } from "node:test";
 
 import {
   CONSOLE, EMAIL, PAGES, PHONE, api, assertUsable, browser, card, customer, follow, indexed, open,
-  press, profileId, see, send, signedIn,
+  press, profileId, see, segmented, send, signedIn,
 } from "./browser.mjs";
 
 after(() => browser.close());
 await indexed();
+await segmented();
 const page = await signedIn();
 
 for (const [name, path, text] of PAGES) {

@@ -1,13 +1,13 @@
 // Takes the pictures of docs/guides/console.md, into the working directory.
 import {
-  CONSOLE, EMAIL, PAGES, api, browser, createToken, customer, indexed, open, press, see, send,
-  signIn, visitor,
+  CONSOLE, EMAIL, PAGES, api, browser, createToken, customer, evaluated, indexed, open, press, see,
+  segmented, send, signIn, visitor,
 } from "./browser.mjs";
 
 /** The heights of the pictures that need another one than the default. */
 const HEIGHTS = {
-  "sign-in": 680, profile: 1110, identity: 1500, candidates: 720, "what-if": 860, decisions: 320,
-  cluster: 960, try: 800,
+  "sign-in": 680, profile: 1070, identity: 1500, candidates: 720, "what-if": 860, decisions: 320,
+  cluster: 960, experience: 1545, segments: 840, "segment-form": 730, try: 800,
 };
 const [WIDTH, HEIGHT] = [1240, 600];
 
@@ -17,20 +17,23 @@ async function take(name, width = WIDTH, height = HEIGHTS[name] ?? HEIGHT) {
   await page.screenshot({ path: `${name}.png` });
 }
 
-const scopes = ["ingest", "profiles:read", "facts:read", "facts:write", "export", "cluster:admin"];
+const scopes = ["ingest", "profiles:read", "facts:read", "facts:write", "export", "admin", "cluster:admin"];
 const { secret } = await createToken("supervisor", scopes);
 const { candidates: [{ refusal }] } = await api("GET", "/v1/identity/candidates");
 const reason = "two members of one household, ticket 4711";
 await api("POST", "/v1/facts", { kind: "never_link", a: refusal.a, b: refusal.b, author: "supervisor", reason });
 await send({ type: "track", messageId: "till-2041", event: "Order Completed" });
 await indexed();
+await segmented();
+await api("POST", "/v1/experience/forecast", {});
+await evaluated();
 
 await page.goto(CONSOLE);
 await take("sign-in");
 await signIn(page, { token: secret });
 await see(page, "Sign out");
 for (const [name, path, text] of PAGES) {
-  if (["orders", "matters", "conversations"].includes(name)) continue;
+  if (["orders", "matters", "conversations", "membership", "measure", "segment"].includes(name)) continue;
   await open(page, path, text);
   if (name === "identity") {
     await press(page, "Explain");

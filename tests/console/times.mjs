@@ -1,10 +1,13 @@
 // Prints the time from the request to the last byte of each page, one request after the other.
 // Pages about a customer take another one each time, so that no cache has their answer.
-import { CONSOLE, EMAIL, PAGES, api, browser, customer, indexed, signedIn } from "./browser.mjs";
+import {
+  CONSOLE, EMAIL, PAGES, api, browser, customer, indexed, segmented, signedIn,
+} from "./browser.mjs";
 
 const REQUESTS = 100;
 
 await indexed();
+await segmented();
 const [cookie] = await (await signedIn()).context().cookies();
 await browser.close();
 const headers = { cookie: `${cookie.name}=${cookie.value}` };

@@ -72,9 +72,9 @@ fn load(node: &Server, arguments: &[&str]) {
     run_command(node, &["import", file]).unwrap();
 }
 
-async fn demo() -> [Server; 1] {
+async fn demo(sample: &[&str]) -> [Server; 1] {
     let node = Server::start(&OPTIONS).await;
-    load(&node, &[]);
+    load(&node, sample);
     [node]
 }
 
@@ -96,8 +96,9 @@ async fn cluster_with_a_node_down(sample: &[&str]) -> [Server; 2] {
 #[tokio::test]
 async fn the_console_serves_its_users_and_resists_attacks() {
     let Some(browser) = Browser::find("console") else { return };
-    let nodes = demo().await;
+    let nodes = demo(&["--customers", "300"]).await;
     browser.run("demo.test.mjs", &nodes);
+    browser.run("experience.test.mjs", &nodes);
     browser.run("attacks.test.mjs", &nodes);
 }
 
@@ -124,5 +125,5 @@ async fn pictures() {
 #[tokio::test]
 #[ignore = "a measurement: make bench-console"]
 async fn times() {
-    Browser::find("times").unwrap().run("times.mjs", &demo().await);
+    Browser::find("times").unwrap().run("times.mjs", &demo(&[]).await);
 }

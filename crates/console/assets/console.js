@@ -70,6 +70,7 @@ function updateWhileTyping(form) {
   }
   form.addEventListener("input", () => update(TYPING_PAUSE_MS));
   form.addEventListener("submit", (event) => {
+    if (event.submitter?.formMethod === "post") return latest?.abort();
     event.preventDefault();
     update(0);
   });

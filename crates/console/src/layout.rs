@@ -18,6 +18,8 @@ pub(crate) struct Page {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Area {
     Customers,
+    Experience,
+    Segments,
     Review,
     Sources,
     Cluster,
@@ -25,8 +27,10 @@ pub(crate) enum Area {
 }
 
 /// The label and the path of each area, and the scopes without which it shows nothing.
-const AREAS: [(Area, &str, &str, &[&str]); 5] = [
+const AREAS: [(Area, &str, &str, &[&str]); 7] = [
     (Area::Customers, "Customers", "", &["profiles:read"]),
+    (Area::Experience, "Experience", "/experience", &["profiles:read"]),
+    (Area::Segments, "Segments", "/segments", &["profiles:read"]),
     (Area::Review, "Merge review", "/review", &["profiles:read", "facts:read"]),
     (Area::Sources, "Sources", "/sources", &["facts:read"]),
     (Area::Cluster, "Cluster", "/cluster", &["cluster:admin"]),

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use http::header::{
-    CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION, REFERRER_POLICY, SET_COOKIE,
-    WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
+    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION,
+    REFERRER_POLICY, SET_COOKIE, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
 };
 use http::{HeaderName, HeaderValue, StatusCode};
 use maud::Markup;
@@ -53,6 +53,10 @@ pub(crate) fn html(status: StatusCode, document: Markup) -> Response {
 
 pub(crate) fn drawing(svg: String) -> Response {
     with(new(StatusCode::OK, "image/svg+xml", svg), CONTENT_SECURITY_POLICY, DRAWING_POLICY)
+}
+
+pub(crate) fn csv(text: String) -> Response {
+    with(new(StatusCode::OK, "text/csv; charset=utf-8", text), CONTENT_DISPOSITION, "attachment")
 }
 
 /// A file. During an upgrade, a page can name another version, which no cache must keep.

@@ -33,6 +33,11 @@ impl Viewer {
         self.may(&["facts:read", "profiles:read"]) && !self.is_masked
     }
 
+    /// Whether the viewer can change segments, which apply to all data.
+    pub(crate) fn may_define(&self) -> bool {
+        self.may(&["admin"]) && !self.is_masked && self.purpose.is_none()
+    }
+
     /// Whether the viewer can state and undo facts.
     pub(crate) fn may_decide(&self) -> bool {
         self.may(&["facts:write"])

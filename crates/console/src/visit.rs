@@ -72,6 +72,19 @@ impl Visit {
                 let graph = session.service.graph(key, &ReadOptions::default()).await;
                 graph.map(|graph| response::drawing(acquaint_graph_svg::svg(&graph)))
             }
+            (Route::MembersFile(name), Ok(session)) => {
+                pages::members_file(&session.service, name).await.map(response::csv)
+            }
+            (Route::SaveSegment, Ok(Session { service, viewer })) => {
+                Ok(match pages::save_segment(service, &self.fields).await {
+                    Ok(next) => response::redirect(next.as_str()),
+                    Err(error) => failed(
+                        &error,
+                        pages::unsaved_segment(viewer, &self.fields, &error),
+                        Some(viewer),
+                    ),
+                })
+            }
             (Route::Screen(screen), Ok(session)) => {
                 let page = pages::show(screen, session, &self.fields).await;
                 page.map(|page| {

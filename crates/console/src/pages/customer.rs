@@ -14,7 +14,8 @@ use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
-    Url, card, cards, counted, heading, incomplete, interaction, more, options, plots, tabs,
+    Url, card, cards, counted, heading, incomplete, interaction, more, options, plots, problem,
+    tabs,
 };
 
 /// The latest interactions that the plots show.
@@ -39,6 +40,7 @@ pub(super) fn framed(profile: &ProfileBody, title: &'static str, content: Markup
         ("Orders", "/orders"),
         ("Matters", "/matters"),
         ("Conversations", "/conversations"),
+        ("Segments", "/segments"),
         ("Identity", "/identity"),
     ];
     let content = html! {
@@ -64,15 +66,26 @@ pub(super) async fn profile(
         interactions: 0,
     };
     let profile = service.profile(key, &query).await?;
+    // Together with the story, these would rest on fewer interactions.
+    let names = ["measures", "stage", "emotion", "segments"];
+    let query = ProfileQuery { fields: names.map(str::to_owned).into(), ..query };
+    let measured = service.profile(key, &query).await;
+    let measured = measured.as_ref().map_or_else(problem, cards::experience);
     let query =
         TimelineQuery { limit: Some(PLOTTED_MAX), at: query.at, ..TimelineQuery::default() };
     let latest = service.timeline(key, &query).await?.interactions;
     let forms = Forms { viewer, id: &profile.id };
-    let content = html! { (statement::outcome(fields)) (overview(&profile, &latest, &forms)) };
+    let overview = overview(&profile, &latest, &forms, measured);
+    let content = html! { (statement::outcome(fields)) (overview) };
     Ok(framed(&profile, "Profile", content))
 }
 
-fn overview(profile: &ProfileBody, latest: &[InteractionBody], forms: &Forms<'_>) -> Markup {
+fn overview(
+    profile: &ProfileBody,
+    latest: &[InteractionBody],
+    forms: &Forms<'_>,
+    measured: Markup,
+) -> Markup {
     html! {
         (incomplete(&profile.withheld, profile.pending))
         @if !profile.truncated.is_empty() {
@@ -99,6 +112,7 @@ fn overview(profile: &ProfileBody, latest: &[InteractionBody], forms: &Forms<'_>
                 .actions {
                     (forms.note()) (forms.consent(profile.consents.as_deref().unwrap_or_default()))
                 }
+                (measured)
                 (cards::traits(profile)) (cards::preferences(profile)) (cards::consents(profile))
                 (cards::surveys(profile)) (cards::groups(profile)) (cards::identifiers(profile))
             }

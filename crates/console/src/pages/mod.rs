@@ -3,10 +3,13 @@
 mod cluster;
 mod customer;
 mod decision;
+mod experience;
 mod failure;
 mod identity;
+mod measure;
 mod review;
 mod search;
+mod segments;
 mod sources;
 mod statement;
 mod story;
@@ -20,6 +23,7 @@ use crate::layout::Page;
 use crate::request::{Change, Fields, Screen};
 use crate::view::Url;
 pub(crate) use failure::{failure, sign_in};
+pub(crate) use segments::{members_file, save_segment, unsaved_segment};
 
 /// Returns the page of a request.
 pub(crate) async fn show(
@@ -33,6 +37,13 @@ pub(crate) async fn show(
         Screen::Story(key, part) => story::page(service, viewer, key, *part, fields).await,
         Screen::Timeline(key) => customer::timeline(service, key, fields).await,
         Screen::Identity(key) => identity::page(service, viewer, key, fields).await,
+        Screen::Membership(key) => segments::membership(service, key, fields).await,
+        Screen::Experience => experience::page(service, fields).await,
+        Screen::Measure => measure::page(service, viewer, fields).await,
+        Screen::Segments => segments::list(service, viewer, fields).await,
+        Screen::Segment(name) => segments::page(service, viewer, name, fields).await,
+        Screen::EditSegment(name) => segments::edit(service, viewer, name).await,
+        Screen::SegmentForm => Ok(segments::form(service, viewer, fields).await),
         Screen::Candidates => review::candidates(service, viewer, fields).await,
         Screen::Hubs => review::hubs(service, viewer, fields).await,
         Screen::Decisions => review::decisions(service, viewer, fields).await,
@@ -56,6 +67,7 @@ pub(crate) async fn change(
 ) -> Result<Url, ServiceError> {
     match change {
         Change::Statement(key) => statement::store(service, key, form).await,
+        Change::Segment(name) => segments::change(service, name, form).await,
         Change::StateFact => decision::state(service, viewer, form).await,
         Change::UndoFact => decision::undo(service, form).await,
         Change::MoveLeader => cluster::move_leader(service, form).await,

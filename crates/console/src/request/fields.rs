@@ -17,6 +17,11 @@ impl Fields {
         Self(pairs.filter(|(_, value)| !value.trim().is_empty()).collect())
     }
 
+    pub(crate) fn set(&mut self, name: &str, value: impl Into<Option<String>>) {
+        let value = value.into().filter(|value| !value.trim().is_empty());
+        self.0.extend(value.map(|value| (name.to_owned(), value)));
+    }
+
     pub(crate) fn get(&self, name: &str) -> Option<&str> {
         self.0.get(name).map(|value| value.trim())
     }

@@ -6,12 +6,14 @@ use percent_encoding::percent_decode_str;
 use crate::ROOT;
 use crate::assets::Asset;
 
-/// The meaning of a method and a path. A text in it is the key of a customer.
+/// The meaning of a method and a path. A text in it names a customer or a segment.
 pub(crate) enum Route {
     Asset(Asset),
     SignIn,
     SignOut,
     Drawing(String),
+    MembersFile(String),
+    SaveSegment,
     Screen(Screen),
     Change(Change),
 }
@@ -23,6 +25,13 @@ pub(crate) enum Screen {
     Story(String, Part),
     Timeline(String),
     Identity(String),
+    Membership(String),
+    Experience,
+    Measure,
+    Segments,
+    Segment(String),
+    EditSegment(String),
+    SegmentForm,
     Candidates,
     Hubs,
     Decisions,
@@ -48,6 +57,7 @@ pub(crate) enum Part {
 /// A form that changes data and leads back to a page.
 pub(crate) enum Change {
     Statement(String),
+    Segment(String),
     StateFact,
     UndoFact,
     MoveLeader,
@@ -78,10 +88,13 @@ impl Route {
             (true, ["review", "state"]) => Self::Change(Change::StateFact),
             (true, ["review", "undo"]) => Self::Change(Change::UndoFact),
             (true, ["cluster", "move"]) => Self::Change(Change::MoveLeader),
+            (true, ["segment"]) => Self::SaveSegment,
+            (true, ["segments", name]) => Self::Change(Change::Segment(decoded(name))),
             (true, ["try"]) => Self::Screen(Screen::Send),
             (true, _) => unknown,
             (false, ["assets", name]) => Asset::named(name).map_or(unknown, Self::Asset),
             (false, ["customers", key, "graph.svg"]) => Self::Drawing(decoded(key)),
+            (false, ["segments", name, "members.csv"]) => Self::MembersFile(decoded(name)),
             (false, segments) => Self::Screen(Screen::of(segments)),
         }
     }
@@ -90,9 +103,11 @@ impl Route {
         match self {
             Self::Asset(_) | Self::SignIn | Self::SignOut => Cost::Free,
             Self::Screen(Screen::Cluster) | Self::Change(Change::MoveLeader) => Cost::Free,
-            Self::Screen(Screen::Doctor) => Cost::Scan,
+            Self::Screen(Screen::Doctor) | Self::MembersFile(_) => Cost::Scan,
             Self::Screen(Screen::Follow) => Cost::Wait,
-            Self::Drawing(_) | Self::Screen(_) | Self::Change(_) => Cost::Request,
+            Self::Drawing(_) | Self::SaveSegment | Self::Screen(_) | Self::Change(_) => {
+                Cost::Request
+            }
         }
     }
 }
@@ -107,6 +122,13 @@ impl Screen {
             ["customers", key, "conversations"] => Self::Story(decoded(key), Part::Conversations),
             ["customers", key, "timeline"] => Self::Timeline(decoded(key)),
             ["customers", key, "identity"] => Self::Identity(decoded(key)),
+            ["customers", key, "segments"] => Self::Membership(decoded(key)),
+            ["experience"] => Self::Experience,
+            ["experience", "measure"] => Self::Measure,
+            ["segments"] => Self::Segments,
+            ["segments", name] => Self::Segment(decoded(name)),
+            ["segments", name, "edit"] => Self::EditSegment(decoded(name)),
+            ["segment"] => Self::SegmentForm,
             ["review"] => Self::Candidates,
             ["review", "hubs"] => Self::Hubs,
             ["review", "decisions"] => Self::Decisions,

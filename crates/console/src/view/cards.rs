@@ -5,6 +5,7 @@ use maud::{Markup, Render, html};
 
 use super::parts::{card, empty};
 use super::text::{counted, day, number, score, spaced, text, value};
+use super::url::Url;
 
 /// The identifiers on a card, at most.
 const IDENTIFIERS_MAX: usize = 12;
@@ -62,6 +63,29 @@ fn section<I: IntoIterator>(
             html! { dl { (entries) } }
         },
     )
+}
+
+/// The segments, the stage and the measures. Each segment leads to the reason of the membership.
+pub(crate) fn experience(profile: &ProfileBody) -> Markup {
+    let why = |name: &str| Url::customer(&profile.id, "/segments").with("segment", name);
+    let rows = html! {
+        @if let Some(names) = profile.segments.as_ref().filter(|names| !names.is_empty()) {
+            dt { "segments" }
+            dd.actions { @for name in names { a.badge.active href=(why(name)) { (text(name)) } } }
+        }
+        @for (label, shown, details) in acquaint_context::experience_rows(profile) {
+            dt { (label) }
+            dd { (text(&shown)) @for detail in &details { small { (text(detail)) } } }
+        }
+    };
+    let is_partial = profile.truncated.iter().any(|name| name == "experience");
+    html! {
+        @if !rows.0.is_empty() {
+            (card("Experience", html! {
+                dl { (rows) } @if is_partial { small { "From the latest interactions only." } }
+            }))
+        }
+    }
 }
 
 pub(crate) fn traits(profile: &ProfileBody) -> Markup {

@@ -75,7 +75,7 @@ fn others(one: &InteractionBody) -> Markup {
     }
 }
 
-/// A value, in which things with a name, such as products, have only this.
+/// A value, in which objects with a name, such as products, have only this.
 fn brief(value: &Value) -> String {
     match value {
         Value::Array(items) => Vec::from_iter(items.iter().map(brief)).join(", "),

@@ -2,10 +2,12 @@
 
 pub(crate) mod cards;
 mod interaction;
+pub(crate) mod members;
 mod parts;
 pub(crate) mod plots;
 pub(crate) mod story;
 mod text;
+pub(crate) mod trend;
 mod url;
 
 pub(crate) use interaction::interaction;

@@ -22,6 +22,16 @@ impl Url {
         Self(format!("{ROOT}/customers/{}{path}", utf8_percent_encode(key, ENCODED)))
     }
 
+    /// A page of a segment.
+    pub(crate) fn segment(name: &str, path: &'static str) -> Self {
+        Self(format!("{ROOT}/segments/{}{path}", utf8_percent_encode(name, ENCODED)))
+    }
+
+    /// The page of a measure, for the customers and the period of a request.
+    pub(crate) fn measure(name: &str, fields: &Fields) -> Self {
+        Self::of("/experience/measure").with("name", name).keeping(fields, &["within", "segment"])
+    }
+
     /// The page that a request leads back to.
     pub(crate) fn back(fields: &Fields) -> Option<Self> {
         fields.back().map(|back| Self(back.to_owned()))

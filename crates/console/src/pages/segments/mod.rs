@@ -1,0 +1,206 @@
+//! Segments: their list, and one of them with its members.
+
+mod conditions;
+mod editor;
+mod reason;
+
+use acquaint_api::experience::{
+    MEMBERS_CSV_HEADER, MembersQuery, PersonaBody, SegmentBody, SegmentMemberBody, SegmentRequest,
+    SegmentState,
+};
+use acquaint_api::limits::MEMBERS_PAGE_MAX;
+use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
+use acquaint_context::condition_text;
+use maud::{Markup, html};
+
+use super::decision::read_options;
+use crate::Viewer;
+use crate::layout::{Area, Page};
+use crate::request::Fields;
+use crate::view::{
+    Url, card, counted, empty, heading, hidden, members, more, problem, spaced, text,
+};
+pub(super) use editor::{edit, form};
+pub(crate) use editor::{save_segment, unsaved_segment};
+pub(super) use reason::membership;
+
+/// The members in a file, which the console holds in memory.
+const FILE_MEMBERS_MAX: u64 = 50_000;
+/// The most frequent names of each fact of a persona.
+const TYPICAL_MAX: usize = 3;
+
+type Outcome<T> = Result<T, ServiceError>;
+
+pub(super) async fn list(
+    service: &impl Service,
+    viewer: &Viewer,
+    fields: &Fields,
+) -> Outcome<Page> {
+    let mut segments = service.segments(&read_options(fields)).await?.segments;
+    segments.sort_by_key(|one| one.state == SegmentState::Disabled);
+    let content = html! {
+        .outcome {
+            (heading("Segments", "Customers enter and leave with each message, and as time passes."))
+            a.button.primary href=(Url::of("/segment")) {
+                @if viewer.may_define() { "New segment" } @else { "Try a condition" }
+            }
+        }
+        @if segments.is_empty() { (empty("There is no segment that you may read.")) }
+        ul.card.rows {
+            @for one in &segments {
+                @let url = Url::segment(&one.name, "");
+                li {
+                    .what {
+                        a.name href=(url) { (text(&one.name)) } p { (text(&one.says)) }
+                        small { (text(&condition_text(&one.when))) }
+                    }
+                    @if let Some(done) = one.building {
+                        span.badge.warn { "building, " (done / 10) " %" }
+                    }
+                    @if one.state != SegmentState::Disabled {
+                        a.number href=(url) { (counted(one.total, "customer")) }
+                    } @else {
+                        span.badge { "disabled" }
+                        @if viewer.may_define() { (button(one, "enable", "Enable")) }
+                    }
+                }
+            }
+        }
+    };
+    Ok(Area::Segments.page("Segments", content))
+}
+
+pub(super) async fn page(
+    service: &impl Service,
+    viewer: &Viewer,
+    name: &str,
+    fields: &Fields,
+) -> Outcome<Page> {
+    let at = read_options(fields);
+    let segment = service.segment(name, &at).await?;
+    let (mut listed, mut typical) = (empty("The segment is disabled."), html! {});
+    if segment.state != SegmentState::Disabled {
+        let query = MembersQuery { page: fields.text("page"), limit: None };
+        let page = service.members(name, &query, &at).await?;
+        if query.page.is_none() && page.total > 0 {
+            typical = service.persona(name, &at).await.as_ref().map_or_else(problem, persona);
+        }
+        let next = more(Url::segment(name, ""), page.next.as_ref());
+        listed = html! { (members::list(&page, Some(name))) (next) };
+    }
+    let content = html! {
+        (heading(text(name), text(&segment.says))) (actions(&segment, viewer))
+        .columns { .stack { (definition(&segment)) (typical) } .stack.wide { (listed) } }
+    };
+    Ok(Area::Segments.page("Segment", content))
+}
+
+fn actions(segment: &SegmentBody, viewer: &Viewer) -> Markup {
+    let (name, is_enabled) = (segment.name.as_str(), segment.state != SegmentState::Disabled);
+    html! {
+        .actions {
+            @if is_enabled {
+                a.button href=(Url::of("/experience").with("segment", name)) { "Its measures" }
+                a.button href=(Url::segment(name, "/members.csv")) { "Download CSV" }
+            }
+            @if viewer.may_define() {
+                a.button href=(Url::segment(name, "/edit")) { "Edit…" }
+                @if is_enabled { (button(segment, "disable", "Disable")) }
+                @else { (button(segment, "enable", "Enable")) }
+                details.opens {
+                    summary.button { "Delete…" }
+                    (button(segment, "delete", "Delete the definition for good"))
+                }
+            }
+        }
+    }
+}
+
+fn button(segment: &SegmentBody, change: &str, label: &str) -> Markup {
+    html! {
+        form method="post" action=(Url::segment(&segment.name, "")) {
+            (hidden("change", change)) button { (label) }
+        }
+    }
+}
+
+fn definition(segment: &SegmentBody) -> Markup {
+    let trigger = &segment.trigger;
+    let content = html! {
+        dl {
+            dt { "Condition" } dd { (text(&condition_text(&segment.when))) }
+            dt { "Triggers" }
+            dd {
+                @if trigger.once { "on the first entry" } @else { "on entries and exits" }
+                @if let Some(time) = &trigger.cooldown { ", with a cooldown of " (text(time)) }
+                @if let Some(purpose) = &trigger.purpose { ", with consent to " (spaced(purpose)) }
+                @if trigger.backfill { ", also for stored history" }
+            }
+        }
+    };
+    card("Definition", content)
+}
+
+fn persona(persona: &PersonaBody) -> Markup {
+    let PersonaBody { channels, categories, friction, answers, .. } = persona;
+    let facts = [
+        ("Channels", channels),
+        ("Categories", categories),
+        ("Friction", friction),
+        ("Answers", answers),
+    ];
+    let content = html! {
+        dl {
+            @for (label, counts) in facts.into_iter().filter(|(_, counts)| !counts.is_empty()) {
+                @let names = counts.iter().take(TYPICAL_MAX).map(|one| one.name.as_str());
+                dt { (label) } dd { (spaced(&Vec::from_iter(names).join(", "))) }
+            }
+        }
+        small { "The most frequent first, among " (counted(persona.sample, "member")) "." }
+    };
+    card("Persona", content)
+}
+
+pub(super) async fn change(service: &impl Service, name: &str, form: &Fields) -> Outcome<Url> {
+    let next = match form.get("change") {
+        Some("delete") => {
+            service.delete_segment(name).await?;
+            Url::of("/segments")
+        }
+        Some(change @ ("enable" | "disable")) => {
+            let request =
+                SegmentRequest { enabled: Some(change == "enable"), ..Default::default() };
+            service.put_segment(name, &request).await?;
+            Url::segment(name, "")
+        }
+        _ => return Err(Fields::invalid("change")),
+    };
+    Ok(next.with("stated", name))
+}
+
+/// All members as CSV. A file has no place for a mark, so an incomplete one is an error.
+pub(crate) async fn members_file(service: &impl Service, name: &str) -> Outcome<String> {
+    let refuse = |code, reason: &str| {
+        Err(ServiceError::refused(code, format!("cannot write the file: {reason}")))
+    };
+    let mut file = MEMBERS_CSV_HEADER.to_owned();
+    let mut query = MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page: None };
+    loop {
+        let page = service.members(name, &query, &ReadOptions::default()).await?;
+        if page.building.is_some() {
+            return refuse(ErrorCode::Unavailable, "the node is still evaluating customers");
+        }
+        if page.total > FILE_MEMBERS_MAX {
+            let advice = "use `acquaint segment members --csv`";
+            return refuse(
+                ErrorCode::TooLarge,
+                &format!("the members exceed limit {FILE_MEMBERS_MAX}; {advice}"),
+            );
+        }
+        file.extend(page.members.iter().map(SegmentMemberBody::csv_line));
+        query.page = page.next;
+        if query.page.is_none() {
+            return Ok(file);
+        }
+    }
+}
