@@ -42,11 +42,13 @@ fn conditions() {
 
 #[test]
 fn settings() {
-    Target::new("settings", [include_bytes!("defaults.json").to_vec()], 2_000).test(|input| {
-        let Ok(json) = serde_json::from_slice(input) else { return false };
-        let Ok(settings) = Settings::parse(&json) else { return false };
-        assert_eq!(Settings::parse(&settings.to_json()).as_ref(), Ok(&settings));
-        evaluate(&Definitions::new(settings, None, BTreeMap::new()));
-        true
-    });
+    Target::new("settings", [include_bytes!("settings/defaults.json").to_vec()], 2_000).test(
+        |input| {
+            let Ok(json) = serde_json::from_slice(input) else { return false };
+            let Ok(settings) = Settings::parse(&json) else { return false };
+            assert_eq!(Settings::parse(&settings.to_json()).as_ref(), Ok(&settings));
+            evaluate(&Definitions::new(settings, None, BTreeMap::new()));
+            true
+        },
+    );
 }

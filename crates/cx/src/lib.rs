@@ -14,6 +14,7 @@
 mod condition;
 mod customer;
 mod definitions;
+mod evaluation;
 mod forecast;
 #[cfg(test)]
 mod fuzz;
@@ -27,13 +28,14 @@ mod settings;
 mod span;
 mod stock;
 
-pub use condition::{Condition, Data, Explanation, Finding};
-pub use customer::{BadExperience, Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
+pub use condition::{Condition, Data, customer_measures};
+pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
 pub use definitions::{Definitions, SEGMENTS_MAX};
+pub use evaluation::{Explanation, Finding};
 pub use forecast::{Buyers, Fit, Holdout, Parameters};
 pub use invalid::Invalid;
 pub use journey::Stage;
-pub use measures::{Emotion, Measures, Points, Reason, Score, Worth, customer_measures};
+pub use measures::{BadExperience, Emotion, Measures, Points, Reason, Score, Worth};
 pub use moment::Moment;
 pub use number::Number;
 pub use population::{By, Contribution, Figure, Measure, Outcome, Question, Sum};

@@ -16,7 +16,7 @@ use crate::span::Span;
 /// A customer at one time.
 pub struct Moment<'a> {
     pub(crate) customer: &'a Customer<'a>,
-    /// Whoever reads it also asks `has_passed` for the instant at which the result changes.
+    /// Code that reads it also asks `has_passed` for the instant at which the result changes.
     pub(crate) at: Timestamp,
     pub(crate) is_past: bool,
     pub(crate) memberships: RefCell<BTreeMap<&'a str, bool>>,

@@ -36,10 +36,10 @@ pub fn stock() -> Vec<Stock> {
         },
         Stock {
             name: "valuable_at_risk",
-            says: "In the two highest classes of value, with a risk of 50 or more",
+            says: "In the two highest classes of value, with a risk of 40 or more",
             when: json!({"all": [
                 {"measure": "rfm.monetary", "at_least": 4},
-                {"measure": "risk", "at_least": 50},
+                {"measure": "risk", "at_least": 40},
             ]}),
         },
         Stock {

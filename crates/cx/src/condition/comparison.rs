@@ -6,10 +6,8 @@ use std::cmp::Ordering;
 use acquaint_profile::{Timestamp, Value};
 use unicode_normalization::UnicodeNormalization;
 
-use crate::Moment;
 use crate::invalid::{Cursor, Invalid};
-use crate::number::compare;
-use crate::span::{DAY_MS, Span, instant};
+use crate::span::{Span, instant};
 
 /// The fields of a comparison.
 pub(super) const OPERATORS: &[&str] = &[
@@ -63,13 +61,13 @@ impl Type {
 /// Tests of which one value must pass all, and tests that no value may pass.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Comparison {
-    required: Vec<Test>,
-    excluded: Vec<Test>,
+    pub(crate) required: Vec<Test>,
+    pub(crate) excluded: Vec<Test>,
     folds_case: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Test {
+pub(crate) enum Test {
     Exists,
     /// Sorted values.
     In(Vec<Value>),
@@ -179,7 +177,7 @@ impl Comparison {
         }
     }
 
-    fn normal<'v>(&self, value: &'v Value) -> Cow<'v, Value> {
+    pub(crate) fn normal<'v>(&self, value: &'v Value) -> Cow<'v, Value> {
         let text = match value.as_str() {
             // Upper case first, so that `ß` equals `SS`.
             Some(text) if self.folds_case => {
@@ -192,7 +190,7 @@ impl Comparison {
     }
 
     /// The values that it tests for equality or order.
-    pub(super) fn operands(&self) -> impl Iterator<Item = &Value> {
+    pub(crate) fn operands(&self) -> impl Iterator<Item = &Value> {
         self.required.iter().chain(&self.excluded).flat_map(|test| match test {
             Test::In(values) => values.as_slice(),
             Test::Beyond(bound, ..) => std::slice::from_ref(bound),
@@ -210,42 +208,6 @@ impl Comparison {
         match self.operands().filter_map(Value::as_str).find(|name| !known.contains(name)) {
             Some(name) => Err(Invalid::unknown(pointer, what, name, known)),
             None => Ok(()),
-        }
-    }
-
-    pub(super) fn holds(&self, values: &[Value], moment: &Moment<'_>) -> bool {
-        let mut has_match = self.required.is_empty();
-        for value in values.iter().map(|value| self.normal(value)) {
-            if self.excluded.iter().any(|test| test.passes(&value, moment)) {
-                return false;
-            }
-            has_match |= self.required.iter().all(|test| test.passes(&value, moment));
-        }
-        has_match
-    }
-}
-
-impl Test {
-    fn passes(&self, value: &Value, moment: &Moment<'_>) -> bool {
-        let (text, time) = (value.as_str(), || value.as_str().and_then(instant));
-        match self {
-            Self::Exists => true,
-            Self::In(values) => values.binary_search(value).is_ok(),
-            Self::Beyond(bound, side, is_inclusive) => compare(value, bound)
-                .is_some_and(|order| order == *side || *is_inclusive && order.is_eq()),
-            Self::Contains(part) => text.is_some_and(|text| text.contains(part)),
-            Self::StartsWith(part) => text.is_some_and(|text| text.starts_with(part)),
-            Self::EndsWith(part) => text.is_some_and(|text| text.ends_with(part)),
-            Self::Before(bound) => time().is_some_and(|time| time < *bound),
-            Self::After(bound) => time().is_some_and(|time| time > *bound),
-            Self::WithinLast(span) => time().is_some_and(|time| {
-                moment.has_passed(span.start(time)) && moment.is_within(time, *span)
-            }),
-            Self::WithinNext(span) => time().is_some_and(|time| {
-                let over = span.start(time).0 + if let Span::Days(_) = span { DAY_MS } else { 0 };
-                moment.has_passed(Timestamp(over - span.ms()))
-                    && !moment.has_passed(Timestamp(over))
-            }),
         }
     }
 }

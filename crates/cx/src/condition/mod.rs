@@ -5,8 +5,8 @@
 //! - Every leaf compares the values of one source.
 
 mod comparison;
-mod evaluate;
 mod events;
+mod named;
 mod parse;
 mod path;
 mod reads;
@@ -14,10 +14,11 @@ mod reads;
 use acquaint_profile::Currency;
 use serde_json::Value as Json;
 
-use comparison::Comparison;
-pub use evaluate::{Explanation, Finding};
-use events::Events;
-pub(crate) use path::Path;
+pub(crate) use comparison::{Comparison, Test};
+pub(crate) use events::{Events, Name, Take};
+pub(crate) use named::Named;
+pub use named::customer_measures;
+pub(crate) use path::{Path, items};
 pub use reads::Data;
 
 use crate::span::Span;
@@ -25,12 +26,12 @@ use crate::span::Span;
 /// A condition on a customer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Condition {
-    root: Node,
+    pub(crate) root: Node,
     pub(crate) leaves: Vec<Leaf>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Node {
+pub(crate) enum Node {
     All(Vec<Node>),
     Any(Vec<Node>),
     Not(Box<Node>),
@@ -43,8 +44,8 @@ pub(crate) struct Leaf {
     pub(crate) pointer: String,
     pub(crate) source: Source,
     pub(crate) test: Comparison,
-    is_negated: bool,
-    json: Json,
+    pub(crate) is_negated: bool,
+    pub(crate) json: Json,
 }
 
 /// The origin of the values that a leaf compares.
@@ -63,8 +64,8 @@ pub(crate) enum Source {
     Channel(String, Option<Span>),
     ActiveDays(Option<Span>),
     Emotion(String, Option<Span>),
-    /// The index of a named measure.
-    Measure(usize, Option<Currency>),
+    /// A measure, with the data that it reads.
+    Measure(Named, Option<Currency>, &'static [Data]),
     Stage,
     Segment(String),
 }

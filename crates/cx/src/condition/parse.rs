@@ -4,11 +4,10 @@ use acquaint_profile::{Channel, Currency, Value};
 use serde_json::Value as Json;
 
 use super::comparison::{OF_NUMBERS, OPERATORS, Type};
+use super::named::{NAMED, Named, customer_measures};
 use super::{Comparison, Condition, Events, Leaf, Node, Path, Source};
-use crate::customer::Tone;
-use crate::customer_measures;
 use crate::invalid::{Cursor, Invalid};
-use crate::measures::{Formula, NAMED};
+use crate::settings::Tone;
 use crate::span::Span;
 
 const LEAVES_MAX: usize = 64;
@@ -147,23 +146,19 @@ fn measure(kind: &str, name: &str, at: &Cursor<'_>) -> Result<(Source, Compariso
     let Some(index) = known.iter().position(|known| *known == name) else {
         return Err(Invalid::unknown(&at.require(kind)?.pointer, "a measure", name, &known));
     };
-    let (values, further): (_, &[&str]) = match NAMED[index].2 {
-        Formula::Amount(_) | Formula::Predicted => (Type::Number, &["currency"]),
-        Formula::Class(_) | Formula::Text(_) => (Type::Text, &[]),
-        Formula::Time(_) => (Type::Time, &[]),
-        Formula::Flag(_) => (Type::Flag, &[]),
-        _ => (Type::Number, &[]),
-    };
+    let (_, data, values, measure) = NAMED[index];
+    let is_amount = matches!(measure, Named::Aov | Named::ClvHistoric | Named::ClvPredicted);
+    let further: &[&str] = if is_amount { &["currency"] } else { &[] };
     at.only(&[&[kind], further, OPERATORS].concat())?;
     let test = Comparison::required_in(at, values)?;
-    if let Formula::Class(survey) = NAMED[index].2 {
+    if let Named::Class(survey) = measure {
         let classes = [Tone::Negative, Tone::Neutral, Tone::Positive].map(|one| survey.class(one));
         test.check_names(&at.pointer, "a class", &classes)?;
     }
     let currency = at.optional("currency", |at| {
         Currency::parse(&at.name()?).ok_or_else(|| at.expected("three letters such as EUR"))
     })?;
-    Ok((Source::Measure(index, currency), test))
+    Ok((Source::Measure(measure, currency, data), test))
 }
 
 /// The comparison in `times`, by default at least once.

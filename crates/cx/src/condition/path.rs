@@ -9,21 +9,21 @@ use crate::Number;
 
 /// Names with dots between them. A list on the way stands for each of its items.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Path(pub(super) Arc<str>);
+pub(crate) struct Path(pub(crate) Arc<str>);
 
 impl Path {
     /// The first name.
-    pub(super) fn head(&self) -> &str {
+    pub(crate) fn head(&self) -> &str {
         self.0.split('.').next().unwrap_or_default()
     }
 
     /// The values below the value of the first name.
-    pub(super) fn below(&self, head: &Value) -> Vec<Value> {
+    pub(crate) fn below(&self, head: &Value) -> Vec<Value> {
         descend(head, self.0.split('.').skip(1))
     }
 
     /// The values in an object.
-    pub(super) fn within(&self, object: &Value) -> Vec<Value> {
+    pub(crate) fn within(&self, object: &Value) -> Vec<Value> {
         descend(object, self.0.split('.'))
     }
 
@@ -50,7 +50,7 @@ fn descend<'n>(value: &Value, names: impl Iterator<Item = &'n str>) -> Vec<Value
 }
 
 /// A value, or the items of a list. Null is no value.
-pub(super) fn items(value: Value) -> Vec<Value> {
+pub(crate) fn items(value: Value) -> Vec<Value> {
     match value {
         Value::Null => Vec::new(),
         Value::List(list) => list.iter().flat_map(items).collect(),

@@ -2,7 +2,6 @@
 
 use super::events::Take;
 use super::{Leaf, Source};
-use crate::measures::NAMED;
 
 /// A part of the data of customers.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,7 +52,7 @@ impl Leaf {
             Source::Seen(_) | Source::ActiveDays(_) => vec![Data::Activity],
             Source::Channel(..) => vec![Data::Activity, Data::Interactions],
             Source::Emotion(..) => vec![Data::Sentiment, Data::Interactions, Data::Texts],
-            Source::Measure(index, _) => NAMED[*index].1.to_vec(),
+            Source::Measure(.., data) => data.to_vec(),
             Source::Stage | Source::Segment(_) => Vec::new(),
             Source::Events(events) => {
                 let event = || events.name.written.clone();

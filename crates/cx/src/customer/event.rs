@@ -4,8 +4,9 @@ use acquaint_profile::reading::{OrderStep, Reading, Role, plain_name};
 use acquaint_profile::{Kind, MessageId, Money, Thousandths, Timestamp, Value};
 use acquaint_story::{AGENTS, Report};
 
-use super::{Answer, Cause};
+use super::Answer;
 use crate::condition::Path;
+use crate::settings::Cause;
 use crate::{Definitions, Number};
 
 /// The standard name of the event that places an order.

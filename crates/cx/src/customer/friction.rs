@@ -1,72 +1,14 @@
-//! Friction and bad experiences: the moments at which a customer had trouble.
-
-use std::collections::BTreeSet;
+//! Friction: the moments at which a customer had trouble.
 
 use acquaint_profile::reading::{MatterKind, OrderStep, Role};
 use acquaint_profile::{Thousandths, Timestamp};
-use serde::{Deserialize, Serialize};
 
 use super::{Customer, ORDER_COMPLETED, Place, RESPONSE_MS_MAX};
-use crate::Moment;
-use crate::span::{DAY_MS, Span};
+use crate::settings::Cause;
+use crate::span::DAY_MS;
 
 /// The highest sentiment that is friction.
 const NEGATIVE: Thousandths = Thousandths(-500);
-/// The highest remembered sentiment of a bad experience.
-const BAD: Thousandths = Thousandths(-400);
-/// The points of one day that are a bad experience.
-const BAD_POINTS: u32 = 15;
-
-/// A kind of friction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) enum Cause {
-    Error,
-    CheckoutLeft,
-    CouponDenied,
-    SlowPage,
-    RepeatedContact,
-    Reopened,
-    SlowResponse,
-    Handover,
-    Refund,
-    NegativeSentiment,
-    LowCsat,
-    PromiseOverdue,
-}
-
-impl Cause {
-    pub(crate) const ALL: [Self; 12] = [
-        Self::Error,
-        Self::CheckoutLeft,
-        Self::CouponDenied,
-        Self::SlowPage,
-        Self::RepeatedContact,
-        Self::Reopened,
-        Self::SlowResponse,
-        Self::Handover,
-        Self::Refund,
-        Self::NegativeSentiment,
-        Self::LowCsat,
-        Self::PromiseOverdue,
-    ];
-
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Error => "error",
-            Self::CheckoutLeft => "checkout_left",
-            Self::CouponDenied => "coupon_denied",
-            Self::SlowPage => "slow_page",
-            Self::RepeatedContact => "repeated_contact",
-            Self::Reopened => "reopened",
-            Self::SlowResponse => "slow_response",
-            Self::Handover => "handover",
-            Self::Refund => "refund",
-            Self::NegativeSentiment => "negative_sentiment",
-            Self::LowCsat => "low_csat",
-            Self::PromiseOverdue => "promise_overdue",
-        }
-    }
-}
 
 /// One event of friction.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -75,15 +17,6 @@ pub(crate) struct Friction {
     pub(crate) cause: Cause,
     pub(crate) points: u32,
     pub(crate) place: Place,
-}
-
-/// A bad experience.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct BadExperience {
-    /// The time.
-    pub time: Timestamp,
-    /// `conversation`, `answer` or `friction`.
-    pub cause: &'static str,
 }
 
 impl Customer<'_> {
@@ -153,49 +86,5 @@ impl Customer<'_> {
         }));
         times.sort_unstable();
         times
-    }
-}
-
-impl<'a> Moment<'a> {
-    /// The friction that has arisen.
-    pub(crate) fn frictions(&self, span: Option<Span>) -> impl Iterator<Item = &'a Friction> {
-        let known = self.window(&self.customer.frictions, span, |one| one.time);
-        known.iter().filter(|one| match one.cause {
-            Cause::CheckoutLeft => self.has_passed(Timestamp(one.time.0 + DAY_MS)),
-            Cause::PromiseOverdue => self.has_passed(one.time),
-            _ => true,
-        })
-    }
-
-    /// The bad experiences of 90 days, oldest first. A conversation, the answer about it and the
-    /// friction of their days are one experience.
-    pub(crate) fn bad_experiences(&self) -> Vec<BadExperience> {
-        let (mut found, mut days, mut cases) = (Vec::new(), BTreeSet::new(), Vec::new());
-        for case in &self.customer.cases {
-            let bad = case.peak_end.filter(|(time, score)| *score <= BAD && self.knows(*time));
-            if let Some((time, _)) = bad {
-                found.push(BadExperience { time, cause: "conversation" });
-                days.extend([case.opened.day(), time.day()]);
-                cases.push(case);
-            }
-        }
-        for (event, answer) in self.window(&self.customer.answers, None, |one| one.0.time) {
-            if answer.is_low_csat() || event.sentiment.is_some_and(|score| score <= BAD) {
-                days.insert(event.time.day());
-                if !cases.iter().any(|case| case.is_subject_of(answer)) {
-                    found.push(BadExperience { time: event.time, cause: "answer" });
-                }
-            }
-        }
-        let frictions = Vec::from_iter(self.frictions(Some(Span::QUARTER)));
-        for day in frictions.chunk_by(|a, b| a.time.day() == b.time.day()) {
-            let (time, points) = (day[0].time, day.iter().map(|one| one.points).sum::<u32>());
-            if points >= BAD_POINTS && !days.contains(&time.day()) {
-                found.push(BadExperience { time, cause: "friction" });
-            }
-        }
-        found.retain(|one| self.is_within(one.time, Span::QUARTER));
-        found.sort();
-        found
     }
 }

@@ -16,11 +16,10 @@ use acquaint_profile::{
 };
 use acquaint_story::{Matter, Story};
 
-pub(crate) use answer::{Answer, Scale, Survey, Tone};
+pub(crate) use answer::Answer;
 pub(crate) use case::{Case, REPEAT_MS, RESPONSE_MS_MAX};
 pub(crate) use event::{Event, ORDER_COMPLETED, Place};
-pub use friction::BadExperience;
-pub(crate) use friction::{Cause, Friction};
+pub(crate) use friction::Friction;
 pub use history::{History, NOTABLE_MAX, ROUTINE_MAX};
 
 use crate::{Definitions, Number};

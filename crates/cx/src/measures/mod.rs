@@ -3,6 +3,7 @@
 mod emotion;
 mod named;
 mod risk;
+mod trouble;
 mod worth;
 
 use std::cmp::Reverse;
@@ -13,14 +14,14 @@ use acquaint_profile::reading::MatterKind;
 use acquaint_story::Matter;
 
 pub use emotion::Emotion;
-pub use named::customer_measures;
-pub(crate) use named::{Formula, NAMED};
 pub use risk::{Points, Reason};
+pub use trouble::BadExperience;
 pub use worth::Worth;
 
-use crate::customer::{Event, ORDER_COMPLETED, Survey};
+use crate::customer::{Event, ORDER_COMPLETED};
+use crate::settings::Survey;
 use crate::span::{DAY_MS, Span};
-use crate::{BadExperience, Moment, Number};
+use crate::{Moment, Number};
 
 /// The longest list of channels, categories or emotions.
 const RANKED_MAX: usize = 32;
@@ -139,7 +140,7 @@ impl<'a> Moment<'a> {
         last.or_else(|| Some(self.all_events(None).iter().rfind(|event| event.is_visit)?.time))
     }
 
-    pub(crate) fn score(&self, survey: Survey) -> Option<Score> {
+    fn score(&self, survey: Survey) -> Option<Score> {
         let answers = self.window(&self.customer.answers, None, |one| one.0.time).iter().rev();
         answers.filter(|(_, answer)| answer.survey == survey).find_map(|(event, answer)| {
             let ((score, scale), class) = (answer.score?, survey.class(answer.tone()?));

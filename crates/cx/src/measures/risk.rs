@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::customer::{Survey, Tone};
+use crate::settings::{Survey, Tone};
 use crate::span::Span;
 use crate::{Moment, Number};
 

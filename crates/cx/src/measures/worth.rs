@@ -76,7 +76,7 @@ impl Moment<'_> {
         all.take_while(|time| self.has_passed(*time)).last()
     }
 
-    pub(crate) fn values(&self, expected_orders: Option<Number>) -> Vec<Worth> {
+    pub(super) fn values(&self, expected_orders: Option<Number>) -> Vec<Worth> {
         let money = |sum, divisor| Number(sum).over(divisor, 2).map(|mean| Money(mean.0));
         let values = self.totals().into_iter().map(|(currency, sum)| Worth {
             currency,
@@ -90,7 +90,7 @@ impl Moment<'_> {
         values.collect()
     }
 
-    pub(crate) fn expected_orders(&self) -> Option<Number> {
+    pub(super) fn expected_orders(&self) -> Option<Number> {
         let parameters = self.customer.definitions.forecast.filter(|_| self.orders() > 0)?;
         let mut days = Vec::from_iter(self.purchases().iter().map(|one| one.time.day()));
         days.dedup();

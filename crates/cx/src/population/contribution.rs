@@ -7,7 +7,8 @@ use acquaint_profile::{Currency, Day, Money, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::Moment;
-use crate::customer::{Cause, ORDER_COMPLETED, Place, REPEAT_MS, Scale, Survey};
+use crate::customer::{ORDER_COMPLETED, Place, REPEAT_MS};
+use crate::settings::{Cause, Scale, Survey};
 use crate::span::{DAY_MS, Span};
 
 /// The day of a visit, and the 30 silent days after it that make it a drop-off.

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use self::Basis::{Buyers, Each, Lost, Purchasers, Repeaters, Retained, Standing};
 use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score};
 use super::contribution::Fact;
-use crate::customer::Survey::{Ces, Csat, Nps, Review};
-use crate::customer::{RESPONSE_MS_MAX, Scale, Survey, Tone};
+use crate::customer::RESPONSE_MS_MAX;
 use crate::number::ONE;
+use crate::settings::Survey::{Ces, Csat, Nps, Review};
+use crate::settings::{Scale, Survey, Tone};
 use crate::span::DAY_MS;
 use crate::{Data, Invalid};
 
@@ -58,7 +59,7 @@ impl Term {
     }
 }
 
-/// The things that a measure counts.
+/// The unit that a measure counts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Basis {
     /// Each term.

@@ -8,8 +8,8 @@ use acquaint_profile::{Currency, Day};
 
 use super::contribution::{Fact, Mark};
 use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
-use crate::customer::Scale;
 use crate::number::ONE;
+use crate::settings::Scale;
 use crate::{Contribution, Data, Definitions, Invalid, Measure};
 
 /// The longest period of a measure that is computed again for each day or week.

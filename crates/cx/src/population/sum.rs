@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::contribution::Fact;
 use super::measure::{EDGES, Shape, Term};
 use super::question::{Group, Unit};
-use crate::customer::{Scale, Survey};
+use crate::settings::{Scale, Survey};
 use crate::{By, Contribution, Invalid, Number, Question};
 
 /// The maximum number of groups, over all currencies or scales.

@@ -1,16 +1,16 @@
 //! Evaluates and explains conditions.
 
+mod comparison;
+mod events;
+
 use acquaint_profile::rollup::folded_name;
-use acquaint_profile::{Currency, Money, Timestamp, Value};
+use acquaint_profile::{Timestamp, Value};
 use serde_json::Value as Json;
 
-use super::path::items;
-use super::{Comparison, Condition, Leaf, Node, Source};
+use crate::Moment;
+use crate::condition::{Condition, Leaf, Node, Source, items};
 use crate::customer::Event;
-use crate::measures::{Formula, NAMED};
-use crate::number::ONE;
 use crate::span::Span;
-use crate::{Moment, Number};
 
 /// The result of a condition, leaf by leaf.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,13 +40,13 @@ pub struct Finding {
 
 /// The values of a source.
 #[derive(Default)]
-pub(super) struct Observed {
+struct Observed {
     values: Vec<Value>,
     since: Option<Timestamp>,
 }
 
 impl Observed {
-    pub(super) fn of(value: Option<Value>, since: Option<Timestamp>) -> Self {
+    fn of(value: Option<Value>, since: Option<Timestamp>) -> Self {
         Self { values: value.map(items).unwrap_or_default(), since }
     }
 }
@@ -170,8 +170,9 @@ impl Moment<'_> {
                 let days = self.window(&customer.active_days, *span, |day| day.start());
                 Observed::of(Some(Value::Int(days.len() as i64)), self.last_seen())
             }
-            Source::Measure(index, currency) => {
-                self.measured(NAMED[*index].2, *currency, &leaf.test)
+            Source::Measure(measure, currency, _) => {
+                let (value, since) = self.measured(*measure, *currency, &leaf.test).unzip();
+                Observed::of(value, since.flatten())
             }
             Source::Stage => Observed::of(self.stage_name().map(text), None),
             Source::Segment(name) => flag(self.is_member(name), None),
@@ -203,49 +204,5 @@ impl Moment<'_> {
         let selected = || self.all_events(span).iter().filter(|event| selects(event));
         let since = selected().next_back().map(|event| event.time);
         Observed::of(Some(Value::Int(selected().count() as i64)), since)
-    }
-
-    fn measured(
-        &self,
-        formula: Formula,
-        currency: Option<Currency>,
-        test: &Comparison,
-    ) -> Observed {
-        let worth = |expected| {
-            let mut values = self.values(expected).into_iter();
-            values.find(|worth| currency.is_none_or(|currency| currency == worth.currency))
-        };
-        let money = |amount: Money| Number(amount.0).to_value();
-        let mut since = None;
-        let mut score = |survey| self.score(survey).inspect(|score| since = Some(score.time));
-        let value = match formula {
-            Formula::Count(count) => Some(Value::Int(count(self) as i64)),
-            Formula::Decimal(number) => number(self).map(Number::to_value),
-            Formula::Amount(amount) => worth(None).as_ref().and_then(amount).map(money),
-            Formula::Predicted => {
-                worth(self.expected_orders()).and_then(|worth| worth.predicted).map(money)
-            }
-            Formula::Last(survey) => score(survey).map(|last| last.score.to_value()),
-            Formula::Class(survey) => score(survey).map(|last| Value::String(last.class.into())),
-            Formula::Text(text) => text(self).map(Value::String),
-            Formula::Time(time) => time(self).map(|time| Value::String(time.to_string())),
-            Formula::Flag(flag) => Some(Value::Bool(flag(self))),
-            Formula::Age(time) => {
-                since = time(self);
-                since.map(|time| self.age(time, test))
-            }
-        };
-        Observed::of(value, since)
-    }
-
-    /// The days since a time. The comparison changes only around its operands, so that not every
-    /// customer is due at every midnight.
-    fn age(&self, time: Timestamp, test: &Comparison) -> Value {
-        for operand in test.operands().filter_map(Money::parse) {
-            for days in [0, 1].into_iter().flat_map(|more| u32::try_from(operand.0 / ONE + more)) {
-                self.is_within(time, Span::Days(days));
-            }
-        }
-        Value::Int(self.at.day().0.saturating_sub(time.day().0).into())
     }
 }

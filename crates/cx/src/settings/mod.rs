@@ -1,13 +1,18 @@
 //! The settings of a workspace: its journey, and the points and edges of its measures.
 
+mod cause;
+mod survey;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::reading::plain_name;
 use serde_json::Value as Json;
 
+pub(crate) use cause::Cause;
+pub(crate) use survey::{Scale, Survey, Tone};
+
 use crate::Condition;
 use crate::condition::Source;
-use crate::customer::{Cause, Scale, Survey};
 use crate::invalid::{Cursor, Invalid};
 
 const DEFAULTS: &str = include_str!("defaults.json");
