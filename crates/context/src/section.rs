@@ -20,11 +20,12 @@ pub(crate) enum Section {
     Activity,
     Closed,
     Contacts,
+    Measures,
 }
 
 impl Section {
     /// All sections, in the order of the digests of a position. New ones go to the end.
-    pub(crate) const ALL: [Self; 15] = [
+    pub(crate) const ALL: [Self; 16] = [
         Self::Customer,
         Self::Avoid,
         Self::Open,
@@ -40,6 +41,7 @@ impl Section {
         Self::Problems,
         Self::Notes,
         Self::Closed,
+        Self::Measures,
     ];
 
     /// The index of its digest in a position.
@@ -65,6 +67,7 @@ impl Section {
             Self::Activity => "activity",
             Self::Closed => "closed matters",
             Self::Contacts => "earlier contacts",
+            Self::Measures => "measures",
         }
     }
 
@@ -81,7 +84,7 @@ impl Section {
             Self::Consents => 160,
             Self::Feelings => 200,
             Self::Value => 200,
-            Self::Traits => 100,
+            Self::Traits | Self::Measures => 100,
             Self::Activity => 300,
             Self::Closed => 200,
             Self::Contacts => 250,

@@ -94,13 +94,14 @@ pub async fn candidates<S: Service>(
     Ok((candidates, question))
 }
 
-/// The whole profile with its story.
+/// The whole profile with its story and its measures.
 async fn read<S: Service>(
     service: &S,
     key: &str,
     at: &ReadOptions,
 ) -> Result<ProfileBody, ServiceError> {
-    let fields = Section::ALL.map(Section::as_str).into_iter().chain([STORY_FIELD]);
+    let fields =
+        Section::ALL.map(Section::as_str).into_iter().chain([STORY_FIELD, "measures", "stage"]);
     let fields = fields.map(str::to_owned).collect();
     service
         .profile(key, &ProfileQuery { fields, verbose: true, interactions: 0, at: at.clone() })

@@ -6,7 +6,7 @@ use acquaint_api::profiles::{ProfileBody, TraitBody};
 use jiff::Timestamp;
 
 use super::line::Line;
-use super::{Fact, counted, trait_value, value_text, words_of};
+use super::{Fact, counted, measures, trait_value, value_text, words_of};
 use crate::ages::{age, day};
 use crate::section::Section;
 
@@ -108,8 +108,8 @@ fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
 
 /// The parts that have reached a limit before any budget applied.
 fn incomplete(profile: &ProfileBody) -> Option<Fact> {
-    let mut parts =
-        Vec::from_iter(profile.truncated.iter().map(|part| format!("a part of {part}")));
+    let truncated = profile.truncated.iter().filter(|part| *part != measures::TRUNCATED);
+    let mut parts = Vec::from_iter(truncated.map(|part| format!("a part of {part}")));
     if let Some(story) = &profile.story {
         parts.extend(story.more.iter().map(|(list, count)| format!("{count} more {list}")));
         parts.extend(story.truncated.then(|| "older history".to_owned()));

@@ -6,6 +6,7 @@ mod events;
 mod feelings;
 mod line;
 mod matters;
+mod measures;
 mod orders;
 mod statements;
 mod words;
@@ -67,6 +68,7 @@ pub(crate) fn facts(profile: &ProfileBody, now: Timestamp) -> Vec<Fact> {
     customer::add(profile, now, &mut facts);
     statements::add(profile, &mut facts);
     feelings::add(profile, &mut facts);
+    facts.extend(measures::fact(profile));
     if let Some(story) = &profile.story {
         facts.extend(story.matters.iter().map(|matter| matters::fact(matter, now)));
         orders::add(&story.orders, now, &mut facts);

@@ -1,0 +1,51 @@
+//! The measures that no other fact has, in one line: stage, risk, friction and expected value.
+
+use acquaint_api::experience::{CustomerMeasuresBody, PointsBody};
+use acquaint_api::profiles::ProfileBody;
+
+use super::line::Line;
+use super::{Fact, counted};
+use crate::section::Section;
+
+/// The name in `truncated` if the measures lack older events.
+pub(super) const TRUNCATED: &str = "experience";
+/// The categories in a card.
+const CATEGORIES_MAX: usize = 3;
+
+pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
+    let measures = profile.measures.as_ref()?;
+    let mut parts = Vec::from_iter(profile.stage.iter().map(|one| format!("stage {}", one.name)));
+    let risk = measures.risk.as_ref().filter(|risk| risk.score > 0);
+    parts.extend(risk.map(|risk| format!("risk of leaving {} of 100: {}", risk.score, why(risk))));
+    parts.extend(measures.clv.iter().filter_map(|value| {
+        let unit = if value.currency == "XXX" { "revenue" } else { &value.currency };
+        Some(format!("{} {unit} expected in a year", value.predicted.as_ref()?))
+    }));
+    if parts.is_empty() {
+        return None;
+    }
+    let is_partial = profile.truncated.iter().any(|part| part == TRUNCATED);
+    let mut line = Line::new(if is_partial { "without older activity: " } else { "" });
+    line.add("", Some(parts.join("; ")));
+    add_details(measures, &mut line);
+    let weight = 100 + 4 * risk.map_or(0, |risk| risk.score);
+    Some(line.fact(Section::Measures).weighing(weight.into()))
+}
+
+fn add_details(measures: &CustomerMeasuresBody, line: &mut Line) {
+    line.detail(
+        "; friction from ",
+        measures.friction.as_ref().filter(|own| own.score > 0).map(why),
+    );
+    let bad = measures.bad_experiences.as_ref().map_or(0, Vec::len) as u64;
+    line.detail("; ", (bad > 0).then(|| counted(bad, "bad experience") + " in 90 days"));
+    line.detail("; RFM ", measures.rfm.as_ref());
+    line.detail("; mostly on ", measures.preferred_channel.as_ref());
+    let repeated = measures.categories.iter().filter(|category| category.count > 1);
+    let names = Vec::from_iter(repeated.take(CATEGORIES_MAX).map(|one| one.name.as_str()));
+    line.detail("; often buys ", (!names.is_empty()).then(|| names.join(", ")));
+}
+
+fn why(points: &PointsBody) -> String {
+    Vec::from_iter(points.reasons.iter().map(|reason| reason.says.as_str())).join(", ")
+}
