@@ -1,0 +1,110 @@
+"""Conditions of every kind, each with the same in SQL for a row `c` of `customers`."""
+
+from node import Json
+
+ORDER, ADDED = "Order Completed", "Product Added"
+REVENUE = "(x->>'revenue')::DECIMAL(12, 2)"
+
+
+def of(event: str, value: str, where: str = "true", table: str = "steps") -> str:
+    return f"(SELECT {value} FROM {table} WHERE p = c.p AND e LIKE '{event}' AND {where})"
+
+
+def trait(path: str, arrow: str = "->>") -> str:
+    return of("identify", f"arg_max(traits, t){arrow}'$.{path}'", table="messages")
+
+
+def count(event: str, where: str) -> str:
+    return of(event, "count(*)", where)
+
+
+TIER, CITY, RENEWS = trait("tier"), trait("address.city"), f"ms({trait('renews')})"
+# As JSON, a text keeps its quotes and is no number.
+AGE = f"try_cast({trait('age', '->')}::TEXT AS DOUBLE)"
+IS_GRANTED = "arg_max((x->>'granted')::BOOL AND ms(x->>'expires_at') > clock(), t)"
+
+CONDITIONS: list[tuple[Json, str]] = [
+    ({"trait": "tier", "is": "GOLD", "fold": True}, f"lower({TIER}) = 'gold'"),
+    ({"trait": "tier", "is_not": "gold"}, f"{TIER} IS DISTINCT FROM 'gold'"),
+    ({"trait": "tier", "exists": False}, f"{TIER} IS NULL"),
+    ({"trait": "age", "at_least": 30, "less_than": 64}, f"{AGE} >= 30 AND {AGE} < 64"),
+    ({"trait": "age", "more_than": 30, "at_most": 64}, f"{AGE} > 30 AND {AGE} <= 64"),
+    ({"trait": "tags", "not_in": ["a", "b"]}, f"NOT coalesce({trait('tags')} ~ '.*[ab].*', false)"),
+    ({"trait": "address.city", "starts_with": "Ber", "contains": "li"}, f"{CITY} = 'Berlin'"),
+    ({"trait": "renews", "within_next": "2w"}, f"ago({RENEWS}) BETWEEN -13 AND 0"),
+    ({"trait": "renews", "within_last": "200h"}, f"clock() - {RENEWS} BETWEEN 0 AND hrs(200)"),
+    (
+        {"trait": "renews", "after": "2024-03-01", "before": "2024-03-20"},
+        f"{RENEWS} > ms('2024-03-01') AND {RENEWS} < ms('2024-03-20')",
+    ),
+    ({"preference": "size", "is": "M"}, of("Preference%", "arg_max(x->>'value', t) = 'M'")),
+    (
+        {"group": "plan", "is": "pro"},
+        of("group", "bool_or((traits->>'plan') = 'pro')", table="messages"),
+    ),
+    ({"identifier": "user_id", "ends_with": "3"}, count("%", "identifiers LIKE '%3\"%'") + " > 0"),
+    ({"consent": "email", "is": True}, of("Consent Updated", IS_GRANTED)),
+    ({"did": ORDER, "times": {"is": 1}, "within": "30d"}, count(ORDER, "ago(t) < 30") + " = 1"),
+    ({"did_not": ADDED, "within": "48h"}, count(ADDED, "clock() - t < hrs(48)") + " = 0"),
+    (
+        {"did": ORDER, "where": {"category": {"in": ["camping", "ski"]}}, "channel": "web"},
+        count(ORDER, "(x->>'$.products[0].category') != 'hiking' AND channel = 'web'") + " > 0",
+    ),
+    (
+        {"did": ORDER, "sum": "revenue", "at_least": 250.5, "between": ["90d", "30d"]},
+        of(ORDER, f"sum({REVENUE}) >= 250.5", "ago(t) BETWEEN 30 AND 89"),
+    ),
+    (
+        {"did": "page", "where": {"name": "Home", "load_ms": {"more_than": 3_000}}},
+        count("page", "(x->>'load_ms')::INT > 3000") + " > 0",
+    ),
+    ({"first_did": ORDER, "within": "60d"}, of(ORDER, "ago(min(t)) < 60")),
+    (
+        {"last_did": ORDER, "before": "20d", "where": {"revenue": {"at_least": 150}}},
+        of(ORDER, f"ago(max(t)) >= 20 AND arg_max({REVENUE}, t) >= 150"),
+    ),
+    ({"did": ADDED, "then": ORDER, "within": "1m"}, count(ADDED, "ordered - t <= 60000") + " > 0"),
+    (
+        {"did": ADDED, "then_not": ORDER, "within": "24h"},
+        of(ADDED, "arg_max(least(ordered, clock()) - t, t) > hrs(24)"),
+    ),
+    ({"seen": True, "within": "10d"}, "days_since_seen < 10"),
+    (
+        {"channel": "app", "at_least": 3, "within": "45d"},
+        count("%", "visit AND channel = 'app' AND ago(t) < 45") + " >= 3",
+    ),
+    (
+        {"active_days": {"at_least": 4}, "within": "8w"},
+        of("%", "count(DISTINCT ago(t)) >= 4", "visit AND ago(t) < 56", "messages"),
+    ),
+    (
+        {"emotion": "angry", "within": "45d"},
+        count("%", "(x->>'emotion') = 'angry' AND ago(t) < 45") + " > 0",
+    ),
+    ({"emotion": "peak_end", "less_than": 0}, '"emotion.peak_end" < 0'),
+    ({"measure": "days_since_order", "more_than": 45}, "days_since_order > 45"),
+    ({"stage": "retention"}, "(SELECT arg_max(stage, t) FROM stages WHERE p = c.p) = 'retention'"),
+    (
+        {"any": [{"measure": "nps.last", "at_most": 6}, {"measure": "risk", "at_least": 40}]},
+        '"nps.last" <= 6 OR risk >= 40',
+    ),
+    (
+        {"all": [{"in_segment": "s0"}, {"not": {"measure": "csat.last", "at_least": 4}}]},
+        f"lower({TIER}) = 'gold' AND NOT coalesce(\"csat.last\" >= 4, false)",
+    ),
+]
+
+# The body of each definition and its SQL, by name.
+SEGMENTS = {f"s{at}": ({"when": when}, sql) for at, (when, sql) in enumerate(CONDITIONS)} | {
+    name: ({"enabled": True}, sql)
+    for name, sql in {
+        "two_bad": "bad_experiences >= 2",
+        "promise_overdue": "overdue_promises > 0",
+        "cart_left": "cart_abandoned AND " + of(ADDED, "clock() - max(t) < hrs(168)"),
+        "valuable_at_risk": "clv >= 500 AND risk >= 40",
+    }.items()
+}
+
+
+def members(name: str | None) -> str:
+    return f"SELECT p FROM customers c WHERE {SEGMENTS[name][1] if name else 'true'}"

@@ -1,0 +1,142 @@
+"""Every measure and every kind of condition equals SQL over an export, to the last digit."""
+
+import itertools
+import json
+import os
+import unittest
+from datetime import datetime, timedelta
+from decimal import Decimal
+from pathlib import Path
+
+import duckdb
+from node import Json
+from population import MEASURES, OF_CUSTOMERS, UNITS, figures
+from segments import SEGMENTS, members
+from shop import Shop, new_shop
+from stream import Stream
+
+SEED = int(os.environ.get("SEED") or 1)
+START = datetime.fromisoformat("2024-02-29T12:30:00Z")
+SIGNED = {"author": "test", "reason": "a test"}
+
+
+class Oracle(unittest.TestCase):
+    maxDiff = 2_000
+
+    def setUp(self) -> None:
+        self.shop: Shop = self.enterContext(new_shop())
+        # The segments and measures that had something to compare.
+        self.tried: set[str] = set()
+
+    def load(self, now: datetime) -> None:
+        self.shop.settle()
+        export = self.shop.folder / "export.ndjson"
+        export.write_text("\n".join(map(json.dumps, self.shop.ok("GET /v1/export"))))
+        self.now, self.sql = now, duckdb.connect(config={"threads": 1})
+        self.sql.execute(f"CREATE MACRO clock() AS {int(now.timestamp()) * 1_000}")
+        self.sql.execute("CREATE TABLE lines AS FROM read_ndjson_objects(?)", [str(export)])
+        for name in ["story.sql", "customers.sql"]:
+            self.sql.execute(Path(__file__).with_name(name).read_text())
+
+    def rows(self, sql: str) -> dict[str, list[Json]]:
+        """The other columns of a result by the first one."""
+        rows = self.sql.execute(sql).fetchall()
+        return {
+            key: [float(one) if isinstance(one, Decimal) else one for one in rest]
+            for key, *rest in rows
+        }
+
+    def check_measure(self, name: str, sql: str, far: int, near: int, **query: Json) -> None:
+        for end, days in [("from", far), ("to", near)]:
+            query[end] = self.now.date() - timedelta(days=days)
+        with self.subTest(name, now=self.now.isoformat(), **query):
+            body = self.shop.built(f"/v1/measures/{name}", **query, **UNITS.get(name, {}))
+            found = {
+                one.get("key", ""): [one["value"], one["n"], one["customers"]]
+                for one in [body, *body.get("groups", [])]
+                if one["customers"]
+            }
+            self.tried.update([name] if found else [])
+            self.assertEqual(found, self.rows(sql))
+
+    def check_population(self, groupings: list[str], far: int, near: int, segment: Json) -> None:
+        for name, by in itertools.product(MEASURES, groupings):
+            if name not in OF_CUSTOMERS or by not in ("day", "week"):
+                sql = figures(name, by, far, near, members(segment))
+                self.check_measure(name, sql, far, near, by=by, segment=segment)
+        known = f"FROM stages WHERE p IN ({members(segment)}) AND ago(t) >= {near}"
+        for name, rows in [
+            ("stages", f"arg_max(stage, t) k {known} GROUP BY p"),
+            ("transitions", f"previous || '>' || stage k {known} AND ago(t) <= {far}"),
+        ]:
+            sql = f"""SELECT coalesce(k, ''), count(*), count(*), count(DISTINCT p)
+                FROM (SELECT p, {rows}) WHERE k IS NOT NULL GROUP BY ROLLUP (k)"""
+            self.check_measure(name, sql, far, near, by="stage", segment=segment)
+
+    def check_segments(self) -> None:
+        everybody = self.rows(members(None))
+        for name, (definition, _) in SEGMENTS.items():
+            with self.subTest(name, now=self.now.isoformat(), definition=definition):
+                body = self.shop.built(f"/v1/segments/{name}/members", limit=1_000)
+                expected = set(self.rows(members(name)))
+                self.tried.update([name] if 0 < len(expected) < len(everybody) else [])
+                self.assertEqual({one["id"] for one in body["members"]}, expected)
+                self.assertEqual(body["total"], len(expected))
+
+    def check_customers(self) -> None:
+        names = self.sql.table("customers").columns[1:]
+        when = {"any": [{"seen": True}, *({"measure": name, "exists": True} for name in names)]}
+        self.shop.ok("PUT /v1/segments/measured", {"when": when})
+        stages = self.rows("SELECT p, arg_max(stage, t), iso(max(t)) FROM stages GROUP BY p")
+        for key, values in self.rows("FROM customers").items():
+            leaves = self.shop.ok(f"GET /v1/profiles/{key}/segments/measured/explain")["conditions"]
+            found = {one["condition"]["measure"]: one["value"] for one in leaves[1:]}
+            self.assertEqual(found, dict(zip(names, values, strict=True)), self.now)
+            profile = self.shop.ok(f"GET /v1/profiles/{key}?fields=measures,stage")
+            self.assertEqual([profile["stage"]["name"], profile["stage"]["since"]], stages[key])
+            self.assertEqual(profile["measures"]["risk"]["score"], found["risk"])
+
+    def check(self, now: datetime, by: list[str], far: int, near: int, segment: Json) -> None:
+        self.load(now)
+        self.check_segments()
+        self.check_population(by, far, near, segment)
+        self.check_customers()
+
+    def test_a_stream_with_late_messages_merges_and_a_moving_clock(self) -> None:
+        shop, stream = self.shop, Stream(SEED, 60, START)
+        with shop.running(START.isoformat()):
+            for name, (definition, _) in SEGMENTS.items():
+                # The stock segments begin with stored history, and the others follow messages.
+                if name == "two_bad":
+                    shop.send(stream.copies, "key-of-web")
+                    shop.send(stream.messages[::2])
+                shop.ok(f"PUT /v1/segments/{name}", definition)
+            shop.send(stream.messages)
+            self.check(START, ["day", "agent", "touchpoint"], 119, 0, None)
+            names = {one["name"] for one in shop.ok("GET /v1/measures")["measures"]}
+        # Each start follows a SIGKILL. The results of most customers change only by their timers.
+        with shop.running((now := START + timedelta(days=9, hours=12)).isoformat()):
+            pairs = [
+                (f"user_id:customer-{n}", f"user_id:customer-{n + 1}") for n in range(0, 16, 2)
+            ]
+            links = [{"kind": "must_link", "a": a, "b": b, **SIGNED} for a, b in pairs]
+            facts = [shop.ok("POST /v1/facts", link) for link in links]
+            self.check(now, ["week", "nps_class"], 64, 12, "s0")
+            self.assertEqual(len(self.rows(members(None))), 52)
+        with shop.running((now := START + timedelta(days=40)).isoformat()):
+            for fact in facts[:6]:
+                shop.ok(f"DELETE /v1/facts/{fact['id']}")
+            self.check(now, ["channel"], 49, 0, None)
+            self.assertEqual(len(self.rows(members(None))), 58)
+        self.assertEqual(self.tried, names | SEGMENTS.keys())
+
+    def test_the_surveys_and_orders_of_the_sample(self) -> None:
+        with self.shop.running(START.isoformat()):
+            sample = self.shop.command("generate", "--customers", "60", "--until", "now")
+            self.shop.send([json.loads(line) for line in sample.splitlines()])
+            self.load(START)
+            names = {"nps", "csat", "ces", "sentiment", "orders", "repeat_purchase_rate"}
+            for name in sorted(names):
+                sql = figures(name, "channel", 364, 0, members(None))
+                self.check_measure(name, sql, 364, 0, by="channel")
+        self.assertEqual(self.tried, names)
