@@ -1,5 +1,5 @@
-//! The examples in `docs/reference/http.md`, `docs/guides/changes.md` and `docs/guides/search.md`
-//! return what they show, in their order, on a new node.
+//! The examples in `docs/reference/http.md` and in the guides return what they show, in their
+//! order, on a new node.
 //!
 //! - The JSON blocks after a block with commands are the responses to its first commands. Others
 //!   only illustrate a form.
@@ -261,6 +261,12 @@ fn every_change_is_as_shown() {
 #[test]
 fn every_search_finds_what_is_shown() {
     compare("guides/search.md", 3);
+}
+
+#[test]
+fn measures_and_segments_are_as_shown() {
+    compare("guides/experience.md", 3);
+    compare("guides/segments.md", 2);
 }
 
 /// Compares at least this number of responses with those in a document.
