@@ -157,6 +157,11 @@ observe: tools #- Test the dashboards on three nodes, and the alerts with real f
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
 	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all observability:: -- --nocapture --include-ignored --test-threads=1
 
+.PHONY: experience
+experience: program #- Compare measures and segments with DuckDB, and the forecast with the CDNOW log (installs both)
+	@sh deploy/install-tools.sh sdk
+	sh tests/experience/run.sh "$(BINARY)"
+
 .PHONY: import-full
 import-full: build #- Import the whole omnichannel sample in several orders (minutes)
 	ACQUAINT_TEST_IMPORT_LINES=all $(OPTIMIZED) test --release --locked -p acquaint-tests --test all import_orders:: -- --nocapture --test-threads=1

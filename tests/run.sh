@@ -119,6 +119,15 @@ releases() {
         python3 -B tests/releases/conversion.py "$CARGO_TARGET_DIR/debug/acquaint"
 }
 
+# Measures and segments against DuckDB and the CDNOW log. These nodes have a shifted clock too.
+measures() {
+    if [ "$(uname)" != Linux ]; then
+        echo "measures: the shifted clock needs Linux" >>"$ACQUAINT_TEST_SKIPS_FILE"
+        return
+    fi
+    sh tests/experience/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
+}
+
 # Each skipped test has written a line `name: reason`. In CI, tests/allowed-skips.txt has to list
 # it; elsewhere the line is only printed.
 skips() {
@@ -182,6 +191,7 @@ if [ "$mode" = all ]; then
     part peers peers
 fi
 part releases releases
+part measures measures
 part tests tests
 # nextest does not run the examples in the documentation.
 part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet
