@@ -28,7 +28,7 @@ pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
     let mut line = Line::new(if is_partial { "without older activity: " } else { "" });
     line.add("", Some(parts.join("; ")));
     add_details(measures, &mut line);
-    let weight = 100 + 4 * risk.map_or(0, |risk| risk.score);
+    let weight = 60 + 2 * risk.map_or(0, |risk| risk.score);
     Some(line.fact(Section::Measures).weighing(weight.into()))
 }
 
