@@ -96,6 +96,23 @@ class Oracle(unittest.TestCase):
             self.assertEqual([profile["stage"]["name"], profile["stage"]["since"]], stages[key])
             self.assertEqual(profile["measures"]["risk"]["score"], found["risk"])
 
+    def check_trend(self) -> None:
+        """Without a period, each of the last 400 days has the rate of all orders until it."""
+        body = self.shop.built("/v1/measures/repeat_purchase_rate", by="day")
+        expected = self.rows("""SELECT iso(clock() - hrs(24 * d))[:10], count_if(n > 1), count(*)
+            FROM (SELECT d, p, count(*) n FROM range(400) r(d), orders
+                  WHERE ago(t) >= d GROUP BY ALL) GROUP BY d""")
+        self.assertEqual({one["key"]: [one["num"], one["n"]] for one in body["groups"]}, expected)
+        self.assertTrue(body["truncated"])
+
+    def check_context(self) -> None:
+        rows = self.rows("""SELECT p, arg_max(stage, t), max(risk) r
+            FROM customers JOIN stages USING (p) JOIN (FROM messages SELECT p GROUP BY p
+                HAVING count(*) < 64) USING (p) GROUP BY p ORDER BY r DESC LIMIT 3""")
+        for key, (stage, risk) in rows.items():
+            text = self.shop.ok(f"GET /v1/profiles/{key}/context?budget=4000")["text"]
+            self.assertIn(f"- stage {stage}; risk of leaving {risk} of 100: ", text)
+
     def check(self, now: datetime, by: list[str], far: int, near: int, segment: Json) -> None:
         self.load(now)
         self.check_segments()
@@ -113,6 +130,8 @@ class Oracle(unittest.TestCase):
                 shop.ok(f"PUT /v1/segments/{name}", definition)
             shop.send(stream.messages)
             self.check(START, ["day", "agent", "touchpoint"], 119, 0, None)
+            self.check_trend()
+            self.check_context()
             names = {one["name"] for one in shop.ok("GET /v1/measures")["measures"]}
         # Each start follows a SIGKILL. The results of most customers change only by their timers.
         with shop.running((now := START + timedelta(days=9, hours=12)).isoformat()):
@@ -132,7 +151,9 @@ class Oracle(unittest.TestCase):
 
     def test_the_surveys_and_orders_of_the_sample(self) -> None:
         with self.shop.running(START.isoformat()):
-            sample = self.shop.command("generate", "--customers", "60", "--until", "now")
+            sample = self.shop.command(
+                "generate", "--customers", "60", "--until", START.isoformat()
+            )
             self.shop.send([json.loads(line) for line in sample.splitlines()])
             self.load(START)
             names = {"nps", "csat", "ces", "sentiment", "orders", "repeat_purchase_rate"}

@@ -12,7 +12,7 @@ use crate::number::ONE;
 use crate::settings::Scale;
 use crate::{Contribution, Data, Definitions, Invalid, Measure};
 
-/// The longest period of a measure that is computed again for each day or week.
+/// The last days of a period that have groups, if a measure is computed again for each of them.
 const ROLLING_DAYS_MAX: u32 = 400;
 
 /// The grouping of a measure.
@@ -133,9 +133,6 @@ impl Question {
         if self.from > self.to {
             return refuse("a period whose `from` is not after its `to`".to_owned());
         }
-        if self.is_rolling(self.by) && self.to.0 - self.from.0 >= ROLLING_DAYS_MAX {
-            return refuse(format!("at most {ROLLING_DAYS_MAX} days for {name} by day or week"));
-        }
         if self.newest_only && !has_scale {
             return refuse(format!("no basis, because {name} is no score of a survey"));
         }
@@ -156,6 +153,16 @@ impl Question {
                 || basis != Basis::Each && self.measure.shape() != Shape::Count)
     }
 
+    fn first_rolling_day(&self) -> Day {
+        self.from.max(Day(self.to.0.saturating_sub(ROLLING_DAYS_MAX - 1)))
+    }
+
+    /// Whether a customer has data on days of the period that get no group.
+    pub(super) fn lacks_days(&self, own: &Contribution) -> bool {
+        let is_early = |mark: &Mark| mark.day < self.first_rolling_day();
+        self.is_rolling(self.by) && own.between(self.from, self.to).first().is_some_and(is_early)
+    }
+
     pub(super) fn terms<'a>(
         &self,
         own: &'a Contribution,
@@ -165,7 +172,7 @@ impl Question {
     ) {
         let whole = Part { question: self, own, by, unit, from: self.from, to: self.to };
         if self.is_rolling(by) {
-            for day in self.from.0..=self.to.0 {
+            for day in self.first_rolling_day().0..=self.to.0 {
                 let (to, from) = (Day(day), Day(day.saturating_sub(self.to.0 - self.from.0)));
                 let key = if by == Some(By::Week) { monday(to) } else { to };
                 if by == Some(By::Day) || to == self.to || monday(Day(day + 1)) != key {

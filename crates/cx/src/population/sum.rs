@@ -92,7 +92,7 @@ impl Sum {
     pub fn add(&mut self, own: &Contribution) {
         let question = &self.question;
         self.customers += 1;
-        self.truncated |= own.truncated;
+        self.truncated |= own.truncated || question.lacks_days(own);
         question.terms(own, None, self.unit, &mut |unit, _, term| {
             self.totals.entry(unit).or_default().add(self.customers, term);
         });
