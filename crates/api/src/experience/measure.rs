@@ -104,7 +104,7 @@ pub struct MeasureBody {
     /// The other currencies or scales with data.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub also_in: Vec<String>,
-    /// The agents that are left out, because their `n` is below 5.
+    /// The groups that are left out: agents with an `n` below 5, and names that a mask hides.
     pub hidden_groups: u64,
     /// The scores that are left out, because they are outside their scale.
     pub left_out: u64,

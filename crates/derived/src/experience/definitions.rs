@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Experience, Operation, now};
+use acquaint_access::{Action, Caller, Experience, Operation, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
 };
 use acquaint_api::limits::{DEFINITIONS_BYTES_MAX, SEGMENT_NAME_BYTES_MAX};
-use acquaint_cx::{Condition, Definitions, SEGMENTS_MAX, Settings, stock};
+use acquaint_cx::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_query::ReadContext;
 use acquaint_replica::Error;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
@@ -67,6 +67,8 @@ impl Derived {
         name: &str,
         request: &SegmentRequest,
     ) -> Result<SegmentBody, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        check_namespaces(&workspace, request.when.as_ref().unwrap_or(&Value::Null), "/when")?;
         let put = |known: &Experience, next: &mut ExperienceRow| put(known, next, name, request);
         let stored = self.define(caller, Action::PutSegment.on(name), put).await?;
         let row = find(&stored, name)?;
@@ -238,6 +240,28 @@ fn check_name(name: &str, request: &SegmentRequest) -> Result<(), Error> {
         true => Ok(()),
         false => Err(invalid_segment(format!("/name: expected `{name}`, as in the path"))),
     }
+}
+
+/// Refuses an `identifier` that names no namespace of the workspace.
+pub(super) fn check_namespaces(
+    workspace: &Workspace,
+    when: &Value,
+    pointer: &str,
+) -> Result<(), Error> {
+    if let Some(name) = when["identifier"].as_str()
+        && workspace.namespaces.get(name).is_none()
+    {
+        let known: Vec<&str> = workspace.namespaces.iter().map(|spec| spec.name.as_str()).collect();
+        let pointer = format!("{pointer}/identifier");
+        return Err(invalid_segment(Invalid::unknown(&pointer, "a namespace", name, &known)));
+    }
+    for list in ["all", "any"] {
+        for (index, inner) in when[list].as_array().into_iter().flatten().enumerate() {
+            check_namespaces(workspace, inner, &format!("{pointer}/{list}/{index}"))?;
+        }
+    }
+    when.get("not")
+        .map_or(Ok(()), |inner| check_namespaces(workspace, inner, &format!("{pointer}/not")))
 }
 
 /// Marks a segment and its users as changed.

@@ -21,6 +21,8 @@ use crate::Derived;
 const DAY_MS: i64 = 86_400_000;
 /// The period of a measure that needs one.
 const PERIOD_DAYS_DEFAULT: u32 = 30;
+/// The customers who must share the name of a group, so that it is no identifier of one of them.
+const SHARERS_MIN: u64 = 5;
 
 impl Derived {
     /// All measures that the caller may read.
@@ -174,7 +176,29 @@ impl Population<'_> {
             sums.iter_mut().for_each(|sum| sum.add(&contribution));
             Ok(true)
         })?;
-        Ok(sums.into_iter().map(Sum::finish).collect())
+        let mut outcomes: Vec<_> = sums.into_iter().map(Sum::finish).collect();
+        for (question, outcome) in questions.iter().zip(&mut outcomes) {
+            if self.context.disclosure().hides_identifiers()
+                && matches!(question.by, Some(By::Touchpoint | By::Survey | By::Agent))
+            {
+                self.hide_identifiers(outcome);
+            }
+        }
+        Ok(outcomes)
+    }
+
+    /// Leaves out the groups whose names, which senders choose, can contain an identifier.
+    fn hide_identifiers(&self, outcome: &mut Outcome) {
+        let workspace = self.context.workspace;
+        let disclosed = self.context.disclosure().of_customer(workspace, [], true);
+        let (settings, before) =
+            (workspace.experience.definitions.settings().to_json(), outcome.groups.len());
+        outcome.groups.retain(|(name, figure)| {
+            let mut declared = settings["touchpoint"].as_array().into_iter().flatten();
+            declared.any(|one| one["name"] == name.as_str())
+                || figure.customers >= SHARERS_MIN && disclosed.text(name) == name.as_str()
+        });
+        outcome.hidden_groups += (before - outcome.groups.len()) as u64;
     }
 
     fn body(&self, question: &Question, outcome: Outcome) -> MeasureBody {

@@ -20,7 +20,7 @@ use acquaint_query::{Depth, MEASURED_DATA, ReadContext, page_size, profile_key};
 use acquaint_replica::Error;
 use serde_json::Value;
 
-use super::definitions::{condition, invalid_segment, readable};
+use super::definitions::{check_namespaces, condition, invalid_segment, readable};
 use super::population::Population;
 use super::recorder::{standings_of, stored};
 use crate::Derived;
@@ -62,8 +62,9 @@ impl Derived {
         caller: &Caller,
         request: &SegmentRequest,
     ) -> Result<MembersBody, Error> {
-        let condition = Condition::parse(request.when.as_ref().unwrap_or(&Value::Null))
-            .map_err(invalid_segment)?;
+        let when = request.when.as_ref().unwrap_or(&Value::Null);
+        check_namespaces(&*self.local.workspace(caller.workspace)?, when, "/when")?;
+        let condition = Condition::parse(when).map_err(invalid_segment)?;
         let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());
         let read = move |population: &Population<'_>| {
             let context = population.context;

@@ -19,8 +19,7 @@ use self::answer_cache::{Answer, AnswerCache};
 use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
-use crate::render::experience::ExperienceJson;
-use crate::render::{self, ProfileJson, unwritten};
+use crate::render::{self, ExperienceJson, ProfileJson, unwritten};
 use crate::{Depth, timeline};
 
 /// The initial capacity, sufficient for the JSON of most profiles.

@@ -13,26 +13,14 @@ use acquaint_cx::{Data, Emotion, Measures, Number, Points, Score};
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
 use acquaint_replica::Error;
-use serde::ser::SerializeMap;
 
+use super::profile::ExperienceJson;
 use crate::options::ExperienceFields;
 use crate::{Depth, Folded, LookupOptions, ReadContext};
 
 /// The data that friction, bad experiences and risk read.
 pub static MEASURED_DATA: [Data; 5] =
     [Data::Orders, Data::Surveys, Data::Sentiment, Data::Activity, Data::Interactions];
-
-/// The requested fields.
-#[derive(Default)]
-pub(crate) struct ExperienceJson {
-    segments: Option<Vec<String>>,
-    measures: Option<CustomerMeasuresBody>,
-    stage: Option<StageBody>,
-    emotion: Option<EmotionBody>,
-    pub(crate) withheld: Vec<WithheldBody>,
-    pub(crate) is_truncated: bool,
-    pub(crate) valid_until: Option<Timestamp>,
-}
 
 impl ExperienceJson {
     pub(crate) fn of(
@@ -86,13 +74,6 @@ impl ExperienceJson {
         }
         (json.is_truncated, json.valid_until) = (customer.is_truncated(), moment.next_change());
         Ok(json)
-    }
-
-    pub(super) fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
-        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
-        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
-        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
-        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))
     }
 }
 

@@ -17,7 +17,7 @@ use acquaint_replica::Error;
 
 pub(crate) use identifiers::identifiers;
 pub(crate) use interaction::{exported, interaction};
-pub(crate) use profile::{ProfileJson, ProfileLine};
+pub(crate) use profile::{ExperienceJson, ProfileJson, ProfileLine};
 
 /// The text of a profile id.
 pub(crate) fn profile_id(id: acquaint_identity::IdentifierId) -> String {

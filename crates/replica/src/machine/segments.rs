@@ -9,8 +9,6 @@ use acquaint_storage::command::RegistryOutcome;
 use acquaint_storage::row::{ExperienceRow, SettingRow, StandingsRow, TransitionsRow};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
-use super::registry::refused;
-
 /// The last transitions of a workspace with their number. They are never deleted.
 pub fn last_transitions(
     workspace: WorkspaceId,
@@ -33,7 +31,8 @@ pub(super) fn define(
         _ => 0,
     };
     if revision.checked_add(1) != Some(row.revision) {
-        return Ok(refused("another request has changed the segments: repeat this one"));
+        let reason = "another request has changed the segments: repeat this one".to_owned();
+        return Ok(RegistryOutcome::Refused { reason });
     }
     batch.put(&key, &SettingRow::Experience(row));
     Ok(RegistryOutcome::Done)
@@ -47,7 +46,8 @@ pub(super) fn record(
     batch: &mut Batch<'_>,
 ) -> Result<RegistryOutcome, Error> {
     if last_transitions(workspace, batch)?.map_or(0, |(number, _)| number) != after {
-        return Ok(refused("other transitions were recorded first"));
+        let reason = "other transitions were recorded first".to_owned();
+        return Ok(RegistryOutcome::Refused { reason });
     }
     if let Some(first) = rows.first() {
         let oldest = first.time.0.saturating_sub(TRANSITIONS_KEEP_DAYS * 86_400_000);

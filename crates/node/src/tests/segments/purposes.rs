@@ -21,7 +21,12 @@ async fn purposes_and_masks_apply() {
                 user,
                 json!({"tier": "gold", "name": "Secret", "email": format!("{user}@shop.example")}),
             ),
-            event(user, "Survey Answered", now(), json!({"survey": "nps", "score": 2})),
+            event(
+                user,
+                "Survey Answered",
+                now(),
+                json!({"survey": "nps", "score": 2, "touchpoint": user}),
+            ),
             event(user, "Order Completed", now(), json!({"order_id": user, "total": 9})),
             consent("adalbert"),
         ])
@@ -58,6 +63,11 @@ async fn purposes_and_masks_apply() {
     assert_eq!((profile.segments, profile.measures, profile.withheld.len()), (None, None, 4));
     let members = masked.members("gold", &Default::default(), AT).await.unwrap();
     assert!(members.total == 2 && !json!(members).to_string().contains("adalbert"), "{members:?}");
+
+    let nps = masked.measure("nps", &typed(json!({"by": "touchpoint"})), AT).await.unwrap();
+    assert_eq!((nps.n, nps.groups.len(), nps.hidden_groups), (2, 0, 2));
+    let guess = typed(json!({"by": "touchpoint", "group": "adalbert"}));
+    assert_eq!(masked.measure_customers("nps", &guess, AT).await.unwrap().total, 0);
 
     let errors = [
         ads.members("also_sad", &Default::default(), AT).await.err(),

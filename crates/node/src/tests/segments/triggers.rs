@@ -111,6 +111,7 @@ async fn an_invalid_definition_changes_nothing() {
         ("user", json!({"trigger": {"cooldown": "soon"}}), "/trigger/cooldown"),
         ("two_bad", json!({"when": {"in_segment": "user"}}), "cycle"),
         ("two_bad", json!({"enabled": false}), "`user` uses"),
+        ("new", json!({"when": {"not": {"identifier": "emial", "exists": true}}}), "`email`"),
         ("new", json!({}), "/when"),
         ("a b", json!({"when": {"seen": true}}), "invalid name"),
     ] {
