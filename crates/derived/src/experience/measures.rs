@@ -4,7 +4,6 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope, with_sections};
-use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody, PopulationQuery,
 };
@@ -107,9 +106,8 @@ impl Derived {
         name: &str,
         query: &MeasureQuery,
     ) -> Result<Question, Error> {
-        let measure = Measure::parse(name).map_err(|error| {
-            Error::refused(ErrorCode::NotFound, format!("unknown measure `{name}`: {error}"))
-        })?;
+        let measure = Measure::parse(name)
+            .map_err(|error| invalid(format!("unknown measure `{name}`: {error}")))?;
         let MeasureQuery { segment, from, to, within, by, basis, currency, scale, .. } =
             query.clone();
         let by = by.map(|by| By::parse(&by)).transpose().map_err(invalid)?;

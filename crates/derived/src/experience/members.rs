@@ -259,6 +259,15 @@ impl Population<'_> {
                 .filter(|(name, _)| names.contains(name) && shows(Section::Traits, name));
             traits.find_map(|(_, entry)| entry.value.as_str()).unwrap_or_default()
         };
+        // The trait is the present address. The identifiers also have earlier ones.
+        let stated = text(&["email"]);
+        if body.email.is_some()
+            && stated.contains('@')
+            && stated.len() <= NAME_CHARACTERS_MAX
+            && !context.disclosure().hides_identifiers()
+        {
+            body.email = Some(stated.trim().to_owned());
+        }
         let parts = [text(&FIRST_NAME_TRAITS), text(&LAST_NAME_TRAITS)].join(" ");
         let name =
             [text(&FULL_NAME_TRAITS), parts.trim()].into_iter().find(|name| !name.is_empty());

@@ -49,7 +49,7 @@ fn parameter(method: &str, path: &str, name: &str) -> Option<Value> {
         // No cluster has so many nodes that this one is removed by accident.
         ("/v1/cluster/nodes/{node}", "node") => 1_000.into(),
         (_, "node") => 2.into(),
-        (_, "group") => "registry".into(),
+        (_, "group") if path.starts_with("/v1/cluster/") => "registry".into(),
         (_, "workspace") => "default".into(),
         _ => return None,
     })

@@ -53,7 +53,7 @@ pub(crate) async fn measures(
     responses(
         (status = 200, description = "A measure of a population, whole and by groups.", body = MeasureBody),
         (status = 400, description = "The request is invalid.", body = ErrorBody),
-        (status = 404, description = "The measure or the segment is unknown.", body = ErrorBody),
+        (status = 404, description = "The segment is unknown.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn measure(
@@ -79,7 +79,7 @@ pub(crate) async fn measure(
     responses(
         (status = 200, description = "A page of the customers behind a measure.", body = MembersBody),
         (status = 400, description = "The request is invalid.", body = ErrorBody),
-        (status = 404, description = "The measure or the segment is unknown.", body = ErrorBody),
+        (status = 404, description = "The segment is unknown.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn measure_customers(

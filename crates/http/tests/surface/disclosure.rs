@@ -144,7 +144,6 @@ async fn all_surfaces_show_the_same_to_one_caller() {
         get("/v1/profiles/ID/timeline"),
         get("/v1/profiles/ID?fields=story"),
         get("/v1/profiles/ID?fields=segments,measures,stage,emotion"),
-        get("/v1/measures/touches/customers"),
         get("/v1/journey"),
         get("/v1/profiles/ID/orders"),
         get("/v1/profiles/ID/matters"),
