@@ -20,6 +20,7 @@ fn events_have_their_roles_and_only_acts_of_the_customer_are_visits() {
         Promise Made {} => Matter(Promise, Opened)
         Call Received {} => Contact(Message) visit
         Live Chat Message Received {} => Contact(Message)
+        Direct Message Received {} => Contact(Message) visit
         Email Received {"body": "Hi"} => Contact(Message) visit
         Email Sent {"body": "Sale", "campaign_id": 1} => Routine
         Email Delivered {"email_subject": "Sale"} => Routine

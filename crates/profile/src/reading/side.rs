@@ -39,9 +39,13 @@ impl Reading<'_> {
         named.or_else(|| Side::parse(event.split('_').next()?).filter(|_| self.is_speech())).or(
             match event {
                 // Segment names the messages of a chat as the customer sees them.
-                "live_chat_conversation_started" => Some(Side::Customer),
-                _ if event.ends_with("_message_sent") => Some(Side::Customer),
-                _ if event.ends_with("_message_received") => Some(Side::Agent),
+                "live_chat_conversation_started"
+                | "live_chat_message_sent"
+                | "call_message_sent"
+                | "email_message_sent" => Some(Side::Customer),
+                "live_chat_message_received"
+                | "call_message_received"
+                | "email_message_received" => Some(Side::Agent),
                 "email_sent" | "sms_sent" | "reply_sent" => Some(Side::Agent),
                 _ if self.verb() == "received" => Some(Side::Customer),
                 _ => None,
