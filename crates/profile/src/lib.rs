@@ -50,8 +50,8 @@ pub use identifier::{
 pub use identity_secret::IdentitySecret;
 pub use interaction::{Channel, FactEvent, Flags, Interaction, Kind, MessageId, Trust};
 pub use monoid::{Monoid, Semilattice};
-pub use profile::{Orders, Profile, fold};
-pub use rollup::Rollup;
+pub use profile::{Profile, fold};
+pub use rollup::{Orders, Rollup};
 pub use settlement::{OrderRules, Settlement};
 pub use value::{AsJson, Currency, Day, List, Map, Money, Thousandths, Timestamp, Value};
 pub use workspace::{Region, WorkspaceId, WorkspaceSecret};

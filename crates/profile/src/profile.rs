@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::rollup::{Consent, Entry, InForce, Purchases, Rollup};
+use crate::rollup::{Consent, Entry, InForce, Orders, Rollup};
 use crate::{Currency, Map, Monoid, OrderRules, Timestamp, Value};
 
 /// Everything known about one person.
@@ -61,17 +61,6 @@ pub fn fold(rollups: impl IntoIterator<Item = Rollup>) -> Profile {
         sum.absorb(rollup);
     }
     Profile { rollup: sum }
-}
-
-/// The orders in one currency.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Orders {
-    /// The sums of the orders and refunds that count.
-    pub counted: Purchases,
-    /// The number of orders that do not count, because other sources count.
-    pub claimed: u64,
-    /// The number of cancelled orders, which are in no sum.
-    pub cancelled: u64,
 }
 
 impl Profile {

@@ -2,15 +2,17 @@
 
 use acquaint_api::profiles::{ProfileBody, SentimentBody, SurveyBody, Thousandths};
 use acquaint_api::story::{StoryEventBody, StoryEventKind};
+use jiff::Timestamp;
 
 use super::line::Line;
 use super::{Fact, counted};
+use crate::ages::recency;
 use crate::section::Section;
 
 /// The distance between the last score and the mean from which there is a trend.
 const TREND: i64 = 200;
 
-pub(super) fn add(profile: &ProfileBody, facts: &mut Vec<Fact>) {
+pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) {
     facts.extend(profile.sentiment.as_ref().map(sentiment));
     for (survey, answers) in profile.surveys.iter().flatten() {
         let mut events = profile.story.iter().flat_map(|story| &story.events);
@@ -24,7 +26,8 @@ pub(super) fn add(profile: &ProfileBody, facts: &mut Vec<Fact>) {
         let mean = || format!("{} of {}", number(answers.mean), counted(answers.count, "answer"));
         line.add(", mean ", (answers.count > 1).then(mean));
         line.properties(&details, false);
-        facts.push(line.fact(Section::Feelings).of(&answers.last_time, "").weighing(80));
+        let weight = 40 + 2 * recency(now, &answers.last_time);
+        facts.push(line.fact(Section::Feelings).of(&answers.last_time, "").weighing(weight));
     }
 }
 

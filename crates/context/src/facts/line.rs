@@ -27,7 +27,7 @@ const TECHNICAL: &[&str] = &[
     "hash",
     "token",
 ];
-/// The things whose ids are of this kind, too.
+/// The nouns whose ids are of this kind, too.
 const TECHNICAL_IDS: &[&str] = &[
     "agent",
     "email",

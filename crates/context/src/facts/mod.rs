@@ -67,7 +67,7 @@ pub(crate) fn facts(profile: &ProfileBody, now: Timestamp) -> Vec<Fact> {
     let mut facts = Vec::new();
     customer::add(profile, now, &mut facts);
     statements::add(profile, &mut facts);
-    feelings::add(profile, &mut facts);
+    feelings::add(profile, now, &mut facts);
     facts.extend(measures::fact(profile));
     if let Some(story) = &profile.story {
         facts.extend(story.matters.iter().map(|matter| matters::fact(matter, now)));

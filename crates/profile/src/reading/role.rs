@@ -106,7 +106,7 @@ const CONSEQUENCES: &[&str] = &[
     "subscription",
     "plan",
 ];
-/// Things whose id, number or reference makes an event notable.
+/// Nouns whose id, number or reference makes an event notable.
 const REFERENCES: &[&str] = &[
     "order",
     "ticket",

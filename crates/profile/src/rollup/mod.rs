@@ -33,7 +33,7 @@ pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
 pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX, Sender};
 pub use not_taken::{FactNotTaken, facts_not_taken};
 pub use preference::{Origin, Preference, PreferenceKey, folded_name};
-pub use purchases::Purchases;
+pub use purchases::{Orders, Purchases};
 pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, Survey};
 pub use story_sum::StorySum;

@@ -23,6 +23,17 @@ pub struct Purchases {
     pub last_order: Option<Timestamp>,
 }
 
+/// The orders in one currency.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Orders {
+    /// The sums of the orders and refunds that count.
+    pub counted: Purchases,
+    /// The number of orders that do not count, because other sources count.
+    pub claimed: u64,
+    /// The number of cancelled orders, which are in no sum.
+    pub cancelled: u64,
+}
+
 impl Purchases {
     /// The sums of one order.
     pub(crate) fn order(amount: Money, time: Timestamp) -> Self {
