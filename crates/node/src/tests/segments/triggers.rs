@@ -81,6 +81,20 @@ async fn a_trigger_needs_its_consent_and_keeps_its_cooldown() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_trigger_with_once_fires_no_second_entry() {
+    let mut shop = Shop::new().await;
+    let definition = json!({"when": {"trait": "tier", "is": "gold"}, "trigger": {"once": true}});
+    shop.put("gold", definition).await.unwrap();
+    for (tier, news) in
+        [("gold", "entered message!"), ("tin", "exited message!"), ("gold", "entered message")]
+    {
+        shop.send(&[identify("ada", json!({"tier": tier}))]).await;
+        assert_eq!(shop.news().await, news);
+    }
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_merge_fires_only_real_changes() {
     let mut shop = Shop::new().await;
     shop.put("twice", json!({"when": {"did": "Called", "times": {"is": 2}}})).await.unwrap();
