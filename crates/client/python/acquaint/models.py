@@ -217,11 +217,15 @@ class _CustomerMatch(TypedDict):
 class CustomerMatch(_CustomerMatch, total=False):
     """A customer that a search found."""
 
+    currency: Optional[str]  # This currency.
     explanation: Optional[ScoreExplanation]
     highlights: list[Highlight]  # The values that match the query.
     identifiers: list[str]  # Some identifiers as `namespace:value`, strongest first.
     lastSeen: Optional[str]  # The time of the last interaction.
     names: list[str]  # The names, most important first.
+    orders: Optional[int]  # The number of orders.
+    revenue: Optional[str]
+    unmatched: list[str]
 
 
 class CustomerMeasuresBody(TypedDict, total=False):
@@ -471,7 +475,7 @@ class MattersPage(_MattersPage, total=False):
 class _MeasureBody(TypedDict):
     customers: int  # The number of customers that it rests on.
     den: int  # The denominator.
-    hiddenGroups: int  # The agents that are left out, because their `n` is below 5.
+    hiddenGroups: int
     leftOut: int  # The scores that are left out, because they are outside their scale.
     n: int  # The number of answers, orders, conversations or customers that it rests on.
     name: str  # The name.
@@ -798,6 +802,7 @@ class SearchBody(_SearchBody, total=False):
 
     facets: dict[str, list[FacetValue]]  # The most frequent values of each requested facet.
     next: Optional[str]  # The token of the next page.
+    notes: list[str]
     position: Optional[str]
 
 
@@ -1120,7 +1125,7 @@ OrderState = Literal[
 RejectReason = Literal[
     "invalid_json", "not_an_object", "too_large", "unknown_type", "invalid_member", "missing_event",
     "missing_identifier", "invalid_message_id", "invalid_identifier", "too_many_identifiers",
-    "value_over_bound", "not_allowed",
+    "value_over_bound", "invalid_time", "not_allowed",
 ]
 # The state of a segment.
 SegmentState = Literal["disabled", "building", "ready"]

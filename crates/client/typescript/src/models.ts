@@ -277,6 +277,8 @@ export interface components {
         };
         /** @description A customer that a search found. */
         CustomerMatch: {
+            /** @description This currency. */
+            currency?: string | null;
             explanation?: components["schemas"]["ScoreExplanation"] | null;
             /** @description The values that match the query. */
             highlights?: components["schemas"]["Highlight"][];
@@ -288,6 +290,15 @@ export interface components {
             lastSeen?: string | null;
             /** @description The names, most important first. */
             names?: string[];
+            /**
+             * Format: int64
+             * @description The number of orders. Absent if there are none, or they are not visible.
+             */
+            orders?: number | null;
+            /** @description Their revenue as a decimal number, in the currency with the largest sum. */
+            revenue?: string | null;
+            /** @description The words of the query that this customer does not match, in a partial search. */
+            unmatched?: string[];
         };
         /**
          * @description The measures of a customer. A member is absent without data, or if the caller may not read its
@@ -716,7 +727,7 @@ export interface components {
             groups?: components["schemas"]["MeasureGroupBody"][];
             /**
              * Format: int64
-             * @description The agents that are left out, because their `n` is below 5.
+             * @description The groups that are left out: agents with an `n` below 5, and names that a mask hides.
              */
             hiddenGroups: number;
             /**
@@ -1187,7 +1198,7 @@ export interface components {
          * @description The reason of a rejection. All reasons are permanent, so a retry always fails.
          * @enum {string}
          */
-        RejectReason: "invalid_json" | "not_an_object" | "too_large" | "unknown_type" | "invalid_member" | "missing_event" | "missing_identifier" | "invalid_message_id" | "invalid_identifier" | "too_many_identifiers" | "value_over_bound" | "not_allowed";
+        RejectReason: "invalid_json" | "not_an_object" | "too_large" | "unknown_type" | "invalid_member" | "missing_event" | "missing_identifier" | "invalid_message_id" | "invalid_identifier" | "too_many_identifiers" | "value_over_bound" | "invalid_time" | "not_allowed";
         /** @description The explanation of a score: ten times the points of the words, and the recency. */
         ScoreExplanation: {
             /**
@@ -1215,6 +1226,8 @@ export interface components {
             matching: components["schemas"]["Matching"];
             /** @description The token of the next page. Absent on the last page. */
             next?: string | null;
+            /** @description Remarks on the query: a filter that no customer has, or a query that was read as plain text. */
+            notes?: string[];
             /**
              * @description The position that the search includes: it finds everything that was written before. Absent
              *     while whole workspaces are indexed.
