@@ -142,7 +142,8 @@ test("a decided case leaves its queue, and returns with the undo", async () => {
     assert.equal(await first(), before);
   }
   await open(page, "/review/merges", "by a decision");
-  assert.match(await first(), /split by an undo/);
+  // A shared phone that returns to its owner can keep the number of profiles.
+  assert.match(await first(), /(split|regrouped) by an undo/);
 });
 
 test("a message gets its verdict, and the profile follows the feed", async () => {

@@ -215,7 +215,7 @@ impl<'a> Merge<'a> {
         order: Order,
     ) -> Result<Self, Error> {
         let below = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
-        let chunk = (CHUNK_KEYS_MAX / parts.len().max(1)).clamp(1, options.limit + 1);
+        let chunk = (CHUNK_KEYS_MAX / parts.len().max(1)).clamp(1, options.limit.saturating_add(1));
         let cursors =
             parts.iter().map(|part| Cursor::new(context, part, options, below, chunk, order));
         let mut merge = Self { context, cursors: cursors.collect(), heads: BinaryHeap::new() };

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use acquaint_fuzz::Target;
+use acquaint_profile::reading::Aliases;
 use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
@@ -16,9 +17,9 @@ use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
 use crate::row::{
     AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
     DeliveryRow, EntryRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition, IdentityRow,
-    InteractionRow, MemberRow, MembershipRow, NodeRow, OutboxRow, PayloadRow, PositionRow,
-    ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow, SeenRow,
-    SettingRow, SourceRow, StandingsRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow, OutboxRow, PayloadRow,
+    PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow, RefoldsRow, RollupRow,
+    SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow, StrandInteractionRow, StrandRow,
     SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow, WebhookRow, WorkspaceNameRow,
     WorkspaceRow,
 };
@@ -48,6 +49,7 @@ type NamedType = (&'static str, fn(&[u8]) -> bool);
 
 const TYPES: &[NamedType] = types![
     AccessKeyRow,
+    Aliases,
     AnchorsCommand,
     AnchorsOutcome,
     AuditExtentRow,
@@ -69,6 +71,7 @@ const TYPES: &[NamedType] = types![
     MemberRow,
     MembershipRow,
     NodeRow,
+    NotableRow,
     OutboxRow,
     PositionRow,
     ProfileChangeRow,

@@ -18,6 +18,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::access::{Admin, Caller, Export, ProfilesRead};
 use crate::app::App;
+use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
 use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment};
 
@@ -253,6 +254,7 @@ pub(crate) async fn persona(
     ),
     responses(
         (status = 200, description = "The conditions that decide whether a customer is in a segment.", body = MembershipBody),
+        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
         (status = 400, description = "The request is invalid.", body = ErrorBody),
         (status = 404, description = "The customer or the segment is unknown.", body = ErrorBody),
         (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
@@ -262,10 +264,11 @@ pub(crate) async fn explain_membership(
     caller: Caller<ProfilesRead>,
     Path((key, name)): Path<(String, String)>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
+    known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
     let body = caller.node().derived.explain_membership(&caller, &key, &name).await;
-    Ok(freshness.with(body.map(Json)))
+    Ok(freshness.with(body.map(|body| known.json(&body))))
 }
 
 /// Get a page of the entries into segments and the exits from them.

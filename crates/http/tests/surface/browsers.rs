@@ -88,12 +88,18 @@ async fn the_tag_of_a_profile_changes_with_its_body() {
 #[tokio::test]
 async fn every_read_of_a_customer_has_a_tag() {
     let surface = with_ada().await;
+    let segment = json!({"when": {"did": "Promise Made"}}).to_string();
+    assert!(surface.ask("PUT /v1/segments/owed", crate::TOKEN, segment).await.status.is_success());
     // A route without an entry here fails below.
     let reads = [
         ("/v1/profiles/{key}", ADA.to_owned(), ""),
         ("/v1/profiles/{key}/timeline", format!("{ADA}/timeline?limit=9"), ""),
         ("/v1/profiles/{key}/preferences", format!("{ADA}/preferences"), ""),
         ("/v1/profiles/{key}/context", format!("{ADA}/context"), ""),
+        ("/v1/profiles/{key}/orders", format!("{ADA}/orders"), ""),
+        ("/v1/profiles/{key}/matters", format!("{ADA}/matters"), ""),
+        ("/v1/profiles/{key}/conversations", format!("{ADA}/conversations"), ""),
+        ("/v1/profiles/{key}/segments/{name}/explain", format!("{ADA}/segments/owed/explain"), ""),
         ("/v1/profiles/{key}/identifiers", format!("{ADA}/identifiers"), ""),
         ("/v1/profiles/{key}/graph", format!("{ADA}/graph"), ""),
         ("/v1/profiles/{key}/graph", format!("{ADA}/graph"), "image/svg+xml"),
@@ -124,6 +130,9 @@ async fn every_read_of_a_customer_has_a_tag() {
     let traits = json!({"email": "ada@second.example", "preferences": {"size": "m"}});
     let moved = json!({"userId": "u-1", "traits": traits});
     assert_eq!(surface.track("/v1/identify", &moved).await.status, 200);
+    for event in ["Order Completed", "Promise Made", "Call Received"] {
+        surface.track("/v1/track", &json!({"userId": "u-1", "event": event})).await;
+    }
     for ((_, path, accept), tag) in reads.iter().zip(&tags) {
         let changed = read(path, accept, tag).await;
         assert_eq!(changed.status, 200, "{path} {accept}");

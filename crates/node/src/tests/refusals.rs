@@ -75,6 +75,7 @@ async fn a_write_can_be_repeated_after_an_error_of_the_disk() {
     let mut config = config(&data, 1);
     // The first build of an index would create the directory again.
     config.search.enabled = false;
+    config.experience.enabled = false;
     let node = Node::open(config).await.unwrap();
     let messages = [track("one", "u1", "Seen")];
     std::fs::rename(&data, &away).unwrap();
