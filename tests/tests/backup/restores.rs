@@ -1,4 +1,4 @@
-//! What a restored node has, and what it leaves alone.
+//! The data of a restored node, and the systems that it leaves alone.
 
 use acquaint_testing::{RecordingProxy, WRITE_KEY_PUBLIC, free_address, repository};
 

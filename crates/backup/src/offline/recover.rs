@@ -35,7 +35,7 @@ pub struct Survivor {
     pub last_message: Option<Timestamp>,
 }
 
-/// What a survivor has of a group.
+/// The state of a group on the survivor.
 #[derive(Clone, Copy, Debug)]
 pub struct SurvivorGroup {
     /// The group.

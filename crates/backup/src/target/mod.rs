@@ -95,7 +95,7 @@ impl Target {
         Ok(listed.common_prefixes.iter().map(Path::to_string).collect())
     }
 
-    /// What `parse` makes of the names in a folder, sorted.
+    /// The parsed names in a folder, sorted.
     pub(crate) async fn list<T: Ord>(
         &self,
         folder: &str,
