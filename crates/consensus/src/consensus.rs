@@ -8,27 +8,28 @@ use acquaint_storage::GroupId;
 use acquaint_transport::NodeId;
 use futures::future::join_all;
 use openraft::errors::{InitializeError, RaftError};
-use openraft::{BasicNode, Config, Raft, ServerState};
+use openraft::{BasicNode, Config, ServerState};
 use parking_lot::Mutex;
 
 use crate::counters::Counters;
 use crate::error::Error;
 use crate::failure::{Failure, Report};
 use crate::group::read_barrier::{Barriers, ReadPoint};
-use crate::group::{Group, Limits, Shared, lost_entries, purges};
-use crate::log::store::{LogStore, Replication};
+use crate::group::running::Starter;
+use crate::group::{Group, Limits, Shared, lost_entries, moves, purges};
+use crate::log::store::Replication;
 use crate::log::watchdog::{DiskState, StallLimits, Watchdog};
 use crate::log::writer::LogWriter;
 use crate::machine::Machine;
 use crate::options::{Options, Threading};
+use crate::placement::{Goal, Placement, Service, Topic};
 use crate::rpc::confirmations::Confirmations;
 use crate::rpc::gate::Gate;
 use crate::rpc::raft_network::NetworkFactory;
 use crate::rpc::server::Server;
 use crate::runtime::{Runtime, Watch, WatchReceiver, WatchReceiverOf, WatchSender, WatchSenderOf};
+use crate::state::State;
 use crate::state::snapshot::{Receiver, Sender};
-use crate::state::worker::Worker;
-use crate::state::{State, StateMachine};
 
 /// The running groups of a node.
 pub struct Consensus<R: Runtime> {
@@ -46,6 +47,9 @@ pub struct Consensus<R: Runtime> {
     leadership_refusal: Arc<Mutex<Option<String>>>,
     stop: Mutex<WatchSenderOf<R, bool>>,
     tasks: Mutex<Vec<R::JoinHandle<()>>>,
+    placement: Arc<Placement>,
+    /// The tasks that move groups. They end before the groups.
+    movers: Mutex<Vec<R::JoinHandle<()>>>,
 }
 
 impl<R: Runtime> Consensus<R> {
@@ -89,7 +93,10 @@ impl<R: Runtime> Consensus<R> {
             leadership_refusal: Arc::default(),
             stop: Mutex::new(stop),
             tasks: Mutex::default(),
+            placement: Arc::default(),
+            movers: Mutex::default(),
         };
+        *consensus.placement.goal.write() = options.goal.clone().map(Arc::new);
         if options.threading == Threading::Threads {
             consensus.tasks.lock().push(R::spawn(consensus.writer.task()));
         }
@@ -105,6 +112,9 @@ impl<R: Runtime> Consensus<R> {
         consensus.barriers = Some(barriers);
         let rounds = R::spawn(rounds.run(stopped.clone()));
         consensus.tasks.lock().push(rounds);
+        if let Some(goal) = options.goal.take() {
+            consensus.set_goal(goal);
+        }
         if !options.purge_interval.is_zero() {
             let groups = consensus.groups.values().cloned().collect();
             let purge = purges::run::<R>(groups, options.purge_interval, stopped);
@@ -131,6 +141,23 @@ impl<R: Runtime> Consensus<R> {
             Some(barriers) => barriers.wait().await,
             None => Err(Arc::new(Error::Config("the node has not started".to_string()))),
         }
+    }
+
+    /// Sets the layout, to which the groups then move.
+    pub fn set_goal(&self, goal: Goal) {
+        *self.placement.goal.write() = Some(Arc::new(goal));
+        let (mut movers, stopped) = (self.movers.lock(), self.stop.lock().subscribe());
+        if movers.is_empty() && !*stopped.borrow_watched() {
+            for group in self.groups() {
+                group.check_source();
+                movers.push(R::spawn(moves::run(group.clone(), stopped.clone())));
+            }
+        }
+    }
+
+    /// Answers the questions of other nodes on a topic, until this node stops.
+    pub fn serve(&self, topic: Topic, service: Arc<dyn Service>) {
+        self.placement.services.write().insert(topic, service);
     }
 
     /// Sets the reason why this node refuses to become a leader. `None` allows it again.
@@ -178,6 +205,9 @@ impl<R: Runtime> Consensus<R> {
         // There is no receiver if the start failed early.
         let _ = self.stop.lock().send(true);
         self.server.clear();
+        self.placement.services.write().clear();
+        let movers = std::mem::take(&mut *self.movers.lock());
+        join_all(movers).await;
         join_all(self.groups.values().map(Group::shutdown)).await;
         // This ends the task of the writer, which the groups need until now.
         self.writer.close();
@@ -205,6 +235,7 @@ impl<R: Runtime> Consensus<R> {
             let group = self.open_group(options, &config, *id, machine).await?;
             let watch = report_fatal(group.clone(), self.failure.report(), stopped.clone());
             self.tasks.lock().push(R::spawn(watch));
+            group.check_source();
             self.server.add(group.clone());
             self.groups.insert(*id, group);
         }
@@ -223,53 +254,32 @@ impl<R: Runtime> Consensus<R> {
         id: GroupId,
         machine: &Arc<dyn Machine>,
     ) -> Result<Group<R>, Error> {
-        let damaged = |reason: String| Error::Damaged { group: id, reason };
         let store = options.store.clone();
-        let mut state =
-            State::new(id, store.clone(), options.slot_map, machine.clone(), options.threading);
+        let mut state = State::new(id, store, options.slot_map, machine.clone(), options.threading);
         state.counters = self.counters.clone();
         state.log_writer = (!options.transport.is_alone()).then(|| self.writer.clone());
-        let state = Arc::new(state);
-        let applied = state.applied().map_err(|error| damaged(error.to_string()))?;
-        let worker = Worker::start(options.threading, format!("apply {id}"));
-        let worker = worker.map_err(Error::Thread)?;
-        let replication = match options.transport.is_alone() {
-            true => Replication::Alone,
-            false => Replication::Cluster(options.node_id),
-        };
-        let log = LogStore::open(
-            id,
-            store,
-            self.writer.clone(),
-            applied,
-            options.tail_bytes_max,
-            options.log_keep_bytes_max,
-            replication,
-        )
-        .map_err(|error| damaged(error.to_string()))?;
-        let (state_machine, applied) = StateMachine::new(
-            state.clone(),
-            applied,
-            worker,
-            options.apply_batch_bytes_max,
-            self.failure.report(),
-        );
         let confirmations = Arc::new(Confirmations::new(id, options.transport.clone()));
-        let raft = Raft::new(
-            options.node_id,
-            config.clone(),
-            NetworkFactory::new(
+        let starter = Starter {
+            node_id: options.node_id,
+            config: config.clone(),
+            network: NetworkFactory::new(
                 id,
                 options.transport.clone(),
                 options.append_timeout,
                 self.sender.clone(),
                 confirmations.clone(),
             ),
-            log.clone(),
-            state_machine,
-        )
-        .await
-        .map_err(|fatal| damaged(fatal.to_string()))?;
+            writer: self.writer.clone(),
+            replication: match options.transport.is_alone() {
+                true => Replication::Alone,
+                false => Replication::Cluster(options.node_id),
+            },
+            threading: options.threading,
+            tail_bytes_max: options.tail_bytes_max,
+            log_keep_bytes_max: options.log_keep_bytes_max,
+            apply_batch_bytes_max: options.apply_batch_bytes_max,
+            report: self.failure.report(),
+        };
         let shared = Shared {
             node_id: options.node_id,
             limits: Limits::of(options),
@@ -278,8 +288,9 @@ impl<R: Runtime> Consensus<R> {
             report: self.failure.report(),
             leadership_refusal: self.leadership_refusal.clone(),
             disk: self.disk.clone(),
+            placement: self.placement.clone(),
         };
-        Ok(Group::new(raft, state, log, applied, confirmations, shared))
+        Group::start(starter, Arc::new(state), confirmations, shared).await
     }
 }
 
@@ -293,7 +304,7 @@ async fn recover<R: Runtime>(
     let raft = group.raft();
     let fatal = |fatal| group.stopped(&fatal);
     if !raft.is_initialized().await.map_err(fatal)? {
-        let Some(members) = form else {
+        let Some(members) = form.filter(|_| group.dropped().is_none()) else {
             return Ok(());
         };
         let node = |(id, address): (&NodeId, &String)| (*id, BasicNode::new(address));
@@ -325,6 +336,9 @@ impl<R: Runtime> Group<R> {
     /// Waits until this node has applied every entry that it knew to be committed before its start.
     /// Until then its state may be older than its earlier answers. This needs a leader.
     pub async fn recovered(&self, timeout: Duration) -> Result<(), Error> {
+        if !self.is_local() {
+            return Ok(());
+        }
         let recovered = self.raft().wait_for_recovery(Some(timeout)).await;
         recovered.map_err(|error| self.unrecovered(&error, timeout))?;
         Ok(())
@@ -337,12 +351,22 @@ async fn report_fatal<R: Runtime>(
     report: Report,
     stopped: WatchReceiverOf<R, bool>,
 ) {
-    // This channel closes when the replica ends. The reason is in the other metrics, which would
-    // wake this task several times for each entry.
-    let mut of_server = group.raft().server_metrics();
-    while of_server.changed().await.is_ok() {}
-    if *stopped.borrow_watched() {
-        return;
+    loop {
+        // This channel closes when the replica ends. The reason is in the other metrics, which
+        // would wake this task several times for each entry.
+        let mut of_server = group.raft().server_metrics();
+        while of_server.changed().await.is_ok() {}
+        // A dropped replica has a successor when the group opens again.
+        while group.is_closed() && !*stopped.borrow_watched() {
+            R::sleep(Duration::from_millis(10)).await;
+        }
+        let has_ended = group.raft().is_initialized().await.is_err() && !group.is_closed();
+        if *stopped.borrow_watched() {
+            return;
+        }
+        if has_ended {
+            break;
+        }
     }
     let reason = group.raft().metrics().borrow_watched().running_state.clone().err();
     let reason = reason.map_or("the group has ended".to_string(), |fatal| fatal.to_string());

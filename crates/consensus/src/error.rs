@@ -9,6 +9,15 @@ use acquaint_transport::NodeId;
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
+    /// No node that holds the group has answered a read.
+    #[error("no replica of {group} answers: {reason}")]
+    NoHost {
+        /// The group.
+        group: GroupId,
+        /// The last failure.
+        reason: String,
+    },
+
     /// This node does not lead the group. Nothing was proposed.
     #[error("this node does not lead {group}: the leader is {}", leader.map_or("unknown".to_string(), |id| format!("node {id}")))]
     NotLeader {

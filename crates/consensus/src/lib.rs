@@ -25,6 +25,7 @@
 //!   node covers everything acknowledged before it ([`Group::propose`], [`Consensus::barrier`]).
 //! - Nodes communicate over the given [`Transport`](acquaint_transport::Transport). A node without
 //!   a transport is a cluster of its own.
+//! - Under a layout ([`Goal`]), a node has a handle to every group, and the state of some.
 //!
 //! Modules: `group` has the operations of a group, `log` the Raft logs on disk, `state` the
 //! replicated state and its snapshots, and `rpc` the messages between nodes.
@@ -37,6 +38,7 @@ mod group;
 mod log;
 mod machine;
 mod options;
+mod placement;
 mod rpc;
 pub mod runtime;
 mod state;
@@ -52,8 +54,9 @@ pub use crate::group::log_hold::LogHold;
 pub use crate::group::membership::{Change, Members};
 pub use crate::group::read_barrier::ReadPoint;
 pub use crate::group::reconfigure::transfer_target;
-pub use crate::group::status::{Follower, Role, Status};
+pub use crate::group::status::{Description, Follower, Role, Status};
 pub use crate::group::{Applied, Group};
 pub use crate::machine::{At, Machine};
 pub use crate::options::{Options, Threading};
+pub use crate::placement::{Goal, Service, Topic};
 pub use crate::runtime::{Runtime, TokioRuntime};

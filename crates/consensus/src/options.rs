@@ -10,6 +10,7 @@ use openraft::{Config, SnapshotPolicy};
 
 use crate::error::Error;
 use crate::machine::Machine;
+use crate::placement::Goal;
 
 /// The entries in one message to a follower, at most. Their bytes are limited by the log reader.
 const PAYLOAD_ENTRIES_MAX: u64 = 1_024;
@@ -38,6 +39,8 @@ pub struct Options {
     /// The members of a new cluster with their addresses, used if the groups are empty. With
     /// `None`, empty groups wait until a cluster adds this node.
     pub form: Option<BTreeMap<NodeId, String>>,
+    /// The layout at the start. With `None`, every node holds every group.
+    pub goal: Option<Goal>,
     /// The threads for blocking work.
     pub threading: Threading,
     /// The interval of the leader's heartbeats.
@@ -106,6 +109,7 @@ impl Options {
             groups,
             transport: Arc::new(Alone),
             form: Some(BTreeMap::from([(node_id, String::new())])),
+            goal: None,
             threading: Threading::Threads,
             heartbeat_interval: Duration::from_millis(250),
             election_timeout_min: Duration::from_millis(1_000),

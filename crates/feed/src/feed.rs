@@ -18,8 +18,8 @@ use std::collections::VecDeque;
 use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::row::{FeedChange, FeedChangeRow, FeedCursor, FeedEntryRow, PositionRow};
-use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, StateMeta, View, codec};
+use acquaint_storage::row::{FeedChange, FeedChangeRow, FeedCursor, FeedEntryRow};
+use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, View, codec};
 
 use crate::Error;
 
@@ -58,11 +58,7 @@ impl Feed {
 
     /// The end of all feeds in this view.
     pub fn end(&self, view: &View<'_>) -> Result<FeedCursor, Error> {
-        let ends = self.groups.iter().map(|group| {
-            let applied = position(*group, StateMeta::Applied, view)?;
-            Ok((*group, applied))
-        });
-        ends.collect()
+        self.groups.iter().map(|group| Ok((*group, view.feed_span(*group)?.through))).collect()
     }
 
     /// The index after which this node has all changes of a workspace in a group.
@@ -70,7 +66,7 @@ impl Feed {
         let range = KeyRange::feed_changes(workspace, group);
         let first = view.scan::<FeedChangeRow>(&range, Order::Ascending, 1)?.pop();
         let deleted = first.map_or(0, |(_, row)| row.previous);
-        Ok(deleted.max(position(group, StateMeta::Installed, view)?))
+        Ok(deleted.max(view.feed_span(group)?.after))
     }
 
     /// The next changes of all workspaces. `None` if the cursor is lost.
@@ -83,7 +79,7 @@ impl Feed {
         let mut places = Vec::new();
         for (group, end) in ends.groups() {
             let mut last = cursor.at(group);
-            let range = KeyRange::feed_entries(group).after(&Key::FeedEntry { group, index: last });
+            let range = entries(group, last, end);
             let entries = view.scan::<FeedEntryRow>(&range, Order::Ascending, entries_max)?;
             let is_full = entries.len() == entries_max;
             for (key, entry) in entries {
@@ -151,12 +147,12 @@ impl Feed {
     fn ends(&self, cursor: &FeedCursor, view: &View<'_>) -> Result<Option<FeedCursor>, Error> {
         let mut ends = FeedCursor::default();
         for group in &self.groups {
-            let from = cursor.at(*group);
-            if from < position(*group, StateMeta::Installed, view)? {
+            let (from, span) = (cursor.at(*group), view.feed_span(*group)?);
+            if from < span.after {
                 return Ok(None);
             }
             // After a power failure, a node applies entries again that its readers have seen.
-            ends.set(*group, position(*group, StateMeta::Applied, view)?.max(from));
+            ends.set(*group, span.through.max(from));
         }
         Ok(Some(ends))
     }
@@ -238,7 +234,8 @@ impl GroupFeed {
     fn read(&mut self, workspace: WorkspaceId, view: &View<'_>) -> Result<(), Error> {
         let group = self.group;
         let after = Key::FeedChange { workspace, group, index: self.last };
-        let range = KeyRange::feed_changes(workspace, group).after(&after);
+        let end = Key::FeedChange { workspace, group, index: self.end.saturating_add(1) };
+        let range = KeyRange::feed_changes(workspace, group).after(&after).before(&end);
         let (mut rows, mut bytes) = (Vec::new(), 0);
         self.is_read = true;
         view.for_each(&range, Order::Ascending, |key, value| {
@@ -259,9 +256,8 @@ impl GroupFeed {
     }
 }
 
-/// The log index that is recorded for a group. 0 if there is none.
-fn position(group: GroupId, fact: StateMeta, view: &View<'_>) -> Result<u64, Error> {
-    let bytes = view.state_meta(group, fact)?;
-    let position = bytes.map(|bytes| codec::decode::<PositionRow>(&bytes)).transpose()?;
-    Ok(position.map_or(0, |position| position.index))
+/// The entries of a group after one index and up to another.
+pub(crate) fn entries(group: GroupId, after: u64, through: u64) -> KeyRange {
+    let key = |index| Key::FeedEntry { group, index };
+    KeyRange::feed_entries(group).after(&key(after)).before(&key(through.saturating_add(1)))
 }

@@ -28,6 +28,7 @@
 //! - Every page is bounded in rows and bytes.
 
 mod backlog;
+mod copy;
 mod error;
 mod feed;
 mod holds;
@@ -40,6 +41,7 @@ mod writer;
 
 pub use acquaint_storage::row::FeedCursor;
 pub use backlog::Backlog;
+pub use copy::FeedCopy;
 pub use error::Error;
 pub use feed::{Feed, FeedPage, NextChange, WorkspaceFeed};
 pub use holds::FeedHolds;

@@ -104,7 +104,7 @@ impl Outbox {
     fn bytes_after(&self, after: FeedPosition, rows_max: usize) -> Result<Vec<RowBytes>, Error> {
         let first = Key::Outbox { group: self.group, index: after.index, seq: after.seq };
         let range = KeyRange::outbox(self.group).after(&first);
-        let view = self.store.view();
+        let view = self.store.own_view();
         Ok(view.scan_bytes(&range, Order::Ascending, rows_max)?)
     }
 
@@ -120,7 +120,7 @@ impl Outbox {
     pub fn last_until(&self, index: u64) -> Result<Option<FeedPosition>, Error> {
         let end = Key::Outbox { group: self.group, index: index.saturating_add(1), seq: 0 };
         let range = KeyRange::outbox(self.group).before(&end);
-        let view = self.store.view();
+        let view = self.store.own_view();
         let Some((key, _)) = view.scan_bytes(&range, Order::Descending, 1)?.pop() else {
             return Ok(None);
         };

@@ -103,6 +103,15 @@ impl Watermarks {
         wake(reached);
     }
 
+    /// The last row of anchors group `number` that is applied for any workspace.
+    pub fn highest(&self, number: u16) -> FeedPosition {
+        let Some(cell) = self.cells.get(usize::from(number)) else {
+            return FeedPosition::default();
+        };
+        let cell = cell.lock();
+        cell.ahead.values().copied().fold(cell.position, Ord::max)
+    }
+
     /// The watermark of anchors group `number`. For an unknown group it is the start of the outbox.
     pub fn at(&self, number: u16) -> FeedPosition {
         let cell = self.cells.get(usize::from(number));

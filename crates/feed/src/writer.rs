@@ -31,8 +31,8 @@ struct State {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct LastChange {
-    number: u64,
+pub(crate) struct LastChange {
+    pub(crate) number: u64,
     index: u64,
 }
 
@@ -55,7 +55,7 @@ impl FeedWriter {
         for (workspace, change) in changes {
             let last = match state.last_of.get(&workspace) {
                 Some(last) => *last,
-                None => last_change(workspace, group, batch)?,
+                None => last_change(workspace, group, index, batch)?,
             };
             let number = last.number + 1;
             let row = FeedChangeRow { number, previous: last.index, change };
@@ -69,7 +69,7 @@ impl FeedWriter {
         }
         let previous = match state.last {
             Some(last) => last,
-            None => last_entry(group, batch)?,
+            None => last_entry(group, index, batch)?,
         };
         batch.put(&Key::FeedEntry { group, index }, &FeedEntryRow { previous, workspaces });
         state.last = Some(index);
@@ -97,20 +97,28 @@ impl FeedWriter {
     }
 }
 
-fn last_entry(group: GroupId, rows: &impl Read) -> Result<u64, Error> {
-    let last = rows.scan_bytes(&KeyRange::feed_entries(group), Order::Descending, 1)?.pop();
+/// The last entry before an index. There can be later ones, which were copied from another node.
+fn last_entry(group: GroupId, index: u64, rows: &impl Read) -> Result<u64, Error> {
+    let range = KeyRange::feed_entries(group).before(&Key::FeedEntry { group, index });
+    let last = rows.scan_bytes(&range, Order::Descending, 1)?.pop();
     match last.map(|(key, _)| Key::decode(&key)).transpose()? {
         Some(Key::FeedEntry { index, .. }) => Ok(index),
         _ => Ok(0),
     }
 }
 
-fn last_change(
+/// The last change of a workspace before an index.
+pub(crate) fn last_change(
     workspace: WorkspaceId,
     group: GroupId,
+    index: u64,
     rows: &impl Read,
 ) -> Result<LastChange, Error> {
-    let range = KeyRange::feed_changes(workspace, group);
+    let range = KeyRange::feed_changes(workspace, group).before(&Key::FeedChange {
+        workspace,
+        group,
+        index,
+    });
     let last = rows.scan::<FeedChangeRow>(&range, Order::Descending, 1)?.pop();
     Ok(match last {
         Some((Key::FeedChange { index, .. }, row)) => LastChange { number: row.number, index },

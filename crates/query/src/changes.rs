@@ -70,6 +70,7 @@ impl Query {
             let message = format!("`wait` exceeds the limit of {CHANGES_WAIT_SECONDS_MAX} seconds");
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
+        self.local.replica().wait_feed(self.local.wait_max()).await?;
         let Some(cursor) = &query.cursor else {
             let end = async {
                 let cursor = self.local.replica().feed.end(&self.local.store().view())?;

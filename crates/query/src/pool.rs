@@ -16,8 +16,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Once};
 use std::thread;
 
 use acquaint_profile::WorkspaceId;
@@ -29,6 +29,9 @@ use tokio::sync::oneshot;
 /// The increment of the `nice` value. A thread with it gets a third of the time of a normal one.
 const NICENESS: i32 = 5;
 
+/// The factor of threads for reads that wait for other nodes.
+const REMOTE_FACTOR: usize = 8;
+
 /// The pool. Its threads end when it is dropped.
 pub struct ReadPool(Arc<Shared>);
 
@@ -36,7 +39,8 @@ struct Shared {
     queue: Mutex<Queue>,
     arrived: Condvar,
     waiting_max: usize,
-    running_max: usize,
+    threads: AtomicUsize,
+    widened: Once,
 }
 
 #[derive(Default)]
@@ -76,14 +80,31 @@ impl ReadPool {
             queue: Mutex::default(),
             arrived: Condvar::new(),
             waiting_max,
-            running_max: threads.div_ceil(2),
+            threads: AtomicUsize::new(0),
+            widened: Once::new(),
         });
         let pool = Self(shared);
-        for number in 0..threads {
-            let shared = Arc::clone(&pool.0);
-            thread::Builder::new().name(format!("read {number}")).spawn(move || shared.run())?;
-        }
+        pool.grow_to(threads)?;
         Ok(pool)
+    }
+
+    fn grow_to(&self, threads: usize) -> std::io::Result<()> {
+        for number in self.0.threads.load(Ordering::Relaxed)..threads {
+            let shared = Arc::clone(&self.0);
+            thread::Builder::new().name(format!("read {number}")).spawn(move || shared.run())?;
+            self.0.threads.fetch_add(1, Ordering::Relaxed);
+        }
+        Ok(())
+    }
+
+    /// Adds threads for reads that wait for other nodes, once.
+    pub(crate) fn widen(&self) {
+        self.0.widened.call_once(|| {
+            if let Err(error) = self.grow_to(self.0.threads.load(Ordering::Relaxed) * REMOTE_FACTOR)
+            {
+                tracing::warn!(%error, "cannot start further threads for reads");
+            }
+        });
     }
 
     /// The number of waiting reads.
@@ -149,7 +170,7 @@ impl Shared {
                     if queue.closed {
                         return;
                     }
-                    match queue.take(self.running_max) {
+                    match queue.take(self.threads.load(Ordering::Relaxed).div_ceil(2)) {
                         Some(next) => break next,
                         None => self.arrived.wait(&mut queue),
                     }

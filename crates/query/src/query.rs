@@ -74,6 +74,9 @@ impl Query {
 
     /// The threads for large reads.
     pub fn reads(&self) -> &ReadPool {
+        if self.local.store().has_remote() {
+            self.reads.widen();
+        }
         &self.reads
     }
 

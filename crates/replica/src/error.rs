@@ -237,6 +237,7 @@ impl Error {
                 Storage::UnknownAlgorithm { .. }
                 | Storage::Derived { .. }
                 | Storage::UnknownRollup { .. }
+                | Storage::Unreachable { .. }
                 | Storage::Replacing { .. },
             )
             | Self::Feed(acquaint_feed::Error::Storage(Storage::Replacing { .. })) => {
@@ -252,6 +253,7 @@ impl Error {
             Self::DiskLow { .. } | Self::Storage(Storage::DiskLow { .. }) => ErrorCode::DiskLow,
             Self::Consensus(
                 Consensus::NotLeader { .. }
+                | Consensus::NoHost { .. }
                 | Consensus::Unreachable { .. }
                 | Consensus::ReadIndexUnavailable { .. }
                 | Consensus::Timeout { .. }

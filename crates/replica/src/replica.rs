@@ -1,9 +1,10 @@
 //! The store and the groups of a node, on any runtime.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use acquaint_access::Workspace;
-use acquaint_consensus::{Consensus, Group, Machine, NodeId, Options, Runtime};
+use acquaint_consensus::{Consensus, Group, Machine, NodeId, Options, Runtime, Topic};
 use acquaint_feed::{Backlog, Feed, FeedHolds, FeedNews, FeedWriter, Outbox, Watermarks};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
@@ -12,6 +13,9 @@ use tokio::sync::{Notify, watch};
 use crate::Error;
 use crate::machine::{AnchorsMachine, IdentityMachine, OnSettled, RegistryMachine};
 use crate::metrics::Metrics;
+use crate::remote::feed_copier::FeedCopier;
+use crate::remote::host::Host;
+use crate::remote::layout_reader::{LayoutReader, goal};
 use crate::resolve::evidence_delivery::{self, EvidenceDelivery};
 use crate::resolve::identity_steps::{self, IdentitySteps};
 use crate::serving_rules::{Epochs, ServingState};
@@ -28,7 +32,7 @@ pub struct Replica<R: Runtime> {
     /// The groups of the slots.
     pub slot_map: SlotMap,
     /// The groups.
-    pub consensus: Consensus<R>,
+    pub consensus: Arc<Consensus<R>>,
     /// The workspaces with their access keys.
     pub workspaces: Arc<Workspaces>,
     /// The serving rules of the workspaces.
@@ -37,6 +41,8 @@ pub struct Replica<R: Runtime> {
     pub watermarks: Arc<Watermarks>,
     /// The outbox backlog of each anchors group.
     backlogs: Vec<Arc<Backlog>>,
+    /// The size of each backlog, as another node has last reported it.
+    reported_rows: Vec<Arc<AtomicU64>>,
     /// What each log entry changed, on this node.
     pub feed: Feed,
     /// The hints that the feed has grown.
@@ -114,14 +120,17 @@ impl<R: Runtime> Replica<R> {
         let groups = machines.groups();
         let feed = Feed::new(groups.iter().map(|(group, _)| *group).collect());
         let mut options = Options::new(node_id, store.clone(), slot_map, groups);
+        options.goal = goal(&store)?;
         adjust(&mut options);
+        let has_peers = !options.transport.is_alone();
         let outboxes = (0..).zip(&machines.anchors);
         let outboxes = outboxes.map(|(number, machine)| outbox(&store, number, machine));
         let mut replica = Self {
             backlogs: outboxes.map(Backlog::new).map(Arc::new).collect(),
+            reported_rows: machines.anchors.iter().map(|_| Arc::default()).collect(),
             store,
             slot_map,
-            consensus: Consensus::start(options).await?,
+            consensus: Arc::new(Consensus::start(options).await?),
             workspaces,
             epochs,
             watermarks,
@@ -138,7 +147,33 @@ impl<R: Runtime> Replica<R> {
             replica.shutdown().await;
             return Err(error);
         }
+        if has_peers {
+            replica.follow_layout();
+        }
         Ok(replica)
+    }
+
+    /// Starts the work for groups on other nodes, and for other nodes on the groups of this one.
+    fn follow_layout(&mut self) {
+        let host = Arc::new(Host {
+            store: self.store.clone(),
+            slot_map: self.slot_map,
+            groups: self.consensus.groups().map(|group| (group.id(), group.clone())).collect(),
+            backlogs: self.backlogs.clone(),
+            watermarks: Arc::clone(&self.watermarks),
+            views: Default::default(),
+        });
+        self.consensus.serve(Topic::Rows, Arc::clone(&host) as _);
+        let anchors = host.groups.range(GroupId::Anchors(0)..);
+        for ((_, group), rows) in anchors.zip(&self.reported_rows) {
+            let (store, news) = (self.store.clone(), Arc::clone(&self.feed_news));
+            let (group, waiting_rows) = (group.clone(), Arc::clone(rows));
+            let copier = FeedCopier { store, group, news, waiting_rows };
+            self.workers.push(RunningWorker::start(copier, &self.metrics));
+        }
+        let (consensus, registered) = (Arc::downgrade(&self.consensus), self.registered());
+        let reader = LayoutReader { consensus, host, registered };
+        self.workers.push(RunningWorker::start(reader, &self.metrics));
     }
 
     fn start_workers(&mut self, machines: &Machines) -> Result<(), Error> {
@@ -199,15 +234,16 @@ impl<R: Runtime> Replica<R> {
         &self.watermarks
     }
 
-    /// The outbox of each anchors group.
-    pub(crate) fn outboxes(&self) -> impl Iterator<Item = &Outbox> {
-        self.backlogs.iter().map(|backlog| backlog.outbox())
+    /// Undelivered rows in the outbox of anchors group `number`, if other nodes hold it.
+    pub fn remote_waiting_rows(&self, number: u16) -> Option<u64> {
+        self.consensus.group(GroupId::Anchors(number)).filter(|group| !group.is_local())?;
+        Some(self.reported_rows.get(usize::from(number))?.load(Ordering::Relaxed))
     }
 
     /// Undelivered rows in the outbox of anchors group `number`, as this node has applied them.
     pub fn waiting_rows(&self, number: u16) -> Result<u64, Error> {
         let (backlog, delivered) = self.backlog(number)?;
-        Ok(backlog.rows(delivered)?)
+        Ok(self.remote_waiting_rows(number).map_or_else(|| backlog.rows(delivered), Ok)?)
     }
 
     /// The backlog of anchors group `number`, with the position of the last delivered row.

@@ -179,6 +179,14 @@ pub enum Error {
         /// The group.
         group: GroupId,
     },
+    /// Other nodes hold the group, and none of them has answered.
+    #[error("cannot read {group} from another node: {reason}")]
+    Unreachable {
+        /// The group.
+        group: GroupId,
+        /// The last failure.
+        reason: String,
+    },
     /// Free disk space is below the minimum.
     #[error(
         "cannot accept writes: {free_bytes} bytes of free disk space are below the minimum of {free_bytes_min}"

@@ -119,9 +119,10 @@ pub fn describe(family: Family, key: &[u8], value: &[u8]) -> (String, String) {
 
 fn describe_meta(meta: Meta, value: &[u8]) -> String {
     match meta {
-        Meta::Applied | Meta::Committed | Meta::Purged | Meta::Installed => {
+        Meta::Applied | Meta::Committed | Meta::Purged | Meta::Installed | Meta::Dropped => {
             show::<PositionRow>(value)
         }
+        Meta::Copied => show::<crate::row::FeedSpan>(value),
         Meta::Installing => show::<InstallRow>(value),
         Meta::Membership => show::<MembershipRow>(value),
         Meta::Vote => show::<VoteRow>(value),

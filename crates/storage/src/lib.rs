@@ -59,6 +59,8 @@ pub use slot::Slot;
 pub use slot_map::SlotMap;
 pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};
 pub use store::derived::{DerivedStore, DerivedView};
+pub use store::held_view::HeldView;
+pub use store::remote::{RangeRead, RemoteRows, RemoteView, RowAnswer, RowQuestion};
 pub use store::scrub::{FileScrub, ScrubStep};
 pub use store::{
     Batch, DiskSpace, DiskSpaceProbe, FORMAT, Footprint, InstallStep, Order, Read, ReadBudget,

@@ -26,7 +26,7 @@ impl<R: Runtime> Group<R> {
         let Some(hold) = *self.inner.log_hold.lock() else { return Some(through) };
         let space = self.state().store.disk_space();
         let is_short = space.is_ok_and(|space| space.free_bytes / 2 < space.free_bytes_min);
-        if is_short || self.inner.log.bytes_from(hold.from) > hold.bytes_max {
+        if is_short || self.log().bytes_from(hold.from) > hold.bytes_max {
             return Some(through);
         }
         Some(through.min(hold.from.checked_sub(1)?))

@@ -64,7 +64,7 @@ impl<R: Runtime> Group<R> {
         request: &AppendEntriesRequest<Types<R>>,
     ) -> Result<(), Error> {
         // A deposed leader may have other entries, and is refused for its vote.
-        let Some(committed) = self.inner.log.committed_for(request.vote) else { return Ok(()) };
+        let Some(committed) = self.log().committed_for(request.vote) else { return Ok(()) };
         let entries = request.entries.iter().map(|entry| entry.log_id);
         let mut ids = request.prev_log_id.into_iter().chain(entries);
         // Within one log, the order of ids is that of their indexes.

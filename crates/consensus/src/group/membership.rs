@@ -4,7 +4,7 @@
 //!   count for a majority.
 //! - Changes go through the log of the group, one at a time. Any node accepts a change and forwards
 //!   it to the leader.
-//! - Removal is final: the id of a removed node is never reused.
+//! - The id of a node is never reused. Only a layout brings a node back into a group.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,7 +42,7 @@ pub enum Change {
 }
 
 /// The members of a group.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Members {
     /// The voters. During a change of voters these are the old and the new ones.
     pub voters: BTreeSet<NodeId>,

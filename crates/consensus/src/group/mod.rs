@@ -1,29 +1,34 @@
 //! [`Group`]: a handle to one replicated group on this node.
 
 pub(crate) mod comparison;
+mod departure;
 pub(crate) mod log_hold;
 pub(crate) mod lost_entries;
 pub(crate) mod membership;
+pub(crate) mod moves;
 pub(crate) mod propose;
 pub(crate) mod purges;
 pub(crate) mod read_barrier;
 pub(crate) mod reconfigure;
 pub(crate) mod reply;
+pub(crate) mod route;
+pub(crate) mod running;
 mod scrub;
 mod state_check;
 pub(crate) mod status;
+mod visibility;
 
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use acquaint_storage::GroupId;
 use acquaint_transport::{NodeId, Transport};
 use bytes::Bytes;
-use openraft::Raft;
 use openraft::errors::{ClientWriteError, Fatal};
 use openraft::metrics::{RaftMetrics, WaitError};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 
 use crate::counters::Counters;
 use crate::error::Error;
@@ -31,20 +36,19 @@ use crate::failure::Report;
 use crate::group::log_hold::LogHold;
 use crate::group::membership::Members;
 use crate::group::reply::InFlight;
+use crate::group::route::Route;
+use crate::group::running::{GroupRaft, Running, Starter};
 use crate::group::status::{Follower, Role, Status};
+use crate::group::visibility::Visibility;
 use crate::log::store::LogStore;
 use crate::log::watchdog::DiskState;
 use crate::options::{Options, Threading};
+use crate::placement::Placement;
 use crate::rpc::confirmations::Confirmations;
-use crate::runtime::{Instant, Runtime, WatchReceiver, WatchReceiverOf};
-use crate::state::{State, StateMachine};
+use crate::runtime::{Instant, Runtime, WatchReceiver};
+use crate::state::State;
+use crate::state::worker::blocking;
 use crate::type_config::Types;
-
-/// The applied entries that a log always keeps, whatever their size, so that a purge does not
-/// interfere with applying.
-const LOG_KEEP_ENTRIES_MIN: u64 = 16;
-
-pub(crate) type GroupRaft<R> = Raft<Types<R>, StateMachine<R>>;
 
 /// One group on this node. Clones refer to the same group.
 pub struct Group<R: Runtime> {
@@ -54,11 +58,14 @@ pub struct Group<R: Runtime> {
 struct Inner<R: Runtime> {
     group: GroupId,
     node_id: NodeId,
-    raft: GroupRaft<R>,
+    running: RwLock<Running<R>>,
+    starter: Starter,
+    is_closed: AtomicBool,
+    visibility: Visibility<R>,
+    route: Mutex<Route<R>>,
+    placement: Arc<Placement>,
     state: Arc<State>,
-    log: LogStore,
     log_hold: Mutex<Option<LogHold>>,
-    applied: WatchReceiverOf<R, u64>,
     in_flight: Arc<InFlight>,
     confirmations: Arc<Confirmations>,
     limits: Limits,
@@ -80,6 +87,7 @@ pub(crate) struct Shared {
     /// The reason why this node must not become a leader, if any.
     pub(crate) leadership_refusal: Arc<Mutex<Option<String>>>,
     pub(crate) disk: Arc<DiskState>,
+    pub(crate) placement: Arc<Placement>,
 }
 
 /// The limits of a single group.
@@ -126,22 +134,26 @@ impl<R: Runtime> Clone for Group<R> {
 }
 
 impl<R: Runtime> Group<R> {
-    pub(crate) fn new(
-        raft: GroupRaft<R>,
+    pub(crate) async fn start(
+        starter: Starter,
         state: Arc<State>,
-        log: LogStore,
-        applied: WatchReceiverOf<R, u64>,
         confirmations: Arc<Confirmations>,
         shared: Shared,
-    ) -> Self {
+    ) -> Result<Self, Error> {
+        // Readers of the feed may have seen more than this node has applied.
+        let floor = state.store.view().feed_span(state.group)?.through;
+        let running = starter.start(&state).await?;
         let inner = Inner {
             group: state.group,
             node_id: shared.node_id,
-            raft,
+            running: RwLock::new(running),
+            starter,
+            is_closed: AtomicBool::new(false),
+            visibility: Visibility::new(floor),
+            route: Mutex::new(Route::new()),
+            placement: shared.placement,
             state,
-            log,
             log_hold: Mutex::default(),
-            applied,
             in_flight: Arc::default(),
             confirmations,
             limits: shared.limits,
@@ -151,7 +163,7 @@ impl<R: Runtime> Group<R> {
             leadership_refusal: shared.leadership_refusal,
             disk: shared.disk,
         };
-        Group { inner: Arc::new(inner) }
+        Ok(Group { inner: Arc::new(inner) })
     }
 
     /// The id of the group.
@@ -169,66 +181,63 @@ impl<R: Runtime> Group<R> {
     /// The leader of the group, as far as this node knows.
     #[must_use]
     pub fn leader(&self) -> Option<NodeId> {
-        self.inner.raft.metrics().borrow_watched().current_leader
+        if self.knows_group() { self.own_leader() } else { self.inner.route.lock().leader() }
+    }
+
+    fn own_leader(&self) -> Option<NodeId> {
+        self.raft().metrics().borrow_watched().current_leader
+    }
+
+    /// Whether this node's replica is informed of the leader and the members.
+    fn knows_group(&self) -> bool {
+        self.is_local() || self.is_leader()
     }
 
     /// Whether this node leads the group, as far as it knows.
     #[must_use]
     pub fn is_leader(&self) -> bool {
-        self.leader() == Some(self.inner.node_id)
+        self.own_leader() == Some(self.inner.node_id)
     }
 
-    /// Waits until this node leads the group. Never returns if the replica has ended.
+    /// Waits until this node leads the group.
     pub async fn wait_for_leadership(&self) {
         let me = Some(self.inner.node_id);
-        let led = async {
+        let led = || async {
             // The metrics of the server change only with elections and members. The others would
             // wake this task several times for each entry.
-            let mut of_server = self.inner.raft.server_metrics();
+            let mut of_server = self.raft().server_metrics();
             of_server.wait_until(|metrics| metrics.current_leader == me).await?;
             // `is_leader` reads the others, which are sent a moment later.
-            let mut all = self.inner.raft.metrics();
+            let mut all = self.raft().metrics();
             all.wait_until(|metrics| metrics.current_leader == me).await
         };
-        // The replica has ended and will never lead. The caller is being stopped too.
-        if led.await.is_err() {
-            std::future::pending::<()>().await;
+        // The replica has ended: another one follows, or the caller is being stopped too.
+        while led().await.is_err() {
+            R::sleep(Duration::from_millis(100)).await;
         }
     }
 
     /// The members of the group, as far as this node knows.
     #[must_use]
     pub fn members(&self) -> Members {
-        Members::of(&self.inner.raft.metrics().borrow_watched().membership_config)
-    }
-
-    /// The index up to which every entry is applied and readable.
-    #[must_use]
-    pub fn applied(&self) -> u64 {
-        *self.inner.applied.borrow_watched()
-    }
-
-    /// The last entry that a read on this node may have shown. Its rows become visible a moment
-    /// before the applied index, so a position that must cover a read uses this index.
-    #[must_use]
-    pub fn shown(&self) -> u64 {
-        self.applied().max(self.inner.state.shown())
-    }
-
-    /// Waits until the entry at `index` is applied and readable. Returns the applied index.
-    pub async fn wait_applied(&self, index: u64, timeout: Duration) -> Result<u64, Error> {
-        let mut applied = self.inner.applied.clone();
-        match R::timeout(timeout, applied.wait_until_ge(&index)).await {
-            Ok(Ok(reached)) => Ok(reached),
-            Ok(Err(_closed)) => Err(self.stopped(&Fatal::Stopped)),
-            Err(_elapsed) => Err(self.timed_out(timeout)),
+        match self.knows_group() {
+            true => self.own_members(),
+            false => self.description().map(|found| found.members.clone()).unwrap_or_default(),
         }
+    }
+
+    fn own_members(&self) -> Members {
+        Members::of(&self.raft().metrics().borrow_watched().membership_config)
     }
 
     /// Waits until the members and the status of this replica include the entry at `index`. They
     /// are updated after the log.
     pub async fn wait_members(&self, index: u64, timeout: Duration) -> Result<(), Error> {
-        let mut metrics = self.inner.raft.metrics();
+        if !self.knows_group() {
+            self.relocate().await;
+            return Ok(());
+        }
+        let mut metrics = self.raft().metrics();
         let included = metrics.wait_until(|metrics| {
             let applied = metrics.last_applied.as_ref();
             index == 0 || applied.is_some_and(|id| id.index >= index)
@@ -240,16 +249,22 @@ impl<R: Runtime> Group<R> {
         }
     }
 
-    /// A watch on the applied index, updated after every write of the state.
-    #[must_use]
-    pub fn watch_applied(&self) -> WatchReceiverOf<R, u64> {
-        self.inner.applied.clone()
-    }
-
     /// The status of the group on this node.
     #[must_use]
     pub fn status(&self) -> Status {
-        let metrics = self.inner.raft.metrics();
+        let mut status = self.own_status();
+        if !self.knows_group() {
+            status.leader = self.leader();
+            status.term = self.description().map_or(status.term, |found| found.term);
+            if !self.members().contains(self.node_id()) {
+                status.role = Role::Remote;
+            }
+        }
+        status
+    }
+
+    fn own_status(&self) -> Status {
+        let metrics = self.raft().metrics();
         let metrics = metrics.borrow_watched();
         Status {
             group: self.inner.group,
@@ -272,71 +287,23 @@ impl<R: Runtime> Group<R> {
     pub async fn export(&self, directory: &Path) -> Result<(), Error> {
         let state = self.inner.state.clone();
         let directory = directory.to_path_buf();
-        let export = move || state.export(&directory);
-        match self.inner.limits.threading {
-            Threading::Inline => export(),
-            Threading::Threads => R::spawn_blocking(export)
-                .await
-                .unwrap_or_else(|_gone| Err(self.stopped(&Fatal::Stopped))),
-        }
+        self.blocking(move || state.export(&directory)).await?
     }
 
-    /// Purges old log entries beyond the limits on number and bytes. Returns the last index to be
-    /// purged; the purge itself follows soon after.
-    ///
-    /// Only applied entries are purged. The purge follows their effects in the same write-ahead
-    /// log.
-    pub async fn purge(&self) -> Result<Option<u64>, Error> {
-        self.purge_also(None).await
+    /// Runs work that may wait for the disk.
+    pub async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        blocking::<R, _>(self.inner.limits.threading, move || Ok(work())).await
     }
 
-    /// The same, and at least up to an index that no member needs.
-    async fn purge_also(&self, unneeded: Option<u64>) -> Result<Option<u64>, Error> {
-        let applied = self.applied();
-        let keep = self.inner.limits.log_keep_entries;
-        let by_count = applied.checked_sub(keep);
-        let by_bytes = self.inner.log.surplus();
-        let by_bytes = by_bytes.and_then(|surplus| {
-            let highest = applied.checked_sub(keep.min(LOG_KEEP_ENTRIES_MIN))?;
-            Some(surplus.min(highest))
-        });
-        let kept_from = self.inner.state.release_exports()?;
-        let Some(through) = by_count.max(by_bytes).max(unneeded) else {
-            return Ok(None);
-        };
-        let through = kept_from.map_or(through, |index| through.min(index));
-        let Some(through) = self.before_hold(through) else {
-            return Ok(None);
-        };
-        self.purge_to(through).await
+    pub(crate) fn raft(&self) -> GroupRaft<R> {
+        self.inner.running.read().raft.clone()
     }
 
-    /// Begins to purge the log up to an applied entry, and returns its index unless it is gone.
-    async fn purge_to(&self, through: u64) -> Result<Option<u64>, Error> {
-        if self.status().purged.is_some_and(|purged| purged >= through) {
-            return Ok(None);
-        }
-        let fatal = |fatal| self.stopped(&fatal);
-        // openraft purges only entries covered by a snapshot. The state on disk counts as one: see
-        // `Marker`.
-        self.inner.raft.trigger().snapshot().await.map_err(fatal)?;
-        let after = self.inner.limits.propose_timeout;
-        self.inner
-            .raft
-            .wait(Some(after))
-            .metrics(
-                |metrics| metrics.snapshot.is_some_and(|id| id.index >= through),
-                "a snapshot covers the purged entries",
-            )
-            .await
-            .map_err(|_| self.timed_out(after))?;
-        let trigger = self.inner.raft.trigger();
-        trigger.purge_log(through).await.map_err(fatal)?;
-        Ok(Some(through))
-    }
-
-    pub(crate) fn raft(&self) -> &GroupRaft<R> {
-        &self.inner.raft
+    fn log(&self) -> LogStore {
+        self.inner.running.read().log.clone()
     }
 
     pub(crate) fn state(&self) -> &State {
@@ -378,20 +345,23 @@ impl<R: Runtime> Group<R> {
     }
 
     /// Stops the group, and waits until openraft has released the store. Its tasks end some time
-    /// after the shutdown.
-    pub(crate) async fn shutdown(&self) {
+    /// after the shutdown. Returns whether they have.
+    pub(crate) async fn shutdown(&self) -> bool {
         const PAUSE: Duration = Duration::from_millis(1);
         const PAUSES_MAX: u32 = 5_000;
-        if let Err(error) = self.inner.raft.shutdown().await {
+        if let Err(error) = self.raft().shutdown().await {
             tracing::warn!(group = %self.inner.group, %error, "group did not stop cleanly");
         }
         for _ in 0..PAUSES_MAX {
-            if Arc::strong_count(&self.inner.state) == 1 && self.inner.log.is_unshared() {
-                return;
+            if Arc::strong_count(&self.inner.state) == 1
+                && self.inner.running.read().log.is_unshared()
+            {
+                return true;
             }
             R::sleep(PAUSE).await;
         }
         tracing::warn!(group = %self.inner.group, "the store of the group was not released");
+        false
     }
 
     pub(crate) fn reserve(&self, bytes: u64) -> Result<crate::group::reply::Reservation, Error> {

@@ -85,7 +85,9 @@ impl<R: Runtime> Group<R> {
             return Err(Error::EmptyCommand);
         }
         let attempt = |within| self.propose_once(command.clone(), within);
-        self.with_retry(attempt, policy).await
+        let applied = self.with_retry(attempt, policy).await?;
+        self.raise_floor(applied.index);
+        Ok(applied)
     }
 
     async fn propose_once(&self, command: Bytes, within: Duration) -> Result<Applied, Error> {
@@ -160,14 +162,26 @@ impl<R: Runtime> Group<R> {
                 return Err(error);
             }
             self.counters().proposals_repeated.add();
-            let mut metrics = self.raft().metrics();
-            let changed = metrics.wait_until(|metrics| metrics.current_leader != tried);
-            // The local replica has ended, so a retry would fail at once.
-            if let Ok(Err(_ended)) = R::timeout(pause, changed).await {
+            if !self.wait_other_leader(tried, pause).await {
                 return Err(error);
             }
             pause = (pause * 2).min(PAUSE_MAX);
         }
+    }
+
+    /// Waits for a change of the leader, or for a pause. False if a retry would fail at once,
+    /// because the replica has ended.
+    async fn wait_other_leader(&self, tried: Option<NodeId>, pause: Duration) -> bool {
+        if !self.is_local() {
+            self.relocate().await;
+            if self.leader() == tried {
+                R::sleep(pause).await;
+            }
+            return true;
+        }
+        let mut metrics = self.raft().metrics();
+        let changed = metrics.wait_until(|metrics| metrics.current_leader != tried);
+        !matches!(R::timeout(pause, changed).await, Ok(Err(_))) || !self.is_local()
     }
 
     /// The leader, if it is another node. Fails if no leader is known.

@@ -15,6 +15,9 @@ use crate::rpc::protocol::{Answer, Request};
 use crate::runtime::{Runtime, Select2, WatchReceiver, WatchReceiverOf};
 use crate::state::worker::blocking;
 
+/// The applied entries that a log always keeps, whatever their size, so that a purge does not
+/// interfere with applying.
+const LOG_KEEP_ENTRIES_MIN: u64 = 16;
 /// A node is idle if it writes less between two purges.
 const IDLE_BYTES_MAX: u64 = 64 << 10;
 /// The sizes of a log and of the write-ahead log from which on shrinking them is worth a flush.
@@ -65,8 +68,81 @@ fn logged<R: Runtime, T: Default>(group: &Group<R>, purged: Result<T, Error>) ->
 }
 
 impl<R: Runtime> Group<R> {
+    /// Purges old log entries beyond the limits on number and bytes. Returns the last index to be
+    /// purged; the purge itself follows soon after.
+    ///
+    /// Only applied entries are purged. The purge follows their effects in the same write-ahead
+    /// log.
+    pub async fn purge(&self) -> Result<Option<u64>, Error> {
+        self.purge_also(None).await
+    }
+
+    /// The same, and at least up to an index that no member needs.
+    async fn purge_also(&self, unneeded: Option<u64>) -> Result<Option<u64>, Error> {
+        if self.is_empty() || self.is_closed() {
+            return Ok(None);
+        }
+        let applied = self.own_applied();
+        let keep = self.inner.limits.log_keep_entries;
+        let by_count = applied.checked_sub(keep);
+        let by_bytes = self.log().surplus();
+        let by_bytes = by_bytes.and_then(|surplus| {
+            let highest = applied.checked_sub(keep.min(LOG_KEEP_ENTRIES_MIN))?;
+            Some(surplus.min(highest))
+        });
+        let kept_from = self.inner.state.release_exports()?;
+        let Some(through) = by_count.max(by_bytes).max(unneeded) else {
+            return Ok(None);
+        };
+        let through = kept_from.map_or(through, |index| through.min(index));
+        let Some(through) = self.before_hold(through) else {
+            return Ok(None);
+        };
+        self.purge_to(through).await
+    }
+
+    /// Begins to purge the log up to an applied entry, and returns its index unless it is gone.
+    pub(super) async fn purge_to(&self, through: u64) -> Result<Option<u64>, Error> {
+        if self.status().purged.is_some_and(|purged| purged >= through) {
+            return Ok(None);
+        }
+        let raft = self.raft();
+        let fatal = |fatal| self.stopped(&fatal);
+        // openraft purges only entries covered by a snapshot. The state on disk counts as one: see
+        // `Marker`.
+        raft.trigger().snapshot().await.map_err(fatal)?;
+        let after = self.inner.limits.propose_timeout;
+        raft.wait(Some(after))
+            .metrics(
+                |metrics| metrics.snapshot.is_some_and(|id| id.index >= through),
+                "a snapshot covers the purged entries",
+            )
+            .await
+            .map_err(|_| self.timed_out(after))?;
+        let trigger = raft.trigger();
+        trigger.purge_log(through).await.map_err(fatal)?;
+        Ok(Some(through))
+    }
+
+    /// Purges the start of the log, so that a new member gets a snapshot, whose rate is bounded.
+    pub(super) async fn purge_start(&self) -> Result<(), Error> {
+        if self.own_status().purged.is_none()
+            && let Some(through) = self.purge_also(Some(0)).await?
+        {
+            self.wait_purged(through).await;
+        }
+        Ok(())
+    }
+
+    async fn wait_purged(&self, through: u64) {
+        let wait = self.raft().wait(Some(WAIT_MAX));
+        let purged = wait.metrics(|now| now.purged.is_some_and(|id| id.index >= through), "purge");
+        // openraft delays a purge while it replicates the entries.
+        let _ = purged.await;
+    }
+
     fn is_log_large(&self) -> bool {
-        self.inner.log.bytes_from(0) >= LOG_BYTES_MIN
+        self.log().bytes_from(0) >= LOG_BYTES_MIN
     }
 
     fn peers(&self) -> Vec<NodeId> {
@@ -77,25 +153,23 @@ impl<R: Runtime> Group<R> {
 
     /// Returns whether much was purged.
     async fn shrink_log(&self) -> Result<bool, Error> {
-        let before = self.inner.log.bytes_from(0);
+        let before = self.log().bytes_from(0);
         let unneeded = if self.is_log_large() { self.applied_by_all().await } else { None };
         let Some(through) = self.purge_also(unneeded).await?.filter(|_| unneeded.is_some()) else {
             return Ok(false);
         };
-        let wait = self.raft().wait(Some(WAIT_MAX));
-        let purged = wait.metrics(|now| now.purged.is_some_and(|id| id.index >= through), "purge");
-        // openraft delays a purge while it replicates the entries.
-        let _ = purged.await;
-        let stored = self.inner.log.store_purge::<R>().await;
+        self.wait_purged(through).await;
+        let stored = self.log().store_purge::<R>().await;
         stored.map_err(|error| self.stopped_because(error.to_string()))?;
-        Ok(before.saturating_sub(self.inner.log.bytes_from(0)) >= LOG_BYTES_MIN)
+        Ok(before.saturating_sub(self.log().bytes_from(0)) >= LOG_BYTES_MIN)
     }
 
     /// The last index that every member has applied. `None` if one does not answer.
     async fn applied_by_all(&self) -> Option<u64> {
         let request = Request::Progress { group: self.id() };
         let asked = self.peers().into_iter().map(|node| self.ask(node, &request, WAIT_MAX));
-        join_all(asked).await.into_iter().try_fold(self.applied(), |least, answer| match answer {
+        join_all(asked).await.into_iter().try_fold(self.own_applied(), |least, answer| match answer
+        {
             Ok(Answer::Progress { applied }) => Some(least.min(applied)),
             _ => None,
         })

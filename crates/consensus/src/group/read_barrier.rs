@@ -167,7 +167,7 @@ impl<R: Runtime> Rounds<R> {
         let left = self.timeout.saturating_sub(began.elapsed());
         let waits = self.groups.iter().map(|group| async {
             let index = indexes.get(&group.id()).copied().unwrap_or(0);
-            group.wait_applied(index, left).await
+            group.reach(index, left).await
         });
         try_join_all(waits).await?;
         Ok(Arc::new(ReadPoint { began, indexes }))
@@ -209,6 +209,8 @@ impl<R: Runtime> Rounds<R> {
                 return Err(failure);
             }
             R::sleep(PAUSE).await;
+            let missing = self.groups.iter().filter(|group| unknown.contains_key(&group.id()));
+            join_all(missing.map(Group::relocate).collect::<Vec<_>>()).await;
             for group in &self.groups {
                 if let Some(leader) = unknown.get_mut(&group.id()) {
                     *leader = group.leader().or(*leader);

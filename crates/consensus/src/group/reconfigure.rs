@@ -17,6 +17,7 @@ use std::time::Duration;
 use acquaint_transport::NodeId;
 use openraft::errors::{ClientWriteError, RaftError};
 use openraft::raft::VoteRequest;
+use openraft::{BasicNode, ChangeMembers};
 
 use crate::error::Error;
 use crate::group::Group;
@@ -91,9 +92,24 @@ impl<R: Runtime> Group<R> {
                     return Err(self.transfer_away(&members).await?);
                 }
             }
-            Change::AddLearner { .. } | Change::TransferLeader { .. } => {}
+            Change::AddLearner { node, .. } => {
+                self.confirmations().forget(*node);
+                if self.goal().is_some() && self.is_movable() {
+                    self.purge_start().await?;
+                }
+            }
+            Change::TransferLeader { .. } => {}
         }
-        match self.raft().change_membership(step, false).await {
+        self.change_members(step, false).await
+    }
+
+    /// Commits a change. With `retain`, former voters stay as learners.
+    pub(super) async fn change_members(
+        &self,
+        step: ChangeMembers<NodeId, BasicNode>,
+        retain: bool,
+    ) -> Result<u64, Error> {
+        match self.raft().change_membership(step, retain).await {
             Ok(response) => {
                 self.wait_for_members(response.log_id.index).await;
                 Ok(response.log_id.index)
@@ -209,14 +225,13 @@ impl<R: Runtime> Group<R> {
 
     async fn hand_over(&self, to: NodeId) -> Result<u64, Error> {
         let (me, term) = (self.node_id(), self.status().term);
-        let trigger = self.raft().trigger();
-        let triggered = trigger.transfer_leader(to).await;
+        let triggered = self.raft().trigger().transfer_leader(to).await;
         triggered.map_err(|fatal| self.stopped(&fatal))?;
         let mut metrics = self.raft().metrics();
         let led = metrics.wait_until(|metrics| metrics.current_leader.is_some_and(|id| id != me));
         match R::timeout(self.limits().transfer_timeout, led).await {
             Ok(_changed) => {
-                match self.leader() {
+                match self.own_leader() {
                     Some(other) if other != to => Err(self
                         .rejected(format!("node {other} became the leader instead of node {to}"))),
                     _ => Ok(self.applied()),

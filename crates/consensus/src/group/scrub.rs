@@ -26,7 +26,7 @@ impl<R: Runtime> Group<R> {
             return Ok(false);
         }
         self.purge_to(through).await?;
-        let purged = self.inner.log.store_purge::<R>().await;
+        let purged = self.log().store_purge::<R>().await;
         Ok(purged.map_err(|error| self.stopped_because(error.to_string()))? >= Some(through))
     }
 }

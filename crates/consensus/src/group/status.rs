@@ -5,6 +5,7 @@ use std::time::Duration;
 use acquaint_storage::{GroupId, StateDigest};
 use acquaint_transport::NodeId;
 use openraft::ServerState;
+use serde::{Deserialize, Serialize};
 
 /// The largest lag of a follower that counts as caught up. Closing it takes less time than an
 /// election.
@@ -25,6 +26,8 @@ pub enum Role {
     Leader,
     /// The replica has stopped.
     Stopped,
+    /// Other nodes hold the group.
+    Remote,
 }
 
 /// The status of one group on this node at one moment.
@@ -57,7 +60,7 @@ pub struct Status {
 }
 
 /// The progress of a follower, as seen by the leader.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Follower {
     /// The id of the follower.
     pub node: NodeId,
@@ -103,6 +106,7 @@ impl Role {
             Role::Candidate => "candidate",
             Role::Leader => "leader",
             Role::Stopped => "stopped",
+            Role::Remote => "remote",
         }
     }
 }

@@ -92,6 +92,11 @@ impl LogStore {
         tail.committed.max(self.applied_at_open).filter(|_| Some(vote) >= tail.vote)
     }
 
+    /// The last entry, even if it is purged.
+    pub(crate) fn last(&self) -> Option<LogId> {
+        self.tail.lock().last()
+    }
+
     /// Whether this is the only clone.
     pub(crate) fn is_unshared(&self) -> bool {
         // The tail is dropped last, so a clone without it has released the store.

@@ -5,7 +5,8 @@
 //! | append, vote, transfer, install | the candidate or leader that the vote names |
 //! | diverged | the leader of the group |
 //! | confirmed | the leader or a voter of the group |
-//! | propose, change, compare | a member of the group |
+//! | propose, change, compare | a member of the group, or a node of its layout |
+//! | call | the same, on any node |
 //! | reads of indexes and digests, snapshot parts | every node of the cluster |
 //!
 //! The transport has authenticated the sender. These checks bound the damage of a removed node, and
@@ -24,6 +25,10 @@ pub(crate) fn refusal_of<R: Runtime>(
     request: &Request,
 ) -> Option<String> {
     let id = group.id();
+    let is_known = || {
+        group.goal().is_some_and(|goal| goal.nodes.contains_key(&from))
+            || group.members().contains(from)
+    };
     let is_accepted = match request {
         Request::Append { vote, .. }
         | Request::Vote { vote, .. }
@@ -41,13 +46,16 @@ pub(crate) fn refusal_of<R: Runtime>(
         }
         // Only the leader is sure to know every member. Other nodes redirect the request.
         Request::Propose { .. } | Request::Change { .. } | Request::Compare { .. } => {
-            !group.is_leader() || group.members().contains(from)
+            !group.is_leader() || is_known()
         }
+        Request::Call { .. } => is_known(),
         Request::ReadIndexes { .. }
         | Request::Digest { .. }
         | Request::Offer { .. }
         | Request::OfferOfFormat { .. }
         | Request::Progress { .. }
+        | Request::Describe { .. }
+        | Request::Leave { .. }
         | Request::Piece(_)
         | Request::WouldLead { .. } => true,
     };

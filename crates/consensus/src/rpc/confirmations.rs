@@ -16,6 +16,7 @@ use acquaint_storage::GroupId;
 use acquaint_transport::{Lane, NodeId, Transport};
 use parking_lot::Mutex;
 
+use crate::group::membership::Members;
 use crate::log::encoding;
 use crate::rpc::client::ask;
 use crate::rpc::protocol::{Answer, Refusal, Request};
@@ -29,7 +30,7 @@ const REMINDER_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) struct Confirmations {
     group: GroupId,
     transport: Arc<dyn Transport>,
-    followers: Mutex<BTreeMap<NodeId, Confirmed>>,
+    followers: Arc<Mutex<BTreeMap<NodeId, Confirmed>>>,
 }
 
 /// The confirmations of one follower.
@@ -53,7 +54,7 @@ impl Confirmed {
 
 impl Confirmations {
     pub(crate) fn new(group: GroupId, transport: Arc<dyn Transport>) -> Self {
-        Self { group, transport, followers: Mutex::default() }
+        Self { group, transport, followers: Arc::default() }
     }
 
     /// Notes a request of this leader, and returns the last entry that its receiver must have.
@@ -85,6 +86,18 @@ impl Confirmations {
         }
     }
 
+    /// Forgets a node that becomes a member again.
+    pub(crate) fn forget(&self, node: NodeId) {
+        self.followers.lock().remove(&node);
+    }
+
+    /// Releases former members from keeping committed entries.
+    pub(crate) fn retain(&self, members: &Members) {
+        let mut followers = self.followers.lock();
+        let former = followers.iter_mut().filter(|(node, _)| !members.contains(**node));
+        former.for_each(|(_, known)| known.committed = None);
+    }
+
     /// Whether a follower lacks entries that it has confirmed.
     pub(crate) fn has_lost(&self, node: NodeId) -> bool {
         self.of(node).is_lost
@@ -112,10 +125,15 @@ impl Confirmations {
     fn remind<R: Runtime>(&self, node: NodeId) {
         let Confirmed { committed: Some(entry), is_lost, .. } = self.of(node) else { return };
         let (group, transport) = (self.group, self.transport.clone());
+        let followers = self.followers.clone();
         // In a task of its own, because openraft cancels a heartbeat after a short time.
         let _detached = R::spawn(async move {
             let send = |request| ask(&*transport, node, Lane::Control, &request, REMINDER_TIMEOUT);
             let answer = send(Request::Confirmed { group, entry: encoding::position(entry) }).await;
+            // This node has missed that the group moved away from the follower and back.
+            if answer == Ok(Answer::Dropped) {
+                followers.lock().entry(node).or_default().committed = None;
+            }
             // An earlier program cannot read the reminder. This stops it with the same advice.
             if is_lost && matches!(answer, Ok(Answer::Refused(Refusal::Malformed { .. }))) {
                 let _ = send(Request::Diverged { group, index: entry.index }).await;

@@ -6,6 +6,8 @@
 //! - A request that fails gets a [`Refusal`] with the reason. No answer means that the connection
 //!   is lost.
 
+use std::sync::Arc;
+
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{EntryRow, PositionRow, VoteRow};
 use acquaint_storage::{GroupId, Manifest, StateDigest};
@@ -15,6 +17,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::group::comparison::Comparison;
 use crate::group::membership::Change;
+use crate::group::route::Description;
+use crate::placement::Topic;
 
 /// A request to another node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +67,12 @@ pub(crate) enum Request {
     OfferOfFormat { format: u32, manifest: Box<Manifest> },
     /// Asks for the index of the last applied entry.
     Progress { group: GroupId },
+    /// Asks a leader for the description of its group.
+    Describe { group: GroupId },
+    /// Asks the leader to remove the sender, a learner, and to confirm that it is no member.
+    Leave { group: GroupId },
+    /// Asks a service, once the receiver has applied the entry at `index`.
+    Call { group: GroupId, index: u64, topic: Topic, question: Bytes },
 }
 
 /// A part of a snapshot file.
@@ -111,6 +121,12 @@ pub(crate) enum Answer {
     Refused(Refusal),
     /// The index of the last applied entry.
     Progress { applied: u64 },
+    /// The description of a group.
+    Described(Arc<Description>),
+    /// The answer of a service, and the last entry that it may show.
+    Served { shown: u64, answer: Bytes },
+    /// The confirmed entry was dropped when the group moved away.
+    Dropped,
 }
 
 /// The read index of a group.

@@ -87,6 +87,11 @@ impl<R: Runtime> Inner<R> {
                 Some(receiver) => receiver.piece::<R>(piece).await,
                 None => Answer::Refused(Refusal::NoGroup),
             },
+            // Views that were taken before a replica closed stay readable.
+            Request::Call { group, .. } => match self.any_group(group) {
+                Some(group) => self.answer_of(&group, from, request).await,
+                None => Answer::Refused(Refusal::NoGroup),
+            },
             Request::Append { group, .. }
             | Request::Vote { group, .. }
             | Request::TransferLeader { group, .. }
@@ -97,6 +102,8 @@ impl<R: Runtime> Inner<R> {
             | Request::Diverged { group, .. }
             | Request::Progress { group }
             | Request::WouldLead { group }
+            | Request::Describe { group }
+            | Request::Leave { group }
             | Request::Confirmed { group, .. }
             | Request::Install { group, .. } => match self.group(group) {
                 Some(group) => self.answer_of(&group, from, request).await,
@@ -106,6 +113,10 @@ impl<R: Runtime> Inner<R> {
     }
 
     fn group(&self, id: GroupId) -> Option<Group<R>> {
+        self.any_group(id).filter(|group| !group.is_closed())
+    }
+
+    fn any_group(&self, id: GroupId) -> Option<Group<R>> {
         self.groups.read().get(&id).cloned()
     }
 
@@ -123,6 +134,9 @@ impl<R: Runtime> Inner<R> {
             Request::Append { vote, previous, entries, committed, .. } => {
                 append(group, vote, previous, entries, committed).await
             }
+            Request::Vote { last, .. } if last.map(encoding::log_id) < group.dropped() => {
+                Answer::Refused(Refusal::NoGroup)
+            }
             Request::Vote { vote, last, is_transfer, is_pre_vote, .. } => {
                 group.confirmations().check_candidate::<R>(from, last.map(encoding::log_id));
                 request_vote(group, vote, last, is_transfer, is_pre_vote).await
@@ -134,7 +148,15 @@ impl<R: Runtime> Inner<R> {
             }
             Request::Change { change, .. } => self.change(group, change).await,
             Request::Digest { index, .. } => Answer::Digest(group.state().digests.at(index)),
-            Request::Progress { .. } => Answer::Progress { applied: group.applied() },
+            Request::Progress { .. } => Answer::Progress { applied: group.own_applied() },
+            Request::Describe { .. } => group.describe().await,
+            Request::Leave { .. } => match Box::pin(group.let_leave(from)).await {
+                Ok(()) => Answer::Done,
+                Err(error) => Answer::Refused(refusal(error)),
+            },
+            Request::Call { index, topic, question, .. } => {
+                group.serve(from, index, topic, question).await
+            }
             Request::Compare { .. } => match group.compare_here().await {
                 Ok(comparison) => Answer::Compared(comparison),
                 Err(error) => Answer::Refused(refusal(error)),
@@ -146,6 +168,11 @@ impl<R: Runtime> Inner<R> {
             Request::Diverged { index, .. } => {
                 group.report_diverged(from, index);
                 Answer::Done
+            }
+            Request::Confirmed { entry, .. }
+                if Some(encoding::log_id(entry)) <= group.dropped() =>
+            {
+                Answer::Dropped
             }
             Request::Confirmed { entry, .. } => {
                 group.check_confirmed(from, encoding::log_id(entry)).await;

@@ -72,7 +72,7 @@ impl Digests {
         let known = self.known.clone();
         let (viewed, is_viewed) = mpsc::channel();
         let compute = move || {
-            let view = store.view();
+            let view = store.own_view();
             // The group continues with the next entry once the snapshot exists.
             let _ = viewed.send(());
             let digest = view.digest(group, &map);

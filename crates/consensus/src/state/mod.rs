@@ -51,7 +51,7 @@ pub(crate) struct State {
     pub(crate) counters: Arc<Counters>,
     /// `None` on a node without peers, which commits an entry only after its own fsync.
     pub(crate) log_writer: Option<Arc<LogWriter>>,
-    machine: Arc<dyn Machine>,
+    pub(crate) machine: Arc<dyn Machine>,
     /// The last entry whose rows reads may show. It is raised before they are written, and so
     /// before the applied index.
     shown: AtomicU64,

@@ -174,6 +174,7 @@ impl Derived {
         revision: Option<u32>,
     ) -> Result<Option<Position>, Error> {
         self.require_evaluator()?;
+        self.local.replica().wait_feed(self.local.wait_max()).await?;
         let end = self.position_of(&self.local.replica().feed.end(&self.local.store().view())?);
         let at = self.now();
         let has = |done: &Evaluated, revision: Option<u32>| {

@@ -78,7 +78,8 @@ impl Admission {
         let rows_max = self.local.config().ingest.outbox_rows_max;
         for entry in entries {
             let (backlog, delivered) = self.local.replica().backlog(entry.number)?;
-            let rows = match backlog.rows_in_memory(delivered) {
+            let reported = self.local.replica().remote_waiting_rows(entry.number);
+            let rows = match reported.or_else(|| backlog.rows_in_memory(delivered)) {
                 Some(rows) => rows,
                 None => {
                     let backlog = Arc::clone(backlog);

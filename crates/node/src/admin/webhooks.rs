@@ -73,6 +73,7 @@ impl Node {
             .webhooks()
             .check(&request.url)
             .map_err(|error| invalid(format!("`url`: {error}")))?;
+        self.local.replica().wait_feed(self.local.wait_max()).await?;
         let (id, secret) = {
             let mut rng = rand::rng();
             (rng.random(), rng.random())

@@ -17,7 +17,7 @@ use super::support::{ingest, lookup, open, state_as, track};
 use crate::Node;
 
 /// A later version of the function, which only exists in these tests.
-pub(crate) const LATER: u16 = 5;
+pub(crate) const LATER: u16 = 6;
 
 /// It writes the names of events in capital letters.
 pub(crate) fn later(interaction: &Interaction) -> Rollup {

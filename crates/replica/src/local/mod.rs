@@ -29,6 +29,7 @@ use crate::audit::Audit;
 use crate::local::quotas::QuotaRates;
 use crate::local::source_counts::SourceCounts;
 use crate::metrics::Metrics;
+use crate::remote::views::Views;
 use crate::replica::Replica;
 use crate::serving_rules::{Epochs, ServingState};
 use crate::workspaces::Workspaces;
@@ -56,11 +57,13 @@ pub struct LocalReplica {
 impl LocalReplica {
     /// The replica of a node with this identity.
     pub fn new(config: Config, row: NodeRow, replica: Replica<TokioRuntime>) -> Self {
+        let replica = Arc::new(replica);
+        Views::connect(&replica);
         Self {
             audit: Audit::new(&config.audit, &config.workspaces),
             config: ArcSwap::from_pointee(config),
             row,
-            replica: Arc::new(replica),
+            replica,
             quota_rates: QuotaRates::new(),
             source_counts: SourceCounts::default(),
             stopping: AtomicBool::new(false),

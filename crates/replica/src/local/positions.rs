@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use acquaint_api::{ErrorCode, Position, TokenOrigin};
-use acquaint_feed::Outbox;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::GroupId;
 use acquaint_storage::row::FeedPosition;
@@ -79,8 +78,7 @@ impl LocalReplica {
         // The position does not include identity yet: wait for the last outbox row that the write
         // can have created. A missing row was delivered.
         if let (GroupId::Anchors(anchors), false) = (group.id(), identified) {
-            let outbox = Outbox::new(self.replica.store.clone(), group.id());
-            match outbox.last_until(index)? {
+            match self.replica.last_evidence(anchors, Some(index)).await? {
                 Some(position) => self.replica.watermarks.wait(anchors, position).await,
                 // The identity group has applied the row, but this node may not have.
                 None => self.barrier().await.map(drop)?,

@@ -14,6 +14,7 @@ pub(crate) mod detached;
 mod fence;
 mod identity;
 mod ingest;
+pub(crate) mod layout;
 pub(crate) mod lifecycle;
 pub mod members;
 mod outbox;

@@ -94,6 +94,7 @@ impl Machine for RegistryMachine {
             RegistryCommand::SetDraining { node, draining } => {
                 members::set_draining(node, draining, batch)?
             }
+            RegistryCommand::SetLayout(row) => super::layout::set(row, batch)?,
             RegistryCommand::Forget { node } => members::forget(node, batch)?,
             RegistryCommand::AllowCommands(version) => members::allow_commands(version, batch)?,
             RegistryCommand::SetOrderSources { workspace, names } => {

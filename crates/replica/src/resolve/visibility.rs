@@ -14,6 +14,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, MessageOutcome};
 use acquaint_storage::row::FeedPosition;
+use futures::future::try_join_all;
 
 use crate::Error;
 use crate::proposals::propose;
@@ -83,8 +84,9 @@ impl<R: Runtime> Replica<R> {
     /// Interactions that were acknowledged with `ack=durable`, or whose client got no response, are
     /// stored before identity includes them.
     pub async fn wait_all_identified(&self, within: Duration) -> Result<(), Error> {
-        for (number, outbox) in (0..).zip(self.outboxes()) {
-            if let Some(last) = outbox.last()? {
+        let asked = (0..self.slot_map.anchors_groups).map(|one| self.last_evidence(one, None));
+        for (number, last) in (0..).zip(try_join_all(asked).await?) {
+            if let Some(last) = last {
                 self.wait_identity(number, last, within).await?;
             }
         }

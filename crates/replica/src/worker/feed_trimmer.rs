@@ -47,8 +47,10 @@ fn trim(local: &LocalReplica) -> Result<bool, Error> {
     let replica = local.replica();
     let end = replica.feed.end(&local.store().view())?;
     let config = &local.config().changes;
+    // Other nodes copy the feed, and this one does not know how far they are.
+    let is_copied = crate::layout(&local.store().view())?.is_some();
     let bounds = FeedBounds {
-        passed: replica.feed_holds.passed_by_all(end),
+        passed: if is_copied { Default::default() } else { replica.feed_holds.passed_by_all(end) },
         age_ms_max: i64::from(config.keep_hours) * 3_600_000,
         rows_max: config.entries_max,
     };

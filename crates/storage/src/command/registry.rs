@@ -239,6 +239,8 @@ pub enum RegistryCommand {
     },
     /// A command of erasure, scrub or retention.
     Lifecycle(super::LifecycleCommand),
+    /// Replaces the layout with the version before this one.
+    SetLayout(crate::row::LayoutRow),
 }
 
 /// A change of the deliveries to a webhook.
@@ -304,7 +306,7 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 4;
+pub const COMMANDS: u16 = 5;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -366,6 +368,7 @@ impl Command for RegistryCommand {
             | Self::RecordTransitions { .. }
             | Self::SubscribeWebhook { .. } => 3,
             Self::Lifecycle(_) => 4,
+            Self::SetLayout(_) => 5,
         }
     }
 }

@@ -12,7 +12,7 @@ use super::{
 use crate::{GroupId, Slot};
 
 /// The keys from `from` (inclusive) to `to` (exclusive).
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct KeyRange {
     pub(crate) from: Vec<u8>,
     pub(crate) to: Vec<u8>,

@@ -20,6 +20,8 @@ pub enum LogMeta {
     Committed,
     /// The last purged entry.
     Purged,
+    /// The last entry of a replica that this node has dropped.
+    Dropped,
 }
 
 /// Metadata of a group's state, written in the same batch as the state.
@@ -32,6 +34,8 @@ pub enum StateMeta {
     /// The applied entry of the last installed snapshot. This node has no feed of the entries up to
     /// it.
     Installed,
+    /// The span of the feed, once this node has copied a part of it from others.
+    Copied,
 }
 
 /// A kind of metadata in CF meta.
@@ -41,6 +45,10 @@ pub(crate) enum Meta {
     Applied,
     /// The last position known to be committed.
     Committed,
+    /// The span of a copied feed.
+    Copied,
+    /// The last position of a dropped replica.
+    Dropped,
     /// The applied position of the last installed snapshot.
     Installed,
     /// The snapshot being installed.
@@ -54,9 +62,11 @@ pub(crate) enum Meta {
 }
 
 impl Meta {
-    const ALL: [(Self, u8, &'static str); 7] = [
+    const ALL: [(Self, u8, &'static str); 9] = [
         (Self::Applied, b'a', "applied"),
         (Self::Committed, b'c', "committed"),
+        (Self::Copied, b'f', "copied"),
+        (Self::Dropped, b'd', "dropped"),
         (Self::Installed, b'r', "installed"),
         (Self::Installing, b'i', "installing"),
         (Self::Membership, b'm', "membership"),
@@ -99,6 +109,7 @@ impl From<LogMeta> for Meta {
             LogMeta::Vote => Self::Vote,
             LogMeta::Committed => Self::Committed,
             LogMeta::Purged => Self::Purged,
+            LogMeta::Dropped => Self::Dropped,
         }
     }
 }
@@ -109,6 +120,7 @@ impl From<StateMeta> for Meta {
             StateMeta::Applied => Self::Applied,
             StateMeta::Membership => Self::Membership,
             StateMeta::Installed => Self::Installed,
+            StateMeta::Copied => Self::Copied,
         }
     }
 }

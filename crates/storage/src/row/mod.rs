@@ -10,6 +10,7 @@ mod consensus;
 mod experience;
 mod feed;
 mod identity;
+mod layout;
 mod lifecycle;
 mod refold;
 mod registry;
@@ -32,6 +33,7 @@ pub use feed::{
     FeedCursor, FeedEntryRow,
 };
 pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
+pub use layout::{FeedSpan, Hosts, LayoutRow};
 pub use lifecycle::{
     ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, Mark, OwnIdentifier,
     RetentionRow, ScrubRow,

@@ -164,6 +164,8 @@ pub enum SettingRow {
     Retention(super::RetentionRow),
     /// The time up to which the samples of a workspace's sources are blank.
     BlankSamples(acquaint_profile::Timestamp),
+    /// The layout. The setting has the name [`super::LayoutRow::SETTING`].
+    Layout(super::LayoutRow),
 }
 
 /// The privacy policy of a workspace.

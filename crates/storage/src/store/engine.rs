@@ -144,7 +144,7 @@ pub(crate) fn open_error(path: &Path, error: rocksdb::Error) -> Error {
 }
 
 /// The order in which a range is read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Order {
     /// From the smallest key to the greatest.
     Ascending,

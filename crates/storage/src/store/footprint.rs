@@ -165,6 +165,11 @@ impl Changing<'_> {
 }
 
 impl Reads {
+    /// Notes a read of rows whose changes this node does not see.
+    pub(crate) fn untracked(&self) {
+        self.cells.take();
+    }
+
     /// Records the read of a row.
     pub(crate) fn row(&self, key: &[u8]) {
         self.add(cell(key));

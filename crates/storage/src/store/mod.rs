@@ -22,10 +22,13 @@ mod disk_space;
 pub(crate) mod engine;
 pub(crate) mod footprint;
 pub(crate) mod format_marker;
+pub(crate) mod held_view;
+mod hosting;
 pub(crate) mod open_databases;
 mod options;
 mod read;
 pub(crate) mod read_budget;
+pub(crate) mod remote;
 mod replacement;
 pub(crate) mod row_cache;
 pub(crate) mod scrub;
@@ -118,6 +121,7 @@ struct Inner {
     changes: Changes,
     writes: Writes,
     replacements: Replacements,
+    remote_rows: OnceLock<Box<dyn remote::RemoteRows>>,
     /// The last field, so that it is dropped last.
     _open: OpenDatabase,
 }
@@ -171,6 +175,7 @@ impl Store {
             changes: Changes::new(),
             writes: Writes::default(),
             replacements: Replacements::default(),
+            remote_rows: OnceLock::new(),
             _open: open,
         };
         let mut store = Self { inner: Arc::new(inner) };
@@ -187,7 +192,7 @@ impl Store {
         &self.inner.path
     }
 
-    /// A consistent view of the current rows.
+    /// A consistent view of the current rows. Those of remote groups come from other nodes.
     pub fn view(&self) -> View<'_> {
         View::new(self)
     }
@@ -244,6 +249,10 @@ impl Store {
     pub(crate) fn node_bytes(&self) -> Result<Option<Vec<u8>>, Error> {
         let found = self.db().get_cf(family(self.db(), META)?, NODE_KEY);
         found.map_err(Error::engine("read the node of the data directory"))
+    }
+
+    pub(crate) fn remote_rows(&self) -> Option<&dyn remote::RemoteRows> {
+        self.inner.remote_rows.get().map(Box::as_ref)
     }
 
     /// Whether another handle keeps the database open.

@@ -40,6 +40,14 @@ impl Meter {
         Self { budget: Some(budget), spent: Cell::new(0) }
     }
 
+    /// Fails if the view must not wait.
+    pub(crate) fn check_wait(&self) -> Result<(), Error> {
+        match self.budget.as_ref().is_some_and(|budget| budget.memory_only) {
+            true => Err(Error::NotInMemory),
+            false => self.spend(0),
+        }
+    }
+
     pub(crate) fn spent(&self) -> u64 {
         self.spent.get()
     }

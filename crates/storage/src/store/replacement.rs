@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use parking_lot::{Mutex, RwLock};
 
+use super::remote::RemoteGroups;
 use crate::{Error, GroupId, KeyRange, SlotMap};
 
 /// A step of an install, in order.
@@ -32,7 +33,8 @@ type OnStep = Arc<dyn Fn(InstallStep) + Send + Sync>;
 /// The groups whose state is being replaced.
 #[derive(Default)]
 pub(crate) struct Replacements {
-    groups: RwLock<Replaced>,
+    /// With the remote groups, which a view needs of the same moment.
+    groups: RwLock<(Replaced, Option<Arc<RemoteGroups>>)>,
     on_step: Mutex<Option<OnStep>>,
 }
 
@@ -47,8 +49,11 @@ struct Replacement {
 }
 
 impl Replacements {
-    /// Calls `take`, and returns its result with the groups that are being replaced at this moment.
-    pub(crate) fn during<T>(&self, take: impl FnOnce() -> T) -> (T, Replaced) {
+    /// Calls `take`, and returns its result with the groups that are replaced or remote meanwhile.
+    pub(crate) fn during<T>(
+        &self,
+        take: impl FnOnce() -> T,
+    ) -> (T, (Replaced, Option<Arc<RemoteGroups>>)) {
         let groups = self.groups.read();
         (take(), groups.clone())
     }
@@ -65,11 +70,16 @@ impl Replacements {
     }
 
     fn change(&self, group: GroupId, added: Option<Replacement>) {
-        let mut groups = self.groups.write();
+        let (groups, _) = &mut *self.groups.write();
         let others = groups.0.iter().flat_map(|known| known.iter());
         let others = others.filter(|known| known.group != group).cloned();
         let next: Arc<[Replacement]> = others.chain(added).collect();
         groups.0 = (!next.is_empty()).then_some(next);
+    }
+
+    /// Changes the remote groups of later views.
+    pub(crate) fn change_remote(&self, change: impl FnOnce(&mut Option<Arc<RemoteGroups>>)) {
+        change(&mut self.groups.write().1);
     }
 
     /// Sets the function that is called after each step.

@@ -1,6 +1,6 @@
 //! A consistent view of the rows.
 
-use std::ops::ControlFlow;
+use std::{cell::Cell, ops::ControlFlow};
 
 use rocksdb::ReadOptions;
 
@@ -9,6 +9,7 @@ use super::{
     engine::{META, family},
     footprint::Reads,
     read_budget::Meter,
+    remote::{OnRow, OnValue, RangeRead, Remote, Wanted},
     replacement::Replaced,
 };
 use crate::{
@@ -22,12 +23,14 @@ use crate::{
 /// space of old rows while a view can see them.
 ///
 /// Reads fail with [`Error::Replacing`] if the rows belong to a group whose state a snapshot was
-/// replacing when the view was taken.
+/// replacing when the view was taken. A read of a remote group blocks until another node answers.
 pub struct View<'a> {
     store: &'a Store,
     rows: Reader<'a>,
     /// The groups of which it has only a part.
     replaced: Replaced,
+    /// `None` if every group is on this node.
+    remote: Option<Remote<'a>>,
     /// The rows read through this view, if they are recorded.
     reads: Option<Reads>,
     meter: Meter,
@@ -36,9 +39,14 @@ pub struct View<'a> {
 impl<'a> View<'a> {
     pub(crate) fn new(store: &'a Store) -> Self {
         let at = store.changes().now();
-        let (snapshot, replaced) = store.replacements().during(|| store.db().snapshot());
+        let (snapshot, (replaced, remote)) = store.replacements().during(|| store.db().snapshot());
         let rows = Reader::new(store.records(), Some((snapshot, at)));
-        Self { store, rows, replaced, reads: None, meter: Meter::default() }
+        let remote = remote.map(|groups| Remote::new(groups, store.remote_rows()));
+        Self { store, rows, replaced, remote, reads: None, meter: Meter::default() }
+    }
+
+    pub(crate) fn without_remote(self) -> Self {
+        Self { remote: None, ..self }
     }
 
     /// A view that records which rows are read through it.
@@ -115,17 +123,53 @@ impl<'a> View<'a> {
         read: impl Fn(&[u8]) -> Result<T, Error>,
     ) -> Result<Vec<Option<T>>, Error> {
         let bytes: Vec<Vec<u8>> = keys.iter().map(Key::encode).collect();
-        bytes.iter().try_for_each(|key| self.replaced.check_key(key))?;
-        if let Some(reads) = &self.reads {
-            bytes.iter().for_each(|key| reads.row(key));
-        }
-        self.meter.spend(0)?;
         let mut rows: Vec<Option<T>> = keys.iter().map(|_| None).collect();
-        self.rows.get_all(&bytes, &mut |index, row| {
+        self.get_all(&bytes, &mut |index, row| {
             rows[index] = self.counted(Some(row), &read)?;
             Ok(())
         })?;
         Ok(rows)
+    }
+
+    /// Calls `found` with the index and the value of each row that exists.
+    fn get_all(&self, keys: &[Vec<u8>], found: OnValue<'_>) -> Result<(), Error> {
+        if let Some(remote) = &self.remote
+            && keys.iter().any(|key| self.is_remote(key))
+        {
+            self.begin_remote()?;
+            remote.get_all(keys, found)?;
+            let own = keys.iter().cloned().enumerate().filter(|(_, key)| !self.is_remote(key));
+            let (indexes, own): (Vec<_>, Vec<_>) = own.unzip();
+            return self.get_all(&own, &mut |index, row| found(indexes[index], row));
+        }
+        keys.iter().try_for_each(|key| self.replaced.check_key(key))?;
+        if let Some(reads) = &self.reads {
+            keys.iter().for_each(|key| reads.row(key));
+        }
+        self.meter.spend(0)?;
+        self.rows.get_all(keys, found)
+    }
+
+    /// Reads a row on this node.
+    pub(super) fn get_own<T>(
+        &self,
+        key: &[u8],
+        read: impl FnOnce(&[u8]) -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        self.replaced.check_key(key)?;
+        if let Some(reads) = &self.reads {
+            reads.row(key);
+        }
+        self.rows.get(key, |row| self.counted(row, read))
+    }
+
+    fn is_remote(&self, key: &[u8]) -> bool {
+        self.remote.as_ref().is_some_and(|remote| remote.group_of(key).is_some())
+    }
+
+    fn begin_remote(&self) -> Result<(), Error> {
+        self.reads.iter().for_each(Reads::untracked);
+        self.meter.check_wait()
     }
 
     /// Counts a row against the budget, and calls `read` with it.
@@ -143,9 +187,9 @@ impl<'a> View<'a> {
         &self,
         range: &KeyRange,
         order: Order,
-        row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
+        mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
-        self.read_range(range, order, true, row_bytes, row)
+        self.read_range(range, order, Wanted::ALL, &mut row)
     }
 
     /// Like [`View::for_each`], in ascending order and past the block cache. A read of a whole
@@ -153,33 +197,62 @@ impl<'a> View<'a> {
     pub fn sweep(
         &self,
         range: &KeyRange,
-        row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
+        mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
-        self.read_range(range, Order::Ascending, false, row_bytes, row)
+        self.read_range(
+            range,
+            Order::Ascending,
+            Wanted { fills_cache: false, ..Wanted::ALL },
+            &mut row,
+        )
     }
 
-    /// Reads a range. `cost` gives the bytes that a row takes from the budget.
-    fn read_range(
+    /// Reads a range, and counts the wanted bytes against the budget.
+    pub(super) fn read_range(
         &self,
         range: &KeyRange,
         order: Order,
-        fills_cache: bool,
-        cost: impl Fn(&[u8], &[u8]) -> usize,
-        mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
+        wanted: Wanted,
+        row: OnRow<'_>,
     ) -> Result<(), Error> {
         if range.is_empty() {
             return Ok(());
         }
+        let (mut counted, is_ended) = (Ok(()), Cell::new(false));
+        let mut row = |key: &[u8], value: &[u8]| {
+            counted = self.meter.spend(key.len() + if wanted.has_values { value.len() } else { 0 });
+            is_ended.set(counted.is_err() || row(key, value).is_break());
+            if is_ended.get() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        };
+        let Some(remote) = &self.remote else {
+            self.walk_own(range, order, wanted, &mut row)?;
+            return counted;
+        };
+        for (range, group) in remote.split(range, order) {
+            match group {
+                _ if is_ended.get() => break,
+                None => self.walk_own(&range, order, wanted, &mut row)?,
+                Some(group) => {
+                    self.begin_remote()?;
+                    remote.walk(group, RangeRead { range, order, wanted }, &mut row)?;
+                }
+            }
+        }
+        counted
+    }
+
+    fn walk_own(
+        &self,
+        range: &KeyRange,
+        order: Order,
+        wanted: Wanted,
+        row: OnRow<'_>,
+    ) -> Result<(), Error> {
         self.replaced.check_range(range)?;
         if let Some(reads) = &self.reads {
             reads.range(range);
         }
-        let mut counted = Ok(());
-        self.rows.walk(range, order, fills_cache, &mut |key, value| {
-            counted = self.meter.spend(cost(key, value));
-            if counted.is_err() { ControlFlow::Break(()) } else { row(key, value) }
-        })?;
-        counted
+        self.rows.walk(range, order, wanted.fills_cache, row)
     }
 
     /// The keys of up to `limit` rows of a range. Their values count as unread.
@@ -193,8 +266,8 @@ impl<'a> View<'a> {
         if limit == 0 {
             return Ok(keys);
         }
-        let key_bytes = |key: &[u8], _: &[u8]| key.len();
-        self.read_range(range, order, true, key_bytes, |key, _| {
+        let wanted = Wanted { rows_max: limit, has_values: false, ..Wanted::ALL };
+        self.read_range(range, order, wanted, &mut |key, _| {
             keys.push(key.to_vec());
             if keys.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })?;
@@ -210,22 +283,18 @@ impl<'a> View<'a> {
     }
 }
 
-fn row_bytes(key: &[u8], value: &[u8]) -> usize {
-    key.len() + value.len()
-}
-
 impl Read for View<'_> {
     fn get_bytes<T>(
         &self,
         key: &Key,
         read: impl FnOnce(&[u8]) -> Result<T, Error>,
     ) -> Result<Option<T>, Error> {
-        let key = key.encode();
-        self.replaced.check_key(&key)?;
-        if let Some(reads) = &self.reads {
-            reads.row(&key);
+        let encoded = key.encode();
+        if self.is_remote(&encoded) {
+            let row = self.multi_get_encoded(std::slice::from_ref(key))?.pop().flatten();
+            return row.as_deref().map(read).transpose();
         }
-        self.rows.get(&key, |row| self.counted(row, read))
+        self.get_own(&encoded, read)
     }
 
     fn multi_get<T: Stored>(&self, keys: &[Key]) -> Result<Vec<Option<T>>, Error> {
@@ -242,10 +311,15 @@ impl Read for View<'_> {
         if limit == 0 {
             return Ok(rows);
         }
-        self.for_each(range, order, |key, value| {
-            rows.push((key.to_vec(), value.to_vec()));
-            if rows.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })?;
+        self.read_range(
+            range,
+            order,
+            Wanted { rows_max: limit, ..Wanted::ALL },
+            &mut |key, value| {
+                rows.push((key.to_vec(), value.to_vec()));
+                if rows.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            },
+        )?;
         Ok(rows)
     }
 }

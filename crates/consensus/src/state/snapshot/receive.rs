@@ -93,7 +93,8 @@ impl Receiver {
             Ok(snapshot) => snapshot,
             Err(error) => return not_now(&error),
         };
-        let installed = group.raft().install_full_snapshot(encoding::vote(vote), snapshot);
+        let raft = group.raft();
+        let installed = raft.install_full_snapshot(encoding::vote(vote), snapshot);
         let answer = match installed.await {
             Ok(response) => Answer::Installed { vote: encoding::vote_row(&response.vote) },
             Err(error) => Answer::Refused(Refusal::Stopped { reason: error.to_string() }),

@@ -1,0 +1,106 @@
+//! Drops the replica of a group that has moved to other nodes.
+//!
+//! Raft relies on a node to keep its log. These rules make the exception safe:
+//!
+//! - The replica accepts no entry from before it asks to leave until it is dropped.
+//! - The leader answers once the removal is committed and a majority has confirmed its leadership.
+//! - The node keeps its vote and the position of its last entry, and votes for no shorter log. A
+//!   former member with an outdated membership therefore finds no majority.
+
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use acquaint_transport::NodeId;
+use openraft::ChangeMembers;
+
+use super::Group;
+use super::visibility::Source;
+use crate::error::Error;
+use crate::log::encoding;
+use crate::rpc::protocol::{Answer, ReadIndex, Request};
+use crate::runtime::Runtime;
+use crate::type_config::LogId;
+
+/// The longest wait for the leader. This node confirms no entry meanwhile.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(3);
+
+impl<R: Runtime> Group<R> {
+    /// Whether this node has neither rows nor log entries of the group.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.own_applied() == 0 && self.log().last().is_none()
+    }
+
+    /// The end of the last log that this node has dropped.
+    pub(crate) fn dropped(&self) -> Option<LogId> {
+        self.inner.running.read().dropped
+    }
+
+    /// Whether the replica refuses the requests of other nodes.
+    pub(crate) fn is_closed(&self) -> bool {
+        self.inner.is_closed.load(Ordering::SeqCst)
+    }
+
+    pub(super) fn set_closed(&self, is_closed: bool) {
+        self.inner.is_closed.store(is_closed, Ordering::SeqCst);
+    }
+
+    /// Closes the replica, and returns once this node is no member.
+    pub(super) async fn ask_to_leave(&self, leader: NodeId) -> Result<(), Error> {
+        self.set_source(Source::Remote);
+        self.set_closed(true);
+        match self.forward(leader, &Request::Leave { group: self.id() }, LEAVE_TIMEOUT).await? {
+            Answer::Done => Ok(()),
+            other => Err(self.unexpected_answer(other)),
+        }
+    }
+
+    /// Removes a learner, and confirms that it is no member. Fails if this node is not the leader.
+    pub(crate) async fn let_leave(&self, node: NodeId) -> Result<(), Error> {
+        let members = self.own_members();
+        if members.learners.contains(&node) && !members.is_changing {
+            self.change_members(ChangeMembers::RemoveNodes([node].into()), true).await?;
+        }
+        let ReadIndex::At(index) = self.read_index(false).await else {
+            return Err(self.not_leader(None));
+        };
+        self.wait_own(index, LEAVE_TIMEOUT).await?;
+        let raft = self.raft();
+        let is_member = raft.with_raft_state(move |state| {
+            let both = [state.membership_state.committed(), state.membership_state.effective()];
+            both.iter().any(|stored| stored.membership().get_node(&node).is_some())
+        });
+        match is_member.await.map_err(|fatal| self.stopped(&fatal))? {
+            true => Err(self.rejected(format!("node {node} is still a member"))),
+            false => Ok(()),
+        }
+    }
+
+    /// Replaces a closed replica by an empty one.
+    pub(super) async fn drop_replica(&self) -> Result<(), Error> {
+        // An install can still be running.
+        while !self.shutdown().await {}
+        self.raise_floor(self.shown());
+        let failed = |error: std::io::Error| self.stopped_because(error.to_string());
+        // Queued writes of the log must not follow the deletion.
+        self.log().store_purge::<R>().await.map_err(failed)?;
+        let applied = self.state().applied().map_err(failed)?;
+        let last = self.log().last().max(applied).max(self.dropped());
+        let state = self.inner.state.clone();
+        self.blocking(move || {
+            state.exports.forget_before(u64::MAX);
+            match last.map(encoding::position) {
+                Some(last) => state.store.drop_group(state.group, &state.slot_map, last)?,
+                None => state.store.remove_snapshots_before(state.group, u64::MAX)?,
+            }
+            state.machine.restored()
+        })
+        .await??;
+        let empty = self.inner.starter.start(&self.inner.state).await?;
+        *self.inner.running.write() = empty;
+        self.set_closed(false);
+        tracing::info!(group = %self.id(), "the group has left this node");
+        let state = self.inner.state.clone();
+        Ok(self.blocking(move || state.store.reclaim(state.group, &state.slot_map)).await??)
+    }
+}
