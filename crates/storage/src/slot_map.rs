@@ -1,4 +1,4 @@
-//! The assignment of slots to anchors groups.
+//! The groups of a cluster, and the assignment of slots to its anchors groups.
 //!
 //! - Each group owns a contiguous range. The ranges differ in size by at most one slot; group `k`
 //!   of `n` starts at `k × 4096 / n`.
@@ -8,20 +8,63 @@ use serde::{Deserialize, Serialize};
 
 use crate::{GroupId, KeyRange, Slot, codec::Stored};
 
-/// The assignment of slots to anchors groups.
+/// The groups of a cluster, and the assignment of slots to its anchors groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Encoded", into = "Encoded")]
 pub struct SlotMap {
-    /// The version, which increases with every change. It is part of a position token.
+    /// The version, which increases with every change of the slots. It is part of a position token.
     pub version: u64,
     /// The number of anchors groups: 1 to [`Slot::COUNT`].
     pub anchors_groups: u16,
+    /// The number of identity groups, at least 1.
+    pub identity_groups: u16,
+}
+
+/// A map on disk. It is a part of several stored types, so it cannot get a further field.
+#[derive(Serialize, Deserialize)]
+struct Encoded {
+    version: u64,
+    /// The anchors groups in the lower half, and the identity groups after the first in the upper.
+    /// Integers have a variable length, so a program that expects 16 bits reads a map with one
+    /// identity group, and refuses any other.
+    groups: u32,
+}
+
+impl From<SlotMap> for Encoded {
+    fn from(map: SlotMap) -> Self {
+        let further = u32::from(map.identity_groups.saturating_sub(1));
+        Self { version: map.version, groups: (further << 16) | u32::from(map.anchors_groups) }
+    }
+}
+
+impl From<Encoded> for SlotMap {
+    fn from(Encoded { version, groups }: Encoded) -> Self {
+        let identity_groups = ((groups >> 16) as u16).saturating_add(1);
+        Self { version, anchors_groups: groups as u16, identity_groups }
+    }
 }
 
 impl SlotMap {
-    /// The first version of a map with this many groups. The number is clamped to
-    /// 1..=[`Slot::COUNT`].
+    /// The first version of a map with one identity group and this many anchors groups. The number
+    /// is clamped to 1..=[`Slot::COUNT`].
     pub fn new(anchors_groups: u16) -> Self {
-        Self { version: 1, anchors_groups: anchors_groups.clamp(1, Slot::COUNT) }
+        Self {
+            version: 1,
+            anchors_groups: anchors_groups.clamp(1, Slot::COUNT),
+            identity_groups: 1,
+        }
+    }
+
+    /// The same map with at least this many identity groups. Their number never decreases, because
+    /// a workspace keeps its group.
+    #[must_use]
+    pub fn with_identity_groups(self, count: u16) -> Self {
+        Self { identity_groups: count.min(GroupId::PER_KIND_MAX).max(self.identity_groups), ..self }
+    }
+
+    /// The identity groups.
+    pub fn identities(&self) -> impl Iterator<Item = GroupId> + use<> {
+        (0..self.identity_groups).map(GroupId::Identity)
     }
 
     /// The anchors group that owns a slot.
@@ -43,10 +86,10 @@ impl SlotMap {
         }
     }
 
-    /// All groups of a node with this map: `registry`, `identity-0` and the anchors groups.
+    /// All groups of a node with this map: `registry`, the identity groups and the anchors groups.
     pub fn groups(&self) -> Vec<GroupId> {
         let anchors = (0..self.anchors_groups).map(GroupId::Anchors);
-        [GroupId::Registry, GroupId::Identity(0)].into_iter().chain(anchors).collect()
+        [GroupId::Registry].into_iter().chain(self.identities()).chain(anchors).collect()
     }
 
     /// The key ranges that a group owns.
@@ -73,6 +116,17 @@ impl Stored for SlotMap {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::codec;
+
+    #[test]
+    fn an_earlier_program_reads_a_map_only_if_it_has_one_identity_group() {
+        let earlier = |bytes: &[u8]| codec::decode_body::<(u64, u16)>("", 1, &bytes[2..]).ok();
+        assert_eq!(earlier(&codec::encode(&SlotMap::new(256))), Some((1, 256)));
+        let (map, frozen) = (SlotMap::new(4).with_identity_groups(3), [1, 0, 1, 252, 4, 0, 2, 0]);
+        assert_eq!(codec::encode(&map), frozen);
+        assert_eq!(codec::decode::<SlotMap>(&frozen).ok(), Some(map));
+        assert_eq!(earlier(&frozen), None);
+    }
 
     #[test]
     fn every_slot_has_exactly_one_owner() {

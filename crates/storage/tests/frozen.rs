@@ -272,7 +272,7 @@ fn rows_of_the_registry_are_frozen() {
     assert_eq!(read("identity-secret"), samples::registry::identity_secret());
     assert_eq!(read("token").right, samples::registry::token().right);
     check(&[
-        ("slot-map", SettingRow::SlotMap(SlotMap { version: 300, anchors_groups: 16 })),
+        ("slot-map", SettingRow::SlotMap(SlotMap { version: 300, ..SlotMap::new(16) })),
         ("commands", SettingRow::Commands(2)),
         (
             "peer-token",
@@ -307,7 +307,7 @@ fn rows_of_the_registry_are_frozen() {
     let first = &frozen("NodeRow.v1.txt", &[])["node"];
     assert_eq!(codec::decode::<NodeRow>(first).unwrap(), node);
     check(&[("node", NodeRow { generation: 7, ..node })]);
-    check(&[("slot-map", SlotMap { version: 300, anchors_groups: 16 })]);
+    check(&[("slot-map", SlotMap { version: 300, ..SlotMap::new(16) })]);
 }
 
 #[test]
@@ -414,7 +414,7 @@ fn commands_of_identity_are_frozen() {
 
 #[test]
 fn commands_of_the_registry_are_frozen() {
-    let map = SlotMap { version: 300, anchors_groups: 16 };
+    let map = SlotMap { version: 300, ..SlotMap::new(16) };
     check(&samples::registry::commands());
     check(&samples::registry::outcomes());
     let file =

@@ -103,7 +103,7 @@ fn every_key_and_value_is_readable_and_no_secret_shows() {
 
     let log = lines(&looking, Family::Log);
     let place = "PositionRow { term: 2, node: 1, index: 5 }";
-    let command = "SetSlotMap(SlotMap { version: 1, anchors_groups: 4 })";
+    let command = "SetSlotMap(SlotMap { version: 1, anchors_groups: 4, identity_groups: 1 })";
     assert_eq!(log[0], format!("registry log 5: {place} {command}"));
     assert_eq!(
         log[1],

@@ -128,7 +128,7 @@ pub(crate) fn source() -> SourceRow {
 }
 
 pub(crate) fn commands() -> Vec<(&'static str, RegistryCommand)> {
-    let map = SlotMap { version: 300, anchors_groups: 16 };
+    let map = SlotMap { version: 300, ..SlotMap::new(16) };
     vec![
         ("define", RegistryCommand::DefineWorkspace(workspace())),
         ("keys", RegistryCommand::SetAccessKeys(vec![(KeyDigest([0xE4; 32]), first_write_key())])),
