@@ -80,11 +80,12 @@ impl<R: Runtime> Consensus<R> {
         options.transport.serve(Arc::new(server.clone()));
         let writer = LogWriter::start(options.store.clone(), options.threading, failure.report());
         let (stop, stopped) = <R::Watch as Watch>::channel(false);
+        let placement = Arc::<Placement>::default();
         let mut consensus = Consensus {
             groups: BTreeMap::new(),
             barriers: None,
             server,
-            sender: Sender::new(&options, counters.clone()),
+            sender: Sender::new(&options, counters.clone(), placement.clone()),
             counters,
             writer: Arc::new(writer.map_err(Error::Thread)?),
             disk,
@@ -93,7 +94,7 @@ impl<R: Runtime> Consensus<R> {
             leadership_refusal: Arc::default(),
             stop: Mutex::new(stop),
             tasks: Mutex::default(),
-            placement: Arc::default(),
+            placement,
             movers: Mutex::default(),
         };
         *consensus.placement.goal.write() = options.goal.clone().map(Arc::new);

@@ -162,15 +162,6 @@ pub enum Error {
         reason: String,
     },
 
-    /// A snapshot file is not readable.
-    #[error("cannot read {}", path.display())]
-    SnapshotFile {
-        /// The file.
-        path: std::path::PathBuf,
-        /// The cause.
-        source: std::io::Error,
-    },
-
     /// The system refused a new thread.
     #[error("cannot start a thread: {0}")]
     Thread(#[source] std::io::Error),

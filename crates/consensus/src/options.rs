@@ -67,11 +67,11 @@ pub struct Options {
     pub digest_timeout: Duration,
     /// The time limit for the recovery of the groups at the start.
     pub start_timeout: Duration,
-    /// The time limit for sending and installing a snapshot.
+    /// The time limit for installing a snapshot. Each 4 MiB add a second.
     pub snapshot_timeout: Duration,
     /// Snapshots sent at the same time, at most.
     pub snapshots_at_once_max: usize,
-    /// The bandwidth limit of one snapshot transfer.
+    /// The bandwidth limit of one snapshot transfer, unless the layout has one.
     pub snapshot_bytes_per_second_max: u64,
     /// The largest command.
     pub command_bytes_max: u64,

@@ -57,6 +57,7 @@ pub use log::LogBatch;
 pub use rollup::{RollupId, RollupUpdate};
 pub use slot::Slot;
 pub use slot_map::SlotMap;
+pub use snapshot::stream::{IncomingStream, OutgoingStream, StreamPage};
 pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};
 pub use store::derived::{DerivedStore, DerivedView};
 pub use store::held_view::HeldView;

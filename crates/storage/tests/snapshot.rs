@@ -183,8 +183,10 @@ fn a_copy_that_was_damaged_meanwhile_is_made_again() {
     let path = a.snapshot_dir(GROUP, "1");
     let snapshot = a.checkpoint().unwrap().export(GROUP, &map, &path).unwrap();
     b.install(&snapshot).unwrap();
-    let copy = b.snapshot_dir(GROUP, "1");
-    fs::write(copy.join(&snapshot.manifest().files[0].name), "damaged").unwrap();
+    let copy = b.snapshot_dir(GROUP, "1").join(&snapshot.manifest().files[0].name);
+    // A table has the same content under another name.
+    fs::remove_file(&copy).unwrap();
+    fs::write(&copy, "damaged").unwrap();
     b.install(&snapshot).unwrap();
     assert_eq!(rows_of(&b, &map, GROUP), rows_of(&a, &map, GROUP));
 }

@@ -88,10 +88,9 @@ impl<R: Runtime> Group<R> {
         let last = self.log().last().max(applied).max(self.dropped());
         let state = self.inner.state.clone();
         self.blocking(move || {
-            state.exports.forget_before(u64::MAX);
-            match last.map(encoding::position) {
-                Some(last) => state.store.drop_group(state.group, &state.slot_map, last)?,
-                None => state.store.remove_snapshots_before(state.group, u64::MAX)?,
+            state.discard_snapshots_before(u64::MAX)?;
+            if let Some(last) = last.map(encoding::position) {
+                state.store.drop_group(state.group, &state.slot_map, last)?;
             }
             state.machine.restored()
         })

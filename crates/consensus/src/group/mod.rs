@@ -277,7 +277,7 @@ impl<R: Runtime> Group<R> {
             snapshot: metrics.snapshot.map(|id| id.index),
             purged: metrics.purged.map(|id| id.index),
             in_flight_bytes: self.inner.in_flight.bytes(),
-            followers: followers(&metrics, self.confirmations()),
+            followers: followers(&metrics, self.confirmations(), self.state()),
             digest: self.inner.state.digests.last(),
         }
     }
@@ -306,7 +306,7 @@ impl<R: Runtime> Group<R> {
         self.inner.running.read().log.clone()
     }
 
-    pub(crate) fn state(&self) -> &State {
+    pub(crate) fn state(&self) -> &Arc<State> {
         &self.inner.state
     }
 
@@ -409,6 +409,7 @@ impl<R: Runtime> Group<R> {
 fn followers<R: Runtime>(
     metrics: &RaftMetrics<Types<R>>,
     confirmations: &Confirmations,
+    state: &State,
 ) -> Vec<Follower> {
     let Some(replication) = &metrics.replication else {
         return Vec::new();
@@ -424,6 +425,7 @@ fn followers<R: Runtime>(
             matched,
             lag_entries: last.saturating_sub(matched.unwrap_or(0)),
             silence: heard.map(|at| at.elapsed()),
+            snapshot_bytes: state.transfers.bytes_to(node),
         }
     };
     followers.map(follower).collect()

@@ -26,7 +26,7 @@ const WAL_BYTES_MIN: u64 = 1 << 20;
 /// The longest wait for the progress of a member, and for a purge.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 
-/// Purges the logs of all groups at regular intervals until the node stops.
+/// Purges the logs and the abandoned snapshots of all groups at intervals until the node stops.
 pub(crate) async fn run<R: Runtime>(
     groups: Vec<Group<R>>,
     interval: Duration,
@@ -35,6 +35,12 @@ pub(crate) async fn run<R: Runtime>(
     let written = || groups.first().map_or(0, |group| group.state().store.unshrunk_bytes());
     let mut before = written();
     while let Select2::Second(()) = R::select2(stopped.changed(), R::sleep(interval)).await {
+        for group in &groups {
+            if group.state().arrival.is_receiving() {
+                let state = group.inner.state.clone();
+                logged(group, group.blocking(move || state.arrival.age(interval)).await);
+            }
+        }
         if written().saturating_sub(before) <= IDLE_BYTES_MAX {
             shrink(&groups).await;
         } else {
@@ -90,7 +96,7 @@ impl<R: Runtime> Group<R> {
             let highest = applied.checked_sub(keep.min(LOG_KEEP_ENTRIES_MIN))?;
             Some(surplus.min(highest))
         });
-        let kept_from = self.inner.state.release_exports()?;
+        let kept_from = self.inner.state.transfers.purge_limit();
         let Some(through) = by_count.max(by_bytes).max(unneeded) else {
             return Ok(None);
         };

@@ -7,6 +7,8 @@ use acquaint_transport::NodeId;
 use openraft::ServerState;
 use serde::{Deserialize, Serialize};
 
+use super::membership::Members;
+
 /// The largest lag of a follower that counts as caught up. Closing it takes less time than an
 /// election.
 pub(super) const CAUGHT_UP_ENTRIES: u64 = 1_000;
@@ -59,6 +61,23 @@ pub struct Status {
     pub digest: Option<(u64, StateDigest)>,
 }
 
+/// A group as its leader sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Description {
+    /// The leader.
+    pub leader: NodeId,
+    /// Its term.
+    pub term: u64,
+    /// Its applied index.
+    pub applied: u64,
+    /// The version of its layout.
+    pub layout: u64,
+    /// The members.
+    pub members: Members,
+    /// The progress of the other members.
+    pub followers: Vec<Follower>,
+}
+
 /// The progress of a follower, as seen by the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Follower {
@@ -70,6 +89,9 @@ pub struct Follower {
     pub lag_entries: u64,
     /// The time since its last response, or `None` before the first one.
     pub silence: Option<Duration>,
+    /// The bytes that it has received of a running snapshot. They are compressed like tables, so
+    /// they end near [`Store::group_bytes`](acquaint_storage::Store::group_bytes).
+    pub snapshot_bytes: Option<u64>,
 }
 
 impl Follower {

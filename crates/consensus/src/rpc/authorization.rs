@@ -2,7 +2,7 @@
 //!
 //! | request | accepted sender |
 //! |---|---|
-//! | append, vote, transfer, install | the candidate or leader that the vote names |
+//! | append, vote, transfer, stream, install | the candidate or leader that the vote names |
 //! | diverged | the leader of the group |
 //! | confirmed | the leader or a voter of the group |
 //! | propose, change, compare | a member of the group, or a node of its layout |
@@ -33,6 +33,7 @@ pub(crate) fn refusal_of<R: Runtime>(
         Request::Append { vote, .. }
         | Request::Vote { vote, .. }
         | Request::TransferLeader { from: vote, .. }
+        | Request::Stream { vote, .. }
         | Request::Install { vote, .. } => {
             let reason = || format!("the vote is that of node {}, not of node {from}", vote.node);
             return (vote.node != from.0).then(reason);

@@ -6,13 +6,15 @@ use std::fmt::Debug;
 use acquaint_fuzz::Target;
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{EntryRow, MembersRow, PayloadRow, PositionRow, VoteRow};
-use acquaint_storage::{GroupId, Manifest, SlotMap, SnapshotFile, StateDigest};
+use acquaint_storage::{GroupId, Manifest, SlotMap, SnapshotFile, StateDigest, StreamPage};
 use acquaint_transport::NodeId;
 use bytes::Bytes;
 
 use crate::group::membership::Change;
 use crate::log::encoding;
-use crate::rpc::protocol::{Answer, NotTransferred, Piece, ReadIndex, Refusal, Request};
+use crate::rpc::protocol::{
+    Answer, NotTransferred, Piece, ReadIndex, Refusal, Request, StreamStep,
+};
 
 const GROUP: GroupId = GroupId::Anchors(2);
 const VOTE: VoteRow = VoteRow { term: 300, node: 1, committed: true };
@@ -58,7 +60,11 @@ fn requests() -> Vec<Request> {
         files: vec![file],
     };
     let bytes = command.clone();
+    let page = StreamPage { number: 300, is_last: true, crc32: 7, bytes: command.clone() };
+    let stream = |step| Request::Stream { group, vote, serial: 3, step };
     vec![
+        stream(StreamStep::Begin { format: 2, manifest: Box::new(manifest.clone()) }),
+        stream(StreamStep::Page(page)),
         Request::Append { group, vote, previous: last, entries: entries(), committed: last },
         Request::Vote { group, vote, last, is_transfer: false, is_pre_vote: true },
         Request::TransferLeader { group, from: vote, to, last },

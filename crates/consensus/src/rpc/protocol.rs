@@ -10,14 +10,14 @@ use std::sync::Arc;
 
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{EntryRow, PositionRow, VoteRow};
-use acquaint_storage::{GroupId, Manifest, StateDigest};
+use acquaint_storage::{GroupId, Manifest, StateDigest, StreamPage};
 use acquaint_transport::NodeId;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::group::comparison::Comparison;
 use crate::group::membership::Change;
-use crate::group::route::Description;
+use crate::group::status::Description;
 use crate::placement::Topic;
 
 /// A request to another node.
@@ -73,6 +73,19 @@ pub(crate) enum Request {
     Leave { group: GroupId },
     /// Asks a service, once the receiver has applied the entry at `index`.
     Call { group: GroupId, index: u64, topic: Topic, question: Bytes },
+    /// Takes a step of a streamed snapshot, which the vote and the serial number name.
+    Stream { group: GroupId, vote: VoteRow, serial: u64, step: StreamStep },
+}
+
+/// A step of a streamed snapshot. Each one may be repeated.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum StreamStep {
+    /// Announces the state. The manifest has no files.
+    Begin { format: u32, manifest: Box<Manifest> },
+    /// Sends the next page.
+    Page(StreamPage),
+    /// Asks for the install. The answer is `Done` while it runs, and then `Installed`.
+    Install,
 }
 
 /// A part of a snapshot file.

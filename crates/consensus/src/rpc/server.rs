@@ -21,9 +21,9 @@ use crate::group::membership::Change;
 use crate::group::propose::refusal;
 use crate::log::encoding;
 use crate::rpc::authorization::refusal_of;
-use crate::rpc::protocol::{Answer, NotTransferred, ReadIndex, Refusal, Request};
+use crate::rpc::protocol::{Answer, NotTransferred, ReadIndex, Refusal, Request, StreamStep};
 use crate::runtime::Runtime;
-use crate::state::snapshot::Receiver;
+use crate::state::snapshot::{Receiver, stream_step};
 
 /// Answers the requests of peers. Groups are added as they start, and removed when the node stops.
 pub(crate) struct Server<R: Runtime> {
@@ -105,6 +105,7 @@ impl<R: Runtime> Inner<R> {
             | Request::Describe { group }
             | Request::Leave { group }
             | Request::Confirmed { group, .. }
+            | Request::Stream { group, .. }
             | Request::Install { group, .. } => match self.group(group) {
                 Some(group) => self.answer_of(&group, from, request).await,
                 None => Answer::Refused(Refusal::NoGroup),
@@ -178,19 +179,20 @@ impl<R: Runtime> Inner<R> {
                 group.check_confirmed(from, encoding::log_id(entry)).await;
                 Answer::Done
             }
+            Request::Stream { step: StreamStep::Begin { format, .. }, .. } if format != FORMAT => {
+                unknown_format(group.id(), format)
+            }
+            Request::Stream { vote, serial, step, .. } => {
+                Box::pin(stream_step(group, vote, serial, step)).await
+            }
             Request::Install { vote, manifest_digest, .. } => {
                 let Some(receiver) = self.receiver() else {
                     return Answer::Refused(Refusal::NoGroup);
                 };
                 // Runs in its own task: it must finish even if the leader stops waiting.
-                let (group, counters) = (group.clone(), self.counters.clone());
-                let installing = R::spawn(async move {
-                    let answer = receiver.install(&group, vote, manifest_digest).await;
-                    if matches!(answer, Answer::Installed { .. }) {
-                        counters.snapshots_installed.add();
-                    }
-                    answer
-                });
+                let group = group.clone();
+                let installing =
+                    R::spawn(async move { receiver.install(&group, vote, manifest_digest).await });
                 installing.await.unwrap_or_else(|gone| {
                     Answer::Refused(Refusal::Stopped { reason: gone.to_string() })
                 })
@@ -229,9 +231,7 @@ impl<R: Runtime> Inner<R> {
 
     async fn offer(&self, format: u32, manifest: Manifest) -> Answer {
         if format > FORMAT {
-            let reason = format!("this node needs a snapshot of format {format}: upgrade it");
-            tracing::warn!(group = %manifest.group, "{reason}");
-            return Answer::Refused(Refusal::Malformed { reason });
+            return unknown_format(manifest.group, format);
         }
         match (self.group(manifest.group), self.receiver()) {
             (Some(_), Some(receiver)) => receiver.offer::<R>(manifest).await,
@@ -333,6 +333,12 @@ async fn transfer<R: Runtime>(
         })),
         Err(error) => stopped(&error),
     }
+}
+
+fn unknown_format(group: GroupId, format: u32) -> Answer {
+    let reason = format!("this node needs a snapshot of format {format}: upgrade it");
+    tracing::warn!(%group, "{reason}");
+    Answer::Refused(Refusal::Malformed { reason })
 }
 
 fn stopped(error: &dyn std::error::Error) -> Answer {

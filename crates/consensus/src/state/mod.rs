@@ -32,7 +32,7 @@ use crate::machine::{At, Machine};
 use crate::options::Threading;
 use crate::runtime::{Instant, Runtime, Watch, WatchReceiverOf, WatchSender, WatchSenderOf};
 use crate::state::digest::Digests;
-use crate::state::snapshot::{Exports, Marker, Snapshot, SnapshotData};
+use crate::state::snapshot::{Arrival, Marker, Snapshot, SnapshotData, Transfers};
 use crate::state::worker::Worker;
 use crate::type_config::{
     LogEntry, LogId, Outcome, Payload, SnapshotMeta, StoredMembership, Types,
@@ -46,7 +46,8 @@ pub(crate) struct State {
     pub(crate) group: GroupId,
     pub(crate) store: Store,
     pub(crate) slot_map: SlotMap,
-    pub(crate) exports: Arc<Exports>,
+    pub(crate) transfers: Transfers,
+    pub(crate) arrival: Arrival,
     pub(crate) digests: Digests,
     pub(crate) counters: Arc<Counters>,
     /// `None` on a node without peers, which commits an entry only after its own fsync.
@@ -97,7 +98,8 @@ impl State {
             group,
             store,
             slot_map,
-            exports: Arc::default(),
+            transfers: Transfers::default(),
+            arrival: Arrival::default(),
             digests: Digests::new(threading),
             counters: Arc::default(),
             log_writer: None,
@@ -349,7 +351,7 @@ impl<R: Runtime> RaftStateMachine<Types<R>> for StateMachine<R> {
             return Ok(None);
         }
         Ok(Some(Snapshot {
-            meta: self.state.meta_to_send()?,
+            meta: self.state.meta()?,
             snapshot: SnapshotData::Own(self.state.clone()),
         }))
     }

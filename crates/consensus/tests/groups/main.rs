@@ -17,5 +17,6 @@ mod restart;
 mod shared_fsync;
 mod simulation;
 mod snapshot;
+mod streaming;
 mod transfer;
 mod wires;

@@ -143,7 +143,7 @@ async fn a_log_shrinks_only_when_every_member_has_its_entries() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn no_snapshot_is_exported_for_a_member_that_is_down() {
+async fn no_snapshot_begins_for_a_member_that_is_down() {
     let (mut cluster, [leader, _, absent]) = Cluster::of_three().await;
     cluster.stop(absent).await;
     let ledger = cluster.group(leader, 0);
@@ -153,5 +153,5 @@ async fn no_snapshot_is_exported_for_a_member_that_is_down() {
     ledger.purge().await.unwrap();
     let failed = || cluster.nodes[&leader].counters().snapshots_failed.get();
     eventually("the leader tries a snapshot", || (failed() > 0).then_some(())).await;
-    assert_eq!(cluster.stores[&leader].snapshots(group(0)).unwrap(), []);
+    assert!(ledger.status().followers.iter().all(|one| one.snapshot_bytes.is_none()));
 }

@@ -9,7 +9,7 @@ use rocksdb::{Cache, DB, Options, ReadOptions, SstFileWriter};
 
 use super::{
     Manifest, SnapshotFile, SnapshotFiles,
-    files::{checksum, write_dir},
+    files::{FILE_BYTES, checksum, write_dir},
 };
 use crate::{
     Error, GroupId, KeyRange, SlotMap, Store,
@@ -23,9 +23,6 @@ use crate::{
 
 /// The files that a checkpoint keeps open: the minimum of RocksDB. It is read in the order of keys.
 const OPEN_FILES_MAX: i32 = 20;
-
-/// The file size at which an export starts a new file.
-const FILE_BYTES: u64 = 64 << 20;
 
 /// The whole store at one time, as hard links that are removed on drop. Several groups can be
 /// exported from one checkpoint.

@@ -16,7 +16,16 @@ use crate::{
 const CHUNK_BYTES: usize = 1 << 20;
 
 /// The suffix of an incomplete directory.
-const UNFINISHED: &str = ".tmp";
+pub(super) const UNFINISHED: &str = ".tmp";
+
+/// The prefix of a directory that a stream has written.
+pub(super) const STREAMED: &str = "streamed-";
+
+/// The directory in which release e4eb9d30 keeps a snapshot for its peers.
+const SENDING: &str = "sending";
+
+/// The size at which a snapshot starts a new file.
+pub(super) const FILE_BYTES: u64 = 64 << 20;
 
 /// A snapshot on disk: a directory with a manifest and files.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,11 +126,11 @@ impl Store {
         remove_dir(&snapshot.dir)
     }
 
-    /// Removes incomplete directories after a crash.
+    /// Removes incomplete directories and those of transfers after a crash. No install may need them.
     pub(crate) fn remove_unfinished(&self) -> Result<(), Error> {
         remove_dir(&self.path().join("checkpoints"))?;
         for group in directories(&self.path().join("snapshots"))? {
-            for dir in directories(&group)?.iter().filter(|dir| is_unfinished(dir)) {
+            for dir in directories(&group)?.iter().filter(|dir| is_left_over(dir)) {
                 remove_dir(dir)?;
             }
         }
@@ -204,6 +213,11 @@ pub(super) fn checksum(path: &Path) -> Result<(u64, u32), Error> {
 
 fn is_unfinished(dir: &Path) -> bool {
     dir.to_string_lossy().ends_with(UNFINISHED)
+}
+
+fn is_left_over(dir: &Path) -> bool {
+    let name = dir.file_name().unwrap_or_default().to_string_lossy();
+    is_unfinished(dir) || name.starts_with(STREAMED) || name == SENDING
 }
 
 fn broken(dir: &Path, message: String) -> Error {

@@ -1,4 +1,4 @@
-//! Receives a snapshot from another node in pieces.
+//! Receives the files of a snapshot in pieces, as release e4eb9d30 sends them.
 //!
 //! - The pieces of a file arrive in order. Received data survives failed attempts and restarts: the
 //!   sender asks how much is present and continues from there.
@@ -53,7 +53,7 @@ impl Store {
         Ok(Incoming { manifest, dir, home, sync: self.is_synced() })
     }
 
-    fn receiving(&self, group: GroupId) -> Result<Vec<PathBuf>, Error> {
+    pub(super) fn receiving(&self, group: GroupId) -> Result<Vec<PathBuf>, Error> {
         let mut found = directories(&self.snapshots_dir(group))?;
         found.retain(|dir| is_receiving(dir));
         Ok(found)

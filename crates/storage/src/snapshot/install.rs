@@ -13,6 +13,9 @@
 //! - The last step also records the position as the start of the group's local feed: the node has
 //!   not applied the entries up to it one by one.
 
+use std::fs;
+use std::path::{Path, PathBuf};
+
 use rocksdb::{IngestExternalFileOptions, WriteBatch};
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +25,7 @@ use crate::{
     codec::{self, Stored},
     keys::Meta,
     layout::Layout,
+    store::directory::remove_dir,
     store::engine::{FLAT, META, Order, STATE, family, for_each},
 };
 
@@ -42,7 +46,7 @@ impl Store {
     ///
     /// The files are first copied to the data directory if necessary, so that an install
     /// interrupted by a crash can be repeated at the next start. The caller must not write to the
-    /// group during the install.
+    /// group during the install, and never to the files there: they become tables.
     pub fn install(&self, snapshot: &SnapshotFiles) -> Result<(), Error> {
         self.install_until(snapshot, InstallStep::Done)
     }
@@ -105,13 +109,17 @@ impl Store {
     /// Adds the files to their column families, and converts those of format 1.
     fn ingest_files(&self, snapshot: &SnapshotFiles) -> Result<(), Error> {
         let manifest = snapshot.manifest();
-        // The files are copied, not moved: they are needed again if a crash comes before the last
-        // step.
+        // RocksDB takes hard links. The files keep their own names, under which they are needed
+        // again if a crash comes before the last step.
+        let links = snapshot.dir().join("links");
+        remove_dir(&links)?;
+        fs::create_dir(&links).map_err(Error::io("create", &links))?;
         let mut options = IngestExternalFileOptions::default();
-        options.set_move_files(false);
+        options.set_move_files(true);
         for name in STATE.into_iter().chain([FLAT]) {
             let files = manifest.files.iter().filter(|file| file.family() == name);
-            let paths: Vec<_> = files.map(|file| snapshot.dir().join(&file.name)).collect();
+            let paths = files.map(|file| link(snapshot.dir(), &links, &file.name));
+            let paths = paths.collect::<Result<Vec<_>, _>>()?;
             if paths.is_empty() {
                 continue;
             }
@@ -125,7 +133,7 @@ impl Store {
                 }
             }
         }
-        Ok(())
+        remove_dir(&links)
     }
 
     fn finish_install(&self, snapshot: &SnapshotFiles) -> Result<(), Error> {
@@ -157,6 +165,14 @@ impl Store {
         })?;
         found.into_iter().map(|(group, row)| Ok((group, codec::decode(&row)?))).collect()
     }
+}
+
+/// Gives a file a name in another directory. A file system without hard links gets a copy.
+fn link(from: &Path, to: &Path, name: &str) -> Result<PathBuf, Error> {
+    let (from, to) = (from.join(name), to.join(name));
+    let linked = fs::hard_link(&from, &to).or_else(|_| fs::copy(&from, &to).map(drop));
+    linked.map_err(Error::io("link", &from))?;
+    Ok(to)
 }
 
 #[cfg(test)]
@@ -194,7 +210,8 @@ mod tests {
         let source = Store::open(&StoreOptions::new(source_dir.path())).unwrap();
         apply(&source, 10..=30);
         let map = SlotMap::new(1);
-        let path = source.snapshot_dir(GROUP, "30");
+        // A start removes a directory of this name, but only after the install.
+        let path = source.snapshot_dir(GROUP, "streamed-30");
         let snapshot = source.checkpoint().unwrap().export(GROUP, &map, &path).unwrap();
 
         for last in [Marked, Deleted, Ingested, Done] {

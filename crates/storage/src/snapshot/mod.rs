@@ -10,7 +10,7 @@
 //!
 //! - The applied position and the membership are read from the checkpoint, so that they match the
 //!   rows.
-//! - A transfer between nodes can be interrupted and resumed ([`Incoming`]).
+//! - Nodes send no files, but a `stream`. [`Incoming`] receives the files of earlier programs.
 //! - The directory of a snapshot appears only when it is complete and synced.
 //! - An install interrupted by a crash is repeated at the next start, before anything reads the
 //!   group.
@@ -20,6 +20,7 @@ mod files;
 mod incoming;
 mod install;
 mod manifest;
+pub(crate) mod stream;
 
 pub use checkpoint::Checkpoint;
 pub use files::SnapshotFiles;

@@ -118,6 +118,8 @@ struct Inner {
     checkpoints: AtomicU64,
     /// The written bytes at the last [`Store::shrink`].
     shrunk_at: AtomicU64,
+    /// The sequence number at the start of the last scrub.
+    scrub_began: AtomicU64,
     changes: Changes,
     writes: Writes,
     replacements: Replacements,
@@ -172,6 +174,7 @@ impl Store {
             sync_micros: AtomicU64::new(0),
             checkpoints: AtomicU64::new(0),
             shrunk_at: AtomicU64::new(0),
+            scrub_began: AtomicU64::new(0),
             changes: Changes::new(),
             writes: Writes::default(),
             replacements: Replacements::default(),
@@ -181,8 +184,8 @@ impl Store {
         let mut store = Self { inner: Arc::new(inner) };
         store.upgrade()?;
         if !options.read_only {
-            store.remove_unfinished()?;
             store.redo_installs()?;
+            store.remove_unfinished()?;
         }
         Ok(store)
     }

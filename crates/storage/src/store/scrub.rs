@@ -12,6 +12,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 
 use rocksdb::{
     BottommostLevelCompaction, ColumnFamily, CompactOptions, DB, FlushOptions, LiveFile, Options,
@@ -129,7 +130,15 @@ impl Store {
     pub fn scrub(&self, scrub: &mut FileScrub) -> Result<ScrubStep, Error> {
         self.writable()?;
         self.check_disk_space()?;
+        if let Stage::Views(sequence) = scrub.stage {
+            self.inner.scrub_began.fetch_max(sequence, Ordering::Relaxed);
+        }
         scrub.step(self.db(), Some(&self.path().join("checkpoints")))
+    }
+
+    /// Whether a scrub waits for the end of a view with this sequence number.
+    pub(crate) fn delays_scrub(&self, sequence: u64) -> bool {
+        sequence < self.inner.scrub_began.load(Ordering::Relaxed)
     }
 
     /// Deletes the snapshots of a group that are incomplete, or from before an applied entry. The

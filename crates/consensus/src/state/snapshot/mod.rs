@@ -2,16 +2,16 @@
 //!
 //! The state of a group on disk is durable through the same write-ahead log as the group's Raft
 //! log. So the state itself is the snapshot that allows a purge, and building one only records the
-//! applied position. Files are exported only when a peer, a backup or a test needs them.
+//! applied position. Rows are read only when a peer or an export needs them.
 //!
-//! - `send` transfers the files in parts, and `receive` stores them.
-//! - Files are exported from a checkpoint of the store, and their position is read from the same
-//!   checkpoint. So no entry is applied twice after an installation.
+//! - `send` streams the rows from a view, and `receive` writes them to files and installs these.
+//! - The position is read from the same view. So no entry is applied twice after an installation.
 //! - An installation fails if the files are not at the position announced by the leader.
 
-mod exports;
+mod arrival;
 mod receive;
 mod send;
+mod transfers;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -27,18 +27,16 @@ use crate::runtime::Runtime;
 use crate::state::State;
 use crate::type_config::{LeaderId, SnapshotMeta, Types};
 
-pub(crate) use exports::Exports;
-pub(crate) use receive::Receiver;
+pub(crate) use arrival::Arrival;
+pub(crate) use receive::{Receiver, stream_step};
 pub(crate) use send::Sender;
-
-/// The name of the export for peers.
-const SENDING: &str = "sending";
+pub(crate) use transfers::Transfers;
 
 pub(crate) type Snapshot = openraft::Snapshot<LeaderId, NodeId, BasicNode, SnapshotData>;
 
 /// The location of a snapshot's data.
 pub(crate) enum SnapshotData {
-    /// The live state of this node, exported on demand.
+    /// The live state of this node, read on demand.
     Own(Arc<State>),
     /// A directory with files received from a peer.
     Files(PathBuf),
@@ -89,44 +87,22 @@ impl State {
         Ok(())
     }
 
-    /// The files to send to a peer: an earlier export, or a new one.
-    pub(crate) fn export_to_send(&self) -> Result<SnapshotFiles, Error> {
-        let _one_at_a_time = self.exports.making.lock();
-        if let Some(files) = self.exports.files() {
-            return Ok(files);
+    /// Ends the transfers from before an applied entry, and deletes the snapshots that are
+    /// incomplete or from before it. Returns false while an install needs its files.
+    pub(crate) fn discard_snapshots_before(
+        &self,
+        index: u64,
+    ) -> Result<bool, acquaint_storage::Error> {
+        self.transfers.end_before(index);
+        if !self.arrival.discard() {
+            return Ok(false);
         }
-        let directory = self.store.snapshot_dir(self.group, SENDING);
-        let checkpoint = self.store.checkpoint()?;
-        let files = checkpoint.export(self.group, &self.slot_map, &directory)?;
-        let meta = meta_of(files.manifest())
-            .map_err(|error| Error::Damaged { group: self.group, reason: error.to_string() })?;
-        let index = meta.last_log_id.map_or(0, |id| id.index);
-        self.exports.put(files.clone(), index);
-        Ok(files)
-    }
-
-    /// The position that a peer will have at least after receiving the snapshot. An earlier export
-    /// may be older than the state. If the leader assumed a later position, it would count entries
-    /// that the peer never received.
-    pub(crate) fn meta_to_send(&self) -> io::Result<SnapshotMeta> {
-        match self.exports.files() {
-            Some(files) => meta_of(files.manifest()),
-            None => self.meta(),
-        }
-    }
-
-    /// The highest index that may be purged without breaking a transfer. Removes exports that are
-    /// no longer needed.
-    pub(crate) fn release_exports(&self) -> Result<Option<u64>, Error> {
-        let (kept_from, unneeded) = self.exports.look();
-        if let Some(files) = unneeded {
-            self.store.remove_snapshot(&files)?;
-        }
-        Ok(kept_from)
+        self.store.remove_snapshots_before(self.group, index)?;
+        Ok(true)
     }
 }
 
-/// The position and the membership of exported files.
+/// The position and the membership of a snapshot.
 fn meta_of(manifest: &Manifest) -> io::Result<SnapshotMeta> {
     let applied = manifest.applied.as_deref().map(encoding::decode_log_id);
     let membership = manifest.membership.as_deref().map(encoding::decode_membership);
@@ -138,7 +114,6 @@ fn meta_of(manifest: &Manifest) -> io::Result<SnapshotMeta> {
 
 fn install_files(state: &State, directory: &Path, meta: &SnapshotMeta) -> Result<(), Error> {
     let files = SnapshotFiles::open(directory)?;
-    files.verify()?;
     let manifest = files.manifest();
     let mismatch =
         |reason: &str| Error::Snapshot { group: state.group, reason: reason.to_string() };
@@ -181,28 +156,6 @@ mod tests {
 
     fn meta(index: u64) -> SnapshotMeta {
         SnapshotMeta { last_log_id: Some(id(index)), last_membership: StoredMembership::default() }
-    }
-
-    /// An earlier export is sent again while the group continues.
-    #[test]
-    fn what_is_promised_of_a_peer_is_what_it_is_sent() {
-        let directory = tempfile::tempdir().unwrap();
-        let state = state(directory.path(), SlotMap::new(2));
-        let apply = |index| {
-            let mut batch = state.store.batch(state.group);
-            batch.put_meta(StateMeta::Applied, encoding::encode_log_id(id(index)));
-            batch.commit().unwrap();
-        };
-        let promised = || state.meta_to_send().unwrap().last_log_id;
-        apply(9);
-        assert_eq!(promised(), Some(id(9)));
-        let files = state.export_to_send().unwrap();
-        apply(12);
-        assert_eq!(files.manifest().applied, state.export_to_send().unwrap().manifest().applied);
-        assert_eq!(promised(), Some(id(9)));
-        state.exports.done();
-        state.release_exports().unwrap();
-        assert_eq!(promised(), Some(id(12)));
     }
 
     #[test]

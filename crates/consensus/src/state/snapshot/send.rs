@@ -1,25 +1,21 @@
 //! Sending snapshots to peers.
 //!
 //! ```text
-//! checkpoint ─► files ─► Offer ─► bytes received before ─► Piece, Piece, … ─► Install ─► vote
+//! view ─► Begin ─► Page, Page, … ─► Install, until it is done ─► vote
 //! ```
 //!
-//! - A retry continues the previous attempt. The files and the log after their position are kept
-//!   until the peer has them ([`Exports`]).
+//! - An attempt owns its view and its hold on the log, so neither outlasts it.
+//! - A step without an answer is repeated. The pages have no time limit while they arrive.
 //! - The number of parallel transfers and the bandwidth of each are limited, so that a snapshot
 //!   does not slow down the node.
-//! - The snapshot is the state at the checkpoint, which may be newer than openraft requested, but
-//!   never older ([`State::meta_to_send`](crate::state::State)). The manifest has its position.
+//! - The view may be newer than the position that openraft assumes for the peer, but never older.
 
-use std::fs::File;
-use std::io::{Read, Seek, SeekFrom};
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_storage::{FORMAT, GroupId, Manifest, SnapshotFiles};
+use acquaint_storage::{FORMAT, OutgoingStream, StreamPage};
 use acquaint_transport::{CallError, Lane, NodeId, Transport};
-use bytes::Bytes;
+use futures::future::try_join;
 use openraft::errors::{NetworkError, StreamingError, Unreachable};
 use tokio::sync::Semaphore;
 
@@ -27,20 +23,29 @@ use crate::counters::Counters;
 use crate::error::Error;
 use crate::log::encoding;
 use crate::options::{Options, Threading};
+use crate::placement::Placement;
 use crate::rpc::client::ask;
-use crate::rpc::protocol::{Answer, Piece, Refusal, Request};
+use crate::rpc::protocol::{Answer, Refusal, Request, StreamStep};
 use crate::runtime::{Instant, Runtime};
-use crate::state::snapshot::exports::Exports;
+use crate::state::State;
+use crate::state::snapshot::transfers::Registration;
 use crate::state::snapshot::{Snapshot, SnapshotData, meta_of};
 use crate::state::worker::blocking;
-use crate::type_config::{LogId, Types, Vote};
+use crate::type_config::{Types, Vote};
 
-/// The size of one part.
-const PIECE_BYTES: u64 = 1 << 20;
-/// The time limit for a peer to store a part.
-const PIECE_TIMEOUT: Duration = Duration::from_secs(20);
-/// The pause before a snapshot is offered again to a peer that cannot read its format.
-const UPGRADE_PAUSE: Duration = Duration::from_secs(2);
+/// Pages shrink with the rate, so that a slow transfer follows a new limit or a scrub as soon.
+const PAGES_PER_SECOND_MIN: u64 = 4;
+/// The time limit for the answer to a step.
+const STEP_TIMEOUT: Duration = Duration::from_secs(20);
+/// The time for which a step is repeated, and the pause before each repetition.
+const REPEAT_FOR: Duration = Duration::from_secs(30);
+const REPEAT_PAUSE: Duration = Duration::from_millis(200);
+/// The slowest disk for which the time limit of an install allows. An install reads all files.
+const INSTALL_BYTES_PER_SECOND_MIN: u64 = 4 << 20;
+/// The longest wait for other transfers. The next attempt holds the log from a later entry on.
+const TURN_TIMEOUT: Duration = Duration::from_secs(1);
+/// The pause before a snapshot is offered again to a peer that has refused it.
+const REFUSAL_PAUSE: Duration = Duration::from_secs(2);
 
 /// Sends snapshots for all groups of the node.
 #[derive(Clone)]
@@ -48,6 +53,7 @@ pub(crate) struct Sender {
     /// One permit per parallel transfer.
     permits: Arc<Semaphore>,
     bytes_per_second_max: u64,
+    placement: Arc<Placement>,
     threading: Threading,
     counters: Arc<Counters>,
 }
@@ -64,14 +70,28 @@ struct Transfer<'a> {
     sender: &'a Sender,
     transport: &'a dyn Transport,
     to: NodeId,
-    files: SnapshotFiles,
+    vote: Vote,
+    state: &'a Arc<State>,
+    registration: Registration<'a>,
+}
+
+/// The source of the pages. A read can outlast a cancelled transfer.
+struct Source {
+    stream: OutgoingStream,
+    /// Makes a stopping group wait until the stream has released the store.
+    _state: Arc<State>,
 }
 
 impl Sender {
-    pub(crate) fn new(options: &Options, counters: Arc<Counters>) -> Self {
+    pub(crate) fn new(
+        options: &Options,
+        counters: Arc<Counters>,
+        placement: Arc<Placement>,
+    ) -> Self {
         Sender {
             permits: Arc::new(Semaphore::new(options.snapshots_at_once_max)),
             bytes_per_second_max: options.snapshot_bytes_per_second_max,
+            placement,
             threading: options.threading,
             counters,
         }
@@ -86,160 +106,155 @@ impl Sender {
         snapshot: Snapshot,
         install_timeout: Duration,
     ) -> Result<Vote, StreamingError<Types<R>>> {
-        let Ok(_permit) = self.permits.acquire().await else {
-            return Err(Unreachable::from_string("this node is stopping").into());
+        let SnapshotData::Own(state) = &snapshot.snapshot else {
+            return Err(Unreachable::from_string("only the local state can be sent").into());
         };
-        let sent = self.send_now::<R>(&**transport, to, vote, snapshot, install_timeout);
-        let sent = sent.await;
-        match &sent {
-            Ok(_) => self.counters.snapshots_sent.add(),
-            Err(_) => self.counters.snapshots_failed.add(),
+        let index = snapshot.meta.last_log_id.map_or(0, |id| id.index);
+        let registration = state.transfers.begin(to, index);
+        let Ok(Ok(permit)) = R::timeout(TURN_TIMEOUT, self.permits.acquire()).await else {
+            return Err(Unreachable::from_string("this node is sending other snapshots").into());
+        };
+        let transfer =
+            Transfer { sender: self, transport: &**transport, to, vote, state, registration };
+        let sent = transfer.run::<R>(install_timeout).await;
+        drop((transfer, permit));
+        let failure = match sent {
+            Ok(vote) => {
+                self.counters.snapshots_sent.add();
+                return Ok(vote);
+            }
+            Err(failure) => failure,
+        };
+        self.counters.snapshots_failed.add();
+        if let Some(warning) = failure.warning(to) {
+            tracing::warn!(group = %state.group, "{warning}");
+            R::sleep(REFUSAL_PAUSE).await;
         }
-        sent.map_err(|failure| streaming_error(to, failure))
+        Err(streaming_error(to, failure))
     }
 
-    async fn send_now<R: Runtime>(
-        &self,
-        transport: &dyn Transport,
-        to: NodeId,
-        vote: Vote,
-        snapshot: Snapshot,
-        install_timeout: Duration,
-    ) -> Result<Vote, Failure> {
-        let promised = snapshot.meta.last_log_id;
-        let SnapshotData::Own(state) = snapshot.snapshot else {
-            let reason = "only the local state can be sent".to_string();
-            return Err(Failure::Own(Error::Config(reason)));
-        };
-        check_peer::<R>(transport, to, state.group).await?;
-        let exports: Arc<Exports> = state.exports.clone();
-        // Held until the end of this attempt, so that the log needed by the peer is not purged.
-        let in_use = exports.begin();
-        let exported = blocking::<R, _>(self.threading, move || state.export_to_send()).await;
-        let files = exported.map_err(Failure::Own)?;
-        check_position(&files, promised).map_err(Failure::Own)?;
-        tracing::info!(group = %files.manifest().group, to = to.0, bytes = files.manifest().bytes(), "sending a snapshot");
-        let transfer = Transfer { sender: self, transport, to, files };
-        let vote = transfer.run::<R>(vote, install_timeout).await?;
-        drop(in_use);
-        exports.done();
-        Ok(vote)
+    /// The present limit of one transfer, in bytes per second.
+    fn rate(&self) -> u64 {
+        let goal = self.placement.goal.read();
+        let of_layout = goal.as_ref().map(|goal| goal.layout.bytes_per_second_max);
+        of_layout.filter(|rate| *rate > 0).unwrap_or(self.bytes_per_second_max).max(1)
     }
 }
 
 impl Transfer<'_> {
-    async fn run<R: Runtime>(
-        &self,
-        vote: Vote,
-        install_timeout: Duration,
-    ) -> Result<Vote, Failure> {
-        let manifest = self.files.manifest();
-        let offer = Request::OfferOfFormat { format: FORMAT, manifest: Box::new(manifest.clone()) };
-        let there = match self.ask(&offer, PIECE_TIMEOUT).await? {
-            Answer::Offered { bytes } => bytes,
-            other => return Err(Failure::Answer(other)),
-        };
-        for (number, file) in manifest.files.iter().enumerate() {
-            let from = there.get(number).copied().unwrap_or(0);
-            let path = self.files.dir().join(&file.name);
-            self.send_file::<R>(manifest, number, &path, from..file.bytes).await?;
-        }
-        let install = Request::Install {
-            group: manifest.group,
-            vote: encoding::vote_row(&vote),
-            manifest_digest: manifest.digest(),
-        };
-        match self.ask(&install, install_timeout).await? {
-            Answer::Installed { vote } => Ok(encoding::vote(vote)),
-            other => Err(Failure::Answer(other)),
-        }
-    }
-
-    async fn send_file<R: Runtime>(
-        &self,
-        manifest: &Manifest,
-        number: usize,
-        path: &Path,
-        range: std::ops::Range<u64>,
-    ) -> Result<(), Failure> {
-        let mut offset = range.start;
-        while offset < range.end {
-            let began = R::Instant::now();
-            let length = PIECE_BYTES.min(range.end - offset);
-            let (path, at) = (path.to_path_buf(), offset);
-            let read = blocking::<R, _>(self.sender.threading, move || read(&path, at, length));
-            let bytes = read.await.map_err(Failure::Own)?;
-            let piece = Request::Piece(Piece {
-                group: manifest.group,
-                manifest_digest: manifest.digest(),
-                file: u32::try_from(number).unwrap_or(u32::MAX),
-                offset,
-                crc32: crc32fast::hash(&bytes),
-                bytes,
-            });
-            match self.ask(&piece, PIECE_TIMEOUT).await? {
-                Answer::Done => {}
-                other => return Err(Failure::Answer(other)),
+    async fn run<R: Runtime>(&self, install_timeout: Duration) -> Result<Vote, Failure> {
+        let source = self.begin::<R>().await?;
+        let (group, to) = (self.state.group, self.to.0);
+        tracing::info!(%group, to, "sending a snapshot");
+        let bytes = self.send_pages::<R>(source).await?;
+        tracing::info!(%group, to, bytes, "sent a snapshot");
+        let within = install_timeout + Duration::from_secs(bytes / INSTALL_BYTES_PER_SECOND_MIN);
+        let began = R::Instant::now();
+        while began.elapsed() < within {
+            match self.repeat::<R>(StreamStep::Install).await? {
+                Answer::Installed { vote } => return Ok(encoding::vote(vote)),
+                other => done(other)?,
             }
-            offset += length;
-            let due = Duration::from_micros(
-                length.saturating_mul(1_000_000) / self.sender.bytes_per_second_max.max(1),
-            );
-            let taken = R::Instant::now() - began;
-            if due > taken {
-                R::sleep(due - taken).await;
+            R::sleep(REPEAT_PAUSE).await;
+        }
+        Err(self.unusable(format!("node {to} has not installed it within {within:?}")))
+    }
+
+    /// Takes the view and announces it. A peer that is down fails the attempt at once.
+    async fn begin<R: Runtime>(&self) -> Result<Source, Failure> {
+        let state = Arc::clone(self.state);
+        let opened = blocking::<R, _>(self.sender.threading, move || {
+            let stream = OutgoingStream::new(&state.store, state.group, state.slot_map)?;
+            Ok(Source { stream, _state: state })
+        });
+        let source = opened.await.map_err(Failure::Own)?;
+        let manifest = Box::new(source.stream.manifest().clone());
+        let meta = meta_of(&manifest).map_err(|error| self.unusable(error.to_string()))?;
+        if meta.last_log_id.is_some_and(|id| id.leader_id > self.vote.leader_id) {
+            return Err(self.unusable("it has entries of a later leader".to_string()));
+        }
+        let answer = self.ask(StreamStep::Begin { format: FORMAT, manifest }).await;
+        done(answer.map_err(Failure::Call)?)?;
+        self.registration.set_bytes(0);
+        Ok(source)
+    }
+
+    /// Returns the sent bytes. Each page is read while the peer writes the one before it.
+    async fn send_pages<R: Runtime>(&self, source: Source) -> Result<u64, Failure> {
+        let (mut next, mut bytes) = (self.read_page::<R>(Some(source)).await?, 0);
+        while let Some((page, rest)) = next {
+            bytes += page.bytes.len() as u64;
+            let sent = self.repeat::<R>(StreamStep::Page(page));
+            let (answer, read) = try_join(sent, self.read_page::<R>(rest)).await?;
+            done(answer)?;
+            self.registration.set_bytes(bytes);
+            next = read;
+        }
+        Ok(bytes)
+    }
+
+    /// Returns a page once the rate allows it, and the source if it has more.
+    async fn read_page<R: Runtime>(
+        &self,
+        source: Option<Source>,
+    ) -> Result<Option<(StreamPage, Option<Source>)>, Failure> {
+        let Some(mut source) = source else { return Ok(None) };
+        let (began, rate) = (R::Instant::now(), self.sender.rate());
+        let bytes_max = usize::try_from(rate / PAGES_PER_SECOND_MIN).unwrap_or(usize::MAX);
+        let read = blocking::<R, _>(self.sender.threading, move || {
+            let page = source.stream.next_page(bytes_max)?;
+            let rest = (!page.is_last).then_some(source);
+            Ok((page, rest))
+        });
+        let (page, rest) = read.await.map_err(Failure::Own)?;
+        let due = Duration::from_micros(page.bytes.len() as u64 * 1_000_000 / rate);
+        if let Some(left) = due.checked_sub(began.elapsed()) {
+            R::sleep(left).await;
+        }
+        Ok(Some((page, rest)))
+    }
+
+    /// Sends a step until the peer answers.
+    async fn repeat<R: Runtime>(&self, step: StreamStep) -> Result<Answer, Failure> {
+        let began = R::Instant::now();
+        while !self.registration.is_ended() {
+            match self.ask(step.clone()).await {
+                Err(_) if began.elapsed() < REPEAT_FOR => R::sleep(REPEAT_PAUSE).await,
+                answer => return answer.map_err(Failure::Call),
             }
         }
-        Ok(())
+        Err(self.unusable("a scrub has begun".to_string()))
     }
 
-    async fn ask(&self, request: &Request, within: Duration) -> Result<Answer, Failure> {
-        let answer = ask(self.transport, self.to, Lane::Snapshot, request, within);
-        answer.await.map_err(Failure::Call)
+    async fn ask(&self, step: StreamStep) -> Result<Answer, CallError> {
+        let (group, serial) = (self.state.group, self.registration.serial);
+        let request = Request::Stream { group, vote: encoding::vote_row(&self.vote), serial, step };
+        ask(self.transport, self.to, Lane::Snapshot, &request, STEP_TIMEOUT).await
+    }
+
+    fn unusable(&self, reason: String) -> Failure {
+        Failure::Own(Error::Snapshot { group: self.state.group, reason })
     }
 }
 
-/// Checks that a peer runs and reads this format. Otherwise the repeated attempts would keep an
-/// export, and the whole log after it.
-async fn check_peer<R: Runtime>(
-    transport: &dyn Transport,
-    to: NodeId,
-    group: GroupId,
-) -> Result<(), Failure> {
-    let asked = ask(transport, to, Lane::Snapshot, &Request::Progress { group }, PIECE_TIMEOUT);
-    match asked.await.map_err(Failure::Call)? {
-        Answer::Progress { .. } => Ok(()),
-        // Programs of format 1 do not know the request.
-        refused @ Answer::Refused(Refusal::Malformed { .. }) => {
-            tracing::warn!(%group, "node {to} needs a snapshot of format {FORMAT}, and waits until it is upgraded");
-            R::sleep(UPGRADE_PAUSE).await;
-            Err(Failure::Answer(refused))
+impl Failure {
+    /// The line for the log, if the peer has refused the snapshot.
+    fn warning(&self, to: NodeId) -> Option<String> {
+        match self {
+            // Programs of format 1 do not know the request.
+            Failure::Answer(Answer::Refused(Refusal::Malformed { .. })) => Some(format!(
+                "node {to} needs a snapshot of format {FORMAT}, and waits until it is upgraded"
+            )),
+            Failure::Answer(Answer::Refused(Refusal::Rejected { reason })) => {
+                Some(format!("node {to} has refused a snapshot: {reason}; retrying"))
+            }
+            _ => None,
         }
-        other => Err(Failure::Answer(other)),
     }
 }
 
-/// Checks that the files are not older than the position promised to openraft. An earlier export
-/// for another peer may be. The next attempt promises the position of the files.
-fn check_position(files: &SnapshotFiles, promised: Option<LogId>) -> Result<(), Error> {
-    let group = files.manifest().group;
-    let mismatch = |reason: String| Error::Snapshot { group, reason };
-    let meta = meta_of(files.manifest()).map_err(|error| mismatch(error.to_string()))?;
-    if meta.last_log_id >= promised {
-        return Ok(());
-    }
-    Err(mismatch("its files are older than the promised position".to_string()))
-}
-
-fn read(path: &Path, offset: u64, length: u64) -> Result<Bytes, Error> {
-    let read = || {
-        let mut bytes = vec![0; usize::try_from(length).unwrap_or(usize::MAX)];
-        let mut file = File::open(path)?;
-        file.seek(SeekFrom::Start(offset))?;
-        file.read_exact(&mut bytes)?;
-        Ok(bytes.into())
-    };
-    read().map_err(|source| Error::SnapshotFile { path: path.to_path_buf(), source })
+fn done(answer: Answer) -> Result<(), Failure> {
+    if answer == Answer::Done { Ok(()) } else { Err(Failure::Answer(answer)) }
 }
 
 fn streaming_error<R: Runtime>(to: NodeId, failure: Failure) -> StreamingError<Types<R>> {
@@ -250,40 +265,10 @@ fn streaming_error<R: Runtime>(to: NodeId, failure: Failure) -> StreamingError<T
             let reason = format!("unexpected answer from node {to}: {answer:?}");
             Unreachable::from_string(reason).into()
         }
-        // Not a storage error, because openraft would then stop the group, for example when the
-        // disk has no space for the files.
+        // Not a storage error, because openraft would then stop the group.
         Failure::Own(error) => {
             tracing::warn!(to = to.0, %error, "cannot send a snapshot; retrying");
             Unreachable::new(&error).into()
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #![allow(clippy::unwrap_used)]
-
-    use acquaint_storage::{GroupId, SlotMap, StateMeta, Store, StoreOptions};
-    use openraft::vote::RaftLeaderId;
-
-    use super::*;
-    use crate::type_config::LeaderId;
-
-    #[test]
-    fn files_that_are_older_than_what_was_promised_are_not_sent() {
-        let id = |index| LogId::new(LeaderId::new(3, NodeId(1)), index);
-        let directory = tempfile::tempdir().unwrap();
-        let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
-        let group = GroupId::Anchors(0);
-        let mut batch = store.batch(group);
-        batch.put_meta(StateMeta::Applied, encoding::encode_log_id(id(9)));
-        batch.commit().unwrap();
-        let files = directory.path().join("files");
-        let checkpoint = store.checkpoint().unwrap();
-        let files = checkpoint.export(group, &SlotMap::new(1), &files).unwrap();
-        for kept in [None, Some(id(8)), Some(id(9))] {
-            assert!(check_position(&files, kept).is_ok(), "{kept:?}");
-        }
-        assert!(check_position(&files, Some(id(10))).is_err());
     }
 }
