@@ -16,7 +16,7 @@ use crate::error::Error;
 use crate::failure::{Failure, Report};
 use crate::group::read_barrier::{Barriers, ReadPoint};
 use crate::group::running::Starter;
-use crate::group::{Group, Limits, Shared, lost_entries, moves, purges};
+use crate::group::{Group, Limits, Shared, failover, lost_entries, moves, purges};
 use crate::log::store::Replication;
 use crate::log::watchdog::{DiskState, StallLimits, Watchdog};
 use crate::log::writer::LogWriter;
@@ -236,6 +236,9 @@ impl<R: Runtime> Consensus<R> {
             let group = self.open_group(options, &config, *id, machine).await?;
             let watch = report_fatal(group.clone(), self.failure.report(), stopped.clone());
             self.tasks.lock().push(R::spawn(watch));
+            if !options.transport.is_alone() {
+                self.tasks.lock().push(R::spawn(failover::run(group.clone(), stopped.clone())));
+            }
             group.check_source();
             self.server.add(group.clone());
             self.groups.insert(*id, group);

@@ -46,7 +46,8 @@ pub struct Options {
     /// The interval of the leader's heartbeats.
     pub heartbeat_interval: Duration,
     /// The shortest time before a follower starts an election. It counts from the end of the last
-    /// leader's lease, which lasts `election_timeout_max` after its last message.
+    /// leader's lease, which lasts `election_timeout_max` after its last message. A follower whose
+    /// connection to the leader has closed waits only for the lease.
     pub election_timeout_min: Duration,
     /// The longest time before an election, and the duration of a leader's lease. Each election
     /// draws a random time between the two.

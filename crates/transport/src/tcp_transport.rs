@@ -253,6 +253,10 @@ impl Transport for TcpTransport {
         }
         .boxed()
     }
+
+    fn is_connected(&self, to: NodeId) -> bool {
+        self.shared.book.link(to, Lane::Control).is_ok_and(|link| link.is_connected())
+    }
 }
 
 impl Drop for TcpTransport {

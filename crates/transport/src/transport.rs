@@ -122,6 +122,12 @@ pub trait Transport: Send + Sync + 'static {
         within: Duration,
     ) -> BoxFuture<'static, Result<Bytes, CallError>>;
 
+    /// Whether the control lane to a node has a connection. It closes at once when the node's
+    /// process ends. A transport that cannot tell reports true.
+    fn is_connected(&self, _to: NodeId) -> bool {
+        true
+    }
+
     /// Whether this node is the only one of its cluster for as long as it runs.
     fn is_alone(&self) -> bool {
         false

@@ -2,6 +2,7 @@
 
 pub(crate) mod comparison;
 mod departure;
+pub(crate) mod failover;
 pub(crate) mod log_hold;
 pub(crate) mod lost_entries;
 pub(crate) mod membership;

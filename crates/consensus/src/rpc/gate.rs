@@ -45,6 +45,10 @@ impl Transport for Gate {
         self.transport.call(to, lane, request, within)
     }
 
+    fn is_connected(&self, to: NodeId) -> bool {
+        self.transport.is_connected(to)
+    }
+
     fn is_alone(&self) -> bool {
         self.transport.is_alone()
     }
