@@ -298,6 +298,13 @@ impl<R: Runtime> Consensus<R> {
     }
 }
 
+impl<R: Runtime> Drop for Consensus<R> {
+    fn drop(&mut self) {
+        // Services and groups refer to each other, and would keep the store open.
+        self.placement.services.write().clear();
+    }
+}
+
 /// Restores a group after a start. If this node is the only voter, it becomes leader and applies
 /// every committed entry.
 async fn recover<R: Runtime>(
@@ -324,7 +331,7 @@ async fn recover<R: Runtime>(
         let voters = state.membership_state.effective().voter_ids();
         voters.collect::<BTreeSet<NodeId>>()
     });
-    if voters.await.map_err(fatal)? != BTreeSet::from([group.node_id()]) {
+    if voters.await.map_err(fatal)? != BTreeSet::from([group.node_id()]) || !group.may_campaign() {
         return Ok(());
     }
     // With a single voter there is no other leader to respect, so the election starts at once.

@@ -6,12 +6,14 @@
 //! - The leader answers once the removal is committed and a majority has confirmed its leadership.
 //! - The node keeps its vote and the position of its last entry, and votes for no shorter log. A
 //!   former member with an outdated membership therefore finds no majority.
+//! - That includes its own log when the group returns, whose old entries name it as a voter.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use acquaint_transport::NodeId;
-use openraft::ChangeMembers;
+use openraft::storage::RaftLogStorage;
+use openraft::{ChangeMembers, RaftLogReader};
 
 use super::Group;
 use super::visibility::Source;
@@ -19,7 +21,7 @@ use crate::error::Error;
 use crate::log::encoding;
 use crate::rpc::protocol::{Answer, ReadIndex, Request};
 use crate::runtime::Runtime;
-use crate::type_config::LogId;
+use crate::type_config::{LogId, Types, Vote};
 
 /// The longest wait for the leader. This node confirms no entry meanwhile.
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -34,6 +36,12 @@ impl<R: Runtime> Group<R> {
     /// The end of the last log that this node has dropped.
     pub(crate) fn dropped(&self) -> Option<LogId> {
         self.inner.running.read().dropped
+    }
+
+    /// Whether this node may start an election: its log is not shorter than a dropped one.
+    pub(crate) fn may_campaign(&self) -> bool {
+        let running = self.inner.running.read();
+        running.log.last() >= running.dropped
     }
 
     /// Whether the replica refuses the requests of other nodes.
@@ -82,6 +90,7 @@ impl<R: Runtime> Group<R> {
         while !self.shutdown().await {}
         self.raise_floor(self.shown());
         let failed = |error: std::io::Error| self.stopped_because(error.to_string());
+        self.forget_leader().await.map_err(failed)?;
         // Queued writes of the log must not follow the deletion.
         self.log().store_purge::<R>().await.map_err(failed)?;
         let applied = self.state().applied().map_err(failed)?;
@@ -101,5 +110,16 @@ impl<R: Runtime> Group<R> {
         tracing::info!(group = %self.id(), "the group has left this node");
         let state = self.inner.state.clone();
         Ok(self.blocking(move || state.store.reclaim(state.group, &state.slot_map)).await??)
+    }
+
+    /// Stores the vote as one for a candidate. An empty replica would report the last leader for
+    /// ever, which can be this node.
+    async fn forget_leader(&self) -> std::io::Result<()> {
+        let mut log = self.log();
+        let Some(vote) = RaftLogReader::<Types<R>>::read_vote(&mut log).await? else {
+            return Ok(());
+        };
+        let vote = Vote::new(vote.leader_id.term, vote.leader_id.node_id);
+        RaftLogStorage::<Types<R>>::save_vote(&mut log, &vote).await
     }
 }

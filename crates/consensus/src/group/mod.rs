@@ -256,7 +256,7 @@ impl<R: Runtime> Group<R> {
         let mut status = self.own_status();
         if !self.knows_group() {
             status.leader = self.leader();
-            status.term = self.description().map_or(status.term, |found| found.term);
+            status.term = status.term.max(self.description().map_or(0, |found| found.term));
             if !self.members().contains(self.node_id()) {
                 status.role = Role::Remote;
             }

@@ -67,6 +67,9 @@ pub(crate) async fn run<R: Runtime>(group: Group<R>, mut stopped: WatchReceiverO
             Err(error) => tracing::debug!(group = %group.id(), %error, "a step of a move failed"),
         }
         group.set_closed(false);
+        if group.dropped().is_some() {
+            group.raft().runtime_config().elect(group.may_campaign());
+        }
     }
 }
 

@@ -67,7 +67,9 @@ impl Starter {
         let (bytes_max, report) = (self.apply_batch_bytes_max, self.report.clone());
         let (machine, applied) =
             StateMachine::new(state.clone(), applied, worker, bytes_max, report);
-        let (config, network) = (self.config.clone(), self.network.clone());
+        // See `Group::may_campaign`.
+        let config = Config { enable_elect: log.last() >= dropped, ..Config::clone(&self.config) };
+        let (config, network) = (Arc::new(config), self.network.clone());
         let raft = Raft::new(self.node_id, config, network, log.clone(), machine).await;
         let raft = raft.map_err(|fatal| Error::Damaged { group, reason: fatal.to_string() })?;
         Ok(Running { raft, log, applied, dropped })

@@ -5,6 +5,7 @@
 
 mod cluster;
 mod crash;
+mod departure;
 mod fail_stop;
 mod forged;
 mod ledger;
