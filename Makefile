@@ -204,8 +204,8 @@ mutations: tools ## Insert known bugs one by one, and report the test that catch
 	@sh tests/mutations.sh $(NUMBERS)
 
 .PHONY: simulate
-simulate: $(OPTIMIZED_TOOLS) ## Run clusters with random faults in virtual time (HOURS=n virtual, MINUTES=n real, SEED=n repeats one)
-	$(OPTIMIZED) run --release --locked -p acquaint-simulation --bin simulate -- \
+simulate: $(OPTIMIZED_TOOLS) ## Run clusters with random faults in virtual time (HOURS=n virtual, MINUTES=n real, SEED=n repeats one, LAYOUTS=1 moves groups)
+	$(OPTIMIZED) run --release --locked -p acquaint-simulation --bin simulate -- $(if $(LAYOUTS),--layouts) \
 		$(if $(SEED),--seed $(SEED),--hours $${HOURS:-1} --minutes $${MINUTES:-600})
 
 .PHONY: faults

@@ -50,6 +50,10 @@ pub(crate) enum Event<'a> {
     Listed { node: NodeId, answered: &'a NumberSet, seen: &'a NumberSet },
     /// A node lost its disk and will not return, so earlier observations of it no longer count.
     Wiped { node: NodeId },
+    /// A node dropped its replica of a group. A later one begins empty.
+    Dropped { node: NodeId, group: GroupId, is_voter: bool },
+    /// A node showed the state at an index. It had shown `before` when the read began.
+    Shown { node: NodeId, at: At, before: u64 },
     /// All faults are over and the cluster has recovered.
     FinalState(&'a FinalState),
 }
@@ -145,6 +149,9 @@ impl Audit {
         let mut inner = self.inner.lock();
         if let Event::Wiped { node } = event {
             inner.inspected.retain(|(of, _), _| of != node);
+        }
+        if let Event::Dropped { node, group, .. } = event {
+            inner.inspected.remove(&(*node, *group));
         }
         inner.events += 1;
         let mut broken = None;

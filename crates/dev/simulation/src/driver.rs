@@ -10,9 +10,9 @@ use acquaint_access::{Disclosure, Workspace};
 use acquaint_api::profiles::TimelinePage;
 use acquaint_api::{ErrorCode, ProfileKeyError};
 use acquaint_consensus::Runtime;
-use acquaint_identity::{Fact, FactId};
+use acquaint_identity::{Fact, FactId, IdentifierId};
 use acquaint_ingest::{Ack, ingest};
-use acquaint_profile::WorkspaceId;
+use acquaint_profile::{Profile, WorkspaceId};
 use acquaint_query::{ReadContext, TimelineOptions, parsed, timeline};
 use acquaint_replica::{Error, LastEvidence, Replica};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, IngestBatch};
@@ -23,6 +23,10 @@ const FACTS_MAX: usize = 100_000;
 
 /// The replica that a simulated client uses.
 pub(crate) struct Driver<'a, R: Runtime>(pub(crate) &'a Replica<R>);
+
+fn invalid_key(error: ProfileKeyError) -> Error {
+    Error::refused(ErrorCode::InvalidKey, error.to_string())
+}
 
 impl<R: Runtime> Driver<'_, R> {
     /// Ingests messages for one anchors group, and returns the index of their command when the
@@ -74,15 +78,28 @@ impl<R: Runtime> Driver<'_, R> {
             usize::MAX,
         )?;
         let options = TimelineOptions { limit: usize::MAX, ..TimelineOptions::default() };
-        let key = key.parse().map_err(|error: ProfileKeyError| {
-            Error::refused(ErrorCode::InvalidKey, error.to_string())
-        })?;
+        let key = key.parse().map_err(invalid_key)?;
         match timeline::json(&context, &key, &options, <[u8]>::len) {
             Ok(json) => {
                 let page: TimelinePage = parsed::body(&json)?;
                 let interactions = page.interactions.into_iter();
                 Ok(Some(interactions.map(|interaction| interaction.message_id).collect()))
             }
+            Err(error) if error.code() == ErrorCode::ProfileNotFound => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The id and the profile of a customer. `None` if the customer is unknown.
+    pub(crate) fn profile(
+        &self,
+        workspace: WorkspaceId,
+        key: &str,
+    ) -> Result<Option<(IdentifierId, Profile)>, Error> {
+        let (workspace, all) = (self.workspace(workspace)?, Disclosure::everything());
+        let context = ReadContext::of_replica(self.0, &workspace, all, None, usize::MAX)?;
+        match context.profile(&key.parse().map_err(invalid_key)?) {
+            Ok(view) => Ok(Some((view.canonical, context.fold(&view)?.profile))),
             Err(error) if error.code() == ErrorCode::ProfileNotFound => Ok(None),
             Err(error) => Err(error),
         }

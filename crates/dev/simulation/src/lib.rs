@@ -18,10 +18,12 @@ mod audit;
 mod clients;
 mod cluster;
 mod driver;
+mod fault_counts;
 mod faults;
 mod invariants;
 mod machines;
 mod network;
+mod placement;
 mod profiles;
 mod run;
 mod runtime;
@@ -31,4 +33,4 @@ mod trace;
 
 pub use crate::clients::Operations;
 pub use crate::network::Counts;
-pub use crate::run::{Outcome, run};
+pub use crate::run::{Outcome, run, run_with_layouts};

@@ -4,27 +4,28 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use acquaint_consensus::Group;
+use acquaint_consensus::{Consensus, Group};
 use acquaint_history::NumberSet;
 use acquaint_identity::{
     Contribution, Day, EvidenceIdentifier, Fact, FactId, Rank, Reader, RowKey, RowValue, Rules,
     RulesRow, Source, Statement, Trust,
 };
 use acquaint_profile::{
-    Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind, Namespaces, Timestamp, Value,
-    WorkspaceId, WorkspaceSecret,
+    Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind, Namespaces, Profile,
+    Timestamp, Value, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_replica::{Replica, newest_matching};
 use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IngestBatch, IngestMessage, RegistryCommand,
 };
-use acquaint_storage::row::{InteractionRow, OrderSources, StrandRow, WatermarkRow, WorkspaceRow};
+use acquaint_storage::row::{
+    FeedChange, FeedChangeRow, InteractionRow, OrderSources, StrandRow, WatermarkRow, WorkspaceRow,
+};
 use acquaint_storage::{
     Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, Slot, SlotMap, Store, codec,
 };
 
 use crate::clients::BoardKey;
-use crate::cluster::Running;
 use crate::driver::Driver;
 use crate::machines::Collected;
 use crate::runtime::HostRuntime;
@@ -88,6 +89,34 @@ pub(crate) fn timeline(
     let key = mailbox(map, board_key).map_or_else(String::new, |mailbox| mailbox.to_string());
     let messages = Driver(replica).messages(WORKSPACE, &key)?;
     Ok(messages.map(|ids| ids.iter().filter_map(|id| id.parse().ok()).collect()))
+}
+
+/// The id and the profile of a customer on this node.
+pub(crate) fn profile(
+    replica: Option<&Replica<HostRuntime>>,
+    map: SlotMap,
+    board_key: BoardKey,
+) -> Result<Option<(acquaint_identity::IdentifierId, Profile)>, String> {
+    let key = mailbox(map, board_key).map_or_else(String::new, |mailbox| mailbox.to_string());
+    let replica = replica.ok_or("the node has no replica of the product")?;
+    Driver(replica).profile(WORKSPACE, &key).map_err(|error| error.to_string())
+}
+
+/// The index after which the feed of a board begins on this node, and its changes by index.
+pub(crate) fn feed(
+    store: &Store,
+    board: GroupId,
+) -> Result<(u64, BTreeMap<u64, FeedChange>), Error> {
+    let (view, range) = (store.view(), KeyRange::feed_changes(WORKSPACE, board));
+    let (span, mut changes) = (view.feed_span(board)?, BTreeMap::new());
+    for (key, row) in view.scan::<FeedChangeRow>(&range, Order::Ascending, ROWS_MAX)? {
+        if let Key::FeedChange { index, .. } = key
+            && (span.after + 1..=span.through).contains(&index)
+        {
+            changes.insert(index, row.change);
+        }
+    }
+    Ok((span.after, changes))
 }
 
 /// States the fact with this number, about two identifiers that no message contains.
@@ -231,7 +260,7 @@ pub(crate) fn known_to_identity(
 }
 
 /// Creates the workspace.
-pub(crate) async fn set_up(node: Running, map: SlotMap) -> Result<(), String> {
+pub(crate) async fn set_up(node: &Consensus<HostRuntime>, map: SlotMap) -> Result<(), String> {
     let namespaces = Namespaces::builtin();
     let named = namespaces.iter().map(|spec| (spec.name.as_str(), spec.exclusive));
     let rules = Rules::standard(&named.collect::<Vec<_>>());
@@ -246,11 +275,11 @@ pub(crate) async fn set_up(node: Running, map: SlotMap) -> Result<(), String> {
         identity_group: 0,
         order_sources: OrderSources::default(),
     });
-    propose(node.group(GroupId::Registry), codec::encode(&workspace)).await?;
+    propose(node.group(GroupId::Registry).cloned(), codec::encode(&workspace)).await?;
     let boards = (0..map.anchors_groups).map(GroupId::Anchors);
     for board in boards {
         let slots = AnchorsCommand::SetSlots(map);
-        propose(node.group(board), codec::encode(&slots)).await?;
+        propose(node.group(board).cloned(), codec::encode(&slots)).await?;
     }
     let identity = IdentityCommand::DefineWorkspace {
         workspace: WORKSPACE,
@@ -263,7 +292,7 @@ pub(crate) async fn set_up(node: Running, map: SlotMap) -> Result<(), String> {
             at_ms: BEGIN_MS,
         },
     };
-    propose(node.group(COLLECTOR), codec::encode(&identity)).await
+    propose(node.group(COLLECTOR).cloned(), codec::encode(&identity)).await
 }
 
 async fn propose(group: Option<Group<HostRuntime>>, command: Vec<u8>) -> Result<(), String> {

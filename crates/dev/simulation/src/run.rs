@@ -12,8 +12,9 @@ use rand_chacha::ChaCha8Rng;
 use crate::audit::{Audit, Event, FinalState};
 use crate::clients::{self, Operations, Records};
 use crate::cluster::{Cluster, members};
-use crate::faults::{Faults, Nemesis};
+use crate::faults::Nemesis;
 use crate::network::{Counts, Network};
+use crate::placement::{growth, interruptions, reference, settled};
 use crate::profiles;
 use crate::runtime::{self, HostInstant, HostRuntime};
 use crate::scenario::Scenario;
@@ -36,7 +37,7 @@ pub struct Outcome {
     pub nodes: u64,
     /// The operations of the clients.
     pub operations: Operations,
-    /// The number of injected faults, by kind.
+    /// The number of injected faults and of notable events, by kind.
     pub faults: BTreeMap<&'static str, u64>,
     /// Statistics of network messages.
     pub messages: Counts,
@@ -51,20 +52,33 @@ pub struct Outcome {
 /// Runs a seed. With `verbose`, prints the events.
 #[must_use]
 pub fn run(seed: u64, verbose: bool) -> Outcome {
+    run_as(seed, false, verbose)
+}
+
+/// Runs a seed on nine nodes in three zones, with changing layouts.
+#[must_use]
+pub fn run_with_layouts(seed: u64, verbose: bool) -> Outcome {
+    run_as(seed, true, verbose)
+}
+
+fn run_as(seed: u64, has_layouts: bool, verbose: bool) -> Outcome {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let mut runtime = HostRuntime::with_seed(rng.random());
-    let outcome = runtime.block_on(simulate(seed, rng, verbose));
+    let settings = match has_layouts {
+        true => Settings::draw_with_layouts(seed, &mut rng),
+        false => Settings::draw(&mut rng),
+    };
+    let outcome = runtime.block_on(simulate(seed, settings, rng, verbose));
     // The remaining tasks are dropped with the runtime, in a fixed order.
     drop(runtime);
     outcome
 }
 
-async fn simulate(seed: u64, mut rng: ChaCha8Rng, verbose: bool) -> Outcome {
+async fn simulate(seed: u64, settings: Settings, mut rng: ChaCha8Rng, verbose: bool) -> Outcome {
     let trace = Trace::default();
     if verbose {
         trace.set_verbose();
     }
-    let settings = Settings::draw(&mut rng);
     trace.say(&format!("{settings:?}"));
     let network = Network::new(ChaCha8Rng::from_rng(&mut rng), trace.clone());
     let audit = Audit::new(trace.clone());
@@ -80,20 +94,27 @@ async fn simulate(seed: u64, mut rng: ChaCha8Rng, verbose: bool) -> Outcome {
         set_up(&cluster).await;
     }
     let records = Records::new();
-    let faults = Faults::default();
-    clients::start(&cluster, &records, &mut rng);
     runtime::spawn_outside(members::run(cluster.clone()));
-    let mut nemesis = Nemesis {
-        cluster: cluster.clone(),
-        rng: ChaCha8Rng::from_rng(&mut rng),
-        faults: faults.clone(),
-    };
+    let mut nemesis = Nemesis { cluster: cluster.clone(), rng: ChaCha8Rng::from_rng(&mut rng) };
+    let Settings { has_layouts, has_faults, .. } = *cluster.settings;
+    if has_layouts {
+        growth::grow(&cluster, &mut nemesis, &mut rng).await;
+        let second = Nemesis { cluster: cluster.clone(), rng: ChaCha8Rng::from_rng(&mut rng) };
+        runtime::spawn_outside(interruptions::run(second));
+    }
+    clients::start(&cluster, &records, &mut rng);
     run_faults(&cluster, &mut nemesis, &mut rng).await;
+    if has_layouts && has_faults && audit.broken().is_none() {
+        growth::lose_zone(&cluster, &mut nemesis, &records, &mut rng).await;
+    }
     if audit.broken().is_none() {
         recover(&cluster, &mut nemesis, &records).await;
     }
     if audit.broken().is_none() {
         check_histories(&audit, &records);
+    }
+    if !has_faults && records.operations().refused > 0 {
+        audit.fail(format!("requests failed without a fault: {:?}", records.operations()));
     }
     let virtual_time = runtime::virtual_time();
     for node in cluster.nodes() {
@@ -105,7 +126,7 @@ async fn simulate(seed: u64, mut rng: ChaCha8Rng, verbose: bool) -> Outcome {
         virtual_time,
         nodes: cluster.settings.nodes,
         operations: records.operations(),
-        faults: faults.counts(),
+        faults: cluster.faults.counts(),
         messages: network.counts(),
         events: audit.events(),
         trace: digest,
@@ -116,7 +137,8 @@ async fn simulate(seed: u64, mut rng: ChaCha8Rng, verbose: bool) -> Outcome {
 /// Sets up the state machines of the product.
 async fn set_up(cluster: &Cluster) {
     let map = cluster.settings.slot_map();
-    let set_up = cluster.at(NodeId(1), move |node| profiles::set_up(node, map));
+    let set_up = cluster
+        .at(NodeId(1), move |node| async move { profiles::set_up(node.consensus(), map).await });
     if let Some(Err(error)) = set_up.await {
         cluster.fail(format!("cannot create the workspace: {error}"));
     }
@@ -129,7 +151,7 @@ async fn run_faults(cluster: &Cluster, nemesis: &mut Nemesis, rng: &mut ChaCha8R
     {
         runtime::wait(rng.random_range(Duration::from_millis(5)..INSPECTION_INTERVAL * 2)).await;
         cluster.inspect();
-        if runtime::virtual_time() >= next {
+        if cluster.settings.has_faults && runtime::virtual_time() >= next {
             nemesis.inject();
             next =
                 runtime::virtual_time() + rng.random_range(Duration::ZERO..cluster.settings.pause);
@@ -168,7 +190,10 @@ fn pending_recovery(
     if records.running_clients() > 0 {
         return Ok(Some(format!("{} clients are still running", records.running_clients())));
     }
-    if !members::are_as_desired(cluster) {
+    if let Some(what) = settled::pending(cluster) {
+        return Ok(Some(what));
+    }
+    if !cluster.settings.has_layouts && !members::are_as_desired(cluster) {
         return Ok(Some("the members are not as desired".to_owned()));
     }
     for group in cluster.settings.groups() {
@@ -178,7 +203,8 @@ fn pending_recovery(
         let last = leading.status().last_log.unwrap_or(0);
         for running in cluster.all_running() {
             let applied = running.applied(group)?;
-            if applied != last {
+            let is_remote = running.group(group).is_some_and(|group| !group.is_local());
+            if !is_remote && applied != last {
                 let (node, leader) = (running.node, leader.node);
                 return Ok(Some(format!(
                     "node {node} is at {applied} of {group}, and its leader {leader} at {last}"
@@ -196,7 +222,15 @@ fn pending_recovery(
 /// Checks the final state, and compares the states of the replicas.
 async fn check_final_state(cluster: &Cluster, records: &Records) {
     match read_final_state(cluster, records) {
-        Ok(final_state) => cluster.audit.check(&Event::FinalState(&final_state)),
+        Ok(final_state) => {
+            cluster.audit.check(&Event::FinalState(&final_state));
+            if cluster.settings.has_layouts
+                && cluster.settings.scenario == Scenario::Profiles
+                && let Err(error) = reference::check(cluster, records, &final_state).await
+            {
+                cluster.fail(error.to_string());
+            }
+        }
         Err(error) => cluster.fail(format!("cannot read a store: {error}")),
     }
     for id in cluster.settings.groups() {
@@ -232,6 +266,7 @@ fn read_final_state(
         acknowledged: records.acknowledged(),
     };
     for running in cluster.all_running() {
+        let _views = cluster.views_of_leaders(&running);
         for board in settings.boards() {
             for key in 0..KEYS {
                 let messages = settings.scenario.pinned(&running.store, map, (board, key))?;

@@ -20,6 +20,9 @@ pub(crate) const CLIENTS_MAX: u64 = 10;
 #[derive(Clone, Debug)]
 pub(crate) struct Settings {
     pub(crate) scenario: Scenario,
+    /// Whether the cluster grows to three zones, and layouts move its groups.
+    pub(crate) has_layouts: bool,
+    pub(crate) has_faults: bool,
     /// The initial number of nodes, all of them voters.
     pub(crate) nodes: u64,
     /// The number of boards.
@@ -51,6 +54,8 @@ impl Settings {
                 true => Scenario::Boards,
                 false => Scenario::Profiles,
             },
+            has_layouts: false,
+            has_faults: true,
             nodes: [3, 3, 3, 4, 5].choose(rng).copied().unwrap_or(3),
             boards: [1, 2].choose(rng).copied().unwrap_or(1),
             clients: 2 + rng.random_range(0..CLIENTS_MAX - 1),
@@ -61,6 +66,23 @@ impl Settings {
             purge_interval: rng.random_range(Duration::from_millis(200)..Duration::from_secs(5)),
             clock_error_ppm: [0, 10_000, 100_000].choose(rng).copied().unwrap_or(0),
             padding_bytes: [8, 200, 20_000].choose(rng).copied().unwrap_or(8),
+        }
+    }
+
+    /// The same for a run with layouts. Any eight consecutive seeds have every kind of run.
+    pub(crate) fn draw_with_layouts(seed: u64, rng: &mut ChaCha8Rng) -> Self {
+        let has_faults = seed % 8 >= 2;
+        Settings {
+            scenario: if seed % 2 == 1 { Scenario::Profiles } else { Scenario::Boards },
+            has_layouts: true,
+            has_faults,
+            nodes: 1,
+            boards: 2,
+            clients: 4,
+            fault_phase: Duration::from_secs(if has_faults { 90 } else { 40 }),
+            think: rng.random_range(Duration::from_millis(300)..Duration::from_millis(1_500)),
+            pause: rng.random_range(Duration::from_secs(4)..Duration::from_secs(30)),
+            ..Self::draw(rng)
         }
     }
 

@@ -3,6 +3,7 @@
 //! ```text
 //! simulate --hours 10 --minutes 30    ten virtual cluster-hours, at most half an hour of real time
 //! simulate --seed 42                  one seed, with all events (RUST_LOG=debug for more)
+//! simulate --layouts                  nine nodes, between which the groups move
 //! ```
 
 use std::any::Any;
@@ -14,7 +15,7 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use acquaint_simulation::{Outcome, run};
+use acquaint_simulation::{Outcome, run, run_with_layouts};
 use clap::Parser;
 use tracing_subscriber::EnvFilter;
 
@@ -36,6 +37,15 @@ struct Arguments {
     /// Runs only this seed and prints its events
     #[arg(long)]
     seed: Option<u64>,
+    /// Runs nine nodes in three zones, with changing layouts
+    #[arg(long)]
+    layouts: bool,
+}
+
+impl Arguments {
+    fn run(&self, seed: u64, verbose: bool) -> Outcome {
+        if self.layouts { run_with_layouts(seed, verbose) } else { run(seed, verbose) }
+    }
 }
 
 /// The totals of all seeds.
@@ -91,7 +101,7 @@ fn main() -> ExitCode {
         Some(seed) => {
             let filter = EnvFilter::try_from_default_env().unwrap_or(EnvFilter::new("off"));
             tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).init();
-            let outcome = run(seed, true);
+            let outcome = arguments.run(seed, true);
             println!("{outcome:#?}");
             exit_code(outcome.broken.is_none())
         }
@@ -114,7 +124,7 @@ fn many(arguments: &Arguments) -> ExitCode {
     let work = || {
         while !is_stopped() {
             let seed = next.fetch_add(1, Ordering::Relaxed);
-            let ended = catch_unwind(|| run(seed, false));
+            let ended = catch_unwind(|| arguments.run(seed, false));
             let mut total = total.lock().unwrap_or_else(PoisonError::into_inner);
             let broken = match &ended {
                 Ok(outcome) => {
@@ -125,7 +135,10 @@ fn many(arguments: &Arguments) -> ExitCode {
             };
             if let Some(broken) = broken {
                 total.failed.push(seed);
-                println!("seed {seed}: {broken}\n  repeat it with: make simulate SEED={seed}");
+                let mode = if arguments.layouts { " LAYOUTS=1" } else { "" };
+                println!(
+                    "seed {seed}: {broken}\n  repeat it with: make simulate{mode} SEED={seed}"
+                );
             }
         }
     };

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_consensus::NodeId;
+use acquaint_consensus::{At, NodeId};
 use acquaint_history::NumberSet;
+use acquaint_storage::GroupId;
 use parking_lot::Mutex;
 
 use super::records::BoardKey;
@@ -23,6 +24,8 @@ struct Inner {
     all: BTreeMap<BoardKey, NumberSet>,
     facts: BTreeMap<NodeId, NumberSet>,
     next_fact: u32,
+    /// The highest index of each board that a read on a node has shown.
+    indexes: BTreeMap<(NodeId, GroupId), u64>,
 }
 
 impl Answers {
@@ -40,6 +43,17 @@ impl Answers {
         let inner = self.inner.lock();
         let shown = inner.shown.get(&(node, key)).cloned();
         (shown.unwrap_or_default(), inner.all.get(&key).cloned().unwrap_or_default())
+    }
+
+    /// Notes that a node answers a read from the state at an index.
+    pub(super) fn answer_read(&self, node: NodeId, at: At) {
+        let index = at.index.max(self.index(node, at.group));
+        self.inner.lock().indexes.insert((node, at.group), index);
+    }
+
+    /// The highest index of a board that a node has shown.
+    pub(super) fn index(&self, node: NodeId, board: GroupId) -> u64 {
+        self.inner.lock().indexes.get(&(node, board)).copied().unwrap_or(0)
     }
 
     /// Notes that a node answers a fact.

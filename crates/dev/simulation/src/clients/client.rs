@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use acquaint_consensus::{At, NodeId, Runtime};
-use acquaint_history::{Outcome, Position, SetInput, SetOutput, Step, Stepped};
+use acquaint_history::{NumberSet, Outcome, Position, SetInput, SetOutput, Step, Stepped};
 use acquaint_ingest::Ack;
 use acquaint_storage::codec;
 use bytes::Bytes;
@@ -73,6 +73,31 @@ pub(crate) fn start(cluster: &Cluster, records: &Records, rng: &mut ChaCha8Rng) 
     }
 }
 
+/// Reads the stored messages of a key, with their index. `after` is the position of the session.
+async fn read_rows(
+    node: &Running,
+    cluster: &Cluster,
+    board_key: BoardKey,
+    level: Level,
+    after: u64,
+) -> Result<(u64, NumberSet), String> {
+    let group = node.group(board_key.0).ok_or("no such group")?;
+    match level {
+        Level::Strong => {
+            node.consensus().barrier().await.map_err(|error| error.to_string())?;
+        }
+        Level::Session => {
+            group.wait_applied(after, SESSION_WAIT).await.map_err(|error| error.to_string())?;
+        }
+        Level::Local => {}
+    }
+    let (views, settings) = (cluster.views(node).await?, &cluster.settings);
+    // There is no await between these two reads, so they see the same state.
+    let index = views.index(group.id()).map_err(|error| error.to_string())?;
+    let seen = settings.scenario.pinned(&node.store, settings.slot_map(), board_key);
+    Ok((index, seen.map_err(|error| error.to_string())?))
+}
+
 impl Client {
     async fn run(&mut self) {
         while !self.records.is_stopped() {
@@ -106,8 +131,8 @@ impl Client {
     }
 
     async fn write(&mut self, board_key: BoardKey) {
-        let message = self.records.next_message(board_key);
         let padding = self.rng.random_range(0..self.cluster.settings.padding_bytes);
+        let message = self.records.next_message(board_key, padding);
         let ack = match self.rng.random_ratio(1, 4) {
             true => Ack::Durable,
             false => Ack::Identified,
@@ -131,6 +156,9 @@ impl Client {
                 Reply::Unanswered => may_be_there = true,
                 Reply::Down => {}
             }
+            self.cluster
+                .trace
+                .say(&format!("a write to {board_key:?} failed on node {}", self.node));
             let is_time_up = runtime::virtual_time() - begun > RETRY_TIMEOUT;
             self.records.refused(is_time_up && may_be_there);
             if is_time_up {
@@ -200,28 +228,21 @@ impl Client {
         let pending = (level == Level::Strong)
             .then(|| self.records.strong.begin(self.id, board_key, SetInput::Read));
         let after = self.seen.of(u64::from(board.number()));
-        let (settings, answers) = (self.cluster.settings.clone(), self.records.answers.clone());
-        let (scenario, audit) = (settings.scenario, self.cluster.audit.clone());
-        let read = move |node: Running| async move {
-            if scenario == Scenario::Profiles && level != Level::Session {
-                let (notes, is_strong) = ((&answers, &audit), level == Level::Strong);
-                return customers::look(node, &settings, notes, board_key, is_strong).await;
-            }
-            let group = node.group(board).ok_or("no such group")?;
-            match level {
-                Level::Strong => {
-                    node.consensus().barrier().await.map_err(|error| error.to_string())?;
-                }
-                Level::Session => {
-                    let applied = group.wait_applied(after, SESSION_WAIT).await;
-                    applied.map_err(|error| error.to_string())?;
-                }
-                Level::Local => {}
-            }
-            // There is no await between these two reads, so they see the same state.
-            let index = node.applied(board).map_err(|error| error.to_string())?;
-            let seen = scenario.pinned(&node.store, settings.slot_map(), board_key);
-            let seen = seen.map_err(|error| error.to_string())?;
+        let (cluster, answers) = (self.cluster.clone(), self.records.answers.clone());
+        let scenario = cluster.settings.scenario;
+        let read = move |running: Running| async move {
+            let (node, before) = (running.node, answers.index(running.node, board));
+            let read = if scenario == Scenario::Profiles && level != Level::Session {
+                customers::look(running, &cluster, &answers, board_key, level == Level::Strong)
+                    .await
+            } else {
+                read_rows(&running, &cluster, board_key, level, after).await
+            };
+            let say = |error: &String| cluster.trace.say(&format!("read on node {node}: {error}"));
+            let (index, seen) = read.inspect_err(say)?;
+            let at = At { group: board, index };
+            answers.answer_read(node, at);
+            cluster.audit.check(&Event::Shown { node, at, before });
             Ok::<_, String>((index, seen))
         };
         let Reply::Answered(Ok((index, seen))) = self.ask(read).await else {

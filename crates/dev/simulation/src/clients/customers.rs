@@ -11,7 +11,7 @@ use acquaint_replica::{Error, Replica};
 use super::answers::Answers;
 use super::records::BoardKey;
 use crate::audit::{Audit, Event, Look};
-use crate::cluster::Running;
+use crate::cluster::{Cluster, Running};
 use crate::driver::Driver;
 use crate::profiles;
 use crate::runtime::HostRuntime;
@@ -55,8 +55,8 @@ pub(super) async fn ingest(
 /// Looks a customer up. Returns the applied index of the board, and the messages in the timeline.
 pub(super) async fn look(
     node: Running,
-    settings: &Settings,
-    (answers, audit): (&Answers, &Audit),
+    cluster: &Cluster,
+    answers: &Answers,
     key: BoardKey,
     is_strong: bool,
 ) -> Result<(u64, NumberSet), String> {
@@ -65,12 +65,13 @@ pub(super) async fn look(
     if is_strong {
         Driver(replica).wait_strong(WAIT_MAX).await.map_err(|error| error.to_string())?;
     }
+    let views = cluster.views(&node).await?;
     // There is no await between these two reads, so they see the same state.
-    let index = node.applied(key.0).map_err(|error| error.to_string())?;
-    let seen = profiles::timeline(replica, settings.slot_map(), key);
+    let index = views.index(key.0).map_err(|error| error.to_string())?;
+    let seen = profiles::timeline(replica, cluster.settings.slot_map(), key);
     let seen = seen.map_err(|error| error.to_string())?;
     let look = Look { node: node.node, key, is_strong, answered_here, answered, seen };
-    audit.check(&Event::Looked(&look));
+    cluster.audit.check(&Event::Looked(&look));
     Ok((index, look.seen.unwrap_or_default()))
 }
 

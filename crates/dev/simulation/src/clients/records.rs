@@ -22,8 +22,8 @@ pub(crate) struct Records {
 
 #[derive(Default)]
 struct Inner {
-    /// The number of the next message, by key.
-    next: BTreeMap<BoardKey, u32>,
+    /// The padding of each message, by key and number.
+    paddings: BTreeMap<BoardKey, Vec<usize>>,
     steps: Vec<Step<BoardKey>>,
     acknowledged: BTreeMap<BoardKey, NumberSet>,
     operations: Operations,
@@ -75,12 +75,18 @@ impl Records {
         self.inner.lock().running_clients
     }
 
-    pub(super) fn next_message(&self, board_key: BoardKey) -> u32 {
-        let mut inner = self.inner.lock();
-        let next = inner.next.entry(board_key).or_default();
-        *next += 1;
-        *next - 1
+    /// The padding of a message that a client has sent.
+    pub(crate) fn padding(&self, board_key: BoardKey, message: u32) -> usize {
+        self.inner.lock().paddings[&board_key][message as usize]
     }
+
+    pub(super) fn next_message(&self, board_key: BoardKey, padding: usize) -> u32 {
+        let mut inner = self.inner.lock();
+        let paddings = inner.paddings.entry(board_key).or_default();
+        paddings.push(padding);
+        u32::try_from(paddings.len() - 1).unwrap_or(u32::MAX)
+    }
+
     pub(super) fn is_stopped(&self) -> bool {
         self.inner.lock().is_stopped
     }

@@ -50,9 +50,16 @@ fn next(cluster: &Cluster, group: GroupId) -> Option<(NodeId, Change)> {
     let members = leading.members();
     let desired = cluster.desired();
     let node = leader.node;
-    if let Some(&new) = desired.iter().find(|node| !members.contains(**node)) {
+    let has_layouts = cluster.settings.has_layouts;
+    let is_everywhere = !has_layouts || !matches!(group, GroupId::Anchors(_));
+    if is_everywhere && let Some(&new) = desired.iter().find(|node| !members.contains(**node)) {
         let address = format!("node-{new}");
         return Some((node, Change::AddLearner { node: new, address }));
+    }
+    if has_layouts {
+        // The moves do the rest, but a lost node cannot ask to leave.
+        let lost = members.learners.difference(&desired).next()?;
+        return Some((node, Change::Remove { node: *lost }));
     }
     let learners: BTreeSet<NodeId> = members.learners.intersection(&desired).copied().collect();
     if !learners.is_empty() {
@@ -85,7 +92,7 @@ async fn make(
 
 /// Stops nodes that no longer belong to any group.
 async fn retire(cluster: &Cluster) {
-    if !are_as_desired(cluster) {
+    if cluster.settings.has_layouts || !are_as_desired(cluster) {
         return;
     }
     let desired = cluster.desired();

@@ -5,24 +5,31 @@
 //!   keeps running. A start opens the directory again.
 //! - Node ids are never reused. After the loss of a disk, a new node replaces the old one.
 
+pub(crate) mod layouts;
 pub(crate) mod members;
+mod observed;
 mod pump;
 mod running;
+mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use acquaint_consensus::{At, Group, Machine, NodeId, Options, Role, Threading};
+use acquaint_consensus::{At, Group, Machine, NodeId, Options, Role, Threading, Topic};
 use acquaint_storage::{Error, GroupId, Store, StoreOptions};
 use parking_lot::Mutex;
 use rand::Rng;
 use rand_chacha::ChaCha8Rng;
 use tempfile::TempDir;
 
+use self::layouts::Layouts;
+use self::observed::Voters;
 use self::running::Engine;
+use self::views::{Borrowed, Held, Lender};
 use crate::audit::{Audit, Event};
+use crate::fault_counts::Faults;
 use crate::machines::{Board, Collector};
 use crate::network::Network;
 use crate::runtime::{Host, HostClock, HostJoinError, HostRuntime};
@@ -39,6 +46,9 @@ pub(crate) struct Cluster {
     pub(crate) network: Network,
     pub(crate) audit: Audit,
     pub(crate) trace: Trace,
+    pub(crate) faults: Faults,
+    pub(crate) layouts: Arc<Mutex<Layouts>>,
+    held: Arc<Mutex<Held>>,
     inner: Arc<Mutex<Inner>>,
 }
 
@@ -48,6 +58,7 @@ struct Inner {
     next_node: u64,
     /// The desired members of every group.
     desired: BTreeSet<NodeId>,
+    voters: BTreeMap<GroupId, Voters>,
 }
 
 /// A node, running or not.
@@ -78,11 +89,15 @@ impl Cluster {
                 nodes: BTreeMap::new(),
                 next_node: settings.nodes + 1,
                 desired: members.clone(),
+                voters: BTreeMap::new(),
             })),
             settings: Arc::new(settings),
             network,
             audit,
             trace,
+            faults: Faults::default(),
+            layouts: Arc::default(),
+            held: Arc::default(),
         };
         for &node in &members {
             cluster.seat(node);
@@ -105,7 +120,8 @@ impl Cluster {
         node
     }
 
-    fn seat(&self, node: NodeId) {
+    /// Creates a node with an empty disk.
+    pub(crate) fn seat(&self, node: NodeId) {
         let directory = match tempfile::tempdir() {
             Ok(directory) => Some(directory),
             Err(error) => {
@@ -167,28 +183,32 @@ impl Cluster {
         let address = |node: &NodeId| (*node, format!("node-{node}"));
         options.form = form.map(|members| members.iter().map(address).collect());
         options.transport = self.network.attach(host.clone());
-        let scenario = self.settings.scenario;
-        let started = host.spawn(async move { Engine::start(scenario, options).await });
+        let (scenario, has_layouts) = (self.settings.scenario, self.settings.has_layouts);
+        let started = host.spawn(Engine::start(self.clone(), options));
         let engine = started.await.map_err(|error| error.to_string())?;
         let running = Running {
             node,
             host: host.clone(),
             store,
             engine: Arc::new(engine.map_err(|error| error.to_string())?),
-            // The state machines of the simulation answer at once.
-            is_ready: Arc::new(AtomicBool::new(scenario == Scenario::Boards)),
+            // The state machines of the simulation answer at once from their own disk.
+            is_ready: Arc::new(AtomicBool::new(scenario == Scenario::Boards && !has_layouts)),
+            borrowed: Borrowed::default(),
         };
-        match scenario {
-            Scenario::Boards => {
-                for board in self.settings.boards() {
-                    host.spawn(pump::run(running.clone(), board, self.audit.clone()));
-                }
+        if has_layouts {
+            running.store.read_remote_with(Box::new(running.borrowed.clone()));
+            running.consensus().serve(Topic::Index, Arc::new(Lender(self.clone(), node)));
+            host.spawn(layouts::deliver(self.clone(), running.clone()));
+        }
+        // Replicas of the product deliver their outbox themselves.
+        if scenario == Scenario::Boards {
+            for board in self.settings.boards() {
+                host.spawn(pump::run(running.clone(), board, self.audit.clone()));
             }
-            // Replicas of the product deliver their outbox themselves.
-            Scenario::Profiles => {
-                let recovering = running.clone();
-                host.spawn(async move { recovering.recover().await });
-            }
+        }
+        if !running.is_ready() {
+            let recovering = running.clone();
+            host.spawn(async move { recovering.recover(has_layouts).await });
         }
         Ok(running)
     }
@@ -219,6 +239,7 @@ impl Cluster {
         let own = (self.settings.groups()).filter(|_| self.settings.scenario == Scenario::Boards);
         let groups = own.map(machine).collect();
         let mut options = Options::new(node, store.clone(), self.settings.slot_map(), groups);
+        options.goal = self.layouts.lock().goal(node);
         options.threading = Threading::Inline;
         options.log_keep_entries = self.settings.log_keep_entries;
         options.purge_interval = self.settings.purge_interval;
@@ -247,6 +268,7 @@ impl Cluster {
             Err(error) => self.fail(format!("cannot read the store of node {node}: {error}")),
         }
         self.check_health(&running);
+        self.held.lock().end(node);
         self.network.detach(node);
         running.host.kill();
     }
@@ -361,15 +383,13 @@ impl Cluster {
         }
     }
 
-    /// Reports to the audit how many voters have an acknowledged command.
+    fn voters(&self, group: GroupId) -> Voters {
+        self.inner.lock().voters.get(&group).cloned().unwrap_or_default()
+    }
+
+    /// Reports to the audit how many of the newest committed voters have an acknowledged command.
     pub(crate) fn acknowledged(&self, at: At) {
-        let Some((_, group)) = self.leader(at.group) else {
-            return;
-        };
-        let members = group.members();
-        if members.is_changing {
-            return;
-        }
+        let voters = self.voters(at.group).sets.pop().unwrap_or_default();
         let held = |node: &&NodeId| match self.running(**node) {
             Some(running) => running.held(at.group).is_ok_and(|held| held >= at.index),
             None => {
@@ -381,8 +401,8 @@ impl Cluster {
         };
         let event = Event::Acknowledged {
             at,
-            held: members.voters.iter().filter(held).count(),
-            voters: members.voters.len(),
+            held: voters.iter().filter(held).count(),
+            voters: voters.len(),
         };
         self.audit.check(&event);
     }

@@ -6,9 +6,13 @@ use std::time::Duration;
 
 use acquaint_consensus::{Consensus, Group, NodeId, Options, Runtime};
 use acquaint_replica::Replica;
+use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::PositionRow;
 use acquaint_storage::{Error, GroupId, StateMeta, Store, codec};
 
+use super::Cluster;
+use super::observed::Observed;
+use super::views::Borrowed;
 use crate::runtime::{Host, HostRuntime};
 use crate::scenario::Scenario;
 
@@ -24,6 +28,7 @@ pub(crate) struct Running {
     pub(crate) store: Store,
     pub(super) engine: Arc<Engine>,
     pub(super) is_ready: Arc<AtomicBool>,
+    pub(super) borrowed: Borrowed,
 }
 
 /// The groups of a node and their background loops.
@@ -34,17 +39,19 @@ pub(super) enum Engine {
 
 impl Engine {
     pub(super) async fn start(
-        scenario: Scenario,
-        options: Options,
+        cluster: Cluster,
+        mut options: Options,
     ) -> Result<Self, Box<dyn std::error::Error + Send + Sync>> {
-        if scenario == Scenario::Boards {
+        if cluster.settings.scenario == Scenario::Boards {
+            observe(&cluster, &mut options);
             return Ok(Engine::Boards(Consensus::start(options).await?));
         }
         let (node, store, map) = (options.node_id, options.store.clone(), options.slot_map);
         let adjust = |defaults: &mut Options| {
-            let groups = std::mem::take(&mut defaults.groups);
+            options.groups = std::mem::take(&mut defaults.groups);
+            options.goal = defaults.goal.take();
+            observe(&cluster, &mut options);
             *defaults = options;
-            defaults.groups = groups;
         };
         let replica = Replica::start(node, store, map, adjust).await?;
         Ok(Engine::Profiles(replica))
@@ -65,6 +72,18 @@ impl Engine {
     }
 }
 
+fn observe(cluster: &Cluster, options: &mut Options) {
+    for (group, machine) in &mut options.groups {
+        *machine = Arc::new(Observed {
+            machine: machine.clone(),
+            cluster: cluster.clone(),
+            node: options.node_id,
+            group: *group,
+            store: options.store.clone(),
+        });
+    }
+}
+
 impl Running {
     pub(crate) fn consensus(&self) -> &Consensus<HostRuntime> {
         self.engine.consensus()
@@ -80,13 +99,28 @@ impl Running {
 
     /// Waits until the node has applied everything that it had before its start, as a node of the
     /// product does before it serves.
-    pub(super) async fn recover(&self) {
+    pub(super) async fn recover(&self, has_layouts: bool) {
         for group in self.consensus().groups() {
             while group.recovered(RECOVERY_WAIT).await.is_err() {
                 HostRuntime::sleep(RECOVERY_PAUSE).await;
             }
         }
+        // The disk does not tell what the node has shown of remote groups.
+        while has_layouts && self.consensus().barrier().await.is_err() {
+            HostRuntime::sleep(RECOVERY_PAUSE).await;
+        }
         self.is_ready.store(true, Ordering::Relaxed);
+    }
+
+    /// Proposes a command to the registry.
+    pub(crate) async fn register(
+        &self,
+        command: RegistryCommand,
+    ) -> Result<RegistryOutcome, String> {
+        let registry = self.group(GroupId::Registry).ok_or("the node has no registry")?;
+        let applied = registry.propose(codec::encode(&command).into()).await;
+        let outcome = applied.map_err(|error| error.to_string())?.outcome;
+        codec::decode(&outcome).map_err(|error| error.to_string())
     }
 
     /// Whether the node serves clients.

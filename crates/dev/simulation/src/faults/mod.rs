@@ -3,4 +3,4 @@
 mod nemesis;
 mod partition;
 
-pub(crate) use nemesis::{Faults, Nemesis};
+pub(crate) use nemesis::Nemesis;

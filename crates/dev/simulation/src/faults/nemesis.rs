@@ -1,16 +1,13 @@
 //! Injects random faults at random times, also several at once.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_consensus::{Change, NodeId, Runtime};
-use parking_lot::Mutex;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha8Rng;
 
-use super::partition::Shape;
+use super::partition::{Shape, both_ways};
 use crate::cluster::Cluster;
 use crate::cluster::members::are_as_desired;
 use crate::network::Conditions;
@@ -21,22 +18,6 @@ const VOTERS_MIN: usize = 3;
 /// The maximum of nodes.
 const NODES_MAX: usize = 5;
 const OUTAGE: std::ops::Range<Duration> = Duration::from_millis(50)..Duration::from_secs(15);
-
-/// The number of injected faults by kind. Clones share their state.
-#[derive(Clone, Default)]
-pub(crate) struct Faults {
-    counts: Arc<Mutex<BTreeMap<&'static str, u64>>>,
-}
-
-impl Faults {
-    pub(crate) fn counts(&self) -> BTreeMap<&'static str, u64> {
-        self.counts.lock().clone()
-    }
-
-    fn add(&self, kind: &'static str) {
-        *self.counts.lock().entry(kind).or_default() += 1;
-    }
-}
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,10 +36,11 @@ enum Fault {
     AddNode,
     RemoveNode,
     ReplaceNode,
+    ZoneOutage,
 }
 
 impl Fault {
-    /// All kinds, with their weights.
+    /// The kinds that are drawn, with their weights.
     const SHARES: [(Fault, u32); 14] = [
         (Fault::Crash, 20),
         (Fault::CrashAll, 3),
@@ -97,6 +79,7 @@ impl Fault {
             Fault::AddNode => "node added",
             Fault::RemoveNode => "node removed",
             Fault::ReplaceNode => "disk wiped",
+            Fault::ZoneOutage => "outage of a zone",
         }
     }
 }
@@ -104,15 +87,20 @@ impl Fault {
 pub(crate) struct Nemesis {
     pub(crate) cluster: Cluster,
     pub(crate) rng: ChaCha8Rng,
-    pub(crate) faults: Faults,
 }
 
 impl Nemesis {
     /// Injects one fault.
     pub(crate) fn inject(&mut self) {
-        let fault = Fault::draw(&mut self.rng);
+        let mut fault = Fault::draw(&mut self.rng);
+        // With layouts, only they change the members.
+        if self.cluster.settings.has_layouts
+            && matches!(fault, Fault::AddNode | Fault::RemoveNode | Fault::ReplaceNode)
+        {
+            fault = Fault::ZoneOutage;
+        }
         if self.make(fault) {
-            self.faults.add(fault.name());
+            self.cluster.faults.add(fault.name());
         }
     }
 
@@ -145,6 +133,7 @@ impl Nemesis {
             Fault::AddNode => self.add_node(),
             Fault::RemoveNode => self.remove_node(),
             Fault::ReplaceNode => self.replace_node(),
+            Fault::ZoneOutage => self.zone_outage(),
         }
     }
 
@@ -157,8 +146,34 @@ impl Nemesis {
         let Some(node) = self.any_running() else {
             return false;
         };
+        self.crash_node(node);
+        true
+    }
+
+    /// Crashes a node, and starts it after a while.
+    pub(crate) fn crash_node(&mut self, node: NodeId) {
         self.cluster.crash(node);
         self.start_later(node);
+    }
+
+    /// Cuts some nodes off from the others for a while.
+    pub(crate) fn isolate(&mut self, nodes: &[NodeId]) {
+        self.cluster.trace.say(&format!("isolate {nodes:?}"));
+        let mut others = self.cluster.nodes();
+        others.retain(|node| !nodes.contains(node));
+        for (from, to) in both_ways(nodes, &others) {
+            self.cluster.network.set_link(from, to, |link| link.is_cut = true);
+        }
+        self.heal_later();
+    }
+
+    fn zone_outage(&mut self) -> bool {
+        let zone = self.cluster.layouts.lock().zones.choose(&mut self.rng).cloned();
+        let Some(zone) = zone else { return false };
+        match self.rng.random() {
+            true => self.isolate(&zone),
+            false => zone.into_iter().for_each(|node| self.crash_node(node)),
+        }
         true
     }
 

@@ -64,7 +64,7 @@ impl Shape {
     }
 }
 
-fn both_ways(first: &[NodeId], second: &[NodeId]) -> Vec<Cut> {
+pub(super) fn both_ways(first: &[NodeId], second: &[NodeId]) -> Vec<Cut> {
     let pairs = first.iter().flat_map(|&a| second.iter().map(move |&b| (a, b)));
     pairs.flat_map(|(a, b)| [(a, b), (b, a)]).collect()
 }

@@ -52,6 +52,10 @@ impl Invariant for AppliedGoesForward {
                 self.applied.retain(|(of, _), _| of != node);
                 Ok(())
             }
+            Event::Dropped { node, group, .. } => {
+                self.applied.remove(&(*node, *group));
+                Ok(())
+            }
             _ => Ok(()),
         }
     }

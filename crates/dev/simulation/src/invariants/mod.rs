@@ -10,11 +10,13 @@ mod logs_match;
 mod nodes_show_their_answers;
 mod nothing_is_lost;
 mod purged_was_applied;
+mod reads_go_forward;
 mod reads_show_their_position;
 mod states_are_equal;
 mod strong_reads_show_everything;
 #[cfg(test)]
 mod tests;
+mod voters_keep_their_replica;
 
 use crate::audit::Event;
 
@@ -46,5 +48,7 @@ pub(crate) fn all() -> Vec<Box<dyn Invariant>> {
         Box::new(nodes_show_their_answers::NodesShowTheirAnswers),
         Box::new(strong_reads_show_everything::StrongReadsShowEverything),
         Box::new(known_customers_have_messages::KnownCustomersHaveMessages),
+        Box::new(voters_keep_their_replica::VotersKeepTheirReplica),
+        Box::new(reads_go_forward::ReadsGoForward),
     ]
 }

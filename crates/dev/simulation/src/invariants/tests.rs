@@ -261,3 +261,21 @@ fn an_acknowledged_message_that_is_gone_or_only_here() {
         assert_eq!(broken(&[Event::FinalState(&final_state)]), ["nothing is lost"]);
     }
 }
+
+#[test]
+fn only_a_dropped_replica_applies_an_entry_again() {
+    let entry = applied(1, 1, 7, 8);
+    let around = |node, is_voter| {
+        let dropped = Event::Dropped { node: NodeId(node), group: BOARD, is_voter };
+        broken(&[Event::Applied(&entry), dropped, Event::Applied(&entry)])
+    };
+    assert_eq!(around(1, false), [""; 0]);
+    assert_eq!(around(2, false), ["applied goes forward"]);
+    assert_eq!(around(1, true), ["voters keep their replica"]);
+}
+
+#[test]
+fn a_read_of_an_older_state() {
+    let shown = Event::Shown { node: NodeId(1), at: At { group: BOARD, index: 4 }, before: 5 };
+    assert_eq!(broken(&[shown]), ["reads go forward"]);
+}

@@ -107,7 +107,7 @@ pub(crate) fn outbox_after(
     limit: usize,
 ) -> Result<Vec<Parcel>, Error> {
     let range = KeyRange::outbox(group).after(&parcel_key(group, index));
-    let rows = store.view().scan::<Parcel>(&range, Order::Ascending, limit)?;
+    let rows = store.own_view().scan::<Parcel>(&range, Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(_, parcel)| parcel).collect())
 }
 

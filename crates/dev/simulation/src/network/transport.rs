@@ -30,6 +30,12 @@ impl Transport for SimTransport {
         self.network.serve(self.node, handler);
     }
 
+    fn is_connected(&self, to: NodeId) -> bool {
+        let network = self.network.inner.lock();
+        // A cut link can close the connection to a node that still runs.
+        network.endpoints.contains_key(&to) && !network.link(self.node, to).is_cut
+    }
+
     fn call(
         &self,
         to: NodeId,
