@@ -52,8 +52,8 @@ pub use faults::{Isolation, Network, isolated};
 #[cfg(target_os = "linux")]
 pub use nodes::PoweredServer;
 pub use nodes::{
-    Host, Server, ServerOptions, TOKEN, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER, binary, form_cluster,
-    run_command,
+    Host, Server, ServerOptions, TOKEN, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER, apply_layout, binary,
+    form_cluster, join_cluster, run_command,
 };
 pub use processor_time::{
     processor_time, total_processor_time, until_descendants_idle, until_idle,

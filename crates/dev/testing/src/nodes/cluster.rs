@@ -21,14 +21,7 @@ pub async fn form_cluster(servers: &mut [&mut Server]) -> Result<(), String> {
     let Some((first, others)) = servers.split_first_mut() else {
         return Ok(());
     };
-    let begun = Instant::now();
-    // A node is alive before it can form a cluster.
-    while let Err(reason) = run_command(first, &["cluster", "init"]) {
-        if !reason.contains("the node is starting") || begun.elapsed() > STARTED_WITHIN {
-            return Err(reason);
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    run_when_started(first, &["cluster", "init"]).await?;
     let member = first.url("");
     for server in others {
         run_command(server, &["cluster", "join", "--member", &member])?;
@@ -50,4 +43,36 @@ pub fn run_command(server: &Server, arguments: &[&str]) -> Result<(), String> {
     let [stdout, stderr] =
         [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
     Err(format!("{arguments:?}: {stdout}{stderr}\n{}", server.log()))
+}
+
+/// Starts a further server, and joins it to the cluster of `member`.
+///
+/// # Errors
+/// The output of the command, or the log of the server.
+pub async fn join_cluster(server: &mut Server, member: &Server) -> Result<(), String> {
+    server.spawn();
+    server.wait_until_ok("/health/live").await?;
+    run_when_started(server, &["cluster", "join", "--member", &member.url("")]).await?;
+    server.wait_until_ok("/health/ready").await
+}
+
+/// Plans a layout and applies it. Blocks until the groups have moved.
+///
+/// # Errors
+/// The output of the command that failed.
+pub fn apply_layout(server: &Server, replicas: u16) -> Result<(), String> {
+    run_command(server, &["cluster", "layout", "plan", "--replicas", &replicas.to_string()])?;
+    run_command(server, &["cluster", "layout", "apply", "--yes"])
+}
+
+/// A node is alive before it can form or join a cluster.
+async fn run_when_started(server: &Server, arguments: &[&str]) -> Result<(), String> {
+    let begun = Instant::now();
+    while let Err(reason) = run_command(server, arguments) {
+        if !reason.contains("the node is starting") || begun.elapsed() > STARTED_WITHIN {
+            return Err(reason);
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    Ok(())
 }

@@ -6,7 +6,7 @@ mod configuration;
 mod powered;
 mod server;
 
-pub use cluster::{form_cluster, run_command};
+pub use cluster::{apply_layout, form_cluster, join_cluster, run_command};
 pub use configuration::{ServerOptions, TOKEN, WRITE_KEY_PUBLIC, WRITE_KEY_SERVER};
 #[cfg(target_os = "linux")]
 pub use powered::PoweredServer;

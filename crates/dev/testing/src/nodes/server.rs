@@ -53,6 +53,12 @@ impl Host {
     pub fn loopback_with_peers() -> Self {
         Self { peer_address: Some(free_address()), ..Self::loopback() }
     }
+
+    /// The same, in a zone.
+    pub fn in_zone(zone: &str) -> Self {
+        let environment = vec![("ACQUAINT_CLUSTER__ZONE".to_owned(), zone.to_owned())];
+        Self { environment, ..Self::loopback_with_peers() }
+    }
 }
 
 /// A node, running or stopped.
