@@ -32,6 +32,10 @@ pub struct Config {
     /// directory is created.
     #[serde(deserialize_with = "between::<_, u16, 1, 256>")]
     pub anchors_groups: u16,
+    /// The number of Raft groups that share the identity graphs of the workspaces. A data directory
+    /// with more keeps them.
+    #[serde(deserialize_with = "between::<_, u16, 1, 16>")]
+    pub identity_groups: u16,
     /// The cache of the store for blocks and rollups, which all groups share.
     #[serde(deserialize_with = "between::<_, u64, 8_388_608, 1_099_511_627_776>")]
     pub cache_bytes: u64,
@@ -207,6 +211,7 @@ impl Default for Config {
             data_dir: PathBuf::from("data/node"),
             listen: SocketAddr::from(([127, 0, 0, 1], 8080)),
             anchors_groups: 4,
+            identity_groups: 1,
             cache_bytes: 256 << 20,
             answers_bytes_max: 64 << 20,
             disk_free_bytes_min: 1 << 30,

@@ -10,10 +10,10 @@
 //!             └─────────► Feed::after ◄────────┴─ readers, each with a cursor
 //! ```
 //!
-//! The *outbox* of an anchors group has evidence for the identity group.
+//! The *outbox* of an anchors group has evidence for the identity groups.
 //!
 //! ```text
-//! anchors-k  ── outbox rows ──►  Outbox::after  ──►  IdentityCommand::Observe  ──►  identity-0
+//! anchors-k  ── outbox rows ──►  Outbox::after  ──►  IdentityCommand::Observe  ──►  identity-j
 //!     ▲                                                                                │
 //!     └──────── a reply waits until  Watermarks::wait  ◄── watermark row of anchors-k ─┘
 //! ```
@@ -36,6 +36,7 @@ mod news;
 mod outbox;
 mod recent;
 mod trim;
+mod watermark;
 mod watermarks;
 mod writer;
 
@@ -49,5 +50,6 @@ pub use news::FeedNews;
 pub use outbox::{Outbox, OutboxPage, PageLimits};
 pub use recent::{Recent, row_bytes};
 pub use trim::FeedBounds;
+pub use watermark::{Gap, Watermark};
 pub use watermarks::Watermarks;
 pub use writer::FeedWriter;

@@ -1,139 +1,84 @@
-//! The watermarks of an identity group: for each anchors group, the last outbox row up to which it
-//! has applied all rows.
+//! The watermarks of all identity groups in all outboxes.
 //!
-//! - The rows of a workspace can overtake those of others. Their position is then ahead of the
-//!   watermark, and is kept in memory only: after a restart, its waiters wait for the watermark.
-//! - A watermark in memory is never ahead of the stored one: it is set after the batch with the row
-//!   is written.
-//! - Positions only increase, so a released waiter never has to wait again.
-//! - A waiter is woken once, when its position is reached. There is no timeout here: the caller
-//!   sets one with the clock of its runtime.
+//! ```text
+//! rows of an outbox, by identity group    0  1  0  2  0  0  0
+//! gap of identity-1                            └─────────────┘
+//! gap of identity-2                                  └───────┘
+//! ```
+//!
+//! - An outbox is delivered up to the lowest watermark.
+//! - A group that has applied its last row has reached the end of the outbox. It needs no log
+//!   entry for this: a node notes the gaps while it writes the rows, or receives them from a host.
+//! - Rows from before a start or a snapshot, and rows of an unknown workspace, count for every
+//!   group. The stored watermarks pass them.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::FeedPosition;
+use acquaint_storage::{GroupId, SlotMap};
 use parking_lot::Mutex;
-use tokio::sync::oneshot;
 
-/// The watermarks, one for each anchors group.
-#[derive(Debug)]
+use crate::{Gap, Watermark};
+
+/// The watermarks of a node. `number` is always that of an anchors group.
 pub struct Watermarks {
-    cells: Vec<Mutex<Cell>>,
+    outboxes: Vec<Destinations>,
+    group_of: Box<dyn Fn(WorkspaceId) -> Option<GroupId> + Send + Sync>,
 }
 
-#[derive(Debug, Default)]
-struct Cell {
-    position: FeedPosition,
-    /// The workspaces whose rows are applied beyond the watermark.
-    ahead: BTreeMap<WorkspaceId, FeedPosition>,
-    /// The waiters by their position and number.
-    waiters: BTreeMap<(FeedPosition, u64), Waiting>,
-    /// The number of the last waiter.
-    last: u64,
-}
-
-#[derive(Debug)]
-struct Waiting {
-    /// The workspace with the awaited row. `None` waits for the rows of all workspaces.
-    workspace: Option<WorkspaceId>,
-    reached: oneshot::Sender<()>,
-}
-
-/// Removes its waiter when it is dropped before the position is reached.
-struct Waiter<'a> {
-    cell: &'a Mutex<Cell>,
-    key: (FeedPosition, u64),
-}
-
-impl Drop for Waiter<'_> {
-    fn drop(&mut self) {
-        self.cell.lock().waiters.remove(&self.key);
-    }
-}
-
-impl Cell {
-    /// The last row of a workspace up to which all its rows are applied.
-    fn of(&self, workspace: Option<WorkspaceId>) -> FeedPosition {
-        let ahead = workspace.and_then(|workspace| self.ahead.get(&workspace));
-        ahead.copied().unwrap_or_default().max(self.position)
-    }
+/// The identity groups in one outbox, by their numbers.
+struct Destinations {
+    watermarks: Vec<Arc<Watermark>>,
+    /// The gaps at the end of this node's replica. Empty until it has written a row.
+    gaps: Mutex<Vec<Gap>>,
 }
 
 impl Watermarks {
-    /// Watermarks for `anchors_groups` groups, all at the start of the outbox.
-    pub fn new(anchors_groups: u16) -> Self {
-        Self { cells: (0..anchors_groups).map(|_| Mutex::default()).collect() }
+    /// Watermarks at the start of the outboxes. `group_of` gives the identity group of a workspace.
+    pub fn new(
+        map: SlotMap,
+        group_of: impl Fn(WorkspaceId) -> Option<GroupId> + Send + Sync + 'static,
+    ) -> Self {
+        let outboxes = (0..map.anchors_groups).map(|_| Destinations {
+            watermarks: map.identities().map(|_| Arc::default()).collect(),
+            gaps: Mutex::default(),
+        });
+        Self { outboxes: outboxes.collect(), group_of: Box::new(group_of) }
     }
 
-    /// Raises the watermark of anchors group `number` to at least `position`.
-    pub fn raise(&self, number: u16, position: FeedPosition) {
-        let Some(cell) = self.cells.get(usize::from(number)) else {
-            return;
-        };
-        let reached = {
-            let mut cell = cell.lock();
-            if position <= cell.position {
-                return;
-            }
-            cell.position = position;
-            cell.ahead.retain(|_, ahead| *ahead > position);
-            let waiting = cell.waiters.split_off(&(position, u64::MAX));
-            std::mem::replace(&mut cell.waiters, waiting)
-        };
-        wake(reached.into_values());
+    /// The watermarks of one identity group, by the number of the anchors group.
+    pub fn of_identity(&self, identity: u16) -> Vec<Arc<Watermark>> {
+        let all = self.outboxes.iter();
+        all.filter_map(|outbox| outbox.watermarks.get(usize::from(identity)).cloned()).collect()
     }
 
-    /// Records that all rows of one workspace up to `position` are applied.
-    pub fn raise_workspace(&self, number: u16, workspace: WorkspaceId, position: FeedPosition) {
-        let Some(cell) = self.cells.get(usize::from(number)) else {
-            return;
-        };
-        let reached = {
-            let mut cell = cell.lock();
-            if position <= cell.of(Some(workspace)) {
-                return;
-            }
-            cell.ahead.insert(workspace, position);
-            let awaited = cell.waiters.range(..=(position, u64::MAX));
-            let awaited = awaited.filter(|(_, waiting)| waiting.workspace == Some(workspace));
-            let keys: Vec<_> = awaited.map(|(key, _)| *key).collect();
-            keys.iter().filter_map(|key| cell.waiters.remove(key)).collect::<Vec<_>>()
-        };
-        wake(reached);
-    }
-
-    /// The last row of anchors group `number` that is applied for any workspace.
-    pub fn highest(&self, number: u16) -> FeedPosition {
-        let Some(cell) = self.cells.get(usize::from(number)) else {
-            return FeedPosition::default();
-        };
-        let cell = cell.lock();
-        cell.ahead.values().copied().fold(cell.position, Ord::max)
-    }
-
-    /// The watermark of anchors group `number`. For an unknown group it is the start of the outbox.
+    /// The position up to which all rows are applied. For an unknown group it is the start.
     pub fn at(&self, number: u16) -> FeedPosition {
-        let cell = self.cells.get(usize::from(number));
-        cell.map_or_else(FeedPosition::default, |cell| cell.lock().position)
+        self.lowest(number, None)
     }
 
-    /// The last row of a workspace up to which all its rows are applied.
+    /// The position up to which all rows of a workspace are applied.
     pub fn at_workspace(&self, number: u16, workspace: WorkspaceId) -> FeedPosition {
-        let cell = self.cells.get(usize::from(number));
-        cell.map_or_else(FeedPosition::default, |cell| cell.lock().of(Some(workspace)))
+        self.lowest(number, Some(workspace))
     }
 
-    /// Waits until the watermark of anchors group `number` reaches `position`.
-    ///
-    /// For an unknown group this never returns.
+    /// A position after which no row is applied.
+    pub fn highest(&self, number: u16) -> FeedPosition {
+        self.of(number, None).iter().map(|one| one.highest()).max().unwrap_or_default()
+    }
+
+    /// Whether the identity group of a workspace has the lowest watermark.
+    pub fn is_slowest(&self, number: u16, workspace: WorkspaceId) -> bool {
+        self.of(number, Some(workspace)).iter().any(|one| one.at(None) <= self.at(number))
+    }
+
+    /// Waits until all rows up to `position` are applied. For an unknown group this never returns.
     pub async fn wait(&self, number: u16, position: FeedPosition) {
         self.wait_for(number, None, position).await;
     }
 
-    /// Waits until all rows of one workspace up to `position` are applied.
-    ///
-    /// For an unknown group this never returns.
+    /// The same for the rows of one workspace.
     pub async fn wait_workspace(
         &self,
         number: u16,
@@ -143,93 +88,126 @@ impl Watermarks {
         self.wait_for(number, Some(workspace), position).await;
     }
 
-    async fn wait_for(&self, number: u16, workspace: Option<WorkspaceId>, position: FeedPosition) {
-        let Some(cell) = self.cells.get(usize::from(number)) else {
-            return std::future::pending().await;
-        };
-        let (sender, reached) = oneshot::channel();
-        let key = {
-            let mut cell = cell.lock();
-            if position <= cell.of(workspace) {
-                return;
+    /// Notes the next rows of an outbox on this node, in order. `previous` finds the row before the
+    /// first one after a start or a snapshot.
+    pub fn written(
+        &self,
+        number: u16,
+        rows: impl Iterator<Item = (FeedPosition, WorkspaceId)>,
+        previous: impl Fn(FeedPosition) -> Option<FeedPosition>,
+    ) {
+        let Some(outbox) = self.outboxes.get(usize::from(number)) else { return };
+        let mut gaps = outbox.gaps.lock();
+        for (position, workspace) in rows {
+            if gaps.is_empty() {
+                let after = previous(position).unwrap_or(position);
+                gaps.resize(outbox.watermarks.len(), Gap { after, through: after });
             }
-            cell.last += 1;
-            let key = (position, cell.last);
-            cell.waiters.insert(key, Waiting { workspace, reached: sender });
-            key
-        };
-        let _waiter = Waiter { cell, key };
-        // The sender is kept until the position is reached.
-        let _ = reached.await;
+            let destination = (self.group_of)(workspace);
+            for (identity, gap) in (0..).zip(gaps.iter_mut()) {
+                gap.through = position.max(gap.through);
+                if destination.is_none_or(|group| group == GroupId::Identity(identity)) {
+                    gap.after = position.max(gap.after);
+                }
+            }
+        }
+        self.skip(number, &gaps);
     }
-}
 
-fn wake(waiters: impl IntoIterator<Item = Waiting>) {
-    for waiting in waiters {
-        // The receiver is gone if the waiter was dropped.
-        let _ = waiting.reached.send(());
+    /// Ends the gaps of an outbox, because a snapshot may have added rows.
+    pub fn restored(&self, number: u16) {
+        if let Some(outbox) = self.outboxes.get(usize::from(number)) {
+            outbox.gaps.lock().clear();
+        }
+    }
+
+    /// The gaps at the end of an outbox on this node, for [`Self::skip`] on another one.
+    pub fn gaps(&self, number: u16) -> Vec<Gap> {
+        let outbox = self.outboxes.get(usize::from(number));
+        outbox.map(|outbox| outbox.gaps.lock().clone()).unwrap_or_default()
+    }
+
+    /// Lets each watermark pass its gap.
+    pub fn skip(&self, number: u16, gaps: &[Gap]) {
+        for (watermark, gap) in self.of(number, None).iter().zip(gaps) {
+            watermark.skip(*gap);
+        }
+    }
+
+    /// The watermark of the group of a workspace, or all if that is unknown.
+    fn of(&self, number: u16, workspace: Option<WorkspaceId>) -> &[Arc<Watermark>] {
+        let Some(outbox) = self.outboxes.get(usize::from(number)) else { return &[] };
+        let all = outbox.watermarks.as_slice();
+        match workspace.filter(|_| all.len() > 1).and_then(&self.group_of) {
+            Some(GroupId::Identity(k)) => all.get(usize::from(k)).map_or(all, std::slice::from_ref),
+            _ => all,
+        }
+    }
+
+    fn lowest(&self, number: u16, workspace: Option<WorkspaceId>) -> FeedPosition {
+        self.of(number, workspace).iter().map(|one| one.at(workspace)).min().unwrap_or_default()
+    }
+
+    async fn wait_for(&self, number: u16, workspace: Option<WorkspaceId>, position: FeedPosition) {
+        let watermarks = self.of(number, workspace);
+        if watermarks.is_empty() {
+            return std::future::pending().await;
+        }
+        for watermark in watermarks {
+            watermark.wait(workspace, position).await;
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
 
+    fn at(index: u64) -> FeedPosition {
+        FeedPosition { index, seq: 0 }
+    }
+
+    /// Workspaces 0 to 2 have the groups with their numbers.
+    fn three() -> Watermarks {
+        let group_of = |id: WorkspaceId| (id.0 < 3).then_some(GroupId::Identity(id.0 as u16));
+        Watermarks::new(SlotMap::new(1).with_identity_groups(3), group_of)
+    }
+
+    fn write(watermarks: &Watermarks, first: u64, workspaces: &[u32]) {
+        let rows = (first..).zip(workspaces).map(|(index, id)| (at(index), WorkspaceId(*id)));
+        watermarks.written(0, rows, |first| Some(at(first.index - 1)));
+    }
+
     #[test]
-    fn a_cell_never_goes_back() {
-        let watermarks = Watermarks::new(2);
-        watermarks.raise(1, FeedPosition { index: 5, seq: 1 });
-        watermarks.raise(1, FeedPosition { index: 4, seq: 9 });
-        assert_eq!(watermarks.at(1), FeedPosition { index: 5, seq: 1 });
-        assert_eq!(watermarks.at(0), FeedPosition::default());
+    fn a_group_holds_an_outbox_back_only_with_rows_of_its_own() {
+        let (host, other) = (three(), three());
+        write(&host, 1, &[0, 1, 0, 0]);
+        other.skip(0, &host.gaps(0));
+        for node in [host, other] {
+            node.of_identity(0)[0].raise(at(4));
+            assert_eq!((node.at(0), node.highest(0)), (at(0), at(4)));
+            assert_eq!(node.at_workspace(0, WorkspaceId(0)), at(4));
+            assert_eq!(
+                [0, 1, 2].map(|id| node.is_slowest(0, WorkspaceId(id))),
+                [false, true, false]
+            );
+            node.of_identity(1)[0].raise(at(2));
+            assert_eq!(node.at(0), at(4));
+        }
     }
 
-    #[tokio::test]
-    async fn a_waiter_is_woken_when_its_position_is_reached() {
-        let watermarks = Arc::new(Watermarks::new(1));
-        let waiter = tokio::spawn({
-            let watermarks = Arc::clone(&watermarks);
-            async move { watermarks.wait(0, FeedPosition { index: 3, seq: 2 }).await }
-        });
-        watermarks.raise(0, FeedPosition { index: 3, seq: 1 });
-        tokio::task::yield_now().await;
-        assert!(!waiter.is_finished());
-        watermarks.raise(0, FeedPosition { index: 4, seq: 0 });
-        assert!(waiter.await.is_ok());
-    }
-
-    #[tokio::test]
-    async fn a_workspace_can_be_ahead_of_the_others() {
-        let watermarks = Arc::new(Watermarks::new(1));
-        let (quiet, loud) = (WorkspaceId(1), WorkspaceId(2));
-        let position = |index| FeedPosition { index, seq: 0 };
-        let wait = |workspace| {
-            let watermarks = Arc::clone(&watermarks);
-            tokio::spawn(async move { watermarks.wait_for(0, workspace, position(7)).await })
-        };
-        let (of_quiet, of_loud, of_all) = (wait(Some(quiet)), wait(Some(loud)), wait(None));
-        tokio::task::yield_now().await;
-        watermarks.raise_workspace(0, quiet, position(7));
-        assert!(of_quiet.await.is_ok());
-        tokio::task::yield_now().await;
-        assert!(!of_loud.is_finished() && !of_all.is_finished());
-        assert_eq!(watermarks.at(0), position(0), "the rows of others are missing");
-        assert_eq!(watermarks.at_workspace(0, quiet), position(7));
-        assert_eq!(watermarks.at_workspace(0, loud), position(0));
-        watermarks.raise(0, position(8));
-        assert!(of_loud.await.is_ok() && of_all.await.is_ok());
-        assert_eq!(watermarks.at_workspace(0, quiet), position(8));
-        assert!(watermarks.cells[0].lock().ahead.is_empty());
-    }
-
-    #[tokio::test]
-    async fn a_waiter_that_gives_up_leaves_nothing() {
-        let watermarks = Watermarks::new(1);
-        let wait = watermarks.wait(0, FeedPosition { index: 3, seq: 2 });
-        let waited = tokio::time::timeout(std::time::Duration::ZERO, wait).await;
-        assert!(waited.is_err());
-        assert!(watermarks.cells[0].lock().waiters.is_empty());
+    #[test]
+    fn no_gap_covers_a_snapshot_or_an_unknown_workspace() {
+        let node = three();
+        let idle = &node.of_identity(2)[0];
+        write(&node, 1, &[0]);
+        node.restored(0);
+        write(&node, 5, &[0]);
+        assert_eq!(idle.at(None), at(1));
+        idle.raise(at(4));
+        write(&node, 6, &[9, 0]);
+        assert_eq!(idle.at(None), at(5));
+        idle.raise(at(6));
+        assert_eq!(idle.at(None), at(7));
     }
 }

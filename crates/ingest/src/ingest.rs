@@ -9,9 +9,7 @@ use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictK
 use acquaint_config::IngestConfig;
 use acquaint_profile::{Interaction, WorkspaceId};
 use acquaint_query::Query;
-use acquaint_replica::{
-    Erasures, Error, IDENTITY, LastEvidence, LocalReplica, rollups, source_counts,
-};
+use acquaint_replica::{Erasures, Error, LastEvidence, LocalReplica, rollups, source_counts};
 use acquaint_storage::command::MessageOutcome;
 use futures::future::try_join_all;
 
@@ -244,8 +242,8 @@ impl Ingest {
         }
         self.local.replica().wait_identified(evidence).await;
         metrics.identity_seconds.observe(durable.elapsed().as_secs_f64());
-        let identity = self.local.group(IDENTITY)?;
-        position.groups.insert(IDENTITY.number(), identity.applied());
+        let identity = self.local.group(self.local.workspace(workspace)?.identity_group)?;
+        position.groups.insert(identity.id().number(), identity.applied());
         Ok((done, position))
     }
 

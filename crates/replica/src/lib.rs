@@ -4,7 +4,7 @@
 //! ```text
 //! store ─► registry    workspaces, keys, members ─► copies in memory
 //!       ─► anchors-k   interactions ─► outbox ─► evidence delivery, on the leader ─┐
-//!       ─► identity-0  graph, identity steps on the leader ◄───────────────────────┘
+//!       ─► identity-j  graph, identity steps on the leader ◄───────────────────────┘
 //! ```
 //!
 //! - It depends only on its runtime, so a simulation drives the same state machines and workers.
@@ -54,7 +54,7 @@ pub use machine::segments::last_transitions;
 pub use machine::webhooks::delivery_of;
 pub use matching::newest_matching;
 pub use metrics::{Metrics, signed};
-pub use replica::{IDENTITY, Replica};
+pub use replica::Replica;
 pub use resolve::evidence_delivery::{EvidenceDelivery, Parts};
 pub use resolve::identity_steps;
 pub use resolve::visibility::LastEvidence;

@@ -22,9 +22,6 @@ use crate::serving_rules::{Epochs, ServingState};
 use crate::worker::RunningWorker;
 use crate::workspaces::Workspaces;
 
-/// The only identity group of this release.
-pub const IDENTITY: GroupId = GroupId::Identity(0);
-
 /// The replicated state of a node.
 pub struct Replica<R: Runtime> {
     /// The store.
@@ -53,8 +50,8 @@ pub struct Replica<R: Runtime> {
     pub on_settled: Arc<OnSettled>,
     /// The metrics.
     pub metrics: Arc<Metrics>,
-    /// Notified when the identity group has deferred work.
-    pub steps: Arc<Notify>,
+    /// Notified when the identity group with that number has deferred work.
+    steps: Vec<Arc<Notify>>,
     /// The applied index of the registry at the last change of its copies in memory.
     registered: watch::Receiver<u64>,
     workers: Vec<RunningWorker<R>>,
@@ -63,16 +60,17 @@ pub struct Replica<R: Runtime> {
 /// The state machines of the groups.
 struct Machines {
     registry: Arc<RegistryMachine>,
-    identity: Arc<IdentityMachine>,
+    identities: Vec<Arc<IdentityMachine>>,
     anchors: Vec<Arc<AnchorsMachine>>,
 }
 
 impl Machines {
     fn groups(&self) -> Vec<(GroupId, Arc<dyn Machine>)> {
-        let mut groups: Vec<(GroupId, Arc<dyn Machine>)> = vec![
-            (GroupId::Registry, Arc::clone(&self.registry) as _),
-            (IDENTITY, Arc::clone(&self.identity) as _),
-        ];
+        let mut groups: Vec<(GroupId, Arc<dyn Machine>)> =
+            vec![(GroupId::Registry, Arc::clone(&self.registry) as _)];
+        for (number, machine) in (0..).zip(&self.identities) {
+            groups.push((GroupId::Identity(number), Arc::clone(machine) as _));
+        }
         for (number, machine) in (0..).zip(&self.anchors) {
             groups.push((GroupId::Anchors(number), Arc::clone(machine) as _));
         }
@@ -95,27 +93,31 @@ impl<R: Runtime> Replica<R> {
         adjust: impl FnOnce(&mut Options),
     ) -> Result<Self, Error> {
         let workspaces = Arc::new(Workspaces::open(store.clone())?);
-        let watermarks = Arc::new(Watermarks::new(slot_map.anchors_groups));
+        let known = Arc::clone(&workspaces);
+        let watermarks = Arc::new(Watermarks::new(slot_map, move |id| known.identity_group(id)));
         let epochs = Arc::new(Epochs::default());
         let feed_news = Arc::new(FeedNews::default());
         let feed = |group| FeedWriter::new(group, Arc::clone(&feed_news));
         let on_settled = Arc::new(OnSettled::new());
-        let anchors = |group| AnchorsMachine::new(feed(group), Arc::clone(&on_settled));
+        let identity = |number| {
+            let (group, own) = (GroupId::Identity(number), watermarks.of_identity(number));
+            IdentityMachine::new(group, store.clone(), own, Arc::clone(&epochs), feed(group))
+        };
+        let anchors = |number| {
+            let mut machine =
+                AnchorsMachine::new(feed(GroupId::Anchors(number)), Arc::clone(&on_settled));
+            if slot_map.identity_groups > 1 {
+                machine.note_gaps(number, store.clone(), Arc::clone(&watermarks));
+            }
+            machine
+        };
         let machines = Machines {
             registry: Arc::new(RegistryMachine::new(
                 Arc::clone(&workspaces),
                 feed(GroupId::Registry),
             )),
-            identity: Arc::new(IdentityMachine::new(
-                IDENTITY,
-                store.clone(),
-                Arc::clone(&watermarks),
-                Arc::clone(&epochs),
-                feed(IDENTITY),
-            )),
-            anchors: (0..slot_map.anchors_groups)
-                .map(|number| Arc::new(anchors(GroupId::Anchors(number))))
-                .collect(),
+            identities: (0..slot_map.identity_groups).map(identity).map(Arc::new).collect(),
+            anchors: (0..slot_map.anchors_groups).map(anchors).map(Arc::new).collect(),
         };
         let groups = machines.groups();
         let feed = Feed::new(groups.iter().map(|(group, _)| *group).collect());
@@ -139,11 +141,13 @@ impl<R: Runtime> Replica<R> {
             feed_holds: Arc::default(),
             on_settled,
             metrics: Arc::new(Metrics::new()?),
-            steps: Arc::new(Notify::new()),
+            steps: slot_map.identities().map(|_| Arc::default()).collect(),
             registered: machines.registry.hints(),
             workers: Vec::new(),
         };
-        if let Err(error) = replica.start_workers(&machines) {
+        let started = (0..slot_map.identity_groups)
+            .try_for_each(|number| replica.start_workers(number, &machines));
+        if let Err(error) = started {
             replica.shutdown().await;
             return Err(error);
         }
@@ -176,29 +180,34 @@ impl<R: Runtime> Replica<R> {
         self.workers.push(RunningWorker::start(reader, &self.metrics));
     }
 
-    fn start_workers(&mut self, machines: &Machines) -> Result<(), Error> {
-        machines.identity.reload()?;
+    /// Starts the workers of the identity group with this number.
+    fn start_workers(&mut self, destination: u16, machines: &Machines) -> Result<(), Error> {
+        machines.identities[usize::from(destination)].reload()?;
+        let identity = self.group(GroupId::Identity(destination))?.clone();
+        let wake = &self.steps[usize::from(destination)];
         let steps = IdentitySteps::new(identity_steps::Parts {
-            identity: self.group(IDENTITY)?.clone(),
+            identity: identity.clone(),
             store: self.store.clone(),
             workspaces: Arc::clone(&self.workspaces),
             epochs: Arc::clone(&self.epochs),
-            wake: Arc::clone(&self.steps),
+            wake: Arc::clone(wake),
         });
         self.workers.push(RunningWorker::start(steps, &self.metrics));
-        for (number, machine) in (0..).zip(&machines.anchors) {
+        let watermarks = self.watermarks.of_identity(destination);
+        for ((number, machine), watermark) in (0..).zip(&machines.anchors).zip(watermarks) {
             let group = GroupId::Anchors(number);
             let delivery = EvidenceDelivery::new(evidence_delivery::Parts {
                 store: self.store.clone(),
                 outbox: outbox(&self.store, number, machine),
                 number,
-                anchors_groups: self.slot_map.anchors_groups,
+                slot_map: self.slot_map,
                 anchors: self.group(group)?.clone(),
-                identity: self.group(IDENTITY)?.clone(),
+                identity: identity.clone(),
+                watermark,
                 watermarks: Arc::clone(&self.watermarks),
                 workspaces: Arc::clone(&self.workspaces),
                 hints: machine.hints(),
-                steps: Arc::clone(&self.steps),
+                steps: Arc::clone(wake),
                 metrics: Arc::clone(&self.metrics),
             });
             self.workers.push(RunningWorker::start(delivery, &self.metrics));
@@ -229,7 +238,16 @@ impl<R: Runtime> Replica<R> {
         &self.consensus
     }
 
-    /// The watermarks of the identity group, as this node has applied them.
+    /// Wakes the worker for the deferred work of an identity group.
+    pub fn wake_steps(&self, group: GroupId) {
+        if let GroupId::Identity(number) = group
+            && let Some(steps) = self.steps.get(usize::from(number))
+        {
+            steps.notify_one();
+        }
+    }
+
+    /// The watermarks of the identity groups, as this node has applied them.
     pub fn watermarks(&self) -> &Watermarks {
         &self.watermarks
     }

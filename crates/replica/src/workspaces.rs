@@ -18,7 +18,7 @@ use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
     SettingRow, StoryRules, WorkspaceRow,
 };
-use acquaint_storage::{Key, KeyDigest, KeyRange, Order, Read, Store};
+use acquaint_storage::{GroupId, Key, KeyDigest, KeyRange, Order, Read, Store};
 use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 
@@ -38,6 +38,8 @@ const HOUR_MS: i64 = 3_600_000;
 #[derive(Debug, Default)]
 struct Table {
     workspaces: BTreeMap<WorkspaceId, Arc<Workspace>>,
+    /// The number of workspaces by identity group.
+    counts: BTreeMap<GroupId, usize>,
     keys: BTreeMap<KeyDigest, Holder>,
     /// See [`Workspaces::are_open`].
     is_open: bool,
@@ -146,6 +148,7 @@ impl Workspaces {
             let mut workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
             workspace.public_sources = public_sources.remove(&workspace.id).unwrap_or_default();
             workspace.retention = retentions.remove(&RetentionRow::setting(workspace.id));
+            *table.counts.entry(workspace.identity_group).or_default() += 1;
             table.workspaces.insert(workspace.id, Arc::new(workspace));
         }
         let members = members(&view)?;
@@ -180,6 +183,16 @@ impl Workspaces {
     /// The workspace with this id.
     pub fn get(&self, id: WorkspaceId) -> Option<Arc<Workspace>> {
         self.table.load().workspaces.get(&id).cloned()
+    }
+
+    /// The identity group of a workspace.
+    pub fn identity_group(&self, id: WorkspaceId) -> Option<GroupId> {
+        self.table.load().workspaces.get(&id).map(|workspace| workspace.identity_group)
+    }
+
+    /// The number of workspaces in an identity group.
+    pub fn count_in(&self, group: GroupId) -> usize {
+        self.table.load().counts.get(&group).copied().unwrap_or(0)
     }
 
     /// The workspace with this name.

@@ -28,6 +28,9 @@ pub struct AdmissionBody {
     pub node: u64,
     /// The number of anchors groups.
     pub anchors_groups: u16,
+    /// The number of identity groups, if there are several.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity_groups: Option<u16>,
     /// The command version that the cluster writes. An older program cannot join.
     pub commands: u16,
     /// Whether the cluster has no access keys. Only a node without keys can join it.

@@ -21,6 +21,14 @@ pub struct WorkspaceBody {
     pub stored_bytes: u64,
     /// Its quotas.
     pub quotas: QuotasBody,
+    /// The group with its identity graph, such as `identity-0`.
+    #[serde(default = "first_identity_group")]
+    pub identity_group: String,
+}
+
+/// Earlier programs have no other.
+fn first_identity_group() -> String {
+    "identity-0".to_owned()
 }
 
 /// The quotas of a workspace in the whole cluster. 0 is no limit.

@@ -73,8 +73,13 @@ impl Permit<'_> {
 }
 
 impl Admission {
-    /// Rejects messages of a group whose outbox is full, because the identity group cannot keep up.
-    pub(super) async fn check_backlogs(&self, entries: &[Entry]) -> Result<(), Error> {
+    /// Rejects messages of a group whose outbox is full, because the identity group of their
+    /// workspace cannot keep up.
+    pub(super) async fn check_backlogs(
+        &self,
+        workspace: WorkspaceId,
+        entries: &[Entry],
+    ) -> Result<(), Error> {
         let rows_max = self.local.config().ingest.outbox_rows_max;
         for entry in entries {
             let (backlog, delivered) = self.local.replica().backlog(entry.number)?;
@@ -86,7 +91,9 @@ impl Admission {
                     self.local.read_disk(move || Ok(backlog.rows(delivered)?)).await?
                 }
             };
-            if rows >= rows_max {
+            if rows >= rows_max
+                && self.local.replica().watermarks.is_slowest(entry.number, workspace)
+            {
                 return Err(Error::Overloaded {
                     message: format!(
                         "outbox of {} exceeds the limit of {rows_max} rows ({rows} waiting, see ingest.outbox_rows_max)",

@@ -87,7 +87,7 @@ impl Permit<'_> {
         if ack == Ack::Durable {
             self.admit_durable(entries.iter().map(|entry| entry.indexes.len()).sum()).await?;
         }
-        self.admission.check_backlogs(entries).await?;
+        self.admission.check_backlogs(self.workspace.id, entries).await?;
         // It is the last check, because a refused request would pay for its strands in each retry.
         self.admission.check_new_strands(self.workspace, caller, entries).await
     }

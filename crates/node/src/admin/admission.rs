@@ -173,6 +173,13 @@ pub(crate) fn checked(config: &Config, admission: &AdmissionBody) -> Result<Node
             admission.anchors_groups, config.anchors_groups
         ));
     }
+    let identity_groups = admission.identity_groups.unwrap_or(1);
+    if config.identity_groups > identity_groups {
+        return refused(format!(
+            "identity_groups differs: the cluster has {identity_groups}, this node {}; set the same value and restart this node",
+            config.identity_groups
+        ));
+    }
     if let Some(reason) = too_old(COMMANDS, admission.commands) {
         return refused(reason);
     }
@@ -199,7 +206,7 @@ pub(crate) fn checked(config: &Config, admission: &AdmissionBody) -> Result<Node
     Ok(NodeRow {
         cluster,
         node: admission.node,
-        slot_map: SlotMap::new(admission.anchors_groups),
+        slot_map: SlotMap::new(admission.anchors_groups).with_identity_groups(identity_groups),
         peers: admission.peers.clone(),
         is_first: false,
         generation: admission.generation,

@@ -81,6 +81,7 @@ impl Node {
             generation: self.local.row().generation,
             node,
             anchors_groups: self.local.slot_map().anchors_groups,
+            identity_groups: Some(self.local.slot_map().identity_groups).filter(|count| *count > 1),
             commands: proposals::allowed(self.local.store())?,
             open: self.local.workspaces().are_open(),
             token,

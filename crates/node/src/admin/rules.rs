@@ -174,7 +174,7 @@ impl Node {
         if let IdentityOutcome::NotNow(refusal) = outcome {
             return Err(Error::refused(ErrorCode::RulesConflict, refusal.to_string()));
         }
-        self.local.wake_identity_steps();
+        self.local.replica().wake_steps(workspace.identity_group);
         Ok(outcome)
     }
 }

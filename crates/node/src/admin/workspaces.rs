@@ -18,6 +18,7 @@ impl Node {
                 workspace.quotas;
             Ok::<_, Error>(WorkspaceBody {
                 name: workspace.name.clone(),
+                identity_group: workspace.identity_group.to_string(),
                 stored_bytes: stored_bytes(
                     &self.local.store().view(),
                     self.local.slot_map(),

@@ -6,8 +6,8 @@
 //!                                                        └─ join ─► the node that was admitted
 //! ```
 //!
-//! - It is written once, before any group starts, and never changes. A directory that was wiped
-//!   belongs to another node.
+//! - It is written before any group starts, and only its number of identity groups can change. A
+//!   directory that was wiped belongs to another node.
 //! - The cluster id is random, so nodes of different clusters refuse each other.
 
 use std::collections::BTreeMap;
@@ -31,7 +31,8 @@ use crate::admin::admission::AdmittedNode;
 pub struct UnjoinedNode {
     store: Store,
     cluster: ClusterConfig,
-    anchors_groups: u16,
+    /// Its identity if it forms a cluster.
+    first: NodeRow,
 }
 
 impl UnjoinedNode {
@@ -50,11 +51,7 @@ impl UnjoinedNode {
         can_listen(config)?;
         // A wrong certificate must not appear only when the node joins.
         config.check_certificates()?;
-        Ok(Some(Self {
-            store,
-            cluster: config.cluster.clone(),
-            anchors_groups: config.anchors_groups,
-        }))
+        Ok(Some(Self { store, cluster: config.cluster.clone(), first: first(config) }))
     }
 
     /// The status of the node.
@@ -77,8 +74,7 @@ impl UnjoinedNode {
 
     /// Makes it the first node of a new cluster.
     pub fn init(self) -> Result<(), Error> {
-        let row = first(self.anchors_groups);
-        Ok(self.store.set_node(&row)?)
+        Ok(self.store.set_node(&self.first)?)
     }
 
     /// Makes it the node that a member has admitted.
@@ -101,10 +97,10 @@ fn can_listen(config: &Config) -> Result<(), Error> {
 
 /// The identity of this node. A single node forms its own cluster at the first start.
 pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error> {
-    let row = match store.node()? {
+    let mut row = match store.node()? {
         Some(row) => row,
         None if config.cluster.is_alone() => {
-            let row = first(config.anchors_groups);
+            let row = first(config);
             store.set_node(&row)?;
             row
         }
@@ -126,6 +122,21 @@ pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error>
             ),
         });
     }
+    let (made, wanted) = (row.slot_map.identity_groups, config.identity_groups);
+    if wanted > made {
+        // All nodes must run the same groups, and only a first node forms one.
+        if others || !row.is_first {
+            return Err(Error::FrozenSetting {
+                setting: "identity_groups",
+                detail: format!(
+                    "the cluster has {made}, the configuration {wanted}, and only a single node can add groups: set identity_groups = {made}, or restore a backup with `acquaint restore --identity-groups {wanted}`"
+                ),
+            });
+        }
+        row.slot_map = row.slot_map.with_identity_groups(wanted);
+        store.set_node(&row)?;
+        tracing::info!(from = made, to = wanted, "added identity groups for new workspaces");
+    }
     Ok(row)
 }
 
@@ -143,11 +154,11 @@ pub(super) fn check_groups(row: &NodeRow, config: &Config) -> Result<(), Error> 
     Ok(())
 }
 
-pub(super) fn first(anchors_groups: u16) -> NodeRow {
+pub(super) fn first(config: &Config) -> NodeRow {
     NodeRow {
         cluster: rand::rng().random(),
         node: FIRST_NODE,
-        slot_map: SlotMap::new(anchors_groups),
+        slot_map: SlotMap::new(config.anchors_groups).with_identity_groups(config.identity_groups),
         peers: BTreeMap::new(),
         is_first: true,
         generation: 0,

@@ -17,7 +17,7 @@ use acquaint_profile::{
     IdentitySecret, Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_replica::proposals::{allowed, propose_repeatable};
-use acquaint_replica::{Error, IDENTITY, SLOT_MAP, ServingRules, matching};
+use acquaint_replica::{Error, SLOT_MAP, ServingRules, matching};
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, Command, IdentityCommand, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
@@ -32,11 +32,14 @@ use crate::Node;
 use crate::node::DEFAULT_WORKSPACE;
 use crate::worker::membership::{allow_commands, announce};
 
-/// The slot map in the registry, or else that of the data directory.
+/// The slot map in the registry, or else that of the data directory. The directory has further
+/// identity groups first.
 pub(crate) fn slot_map(store: &Store, row: &NodeRow) -> Result<SlotMap, Error> {
     let key = Key::Setting { name: SLOT_MAP.to_owned() };
     match store.view().get(&key)? {
-        Some(SettingRow::SlotMap(map)) => Ok(map),
+        Some(SettingRow::SlotMap(map)) => {
+            Ok(map.with_identity_groups(row.slot_map.identity_groups))
+        }
         _ => Ok(row.slot_map),
     }
 }
@@ -134,7 +137,7 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
                 secret: WorkspaceSecret::new(secret),
                 region,
                 namespaces: namespaces.clone(),
-                identity_group: 0,
+                identity_group: emptiest_identity_group(node),
                 order_sources: OrderSources::default(),
             };
             let id = row.id;
@@ -156,6 +159,12 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
     set_first_quotas(node, id, configured).await?;
     set_privacy_policy(node, id, configured).await?;
     Ok(id)
+}
+
+/// The first of the identity groups with the fewest workspaces.
+fn emptiest_identity_group(node: &Node) -> u16 {
+    let count = |number: &u16| node.local.workspaces().count_in(GroupId::Identity(*number));
+    (0..node.local.slot_map().identity_groups).min_by_key(count).unwrap_or(0)
 }
 
 /// Sets the quotas of a workspace that never had any. Afterwards they are changed at run time.
@@ -231,8 +240,9 @@ async fn define_rules(
     configured: &WorkspaceConfig,
     namespaces: &Namespaces,
 ) -> Result<(), Error> {
-    let view = node.local.store().view();
-    let serving_rules = node.local.epochs().serving_rules(&view, IDENTITY, workspace)?;
+    let settings = node.local.workspace(workspace)?;
+    let (group, view) = (settings.identity_group, node.local.store().view());
+    let serving_rules = node.local.epochs().serving_rules(&view, group, workspace)?;
     drop(view);
     if let Some(serving_rules) = serving_rules {
         return warn_of_other_rules(&serving_rules, configured, namespaces);
@@ -244,7 +254,6 @@ async fn define_rules(
         }
         allow_commands(node).await?;
     }
-    let settings = node.local.workspace(workspace)?;
     let define = |rules: Rules| IdentityCommand::DefineWorkspace {
         workspace,
         rules: RulesRow {
@@ -265,7 +274,7 @@ async fn define_rules(
         );
         command = define(with_first_algorithm(configured, namespaces)?);
     }
-    match node.local.propose(IDENTITY, &command).await? {
+    match node.local.propose(group, &command).await? {
         IdentityOutcome::Defined => Ok(()),
         other => Err(Error::Inconsistent(format!(
             "unexpected outcome of defining workspace {}: {other:?}",

@@ -7,13 +7,11 @@ use acquaint_api::ErrorCode;
 use acquaint_consensus::TokioRuntime;
 use acquaint_feed::{Outbox, Watermarks};
 use acquaint_ingest::IngestOptions;
-use acquaint_replica::{
-    Error, EvidenceDelivery, IDENTITY, Metrics, Parts, RunningWorker, Workspaces,
-};
+use acquaint_replica::{Error, EvidenceDelivery, Metrics, Parts, RunningWorker, Workspaces};
 use acquaint_storage::GroupId;
 use tokio::sync::watch;
 
-use super::support::{config, open, track, try_ingest};
+use super::support::{IDENTITY, config, open, track, try_ingest};
 use crate::Node;
 
 const GROUP: GroupId = GroupId::Anchors(0);
@@ -45,10 +43,11 @@ async fn a_dropped_delivery_ends() {
         store: node.local.store().clone(),
         outbox: Outbox::new(node.local.store().clone(), GROUP),
         number: 0,
-        anchors_groups: 1,
+        slot_map: *node.local.slot_map(),
         anchors: node.local.group(GROUP).unwrap().clone(),
         identity: node.local.group(IDENTITY).unwrap().clone(),
-        watermarks: Arc::new(Watermarks::new(1)),
+        watermark: Arc::default(),
+        watermarks: Arc::new(Watermarks::new(*node.local.slot_map(), |_| None)),
         workspaces: Arc::new(Workspaces::open(node.local.store().clone()).unwrap()),
         hints,
         steps: Arc::new(tokio::sync::Notify::new()),

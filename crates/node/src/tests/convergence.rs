@@ -1,6 +1,5 @@
 //! Equal sets of messages give equal states, independent of order and batches.
 
-use acquaint_replica::IDENTITY;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, codec};
@@ -9,7 +8,7 @@ use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 
-use super::support::{assert_same, ingest, open, overflow_rows, state};
+use super::support::{IDENTITY, assert_same, ingest, open, overflow_rows, state};
 
 /// People with emails and shared browsers, and message ids that occur again under other
 /// identifiers.

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{FactRequest, FactStatement, RulesBody, RulesRequest};
-use acquaint_replica::{Error, IDENTITY};
+use acquaint_replica::Error;
 use acquaint_storage::row::{FeedChange, FeedChangeRow};
 use acquaint_storage::{KeyRange, Order, Read};
 
 use super::steps::{comparable, messages, settle};
-use super::support::{assert_same, caller, ingest, lookup, open};
+use super::support::{IDENTITY, assert_same, caller, ingest, lookup, open};
 use crate::Node;
 
 /// Polls of background work, ten milliseconds apart.

@@ -2,14 +2,14 @@
 
 use acquaint_identity::{Matching, MatchingKey, MatchingRow, Rank};
 use acquaint_replica::matching::{self, MatchingSettings};
-use acquaint_replica::{IDENTITY, rules_row};
+use acquaint_replica::rules_row;
 use acquaint_storage::codec;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use serde_json::{Value, json};
 
 use super::epochs::{has_left, is_ready};
 use super::steps::settle;
-use super::support::{assert_same, caller, ingest, lookup, open, state};
+use super::support::{IDENTITY, assert_same, caller, ingest, lookup, open, state};
 use crate::Node;
 
 /// A later version of the algorithm, which only exists in these tests.

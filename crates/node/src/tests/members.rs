@@ -74,6 +74,7 @@ fn a_program_that_is_too_old_cannot_join() {
         cluster: "00".repeat(16),
         node: 7,
         anchors_groups: 2,
+        identity_groups: None,
         commands,
         generation: 0,
         open: true,

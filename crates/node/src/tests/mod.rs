@@ -20,6 +20,7 @@ mod fairness;
 mod fence;
 mod follower;
 mod gather;
+mod identity_groups;
 mod kept;
 mod kept_apart;
 mod keys;

@@ -2,11 +2,10 @@
 
 use acquaint_api::profiles::RebuildRequest;
 use acquaint_identity::RowKey;
-use acquaint_replica::IDENTITY;
 use acquaint_storage::{Key, Order};
 use serde_json::{Value, json};
 
-use super::support::{assert_same, caller, ingest, open, state};
+use super::support::{IDENTITY, assert_same, caller, ingest, open, state};
 use crate::Node;
 
 fn messages() -> Vec<Value> {

@@ -7,12 +7,12 @@ use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
 use acquaint_api::ErrorCode;
 use acquaint_profile::IdentifierId;
 use acquaint_query::{LookupOptions, TimelineOptions};
-use acquaint_replica::{Error, IDENTITY};
+use acquaint_replica::Error;
 use acquaint_storage::{GroupId, InstallStep, Key, Order, Read, Slot, SnapshotFiles};
 use parking_lot::Mutex;
 use serde_json::json;
 
-use super::support::{caller, ingest, key, lookup, open};
+use super::support::{IDENTITY, caller, ingest, key, lookup, open};
 use crate::Node;
 
 /// An install of a group's own state that stops after each step until it may go on.

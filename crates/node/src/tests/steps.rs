@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_identity::{RowKey, RowValue};
+use acquaint_replica::FIRST_EPOCH;
 use acquaint_replica::identity_steps::pending_of_all;
-use acquaint_replica::{FIRST_EPOCH, IDENTITY};
 use acquaint_storage::row::IdentityRow;
 use acquaint_storage::{PartitionId, Read, Store, StoreOptions};
 use serde_json::{Value, json};
 
-use super::support::{assert_same, caller, ingest, lookup, open, state};
+use super::support::{IDENTITY, assert_same, caller, ingest, lookup, open, state};
 use crate::Node;
 
 /// Households that share a browser and a phone, so that evidence affects other profiles.

@@ -19,11 +19,14 @@ use acquaint_profile::Timestamp;
 use acquaint_query::LookupOptions;
 use acquaint_replica::{Error, matching, rollups};
 use acquaint_storage::row::{InteractionRow, StrandRow};
-use acquaint_storage::{Key, Order, codec};
+use acquaint_storage::{GroupId, Key, Order, codec};
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
 use crate::Node;
+
+/// The identity group of the first workspace.
+pub(super) const IDENTITY: GroupId = GroupId::Identity(0);
 
 /// A configuration that gives the same ids in every directory.
 pub(super) fn config(directory: &Path, anchors_groups: u16) -> Config {
@@ -96,7 +99,11 @@ pub(super) fn key(text: &str) -> ProfileKey {
 
 /// The whole export as text.
 pub(super) async fn export(node: &Arc<Node>) -> String {
-    let mut chunks = node.query.export(&caller(node)).await.unwrap();
+    export_of(node, &caller(node)).await
+}
+
+pub(super) async fn export_of(node: &Arc<Node>, caller: &Caller) -> String {
+    let mut chunks = node.query.export(caller).await.unwrap();
     let mut text = Vec::new();
     while let Some(chunk) = chunks.recv().await {
         text.extend_from_slice(&chunk.unwrap());

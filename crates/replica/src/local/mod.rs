@@ -171,11 +171,6 @@ impl LocalReplica {
         &self.replica.epochs
     }
 
-    /// Wakes the worker for deferred identity work.
-    pub fn wake_identity_steps(&self) {
-        self.replica.steps.notify_one();
-    }
-
     /// The metrics.
     pub fn counters(&self) -> &Metrics {
         &self.replica.metrics

@@ -3,11 +3,11 @@
 use std::sync::{Arc, OnceLock};
 
 use acquaint_consensus::{At, Machine};
-use acquaint_feed::{FeedWriter, Recent};
+use acquaint_feed::{FeedWriter, Outbox, Recent, Watermarks};
 use acquaint_profile::{IdentifierId, WorkspaceId};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome};
 use acquaint_storage::row::{FeedPosition, OutboxRow};
-use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, codec};
+use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -39,6 +39,14 @@ pub struct AnchorsMachine {
     recent: Arc<Recent>,
     on_settled: Arc<OnSettled>,
     written: Mutex<Written>,
+    gaps: Option<Gaps>,
+}
+
+/// The means to note the gaps of the outbox.
+struct Gaps {
+    number: u16,
+    outbox: Outbox,
+    watermarks: Arc<Watermarks>,
 }
 
 /// Changes that are applied but not readable yet.
@@ -63,7 +71,15 @@ impl AnchorsMachine {
             recent: Arc::default(),
             on_settled,
             written: Mutex::default(),
+            gaps: None,
         }
+    }
+
+    /// Reports the outbox rows of this group to the watermarks, so that an identity group can skip
+    /// those of others.
+    pub(crate) fn note_gaps(&mut self, number: u16, store: Store, watermarks: Arc<Watermarks>) {
+        let outbox = Outbox::new(store, GroupId::Anchors(number));
+        self.gaps = Some(Gaps { number, outbox, watermarks });
     }
 
     /// The latest outbox rows.
@@ -127,6 +143,12 @@ impl Machine for AnchorsMachine {
     }
 
     fn refresh(&self) -> Result<(), Error> {
+        if let Some(Gaps { number, outbox, watermarks }) = &self.gaps {
+            let written = self.written.lock();
+            let rows = written.rows.iter().map(|(position, row)| (*position, row.workspace));
+            // After a failed read, the gaps only begin one row later.
+            watermarks.written(*number, rows, |first| outbox.last_until(first.index - 1).ok()?);
+        }
         // Not in `apply`, which precedes the write of its rows: strong reads would wait for it.
         if let Some((last, _)) = self.written.lock().rows.last() {
             self.recent.announce(*last);
@@ -155,6 +177,9 @@ impl Machine for AnchorsMachine {
         self.slots.forget();
         self.fence.forget();
         self.recent.forget();
+        if let Some(gaps) = &self.gaps {
+            gaps.watermarks.restored(gaps.number);
+        }
         self.feed.restored();
         self.applied.send_modify(|_| ());
         Ok(())

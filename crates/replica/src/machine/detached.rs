@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_consensus::Machine;
-use acquaint_feed::{FeedWriter, Watermarks};
+use acquaint_feed::FeedWriter;
 use acquaint_storage::{GroupId, Store};
 
 use super::{AnchorsMachine, IdentityMachine, RegistryMachine};
@@ -17,8 +17,7 @@ pub fn detached_machine(group: GroupId, store: &Store) -> Result<Box<dyn Machine
             Box::new(RegistryMachine::new(Arc::new(Workspaces::open(store)?), feed))
         }
         GroupId::Identity(_) => {
-            let watermarks = Arc::new(Watermarks::new(0));
-            Box::new(IdentityMachine::new(group, store, watermarks, Arc::default(), feed))
+            Box::new(IdentityMachine::new(group, store, Vec::new(), Arc::default(), feed))
         }
         GroupId::Anchors(_) => Box::new(AnchorsMachine::new(feed, Arc::default())),
     })

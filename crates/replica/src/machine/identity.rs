@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine};
-use acquaint_feed::{FeedWriter, Watermarks};
+use acquaint_feed::{FeedWriter, Watermark};
 use acquaint_identity::{
     Effects, Evidence, Fact, FactId, FactRow, Refusal, Resolver, RowKey, Source, Statement, Undo,
 };
@@ -24,7 +24,8 @@ use crate::serving_rules::{Epochs, ServingRules};
 pub(crate) struct IdentityMachine {
     group: GroupId,
     store: Store,
-    watermarks: Arc<Watermarks>,
+    /// The watermarks in memory, by the number of the anchors group.
+    watermarks: Vec<Arc<Watermark>>,
     /// Watermarks that are applied but not readable yet.
     raised: Mutex<Vec<Raised>>,
     epochs: Arc<Epochs>,
@@ -44,7 +45,7 @@ impl IdentityMachine {
     pub(crate) fn new(
         group: GroupId,
         store: Store,
-        watermarks: Arc<Watermarks>,
+        watermarks: Vec<Arc<Watermark>>,
         epochs: Arc<Epochs>,
         feed: FeedWriter,
     ) -> Self {
@@ -54,7 +55,9 @@ impl IdentityMachine {
     /// Reads and publishes the watermark rows at the start.
     pub(crate) fn reload(&self) -> Result<(), Error> {
         for (number, position) in self.stored_watermarks()? {
-            self.watermarks.raise(number, position);
+            if let Some(published) = self.watermarks.get(usize::from(number)) {
+                published.raise(position);
+            }
         }
         Ok(())
     }
@@ -137,9 +140,10 @@ impl Machine for IdentityMachine {
     /// covers its watermark.
     fn published(&self, _index: u64) {
         for Raised { number, watermark, ahead } in std::mem::take(&mut *self.raised.lock()) {
-            self.watermarks.raise(number, watermark);
+            let Some(published) = self.watermarks.get(usize::from(number)) else { continue };
+            published.raise(watermark);
             for (workspace, position) in ahead {
-                self.watermarks.raise_workspace(number, workspace, position);
+                published.raise_workspace(workspace, position);
             }
         }
     }

@@ -322,10 +322,11 @@ fn count_messages(
     Ok(RegistryOutcome::Done)
 }
 
+/// Further identity groups need no new version: no slot moves, so positions stay valid.
 fn set_slot_map(map: SlotMap, batch: &mut Batch<'_>) -> Result<RegistryOutcome, Error> {
     let key = Key::Setting { name: SLOT_MAP.to_owned() };
     if let Some(SettingRow::SlotMap(known)) = batch.get(&key)?
-        && known != map
+        && known.with_identity_groups(map.identity_groups) != map
         && known.version >= map.version
     {
         return Ok(refused("the slot map has this version already"));

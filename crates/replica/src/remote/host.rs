@@ -82,7 +82,12 @@ impl<R: Runtime> Host<R> {
                 group.blocking(read).await?
             }
             Question::LastEvidence { until } => {
-                Ok(Reply::LastEvidence(last_evidence(self.backlog(id)?.0.outbox(), until)?))
+                let last = last_evidence(self.backlog(id)?.0.outbox(), until)?;
+                let gaps = match id {
+                    GroupId::Anchors(number) => self.watermarks.gaps(number),
+                    _ => Vec::new(),
+                };
+                Ok(Reply::LastEvidence(last, gaps))
             }
             Question::Bytes => {
                 Ok(Reply::Bytes(group.blocking(move || store.group_bytes(id, &map)).await??))

@@ -1,6 +1,6 @@
 //! The questions to a node that holds a group, and its replies. New variants go at the end.
 
-use acquaint_feed::FeedCopy;
+use acquaint_feed::{FeedCopy, Gap};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{RowAnswer, RowQuestion};
@@ -28,7 +28,7 @@ pub(super) enum Reply {
     Rows(RowAnswer),
     Kept,
     Feed { copy: FeedCopy, waiting_rows: u64 },
-    LastEvidence(Option<FeedPosition>),
+    LastEvidence(Option<FeedPosition>, Vec<Gap>),
     Bytes(u64),
 }
 

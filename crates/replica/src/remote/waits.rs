@@ -30,7 +30,10 @@ impl<R: Runtime> Replica<R> {
             }
         }
         match ask(group, Question::LastEvidence { until }).await? {
-            Reply::LastEvidence(last) => Ok(last),
+            Reply::LastEvidence(last, gaps) => {
+                self.watermarks.skip(number, &gaps);
+                Ok(last)
+            }
             _ => Err(unexpected()),
         }
     }

@@ -19,8 +19,8 @@ use crate::fair_queue::FairQueue;
 /// The approximate size of one command, about a thousand rows: enough to amortise its cost, and
 /// little enough not to delay other commands of the identity group.
 const COMMAND_BYTES_MAX: usize = 512 << 10;
-/// The approximate size of the commands of all anchors groups together, if the cluster has several
-/// workspaces. The identity group applies them one after the other, and a new row waits for all.
+/// The approximate size of the commands of all anchors groups together, if the identity group has
+/// several workspaces. It applies them one after the other, and a new row waits for all.
 const SHARED_COMMANDS_BYTES_MAX: usize = 128 << 10;
 /// The share of one workspace in a turn, about thirty rows.
 const TURN_BYTES: usize = 16 << 10;
@@ -49,7 +49,7 @@ impl UpcomingRows {
         self.read_through
     }
 
-    /// Leaves out rows that were delivered earlier.
+    /// Leaves out rows that were delivered earlier, or that belong to other identity groups.
     pub(crate) fn skip_through(&mut self, watermark: FeedPosition) {
         self.read_through = self.read_through.max(watermark);
     }
@@ -89,6 +89,10 @@ impl UpcomingRows {
         let command = match first_left {
             Some(left) if left < last => {
                 IdentityCommand::Overtake { from, rows, through: before(left) }
+            }
+            // The later rows have overtaken these, or belong to other identity groups.
+            None if last < self.read_through => {
+                IdentityCommand::Overtake { from, rows, through: self.read_through }
             }
             _ => IdentityCommand::Observe { from, rows },
         };
@@ -165,7 +169,8 @@ mod tests {
     fn every_row_is_delivered_once_and_the_watermark_reaches_the_last() {
         let mut upcoming = UpcomingRows::default();
         let workspace = |index: u64| if index.is_multiple_of(7) { QUIET } else { LOUD };
-        upcoming.push(page((1..=3_000).map(|index| (index, workspace(index)))));
+        // The last row overtakes others.
+        upcoming.push(page((1..=3_003).map(|index| (index, workspace(index)))));
         let (mut delivered, mut watermark) = (Vec::new(), FeedPosition::default());
         while let Some((_, command)) = upcoming.next(FROM, command_bytes_max(true, 1)) {
             let (rows, through) = match command {
@@ -183,7 +188,7 @@ mod tests {
             assert!(below.into_iter().all(|index| delivered.contains(&index)), "{watermark}");
         }
         delivered.sort_unstable();
-        assert_eq!(delivered, (1..=3_000).collect::<Vec<_>>());
-        assert_eq!(watermark, at(3_000));
+        assert_eq!(delivered, (1..=3_003).collect::<Vec<_>>());
+        assert_eq!(watermark, at(3_003));
     }
 }

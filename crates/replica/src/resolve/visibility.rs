@@ -117,7 +117,7 @@ impl<R: Runtime> Replica<R> {
         let committed = propose(&self.store, self.group(group)?, command).await?;
         self.wait_applied(group, committed.index, within).await?;
         if let IdentityOutcome::Taken { pending: true } = committed.outcome {
-            self.steps.notify_one();
+            self.wake_steps(group);
         }
         Ok(committed.outcome)
     }

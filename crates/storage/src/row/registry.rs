@@ -223,14 +223,14 @@ pub struct MemberRow {
 }
 
 /// The identity of a data directory: its node and its cluster. It belongs to no group's state and
-/// is written once, before the first group starts.
+/// is written before the first group starts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRow {
     /// The cluster id: 16 random bytes.
     pub cluster: [u8; 16],
     /// The node id, which is never reused.
     pub node: u64,
-    /// The slot map at the creation of the node.
+    /// The slot map at the creation of the node, with the current number of identity groups.
     pub slot_map: SlotMap,
     /// The peer addresses at the creation of the node. The registry has current ones.
     pub peers: BTreeMap<u64, String>,

@@ -65,8 +65,14 @@ pub(super) async fn set_quotas(arguments: SetQuotas) -> anyhow::Result<Exit> {
 
 fn text(body: &WorkspacesBody) -> String {
     let quota = |number: u64| if number == 0 { "no limit".to_owned() } else { grouped(number) };
-    let heading =
-        ["workspace", "stored bytes", "quota", "messages per second", "lookups per second"];
+    let heading = [
+        "workspace",
+        "stored bytes",
+        "quota",
+        "messages per second",
+        "lookups per second",
+        "group",
+    ];
     let rows = body.workspaces.iter().map(|workspace| {
         [
             printable(&workspace.name),
@@ -74,6 +80,7 @@ fn text(body: &WorkspacesBody) -> String {
             quota(workspace.quotas.stored_bytes),
             quota(workspace.quotas.messages_per_second.into()),
             quota(workspace.quotas.lookups_per_second.into()),
+            printable(&workspace.identity_group),
         ]
     });
     table(heading, rows)
@@ -88,10 +95,15 @@ mod tests {
     #[test]
     fn a_row_shows_the_size_beside_the_quotas() {
         let quotas = QuotasBody { messages_per_second: 1_000, ..QuotasBody::default() };
-        let workspace = WorkspaceBody { name: "shop".to_owned(), stored_bytes: 4_096, quotas };
+        let workspace = WorkspaceBody {
+            name: "shop".to_owned(),
+            stored_bytes: 4_096,
+            quotas,
+            identity_group: "identity-1".to_owned(),
+        };
         let expected = "\
-workspace  stored bytes  quota     messages per second  lookups per second
-shop       4,096         no limit  1,000                no limit
+workspace  stored bytes  quota     messages per second  lookups per second  group
+shop       4,096         no limit  1,000                no limit            identity-1
 ";
         assert_eq!(text(&WorkspacesBody { workspaces: vec![workspace] }), expected);
     }

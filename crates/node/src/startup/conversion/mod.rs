@@ -73,7 +73,7 @@ async fn convert(mut old: LegacyStore, config: &Config) -> Result<(), Error> {
 }
 
 async fn fill(old: &mut LegacyStore, new: &Store, config: Config) -> Result<(), Error> {
-    let row = first(config.anchors_groups);
+    let row = first(&config);
     new.set_node(&row)?;
     let replica = Replica::start(NodeId(row.node), new.clone(), row.slot_map, |options| {
         adjust(options, &config, &row, None);

@@ -5,7 +5,7 @@ use acquaint_access::Workspace;
 use acquaint_config::names;
 use acquaint_identity::{Algorithm, Rules, RulesRow};
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{Error, FIRST_EPOCH, IDENTITY, matching};
+use acquaint_replica::{Error, FIRST_EPOCH, matching};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::legacy::LegacyIdentity;
 
@@ -61,7 +61,7 @@ async fn change(
     workspace: WorkspaceId,
     command: IdentityCommand,
 ) -> Result<(), Error> {
-    match node.local.propose(IDENTITY, &command).await? {
+    match node.local.propose(node.local.workspace(workspace)?.identity_group, &command).await? {
         IdentityOutcome::Defined | IdentityOutcome::Building { .. } | IdentityOutcome::Settled => {
             finish_work(node, workspace).await
         }
@@ -71,8 +71,9 @@ async fn change(
 
 /// Does the pending identity work of a workspace.
 pub(super) async fn finish_work(node: &Node, workspace: WorkspaceId) -> Result<(), Error> {
+    let group = node.local.workspace(workspace)?.identity_group;
     for _ in 0..STEPS_MAX {
-        let outcome = node.local.propose(IDENTITY, &IdentityCommand::Step { workspace }).await?;
+        let outcome = node.local.propose(group, &IdentityCommand::Step { workspace }).await?;
         if !matches!(outcome, IdentityOutcome::Stepped { pending: true }) {
             break;
         }

@@ -13,7 +13,7 @@ use acquaint_ingest::SourceTrust;
 use acquaint_profile::{
     Identifier, IdentifierId, Interaction, StrandId, Trust, WorkspaceId, strand_id,
 };
-use acquaint_replica::{Error, IDENTITY};
+use acquaint_replica::Error;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, RegistryCommand};
 use acquaint_storage::legacy::{LegacyStore, PageCursor};
 
@@ -156,7 +156,7 @@ impl Transfer<'_> {
             undo,
         });
         for command in std::iter::once(state).chain(undo) {
-            match node.local.propose(IDENTITY, &command).await? {
+            match node.local.propose(workspace.identity_group, &command).await? {
                 IdentityOutcome::Taken { .. } => {}
                 IdentityOutcome::Refused(reason) => {
                     tracing::warn!(workspace = %workspace.name, %id, %reason, "a fact is left out");
