@@ -1,12 +1,12 @@
 //! Readers of the local feed miss no change: not after a crash that loses the end of the state, nor
-//! after an installed snapshot, nor behind deleted rows.
+//! after an installed snapshot, nor behind deleted rows, nor when a group moves.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use acquaint_feed::{Feed, FeedBounds, FeedCursor, FeedNews, FeedWriter, NextChange};
+use acquaint_feed::{Feed, FeedBounds, FeedCopy, FeedCursor, FeedNews, FeedWriter, NextChange};
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::row::{AllChanged, FeedChange, FeedPosition, PositionRow};
 use acquaint_storage::{GroupId, Key, SlotMap, StateMeta, Store, StoreOptions, codec};
@@ -26,6 +26,10 @@ enum Event {
     Apply(usize, u8),
     /// The node installs a snapshot of a group.
     Install(usize),
+    /// The node drops its replica of a group.
+    Drop(usize),
+    /// The node copies the feed of a group from the leader.
+    Copy(usize),
     /// The node stops and starts. What it has written until now survives every later crash.
     Restart,
     /// The node loses everything after its last restart.
@@ -44,6 +48,8 @@ fn event() -> impl Strategy<Value = Event> {
         6 => (group(), 0..8u8).prop_map(|(group, bits)| Event::Append(group, bits)),
         6 => (group(), 1..6u8).prop_map(|(group, count)| Event::Apply(group, count)),
         1 => group().prop_map(Event::Install),
+        1 => group().prop_map(Event::Drop),
+        2 => group().prop_map(Event::Copy),
         1 => Just(Event::Restart),
         1 => Just(Event::Crash),
         3 => Just(Event::Read),
@@ -107,20 +113,18 @@ fn change_of(workspace: WorkspaceId, change: &FeedChange) -> Change {
     }
 }
 
-fn apply(store: &Store, group: usize, index: u64, bits: u8, writer: Option<&FeedWriter>) {
+fn apply(store: &Store, group: usize, index: u64, bits: u8, writer: &FeedWriter) {
     let mut batch = store.batch(GROUPS[group]);
     if let GroupId::Anchors(_) = GROUPS[group] {
         let key = Key::Outbox { group: GROUPS[group], index, seq: 0 };
         batch.put(&key, &FeedPosition { index, seq: 0 });
     }
-    if let Some(writer) = writer {
         let changes = workspaces(bits).map(|workspace| (workspace, change(group, index)));
         writer.put(index, changes, &mut batch).unwrap();
-    }
     let position = PositionRow { term: 1, node: 1, index };
     batch.put_meta(StateMeta::Applied, codec::encode(&position));
     batch.commit().unwrap();
-    writer.into_iter().for_each(FeedWriter::publish);
+    writer.publish();
 }
 
 impl World {
@@ -159,15 +163,16 @@ impl World {
     }
 
     fn applied(&self, group: usize) -> u64 {
-        self.feed.end(&self.node().view()).unwrap().at(GROUPS[group])
+        let applied = self.node().state_meta(GROUPS[group], StateMeta::Applied).unwrap();
+        applied.map_or(0, |bytes| codec::decode::<PositionRow>(&bytes).unwrap().index)
     }
 
-    /// The changes that the state of the node includes.
+    /// The changes up to the end of the node's feed.
     fn state(&self) -> BTreeSet<Change> {
         let mut changes = BTreeSet::new();
         for (group, log) in self.logs.iter().enumerate() {
-            let applied = self.applied(group);
-            for (index, bits) in (1..=applied).zip(log) {
+            let end = self.feed.end(&self.node().view()).unwrap().at(GROUPS[group]);
+            for (index, bits) in (1..=end).zip(log) {
                 changes.extend(workspaces(*bits).map(|workspace| (group, index, workspace)));
             }
         }
@@ -178,13 +183,14 @@ impl World {
         match event {
             Event::Append(group, bits) => {
                 self.logs[group].push(bits);
-                apply(&self.leader, group, self.logs[group].len() as u64, bits, None);
+                let writer = FeedWriter::new(GROUPS[group], Arc::default());
+                apply(&self.leader, group, self.logs[group].len() as u64, bits, &writer);
             }
             Event::Apply(group, count) => {
                 for _ in 0..count {
                     let index = self.applied(group) + 1;
                     if let Some(bits) = self.logs[group].get(index as usize - 1) {
-                        apply(self.node(), group, index, *bits, Some(&self.writers[group]));
+                        apply(self.node(), group, index, *bits, &self.writers[group]);
                     }
                 }
             }
@@ -196,6 +202,16 @@ impl World {
                 self.writers[group].restored();
             }
             Event::Install(_) => {}
+            Event::Drop(group) => {
+                let last = PositionRow { term: 1, node: 1, index: self.applied(group) };
+                self.node().drop_group(GROUPS[group], &SlotMap::new(2), last).unwrap();
+                self.writers[group].restored();
+            }
+            Event::Copy(group) => {
+                let span = self.node().view().feed_span(GROUPS[group]).unwrap();
+                let copy = FeedCopy::read(&self.leader, GROUPS[group], span.through).unwrap();
+                copy.write(self.node(), GROUPS[group], span, &FeedNews::default()).unwrap();
+            }
             Event::Restart => self.restart(),
             Event::Crash => {
                 self.node = None;
@@ -282,6 +298,22 @@ proptest! {
         world.read();
         (0..WORKSPACES).for_each(|workspace| world.read_workspace(WorkspaceId(workspace)));
     }
+}
+
+#[test]
+fn a_cursor_stays_valid_when_a_group_moves_away_and_back() {
+    use Event::{Apply, Copy, Drop, Install};
+    let mut world = World::new();
+    let steps = [(Apply(1, 1), 1), (Drop(1), 1), (Copy(1), 3), (Install(1), 3), (Apply(1, 1), 3)];
+    for (event, end) in steps.into_iter().chain([(Copy(1), 6), (Apply(1, 2), 7)]) {
+        world.run(Event::Append(1, 1));
+        world.run(event);
+        let page = world.feed.after(&FeedCursor::default(), &world.node().view()).unwrap().unwrap();
+        let expected = (1..=end).map(|index| (WorkspaceId(0), change(1, index)));
+        assert_eq!(page.changes, Vec::from_iter(expected));
+    }
+    world.run(Event::Trim(2));
+    assert_eq!(FeedCopy::read(world.node(), GROUPS[1], 1).unwrap(), FeedCopy::lost(7));
 }
 
 /// A quiet workspace keeps its changes while a busy one loses them, and a reader learns of it.

@@ -14,6 +14,7 @@ mod keys;
 mod log;
 mod memory_only;
 mod model;
+mod remote;
 mod rollup;
 mod row_cache;
 mod samples;
