@@ -27,7 +27,9 @@ use crate::rpc::confirmations::Confirmations;
 use crate::rpc::gate::Gate;
 use crate::rpc::raft_network::NetworkFactory;
 use crate::rpc::server::Server;
-use crate::runtime::{Runtime, Watch, WatchReceiver, WatchReceiverOf, WatchSender, WatchSenderOf};
+use crate::runtime::{
+    Runtime, Select2, Watch, WatchReceiver, WatchReceiverOf, WatchSender, WatchSenderOf,
+};
 use crate::state::State;
 use crate::state::snapshot::{Receiver, Sender};
 
@@ -350,8 +352,12 @@ impl<R: Runtime> Group<R> {
         if !self.is_local() {
             return Ok(());
         }
-        let recovered = self.raft().wait_for_recovery(Some(timeout)).await;
-        recovered.map_err(|error| self.unrecovered(&error, timeout))?;
+        let raft = self.raft();
+        // The group may have moved away while this node was down.
+        let waited = R::select2(self.wait_remote(), raft.wait_for_recovery(Some(timeout)));
+        if let Select2::Second(recovered) = waited.await {
+            recovered.map_err(|error| self.unrecovered(&error, timeout))?;
+        }
         Ok(())
     }
 }

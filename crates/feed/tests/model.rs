@@ -119,8 +119,8 @@ fn apply(store: &Store, group: usize, index: u64, bits: u8, writer: &FeedWriter)
         let key = Key::Outbox { group: GROUPS[group], index, seq: 0 };
         batch.put(&key, &FeedPosition { index, seq: 0 });
     }
-        let changes = workspaces(bits).map(|workspace| (workspace, change(group, index)));
-        writer.put(index, changes, &mut batch).unwrap();
+    let changes = workspaces(bits).map(|workspace| (workspace, change(group, index)));
+    writer.put(index, changes, &mut batch).unwrap();
     let position = PositionRow { term: 1, node: 1, index };
     batch.put_meta(StateMeta::Applied, codec::encode(&position));
     batch.commit().unwrap();

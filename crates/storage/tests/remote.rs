@@ -64,7 +64,14 @@ fn drop_remote(store: &Store) {
         store.set_remote(group, &SlotMap::new(4), true);
         store.drop_group(group, &SlotMap::new(4), LAST).unwrap();
         store.reclaim(group, &SlotMap::new(4)).unwrap();
-        assert_eq!(store.own_view().scan_keys(&KeyRange::outbox(group), Order::Ascending, 1).unwrap().len(), 0);
+        assert_eq!(
+            store
+                .own_view()
+                .scan_keys(&KeyRange::outbox(group), Order::Ascending, 1)
+                .unwrap()
+                .len(),
+            0
+        );
     }
 }
 
@@ -74,7 +81,10 @@ fn remote_rows_equal_local_ones() {
     drop_remote(&node);
     node.read_remote_with(Box::new(Host(host.clone(), rounds.clone())));
     let (expected, view) = (host.view(), node.view());
-    assert_eq!(view.multi_contains(&[0, 3, 1_024, 2_048].map(key)).unwrap(), [true, false, true, true]);
+    assert_eq!(
+        view.multi_contains(&[0, 3, 1_024, 2_048].map(key)).unwrap(),
+        [true, false, true, true]
+    );
     assert_eq!(rounds.load(Ordering::Relaxed), 1);
 
     // The view outlasts the move of its groups.
@@ -83,7 +93,8 @@ fn remote_rows_equal_local_ones() {
     assert!(view.multi_get::<Text>(&keys).unwrap() == expected.multi_get(&keys).unwrap());
     assert_eq!(view.get::<Text>(&key(1)).unwrap(), expected.get(&key(1)).unwrap());
     let all = KeyRange::replicated;
-    for range in [all(), all().after(&key(1_000)).before(&key(2_050)), KeyRange::outbox(REMOTE[1])] {
+    for range in [all(), all().after(&key(1_000)).before(&key(2_050)), KeyRange::outbox(REMOTE[1])]
+    {
         for order in [Order::Ascending, Order::Descending] {
             for limit in [1, 900, usize::MAX] {
                 let read = |view: &acquaint_storage::View<'_>| {

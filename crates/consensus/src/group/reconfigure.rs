@@ -75,6 +75,10 @@ impl<R: Runtime> Group<R> {
         if let Change::TransferLeader { to } = change {
             return self.transfer_leadership(to).await;
         }
+        if self.goal().is_some() && self.members().is_changing {
+            // Any other change would complete this one too, and remove the former voters.
+            self.change_members(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await?;
+        }
         let members = self.members();
         let Some(step) = membership::step(&change, &members) else {
             return Ok(self.applied());
@@ -100,7 +104,8 @@ impl<R: Runtime> Group<R> {
             }
             Change::TransferLeader { .. } => {}
         }
-        self.change_members(step, false).await
+        let retain = self.goal().is_some() && !matches!(step, ChangeMembers::RemoveVoters(_));
+        self.change_members(step, retain).await
     }
 
     /// Commits a change. With `retain`, former voters stay as learners.
