@@ -260,7 +260,7 @@ upgrade-first: tools #- Convert a cluster of release 25b63bb (Linux; builds it)
 upgrade: released ## Replace three nodes of the latest release one by one under writes (builds it; RELEASED=its program)
 	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
 	ACQUAINT_TEST_RELEASED_BIN="$(abspath $(RELEASED))" \
-		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all upgrade:: -- --ignored --nocapture
+		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all -- upgrade:: growth:: --ignored --nocapture
 
 .PHONY: tuned
 tuned:

@@ -17,6 +17,7 @@ mod documents;
 mod duplicate_commands;
 mod failure_list;
 mod first_build;
+mod growth;
 mod hung_disk;
 mod identity_hash;
 mod identity_orders;

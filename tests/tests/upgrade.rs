@@ -155,7 +155,7 @@ fn of_writer(export: &[u8]) -> String {
     lines.filter(|line| line.contains(r#""event":"Counted "#)).collect()
 }
 
-fn released() -> PathBuf {
+pub(crate) fn released() -> PathBuf {
     let released = std::env::var("ACQUAINT_TEST_RELEASED_BIN");
     std::fs::canonicalize(released.expect("ACQUAINT_TEST_RELEASED_BIN")).unwrap()
 }
