@@ -27,6 +27,8 @@ pub enum Topic {
     Index,
     /// Rows, feeds and outboxes.
     Rows,
+    /// Log entries, for the backup.
+    Log,
 }
 
 /// A part of a node that answers questions of other nodes about its replicas.

@@ -77,8 +77,11 @@ impl Backup {
         pages: &mpsc::Sender<Rows>,
     ) -> Result<(), Error> {
         let view = self.local.store().view();
-        let indexes =
-            self.local.replica().feed.end(&view).map_err(acquaint_replica::Error::from)?;
+        let mut indexes = FeedCursor::default();
+        for group in self.local.groups() {
+            // This also takes the view of a remote group, which lasts if the group moves.
+            indexes.set(group.id(), view.applied(group.id())?);
+        }
         let _ = viewed.send(indexes);
         let (mut page, mut bytes) = (Rows::default(), 0);
         view.sweep(&KeyRange::replicated(), |key, value| {

@@ -3,9 +3,11 @@
 //! - The leader of the registry writes the points and the scheduled bases. Any node writes a
 //!   requested base.
 //! - Every node reads the end of the backup, and keeps the later log entries for a new leader.
+//! - Under a layout, rows and entries of other nodes pass through the writer a page at a time.
 
 mod base;
 mod erasures;
+mod logs;
 mod metrics;
 mod point;
 pub(crate) mod workers;
@@ -16,7 +18,7 @@ use std::time::Duration;
 use acquaint_access::now;
 use acquaint_api::cluster::{BackupBody, BaseProgressBody};
 use acquaint_config::{BackupConfig, Config};
-use acquaint_consensus::LogHold;
+use acquaint_consensus::{LogHold, Topic};
 use acquaint_profile::Timestamp;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::GroupId;
@@ -24,6 +26,7 @@ use acquaint_storage::row::FeedCursor;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
+use self::logs::LogService;
 use self::metrics::Metrics;
 use crate::archive::objects::{Base, Point};
 use crate::error::unless_lost;
@@ -100,6 +103,7 @@ impl Backup {
             turn: tokio::sync::Mutex::default(),
             wake: Notify::new(),
         };
+        local.replica().consensus().serve(Topic::Log, Arc::new(LogService(Arc::downgrade(local))));
         if backup.archive.is_some() {
             backup.metrics.enabled.set(1);
             backup.hold_logs(Some(&FeedCursor::default()));
@@ -219,7 +223,10 @@ impl Backup {
     fn hold_logs(&self, archived: Option<&FeedCursor>) {
         let bytes_max = self.config.log_bytes_max;
         for group in self.local.groups() {
-            group.hold_log(archived.map(|end| LogHold { from: end.at(group.id()), bytes_max }));
+            // Entry 0 is never archived. Once it is purged, a new host gets a snapshot, and not the
+            // whole log with the messages of erased people.
+            let from = archived.map(|end| end.at(group.id()).max(1));
+            group.hold_log(from.map(|from| LogHold { from, bytes_max }));
         }
     }
 }

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use acquaint_access::now;
 use acquaint_replica::proposals;
 use acquaint_storage::row::{AccessKeyRow, FeedCursor};
-use acquaint_storage::{Error as StorageError, GroupId, Key, KeyRange, Order, Read, codec};
+use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, codec};
 use bytes::Bytes;
 
-use super::{Backup, End};
+use super::{Backup, End, logs};
 use crate::Error;
 use crate::archive::objects::{Claim, Entries, Head, Ledger, Mark, PAGE_BYTES, Point};
 
@@ -53,16 +53,15 @@ impl Backup {
     ) -> Result<Option<Point>, Error> {
         let (archive, time) = (self.archive()?, now());
         let indexes = self.cut().await?;
-        let (last, present) = (end.point, indexes.clone());
-        let read = self.local.run_blocking(self, move |backup| {
-            let previous = match last {
-                Some(last) if backup.continues(&last, &present)? => Some(last),
-                _ => None,
-            };
-            let commands = proposals::allowed(backup.local.store())?;
-            Ok::<_, Error>((previous, backup.checksums(&present)?, backup.ledger()?, commands))
+        let previous = match end.point {
+            Some(last) => self.continues(&last, &indexes).await?.then_some(last),
+            None => None,
+        };
+        let checksums = self.checksums(&indexes).await?;
+        let read = self.local.run_blocking(self, |backup| {
+            Ok::<_, Error>((backup.ledger()?, proposals::allowed(backup.local.store())?))
         });
-        let (previous, checksums, mut ledger, commands) = read.await??;
+        let (mut ledger, commands) = read.await??;
         if self.local.workspaces().erasures().any_open(|one| one.is_in_ledger) {
             ledger.0.push(Mark::Erasures { last: self.last_erasures().await? });
         }
@@ -122,34 +121,23 @@ impl Backup {
         Ok(indexes)
     }
 
-    /// Whether the logs of this node have all entries after a point, and the same history. Another
-    /// history comes from data directories that were replaced by older copies.
-    fn continues(&self, last: &Point, present: &FeedCursor) -> Result<bool, Error> {
-        for (group, index) in last.indexes.groups() {
-            let known = self.checksum(group, index)?.zip(last.checksums.get(&group));
-            let has_rest = present.at(group) == index
-                || (present.at(group) > index && self.checksum(group, index + 1)?.is_some());
-            if !has_rest || known.is_some_and(|(own, archived)| own != *archived) {
-                return Ok(false);
-            }
+    /// Whether the logs have the history of a point. Another one comes from data directories that
+    /// were replaced by older copies.
+    async fn continues(&self, last: &Point, present: &FeedCursor) -> Result<bool, Error> {
+        if last.indexes.groups().any(|(group, index)| present.at(group) < index) {
+            return Ok(false);
         }
-        Ok(true)
+        let found = self.checksums(&last.indexes).await?;
+        Ok(last.checksums.iter().all(|(group, sum)| found.get(group).is_none_or(|own| own == sum)))
     }
 
-    fn checksums(&self, indexes: &FeedCursor) -> Result<BTreeMap<GroupId, u32>, Error> {
+    async fn checksums(&self, indexes: &FeedCursor) -> Result<BTreeMap<GroupId, u32>, Error> {
         let mut checksums = BTreeMap::new();
-        for (group, index) in indexes.groups() {
-            checksums.extend(self.checksum(group, index)?.map(|checksum| (group, checksum)));
+        for (group, index) in Vec::from_iter(indexes.groups()) {
+            let checksum = logs::checksum(&self.local, group, index).await?;
+            checksums.extend(checksum.map(|checksum| (group, checksum)));
         }
         Ok(checksums)
-    }
-
-    /// The checksum of an entry, if the log has it.
-    fn checksum(&self, group: GroupId, index: u64) -> Result<Option<u32>, Error> {
-        match self.local.store().read_log(group, index..index + 1, 0) {
-            Err(StorageError::LogHole { .. }) => Ok(None),
-            entries => Ok(entries?.first().map(|(_, entry)| crc32fast::hash(entry))),
-        }
     }
 
     fn ledger(&self) -> Result<Ledger, Error> {
@@ -164,47 +152,46 @@ impl Backup {
         Ok(Ledger(marks))
     }
 
-    /// Uploads the entries between two points, which makes them one chain.
-    async fn upload_entries(
-        self: &Arc<Self>,
-        previous: Point,
-        point: &mut Point,
-    ) -> Result<(), Error> {
+    /// Uploads the entries between two points, which makes them one chain, unless some are purged.
+    async fn upload_entries(&self, previous: Point, point: &mut Point) -> Result<(), Error> {
         let (archive, mut reached) = (self.archive()?, previous.indexes);
-        (point.chain, point.chain_bytes) = (previous.chain, previous.chain_bytes);
-        while reached != point.indexes {
-            let end = point.indexes.clone();
-            let read = self.local.run_blocking(self, move |backup| backup.read_page(reached, &end));
-            let (page, after) = read.await??;
-            let bytes = archive.target.put(&archive.entries_name(point, point.pages), page).await?;
+        let (mut pages, mut chain_bytes) = (0, previous.chain_bytes);
+        loop {
+            let Some(page) = self.read_page(&mut reached, &point.indexes).await? else {
+                return Ok(());
+            };
+            if page.0.is_empty() {
+                break;
+            }
+            let bytes = archive.target.put(&archive.entries_name(point, pages), page).await?;
             self.metrics.uploaded_bytes.inc_by(bytes);
-            point.chain_bytes += bytes;
-            point.pages += 1;
-            reached = after;
+            chain_bytes += bytes;
+            pages += 1;
         }
+        (point.chain, point.chain_bytes, point.pages) = (previous.chain, chain_bytes, pages);
         Ok(())
     }
 
-    /// The next entries up to `end`, and the indexes after them.
-    fn read_page(
+    /// The entries after `reached`, which it advances towards `end`. `None` if they are purged.
+    async fn read_page(
         &self,
-        mut reached: FeedCursor,
+        reached: &mut FeedCursor,
         end: &FeedCursor,
-    ) -> Result<(Entries, FeedCursor), Error> {
+    ) -> Result<Option<Entries>, Error> {
         let (mut page, mut room) = (Entries::default(), PAGE_BYTES);
-        for (group, last) in end.groups() {
+        for (group, last) in Vec::from_iter(end.groups()) {
             let first = reached.at(group) + 1;
             if first > last || room == 0 {
                 continue;
             }
-            let mut entries = Vec::new();
-            for (index, entry) in self.local.store().read_log(group, first..last + 1, room)? {
-                reached.set(group, index);
-                room = room.saturating_sub(entry.len());
-                entries.push(Bytes::from(entry));
-            }
+            let Some(entries) = logs::entries(&self.local, group, (first, last), room).await?
+            else {
+                return Ok(None);
+            };
+            reached.set(group, first - 1 + entries.len() as u64);
+            room = room.saturating_sub(entries.iter().map(Bytes::len).sum());
             page.0.push((group, entries));
         }
-        Ok((page, reached))
+        Ok(Some(page))
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! A hold never stops writes: it has no effect while the entries exceed its limit, or while the
 //! free disk space is below twice its minimum.
+//!
+//! It also delays the departure of a replica: the logs of its successors begin at their snapshots.
 
 use crate::group::Group;
 use crate::runtime::Runtime;
@@ -19,6 +21,12 @@ impl<R: Runtime> Group<R> {
     /// Replaces the hold on the log of this replica.
     pub fn hold_log(&self, hold: Option<LogHold>) {
         *self.inner.log_hold.lock() = hold;
+    }
+
+    /// Whether a hold needs entries from before the present membership. New voters have all others.
+    pub(super) fn holds_earlier_log(&self) -> bool {
+        let changed = self.state().membership().ok().and_then(|stored| *stored.log_id());
+        changed.is_some_and(|changed| self.holds_log(changed.index))
     }
 
     /// The last index up to `through` that may be purged.

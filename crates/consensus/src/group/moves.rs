@@ -21,8 +21,7 @@ use openraft::ChangeMembers;
 
 use super::Group;
 use super::membership::Change;
-use super::route::Description;
-use super::status::Follower;
+use super::status::{Description, Follower};
 use super::visibility::Source;
 use crate::error::Error;
 use crate::placement::Goal;
@@ -149,6 +148,13 @@ impl<R: Runtime> Group<R> {
         let is_needed = found.members.voters.contains(&node) || found.leader == node;
         // A complete copy stays until the new voters have theirs.
         if is_needed || (self.is_local() && !is_elected) {
+            return Ok(Step::Moving);
+        }
+        // Its state then has the membership that the leader has described.
+        if self.is_local() {
+            let _ = self.wait_own(found.applied, LAG_MAX).await;
+        }
+        if self.holds_earlier_log() {
             return Ok(Step::Moving);
         }
         self.ask_to_leave(found.leader).await?;

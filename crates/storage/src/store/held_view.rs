@@ -51,6 +51,7 @@ impl HeldView {
             match question {
                 RowQuestion::Keys(keys) => values(view, keys),
                 RowQuestion::Range(read) => rows(view, read),
+                RowQuestion::Applied(group) => view.applied(*group).map(RowAnswer::Applied),
             }
         })
     }

@@ -39,6 +39,8 @@ pub enum RowQuestion {
     Keys(Vec<Vec<u8>>),
     /// The first rows of a range.
     Range(RangeRead),
+    /// The last entry that the rows include.
+    Applied(GroupId),
 }
 
 /// A read of a range.
@@ -68,6 +70,8 @@ pub enum RowAnswer {
     Values(Vec<Option<Bytes>>),
     /// Keys with their values, and whether the range may have more.
     Rows(Vec<(Bytes, Bytes)>, bool),
+    /// The index of an entry.
+    Applied(u64),
 }
 
 /// The groups whose rows a node reads from others.
@@ -172,6 +176,17 @@ impl<'a> Remote<'a> {
                 (Some((last, _)), Order::Descending) => read.range.to = last.to_vec(),
             }
             read.wanted.rows_max = read.wanted.rows_max.saturating_mul(8);
+        }
+    }
+
+    /// The applied index in the view of a group, if it is remote.
+    pub(crate) fn applied(&self, group: GroupId) -> Result<Option<u64>, Error> {
+        if !self.groups.groups.contains(&group) {
+            return Ok(None);
+        }
+        match self.ask(vec![(group, RowQuestion::Applied(group))])?.pop() {
+            Some(RowAnswer::Applied(index)) => Ok(Some(index)),
+            _ => Err(unreachable(group, "its answer is no index")),
         }
     }
 

@@ -17,6 +17,7 @@ use crate::{
     codec::{self, Stored},
     keys::Meta,
     layout::Reader,
+    row::PositionRow,
 };
 
 /// A consistent view of all rows at one time. Hold it for one request only: RocksDB cannot free the
@@ -272,6 +273,17 @@ impl<'a> View<'a> {
             if keys.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })?;
         Ok(keys)
+    }
+
+    /// The last entry of a group that the rows of this view include, or 0.
+    pub fn applied(&self, group: GroupId) -> Result<u64, Error> {
+        if let Some(remote) = &self.remote
+            && let Some(index) = remote.applied(group)?
+        {
+            return Ok(index);
+        }
+        let position = self.state_meta(group, StateMeta::Applied)?;
+        position.map_or(Ok(0), |bytes| Ok(codec::decode::<PositionRow>(&bytes)?.index))
     }
 
     /// Metadata of a group's state in this view.
