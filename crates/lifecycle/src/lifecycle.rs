@@ -48,6 +48,11 @@ impl Lifecycle {
         self.local.group(GroupId::Registry).is_ok_and(|registry| registry.is_leader())
     }
 
+    /// Whether the cluster has a layout.
+    pub(crate) fn has_layout(&self) -> bool {
+        self.local.group(GroupId::Registry).is_ok_and(|registry| registry.goal().is_some())
+    }
+
     /// Proposes a command. Returns false if another change came first.
     pub(crate) async fn register(&self, command: LifecycleCommand) -> Result<bool, Error> {
         Ok(self.local.register(RegistryCommand::Lifecycle(command)).await? == RegistryOutcome::Done)

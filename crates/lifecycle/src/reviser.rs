@@ -81,10 +81,17 @@ impl Lifecycle {
         // They are read first, so that the wait includes their retractions.
         let empty = self.read(workspace, move |context| {
             let mut empty = Vec::new();
-            for place @ StrandPlace { anchor, strand } in strands {
-                let key = Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand };
-                let row = context.view.get::<StrandRow>(&key)?;
-                empty.extend(row.is_some_and(|row| row.sources.is_empty()).then_some(place));
+            let key = |&StrandPlace { anchor, strand }: &StrandPlace| Key::Strand {
+                slot: Slot::of(&anchor),
+                workspace,
+                anchor,
+                strand,
+            };
+            for places in Vec::from_iter(strands).chunks(COMMAND_ROWS) {
+                let keys = Vec::from_iter(places.iter().map(key));
+                for (place, row) in places.iter().zip(context.view.multi_get::<StrandRow>(&keys)?) {
+                    empty.extend(row.is_some_and(|row| row.sources.is_empty()).then_some(*place));
+                }
             }
             Ok(empty)
         });

@@ -37,17 +37,17 @@ pub(crate) fn interactions(
     after: &mut Option<Key>,
 ) -> Result<Vec<(Key, InteractionRow)>, Error> {
     let range = after.iter().fold(range(workspace, anchor, strand), KeyRange::after);
-    let mut rows = Vec::new();
+    let mut keys = Vec::new();
     for key in view.scan_keys(&range, Order::Ascending, PAGE_ROWS)? {
-        let key = match after.insert(Key::decode(&key)?).clone() {
+        keys.push(match after.insert(Key::decode(&key)?).clone() {
             Key::StrandInteraction { slot, time, row, .. } => {
                 Key::Interaction { slot, workspace, anchor, time, row }
             }
             key => key,
-        };
-        rows.extend(view.get(&key)?.map(|row| (key, row)));
+        });
     }
-    Ok(rows)
+    let rows = view.multi_get::<InteractionRow>(&keys)?;
+    Ok(keys.into_iter().zip(rows).filter_map(|(key, row)| Some((key, row?))).collect())
 }
 
 /// Calls `visit` with each row of a range.

@@ -62,16 +62,27 @@ impl Worker for Eraser {
 
 impl Lifecycle {
     /// Applies the erasures that a starting node has missed. A restored node without peers runs
-    /// them itself.
+    /// them itself, and a restored share waits for the leader.
     pub async fn catch_up_with_erasures(&self, is_alone: bool) -> Result<(), Error> {
         if self.local.workspaces().erasures().any_open(|progress| progress.files.is_none()) {
             self.local.catch_up().await?;
             while is_alone && self.local.row().generation > 0 && self.has_pending() {
                 self.erase_pending().await?;
             }
+            if self.local.row().generation > 0 && self.has_layout() {
+                self.wait_for_pending().await?;
+            }
             self.wait_for_search().await;
         }
         Ok(())
+    }
+
+    /// Waits until this node no longer shows the people of the erasures that are pending now.
+    async fn wait_for_pending(&self) -> Result<(), Error> {
+        for workspace in self.local.workspaces().all() {
+            self.wait_for_earlier(workspace.id, |progress| progress.answers.is_some()).await?;
+        }
+        self.local.catch_up().await.map(drop)
     }
 
     fn has_pending(&self) -> bool {

@@ -123,7 +123,9 @@ impl Lifecycle {
             {
                 is_settled &= Graph::new(view, partition).get(&RowKey::PendingCount)?.is_none();
             }
-            let settled = is_settled.then(|| replica.feed.end(view)).transpose()?;
+            // Not the end of the feed: the copy of a remote one can lack the removal.
+            let groups = replica.consensus().groups();
+            let settled = is_settled.then(|| groups.map(|one| (one.id(), one.shown())).collect());
             Ok(Milestones { scrubs: Scrubs::read(view)?, settled })
         })
         .await

@@ -10,6 +10,7 @@ use acquaint_storage::{Key, KeyRange, Order, Read, Slot};
 
 use super::anchor::AnchorSweep;
 use crate::reviser::Revisions;
+use crate::rows::PAGE_ROWS;
 
 /// The reads of one view.
 const VIEW_READS: usize = 512;
@@ -48,6 +49,8 @@ impl Sweep {
     /// Finds the next changes.
     pub(super) fn advance(&mut self, context: &ReadContext<'_>) -> Result<Revisions, Error> {
         let mut found = Revisions::default();
+        // The next strands of the slot. Each read of a remote group takes a network round.
+        let mut strands = Vec::<(Key, StrandRow)>::new().into_iter();
         for _ in 0..VIEW_READS {
             let Some(slot) = Slot::new(self.row.slot).filter(|_| !found.is_full()) else { break };
             if let Some(anchor) = &mut self.anchor {
@@ -57,11 +60,12 @@ impl Sweep {
                 continue;
             }
             let (after, last) = self.after.take().unzip();
-            let range = after
-                .iter()
-                .fold(KeyRange::workspace_strands(slot, context.workspace.id), KeyRange::after);
-            let next = context.view.scan::<StrandRow>(&range, Order::Ascending, 1)?.pop();
-            let Some((key @ Key::Strand { anchor, strand, .. }, row)) = next else {
+            if strands.as_slice().is_empty() {
+                let all = KeyRange::workspace_strands(slot, context.workspace.id);
+                let range = after.iter().fold(all, KeyRange::after);
+                strands = context.view.scan(&range, Order::Ascending, PAGE_ROWS)?.into_iter();
+            }
+            let Some((key @ Key::Strand { anchor, strand, .. }, row)) = strands.next() else {
                 self.row.slot += 1;
                 continue;
             };

@@ -14,9 +14,10 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::{Action, Caller, now};
 use acquaint_api::scrub::{ScrubBody, ScrubNodeBody};
-use acquaint_profile::Timestamp;
+use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_replica::Error;
 use acquaint_storage::command::LifecycleCommand;
+use acquaint_storage::row::ErasureProgress;
 
 pub use scrubber::Scrubber;
 
@@ -36,26 +37,35 @@ impl Lifecycle {
     pub async fn begin_scrub(&self, caller: &Caller) -> Result<ScrubBody, Error> {
         let begin = async {
             self.local.barrier().await?;
-            let (erasures, began) = (self.local.workspaces().erasures(), Instant::now());
-            let latest = erasures.latest(caller.workspace);
-            let is_removing = || {
-                erasures.read(caller.workspace, |own| {
-                    let mut earlier =
-                        own.open.iter().filter(|((time, _), _)| Some(*time) <= latest);
-                    earlier.any(|(_, progress)| progress.cleared.is_none())
-                })
-            };
-            while is_removing() == Some(true) {
-                if began.elapsed() > self.local.wait_max() {
-                    let message = "an erasure is still removing rows".to_owned();
-                    return Err(Error::Unavailable { message });
-                }
-                tokio::time::sleep(PAUSE).await;
-            }
+            self.wait_for_earlier(caller.workspace, |progress| progress.cleared.is_some()).await?;
             self.register(LifecycleCommand::BeginScrub(now())).await?;
             self.scrub_body()
         };
         self.local.audited_change(caller, Action::BeginScrub, begin).await
+    }
+
+    /// Waits until the present erasures of a workspace have reached a step of their removal.
+    pub(crate) async fn wait_for_earlier(
+        &self,
+        workspace: WorkspaceId,
+        has_reached: fn(&ErasureProgress) -> bool,
+    ) -> Result<(), Error> {
+        let (erasures, began) = (self.local.workspaces().erasures(), Instant::now());
+        let latest = erasures.latest(workspace);
+        let is_removing = || {
+            erasures.read(workspace, |own| {
+                let mut earlier = own.open.iter().filter(|((time, _), _)| Some(*time) <= latest);
+                earlier.any(|(_, progress)| !has_reached(progress))
+            })
+        };
+        while is_removing() == Some(true) {
+            if began.elapsed() > self.local.wait_max() {
+                let message = "an erasure is still removing rows".to_owned();
+                return Err(Error::Unavailable { message });
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        Ok(())
     }
 
     /// Whether the schedule has a round after the one with this start. Rounds continue without new

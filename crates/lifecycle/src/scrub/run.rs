@@ -5,6 +5,9 @@
 //! ```
 //!
 //! The logs come first, because their purge is itself a deletion in the store.
+//!
+//! Under a layout, a node scrubs whatever it holds: a dropped group is a deletion like any other. A
+//! view that it holds for another node delays it as its own views do. A transfer begins again.
 
 use std::mem::take;
 use std::sync::Arc;
@@ -79,11 +82,19 @@ impl Run {
         through: u64,
     ) -> Result<ScrubStep, Error> {
         let group = lifecycle.local.group(id)?;
-        if group.holds_log(through) {
+        let is_empty = group.is_empty();
+        if !is_empty && group.own_applied() < through {
+            // Its rows lack the removals, until it has caught up or is dropped.
+            return Ok(ScrubStep::Waits(format!("its replica of {id}, which is moving")));
+        }
+        if !is_empty && group.holds_log(through) {
             return Ok(ScrubStep::Waits("the backup of its logs".to_owned()));
         }
-        let mut followers = group.status().followers.into_iter();
-        if let Some(behind) = followers.find(|one| one.is_alive() && one.matched < Some(through))
+        let mut followers = group.status().followers;
+        // The receiver of a move needs a snapshot in any case.
+        followers.retain(|one| one.matched.is_some() || !lifecycle.has_layout());
+        if let Some(behind) =
+            followers.iter().find(|one| one.is_alive() && one.matched < Some(through))
             && self.began.elapsed() < FOLLOWER_WAIT_MAX
         {
             return Ok(ScrubStep::Waits(format!("node {}, which is catching up", behind.node)));
