@@ -5,7 +5,7 @@
 //! one view of all rows ── weekly ───────────► base ──────────┼─► compressed, sealed ─► target
 //!
 //! target ─► base ─► entries up to a point ─┐
-//! survivor ─► the rest of its logs ────────┴─► groups aligned ─► first node of a new cluster
+//! survivor ─► the rest of its logs ────────┴─► groups aligned ─► a node of a new cluster
 //! ```
 //!
 //! - The target has all state of the backup. No command and no row knows of it, so any node
@@ -29,6 +29,7 @@ pub use archive::{Archive, BaseSummary};
 pub use error::Error;
 pub use offline::recover::{BEFORE_RECOVERY, Survivor, SurvivorGroup};
 pub use offline::restore::{RestoreOptions, Restored, restore};
+pub use offline::share::{NewNode, RestoredShare, Share};
 pub use offline::staging::RESTORING;
 pub use running::workers::{Archiver, BaseWriter};
 pub use running::{Backup, check_start};

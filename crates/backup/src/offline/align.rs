@@ -3,11 +3,11 @@
 //! - The facts of the identity group decide what the anchors revoke.
 //! - The strands of the anchors decide what evidence the identity group has.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_identity::{Evidence, FactId, RowPrefix, RowValue, Statement};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_replica::{FIRST_EPOCH, IDENTITY};
+use acquaint_replica::FIRST_EPOCH;
 use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage, RevokeStatements,
 };
@@ -16,20 +16,28 @@ use acquaint_storage::row::{
 };
 use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Read, Slot};
 
-use super::{Offline, anchors_groups};
+use super::Offline;
 use crate::Error;
 
-fn inputs(workspace: WorkspaceId, prefix: &RowPrefix) -> KeyRange {
-    KeyRange::identity(IDENTITY, workspace, FIRST_EPOCH, prefix)
+fn inputs(identity: GroupId, workspace: WorkspaceId, prefix: &RowPrefix) -> KeyRange {
+    KeyRange::identity(identity, workspace, FIRST_EPOCH, prefix)
+}
+
+fn without_rules() -> Error {
+    Error::Refused(
+        "the data has messages of a new workspace, but not its identity rules: use another restore \
+         point or another node"
+            .to_owned(),
+    )
 }
 
 impl Offline {
     /// Completes the revocations of the facts in force, and ends all others.
     pub(super) fn align_revocations(&mut self) -> Result<(), Error> {
         let mut in_force = BTreeSet::new();
-        for workspace in self.workspaces()? {
+        for (workspace, identity) in self.workspaces()? {
             let mut sources = BTreeSet::new();
-            self.for_pages(inputs(workspace, &RowPrefix::Facts), |offline, rows| {
+            self.for_pages(inputs(identity, workspace, &RowPrefix::Facts), |offline, rows| {
                 for (_, IdentityRow(row)) in rows {
                     let RowValue::Fact(row) = row else { continue };
                     let (fact, revoked) = (row.fact.id, row.undone.is_none());
@@ -70,7 +78,10 @@ impl Offline {
     /// A refusal, as for a message that the anchors lack, leaves nothing to do.
     fn revoke(&mut self, message: RevokeMessage) -> Result<(), Error> {
         let group = self.slot_map.group_of(Slot::of(&message.anchor));
-        self.apply(group, &AnchorsCommand::Revoke(message)).map(drop)
+        if self.current.contains(&group) {
+            self.apply(group, &AnchorsCommand::Revoke(message))?;
+        }
+        Ok(())
     }
 
     fn align_sources(
@@ -78,7 +89,7 @@ impl Offline {
         workspace: WorkspaceId,
         wanted: &BTreeSet<(String, FactId)>,
     ) -> Result<(), Error> {
-        for group in anchors_groups(self.slot_map) {
+        for group in self.current.clone() {
             let row = self.store.view().get::<RefoldsRow>(&Key::Refolds { group })?;
             let sources = row.and_then(|mut row| row.revoked.remove(&workspace));
             let mut known = BTreeSet::new();
@@ -94,25 +105,52 @@ impl Offline {
         Ok(())
     }
 
-    /// Delivers the outbox rows that the identity group lacks.
+    /// Delivers the outbox rows that the identity groups lack.
     pub(super) fn drain_outboxes(&mut self) -> Result<(), Error> {
-        for group in anchors_groups(self.slot_map) {
-            let FeedPosition { index, seq } = self.watermark(group)?;
-            let range = KeyRange::outbox(group).after(&Key::Outbox { group, index, seq });
-            self.for_pages::<OutboxRow>(range, |offline, rows| {
-                offline
-                    .observe(group, rows.into_iter().map(|(_, row)| (row.workspace, row.evidence)))
+        let workspaces = self.workspaces()?;
+        for group in self.current.clone() {
+            self.for_undelivered(group, |offline, rows| {
+                let mut divided = BTreeMap::<_, Vec<_>>::new();
+                for OutboxRow { workspace, evidence } in rows {
+                    let identity = workspaces.get(&workspace).ok_or_else(without_rules)?;
+                    divided.entry(*identity).or_default().push((workspace, evidence));
+                }
+                for (identity, evidence) in divided {
+                    offline.observe(identity, group, evidence.into_iter())?;
+                }
+                Ok(())
             })?;
         }
         Ok(())
+    }
+
+    /// Calls `page` with the rows of an outbox after the present watermarks, a few at a time.
+    pub(super) fn for_undelivered(
+        &mut self,
+        group: GroupId,
+        mut page: impl FnMut(&mut Self, Vec<OutboxRow>) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let mut delivered = BTreeMap::new();
+        for (workspace, identity) in self.workspaces()? {
+            delivered.insert(workspace, self.watermark(identity, group)?);
+        }
+        let FeedPosition { index, seq } = delivered.values().min().copied().unwrap_or_default();
+        let range = KeyRange::outbox(group).after(&Key::Outbox { group, index, seq });
+        self.for_pages::<OutboxRow>(range, |offline, rows| {
+            let undelivered = rows.into_iter().filter_map(|(key, row)| {
+                let Key::Outbox { index, seq, .. } = key else { return None };
+                (delivered.get(&row.workspace) < Some(&FeedPosition { index, seq })).then_some(row)
+            });
+            page(offline, undelivered.collect())
+        })
     }
 
     /// Makes the evidence equal to the strands, by reading all of both. On a survivor, identity can
     /// be ahead of the anchors, or behind a trimmed outbox.
     pub(super) fn align_evidence(&mut self) -> Result<(), Error> {
         let from = GroupId::Anchors(0);
-        for workspace in self.workspaces()? {
-            self.for_pages(inputs(workspace, &RowPrefix::Evidence), |offline, rows| {
+        for (workspace, identity) in self.workspaces()? {
+            self.for_pages(inputs(identity, workspace, &RowPrefix::Evidence), |offline, rows| {
                 let mut retractions = Vec::new();
                 for (_, IdentityRow(row)) in rows {
                     if let RowValue::Evidence(known) = row
@@ -126,14 +164,14 @@ impl Offline {
                         ));
                     }
                 }
-                offline.observe(from, retractions.into_iter())
+                offline.observe(identity, from, retractions.into_iter())
             })?;
             for slot in (0..Slot::COUNT).filter_map(Slot::new) {
                 self.for_pages::<StrandRow>(
                     KeyRange::workspace_strands(slot, workspace),
                     |offline, rows| {
                         let all = rows.into_iter().flat_map(|(_, row)| row.sources.into_values());
-                        offline.observe(from, all.map(|evidence| (workspace, evidence)))
+                        offline.observe(identity, from, all.map(|evidence| (workspace, evidence)))
                     },
                 )?;
             }
@@ -152,24 +190,21 @@ impl Offline {
     /// Applies evidence as the next rows of an outbox. The new cluster gets new watermarks.
     fn observe(
         &mut self,
+        identity: GroupId,
         from: GroupId,
         evidence: impl Iterator<Item = (WorkspaceId, Evidence)>,
     ) -> Result<(), Error> {
-        let position = FeedPosition { index: self.watermark(from)?.index + 1, seq: 0 };
+        let position = FeedPosition { index: self.watermark(identity, from)?.index + 1, seq: 0 };
         let rows =
             evidence.map(|(workspace, evidence)| ObserveRow { position, workspace, evidence });
-        match self.apply(IDENTITY, &IdentityCommand::Observe { from, rows: rows.collect() })? {
+        match self.apply(identity, &IdentityCommand::Observe { from, rows: rows.collect() })? {
             IdentityOutcome::Observed { .. } => Ok(()),
-            _ => Err(Error::Refused(
-                "the data has messages of a new workspace, but not its identity rules: use another \
-                 restore point or another node"
-                    .to_owned(),
-            )),
+            _ => Err(without_rules()),
         }
     }
 
-    fn watermark(&self, from: GroupId) -> Result<FeedPosition, Error> {
-        let key = Key::Watermark { identity: IDENTITY, from };
+    fn watermark(&self, identity: GroupId, from: GroupId) -> Result<FeedPosition, Error> {
+        let key = Key::Watermark { identity, from };
         Ok(self.store.view().get::<WatermarkRow>(&key)?.unwrap_or_default().position)
     }
 }

@@ -39,7 +39,7 @@ impl Offline {
     /// Stops the sweeps of retention, since a wrong period can be the reason for the restore.
     pub(super) fn pause_retention(&self) -> Result<(), Error> {
         let mut batch = self.store.batch(GroupId::Registry);
-        for workspace in self.workspaces()? {
+        for workspace in self.workspaces()?.into_keys() {
             let key = Key::Setting { name: RetentionRow::setting(workspace) };
             if let Some(SettingRow::Retention(row)) = batch.get(&key)? {
                 batch.put(&key, &SettingRow::Retention(RetentionRow { is_paused: true, ..row }));

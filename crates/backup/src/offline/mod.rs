@@ -6,10 +6,12 @@
 
 mod align;
 mod erasures;
+mod load;
 mod new_cluster;
 pub(crate) mod recover;
 mod regroup;
 pub(crate) mod restore;
+pub(crate) mod share;
 pub(crate) mod staging;
 #[cfg(test)]
 mod tests;
@@ -37,6 +39,8 @@ const CACHE_BYTES: usize = 128 << 20;
 struct Offline {
     store: Store,
     slot_map: SlotMap,
+    /// The anchors groups to work on, in their order. A share has only some.
+    current: Vec<GroupId>,
     machines: BTreeMap<GroupId, Box<dyn Machine>>,
     applied: FeedCursor,
     /// The revocations of messages in the logs. Identity may lack their facts.
@@ -53,7 +57,8 @@ impl Offline {
         for group in slot_map.groups() {
             machines.insert(group, detached_machine(group, &store)?);
         }
-        Ok(Self { store, slot_map, machines, applied, revocations: Vec::new() })
+        let current = anchors_groups(slot_map).collect();
+        Ok(Self { store, slot_map, current, machines, applied, revocations: Vec::new() })
     }
 
     /// Applies those of some consecutive log entries that the rows do not include yet.
@@ -113,9 +118,13 @@ impl Offline {
         }
     }
 
-    fn workspaces(&self) -> Result<Vec<WorkspaceId>, Error> {
+    /// The workspaces, each with its identity group.
+    fn workspaces(&self) -> Result<BTreeMap<WorkspaceId, GroupId>, Error> {
         let rows = all_rows::<WorkspaceRow>(&self.store, &KeyRange::workspaces())?;
-        Ok(rows.into_iter().map(|(_, workspace)| workspace.id).collect())
+        Ok(rows
+            .into_iter()
+            .map(|(_, row)| (row.id, GroupId::Identity(row.identity_group)))
+            .collect())
     }
 }
 
@@ -126,4 +135,11 @@ fn all_rows<T: Stored>(store: &Store, range: &KeyRange) -> Result<Vec<(Key, T)>,
 
 fn anchors_groups(map: SlotMap) -> impl Iterator<Item = GroupId> {
     (0..map.anchors_groups).map(GroupId::Anchors)
+}
+
+/// The groups of the `other` map that have slots of a group of `map`.
+fn overlapping(map: SlotMap, group: GroupId, other: SlotMap) -> Vec<GroupId> {
+    let Some((first, last)) = map.slots(group) else { return Vec::new() };
+    let owners = other.group_of(first)..=other.group_of(last);
+    anchors_groups(other).filter(|one| owners.contains(one)).collect()
 }

@@ -10,10 +10,11 @@ use std::path::Path;
 use acquaint_identity::RowKey;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_replica::members::members;
-use acquaint_replica::{FIRST_EPOCH, IDENTITY};
+use acquaint_replica::{FIRST_EPOCH, WORKSPACES_MAX, layout};
 use acquaint_storage::row::{NodeRow, PositionRow, SourceRow, StoredBytesRow, WorkspaceRow};
 use acquaint_storage::{GroupId, Key, KeyRange, LogMeta, Read, StateMeta, Store, codec};
 
+use super::new_cluster::{Handover, NewCluster};
 use super::staging::{DB, Staging, relocate};
 use super::{Offline, all_rows, anchors_groups, open_store};
 use crate::Error;
@@ -74,6 +75,12 @@ impl Survivor {
         let mut groups = Vec::new();
         for group in node.slot_map.groups() {
             let applied = index_of(store.state_meta(group, StateMeta::Applied)?)?;
+            if applied.is_none() && layout(&store.view())?.is_some() {
+                return Err(Error::Refused(format!(
+                    "cannot recover this node: the layout has put {group} on other nodes; recover a \
+                     node with all groups, such as a read replica, or restore a backup"
+                )));
+            }
             let applied = applied.ok_or_else(|| incomplete(&group.to_string()))?;
             let last = store.last_log(group)?.map_or(applied, |(last, _)| last.max(applied));
             groups.push(SurvivorGroup { group, applied, last });
@@ -118,7 +125,9 @@ impl Survivor {
         offline.check_workspaces()?;
         offline.align_revocations()?;
         offline.align_evidence()?;
-        let cluster = offline.form_cluster(self.node.generation + 1)?;
+        let cluster = NewCluster::single(self.node.slot_map, self.node.generation + 1);
+        let handover = Handover::after(&offline.applied);
+        let cluster = offline.form_cluster(cluster, &handover)?;
         drop(self);
         fs::create_dir_all(&before).map_err(Error::io("create", &before))?;
         for name in ["search", "snapshots", "synced", "outdated", DB] {
@@ -133,10 +142,16 @@ impl Offline {
     /// Fails if a group has rows of a workspace that the registry lacks. The next new workspace
     /// would get its number, and with it these rows.
     fn check_workspaces(&self) -> Result<(), Error> {
-        let known = self.workspaces()?;
+        let known = Vec::from_iter(self.workspaces()?.into_keys());
         let next = WorkspaceId(known.last().map_or(1, |last| last.0 + 1));
-        let rules = Key::identity(IDENTITY, next, FIRST_EPOCH, RowKey::Epochs);
-        let mut is_ahead = self.store.view().contains(&rules)?;
+        let mut is_ahead = false;
+        // New workspaces take turns among the groups, so one can have a later workspace alone.
+        for identity in self.slot_map.identities() {
+            for id in (next.0..).take(WORKSPACES_MAX).map(WorkspaceId) {
+                let rules = Key::identity(identity, id, FIRST_EPOCH, RowKey::Epochs);
+                is_ahead |= self.store.view().contains(&rules)?;
+            }
+        }
         for group in anchors_groups(self.slot_map) {
             for (key, _) in all_rows::<StoredBytesRow>(&self.store, &KeyRange::stored_bytes(group))?
             {

@@ -1,48 +1,64 @@
 //! Divides the slots among another number of anchors groups.
 //!
 //! The rows of a slot keep their keys. Only the rows that a group has beside its slots are written
-//! anew: its slot map, its revoked sources, and the sizes and aliases of its workspaces.
+//! anew: its slot map, its revoked sources, and the sizes and aliases of its workspaces. They
+//! follow from the old groups with its slots alone, because a share has no others.
 
 use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
 use acquaint_profile::reading::Aliases;
-use acquaint_replica::SLOT_MAP;
-use acquaint_storage::command::AnchorsCommand;
+use acquaint_replica::{SLOT_MAP, proposals};
+use acquaint_storage::command::{AnchorsCommand, Command};
 use acquaint_storage::row::{RefoldsRow, SettingRow, StoredBytesRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Read, Slot, SlotMap};
 
-use super::{Offline, anchors_groups};
+use super::new_cluster::NewCluster;
+use super::{Offline, overlapping};
 use crate::Error;
 
 impl Offline {
-    /// Changes the number of groups. The outboxes must be drained, and no command may follow.
-    pub(super) fn regroup(&mut self, groups: u16) -> Result<(), Error> {
-        let mut refolds = self.finish_refolds()?;
-        let aliases = self.common_aliases()?;
-        for group in anchors_groups(self.slot_map) {
-            self.store.delete_rows(&KeyRange::own_rows(group))?;
+    /// Runs all refolds to their end, since their progress belongs to one division of the slots.
+    pub(super) fn finish_refolds(&mut self) -> Result<(), Error> {
+        let command = AnchorsCommand::Refold(None);
+        let is_allowed = proposals::allowed(&self.store)? >= command.since();
+        for group in self.current.clone() {
+            let mut is_due = is_allowed || self.refolds(group)?.is_some();
+            while is_due {
+                self.apply(group, &command)?;
+                is_due = self.refolds(group)?.is_some_and(|row| !row.sweeps.is_empty());
+            }
         }
-        // A node that joins expects the first version of the map.
-        let map = SlotMap::new(groups);
-        self.slot_map = map;
+        Ok(())
+    }
+
+    /// Changes the number of groups. It deletes the outboxes, and no command may follow.
+    pub(super) fn regroup(&self, cluster: &NewCluster) -> Result<(), Error> {
+        let (map, mut inherited) = (cluster.slot_map, Vec::new());
+        for group in cluster.held().into_iter().filter(|one| matches!(one, GroupId::Anchors(_))) {
+            let old = overlapping(map, group, self.slot_map);
+            inherited.push((
+                group,
+                self.common_aliases(&old)?,
+                self.sum_refolds(&old, map, group)?,
+            ));
+        }
+        for group in &self.current {
+            self.store.delete_rows(&KeyRange::own_rows(*group))?;
+        }
         let mut batch = self.store.batch(GroupId::Registry);
         batch.put(&Key::Setting { name: SLOT_MAP.to_owned() }, &SettingRow::SlotMap(map));
-        for group in anchors_groups(map) {
+        for (group, aliases, refolds) in inherited {
             batch.put(&Key::Slots { group }, &map);
-            for (workspace, aliases) in &aliases {
-                batch.put(&Key::Aliases { group, workspace: *workspace }, aliases);
+            for (workspace, aliases) in aliases {
+                batch.put(&Key::Aliases { group, workspace }, &aliases);
             }
-            if let Some(row) = &mut refolds {
-                batch.put(&Key::Refolds { group }, row);
-                // Only the sums of these counts are shown, so the first group keeps them.
-                for revocation in row.revoked.values_mut().flat_map(|all| all.values_mut()) {
-                    (revocation.interactions, revocation.refusals) = (0, 0);
-                }
+            if let Some(row) = refolds {
+                batch.put(&Key::Refolds { group }, &row);
             }
         }
         let view = self.store.view();
-        for workspace in self.workspaces()? {
+        for workspace in self.workspaces()?.into_keys() {
             for slot in (0..Slot::COUNT).filter_map(Slot::new) {
                 let key = Key::StoredBytes { group: map.group_of(slot), workspace };
                 let mut row: StoredBytesRow = batch.get(&key)?.unwrap_or_default();
@@ -58,12 +74,12 @@ impl Offline {
         Ok(batch.commit()?)
     }
 
-    /// The aliases under which all groups have indexed a workspace. The node indexes any other
-    /// workspace again.
-    fn common_aliases(&self) -> Result<Vec<(WorkspaceId, Aliases)>, Error> {
+    /// The aliases under which all these groups have indexed a workspace. The node indexes any
+    /// other workspace again.
+    fn common_aliases(&self, groups: &[GroupId]) -> Result<Vec<(WorkspaceId, Aliases)>, Error> {
         let mut common = Vec::new();
-        for workspace in self.workspaces()? {
-            let keys = anchors_groups(self.slot_map).map(|group| Key::Aliases { group, workspace });
+        for workspace in self.workspaces()?.into_keys() {
+            let keys = groups.iter().map(|&group| Key::Aliases { group, workspace });
             let mut rows = self.store.view().multi_get::<Aliases>(&keys.collect::<Vec<_>>())?;
             rows.dedup();
             if let [Some(aliases)] = &rows[..] {
@@ -73,25 +89,23 @@ impl Offline {
         Ok(common)
     }
 
-    /// Runs all refolds to their end, since their progress belongs to one division of the slots.
-    /// Returns the row that then holds for all slots.
-    fn finish_refolds(&mut self) -> Result<Option<RefoldsRow>, Error> {
-        let keys: Vec<Key> =
-            anchors_groups(self.slot_map).map(|group| Key::Refolds { group }).collect();
-        if !self.store.view().multi_contains(&keys)?.contains(&true) {
-            return Ok(None);
-        }
+    /// The row of a new group, from the finished refolds of the old ones.
+    fn sum_refolds(
+        &self,
+        old: &[GroupId],
+        map: SlotMap,
+        new: GroupId,
+    ) -> Result<Option<RefoldsRow>, Error> {
         let mut sum = RefoldsRow::default();
-        for (group, key) in anchors_groups(self.slot_map).zip(&keys) {
-            let mut row = loop {
-                self.apply(group, &AnchorsCommand::Refold(None))?;
-                let row: RefoldsRow = self.store.view().get(key)?.unwrap_or_default();
-                if row.sweeps.is_empty() {
-                    break row;
-                }
-            };
+        for &group in old {
+            let Some(mut row) = self.refolds(group)? else { return Ok(None) };
+            // Only the sums of the counts are shown, so the first successor keeps them.
+            let is_first = overlapping(self.slot_map, group, map).first() == Some(&new);
             for (workspace, sources) in &mut row.revoked {
                 for (source, revocation) in sources {
+                    if !is_first {
+                        (revocation.interactions, revocation.refusals) = (0, 0);
+                    }
                     if let Some(earlier) = sum.revocation(*workspace, source) {
                         revocation.interactions += earlier.interactions;
                         revocation.refusals += earlier.refusals;
@@ -101,5 +115,9 @@ impl Offline {
             sum = row;
         }
         Ok(Some(sum))
+    }
+
+    fn refolds(&self, group: GroupId) -> Result<Option<RefoldsRow>, Error> {
+        Ok(self.store.view().get(&Key::Refolds { group })?)
     }
 }

@@ -6,24 +6,24 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use acquaint_access::now;
 use acquaint_profile::Timestamp;
 use acquaint_replica::delivery_of;
 use acquaint_storage::command::COMMANDS;
 use acquaint_storage::row::{
     AccessKeyRow, DeliveryRow, ErasureRow, FeedCursor, WebhookFailure, WebhookRow,
 };
-use acquaint_storage::{GroupId, Key, KeyRange, Read, Store};
-use futures::{Stream, StreamExt};
-use tokio::runtime::Handle;
+use acquaint_storage::{GroupId, Key, KeyRange, Read, SlotMap, Store, codec};
+use futures::StreamExt;
 
+use super::load::{OTHER_BASE, Source, still_restorable};
+use super::new_cluster::{Handover, NewCluster};
+use super::share::{RestoredShare, Share};
 use super::staging::{Staging, check_empty};
-use super::{Offline, all_rows, open_store};
-use crate::archive::objects::{Base, Entries, Ledger, Mark, Point, Rows};
+use super::{all_rows, open_store};
+use crate::archive::objects::{Base, Ledger, Mark, Point};
 use crate::error::unless_lost;
 use crate::{Archive, Error};
 
-const OTHER_BASE: &str = "an earlier base, if there is one, can be chosen with --base";
 const WITHOUT_LEDGER: &str =
     "--without-ledger restores without the later revocations of keys and erasures";
 
@@ -38,6 +38,12 @@ pub struct RestoreOptions {
     pub base: Option<u64>,
     /// The number of anchors groups. By default it is that of the backup.
     pub anchors_groups: Option<u16>,
+    /// The number of identity groups. It cannot be below that of the backup.
+    pub identity_groups: Option<u16>,
+    /// Their lowest number otherwise.
+    pub identity_groups_min: u16,
+    /// The share of a layout to restore. By default the node gets everything, and is alone.
+    pub share: Option<Share>,
     /// Whether later erasures and revocations of access keys are left out.
     pub without_ledger: bool,
 }
@@ -57,6 +63,8 @@ pub struct Restored {
     pub ended_keys: BTreeSet<String>,
     /// The number of erasures after the point. The node applies them before it serves.
     pub erasures: u64,
+    /// The part of this node, if it has a share.
+    pub share: Option<RestoredShare>,
 }
 
 /// The objects of a restore.
@@ -76,24 +84,63 @@ pub async fn restore(
 ) -> Result<Restored, Error> {
     check_empty(&options.data_dir)?;
     let plan = plan(&archive, &options).await?;
-    let build = move || {
-        let staging = Staging::begin(&options.data_dir)?;
-        let mut offline = load(&archive, &plan, open_store(&staging.path())?, progress)?;
-        offline.align_revocations()?;
-        offline.drain_outboxes()?;
-        let anchors_groups = options.anchors_groups.unwrap_or(offline.slot_map.anchors_groups);
-        if anchors_groups != offline.slot_map.anchors_groups {
-            offline.regroup(anchors_groups)?;
+    tokio::task::spawn_blocking(move || build(&archive, plan, &options, progress)).await?
+}
+
+fn build(
+    archive: &Archive,
+    Plan { base, points, time, ledger, erasures }: Plan,
+    options: &RestoreOptions,
+    progress: impl FnMut(u64, u64),
+) -> Result<Restored, Error> {
+    let (map, generation) = (new_map(base.slot_map, options)?, archive.generation + 1);
+    let end = points.last().unwrap_or(&base.point);
+    let (cluster, share) = match &options.share {
+        None => (NewCluster::single(map, generation), None),
+        Some(share) => {
+            let mut content =
+                vec![codec::encode(&base), codec::encode(end), codec::encode(&ledger)];
+            content.extend(erasures.iter().map(codec::encode));
+            let (cluster, share) = share.plan(map, generation, &content.concat())?;
+            (cluster, Some(share))
         }
-        let ended_keys = apply_ledger(plan.ledger, &offline.store)?;
-        let erasures = offline.add_erasures(plan.erasures)?;
-        offline.pause_retention()?;
-        let webhooks = disable_webhooks(&offline.store)?;
-        let cluster = offline.form_cluster(archive.generation + 1)?;
-        staging.finish()?;
-        Ok(Restored { cluster, time: plan.time, anchors_groups, webhooks, ended_keys, erasures })
     };
-    tokio::task::spawn_blocking(build).await?
+    let staging = Staging::begin(&options.data_dir)?;
+    let source = Source { archive, base: &base, points: &points };
+    let mut offline = source.load(&open_store(&staging.path())?, &cluster, progress)?;
+    let handover = if share.is_some() {
+        let mut handover = Handover::after(&end.indexes);
+        offline.hand_over(map, &mut handover)?;
+        handover
+    } else {
+        offline.drain_outboxes()?;
+        Handover::after(&offline.applied)
+    };
+    let anchors_groups = map.anchors_groups;
+    if anchors_groups != base.slot_map.anchors_groups {
+        offline.regroup(&cluster)?;
+    }
+    let ended_keys = apply_ledger(ledger, &offline.store)?;
+    let erasures = offline.add_erasures(erasures)?;
+    offline.pause_retention()?;
+    let webhooks = disable_webhooks(&offline.store, end.time)?;
+    let cluster = offline.form_cluster(cluster, &handover)?;
+    staging.finish()?;
+    Ok(Restored { cluster, time, anchors_groups, webhooks, ended_keys, erasures, share })
+}
+
+/// The groups of the new cluster. A node that joins expects the first version of the map.
+fn new_map(old: SlotMap, options: &RestoreOptions) -> Result<SlotMap, Error> {
+    let had = old.identity_groups;
+    let wanted = options.identity_groups.unwrap_or(had.max(options.identity_groups_min));
+    if wanted < had {
+        return Err(Error::Refused(format!(
+            "cannot restore with --identity-groups {wanted}: the backup has {had}, and a workspace \
+             keeps its group"
+        )));
+    }
+    Ok(SlotMap::new(options.anchors_groups.unwrap_or(old.anchors_groups))
+        .with_identity_groups(wanted))
 }
 
 async fn plan(archive: &Archive, options: &RestoreOptions) -> Result<Plan, Error> {
@@ -167,14 +214,6 @@ async fn points_until(
     Ok(points)
 }
 
-/// The advice after the loss of an object that follows this point.
-fn still_restorable(base: &Base, reached: Option<&Point>) -> String {
-    match reached.filter(|point| point.number >= base.point.number) {
-        Some(point) => format!("--at {} restores what came before it", point.time),
-        None => format!("only a time before {} can be restored, with --at", base.point.time),
-    }
-}
-
 /// The ledger of the last point that is intact.
 async fn last_ledger(archive: &Archive, restored: &Point, last: u64) -> Result<Ledger, Error> {
     for number in (restored.number + 1..=last).rev() {
@@ -183,48 +222,6 @@ async fn last_ledger(archive: &Archive, restored: &Point, last: u64) -> Result<L
         }
     }
     archive.target.get(archive.ledger_name(restored)).await
-}
-
-/// The items of a stream, on a thread that may block.
-fn blocking<T>(mut stream: impl Stream<Item = T> + Unpin) -> impl Iterator<Item = T> {
-    std::iter::from_fn(move || Handle::current().block_on(stream.next()))
-}
-
-/// Loads the rows of the base, and applies the entries of the points.
-fn load(
-    archive: &Archive,
-    Plan { base, points, .. }: &Plan,
-    store: Store,
-    mut progress: impl FnMut(u64, u64),
-) -> Result<Offline, Error> {
-    let all = points.iter().map(|point| point.pages).chain([base.pages]).map(u64::from).sum();
-    let mut done = 0;
-    let mut count = || {
-        done += 1;
-        progress(done, all);
-    };
-    let names = (0..base.pages).map(|page| archive.rows_name(base.point.number, page));
-    let pages = blocking(archive.read::<Rows>(names)).inspect(|_| count());
-    let loaded = store.load_rows(pages.map(|page| page.map(|rows| rows.0)));
-    loaded.map_err(|error| error.advised(OTHER_BASE))?;
-    let mut offline = Offline::new(store, base.slot_map, base.indexes.clone())?;
-    let names = points
-        .iter()
-        .flat_map(|point| (0..point.pages).map(|page| archive.entries_name(point, page)));
-    let (mut pages, mut reached) = (blocking(archive.read::<Entries>(names)), None);
-    for point in points {
-        for page in pages.by_ref().take(point.pages as usize) {
-            let page = page.map_err(|error| error.advised(&still_restorable(base, reached)))?;
-            page.0.iter().try_for_each(|(group, entries)| offline.replay(*group, entries))?;
-            count();
-        }
-        if point.indexes.groups().any(|(group, index)| offline.applied.at(group) < index) {
-            let name = archive.point_name(point.number);
-            return Err(Error::Damaged { name, reason: "log entries before it are missing" });
-        }
-        reached = Some(point);
-    }
-    Ok(offline)
 }
 
 /// Returns the ids of the keys that the ledger has changed.
@@ -245,12 +242,11 @@ fn apply_ledger(ledger: Ledger, store: &Store) -> Result<BTreeSet<String>, Error
 }
 
 /// Disables every webhook, so that a drill does not reach the receivers. Returns their number.
-fn disable_webhooks(store: &Store) -> Result<u64, Error> {
+fn disable_webhooks(store: &Store, since: Timestamp) -> Result<u64, Error> {
     let (mut batch, mut count) = (store.batch(GroupId::Registry), 0);
     for (key, row) in all_rows::<WebhookRow>(store, &KeyRange::all_webhooks())? {
         let Key::Webhook { workspace, id } = key else { continue };
-        let failure =
-            Some(WebhookFailure { since: now(), error: "disabled by a restore".to_owned() });
+        let failure = Some(WebhookFailure { since, error: "disabled by a restore".to_owned() });
         // With a lost cursor, its first message says that every customer may have changed.
         batch.put(&key, &WebhookRow { sent: FeedCursor::default(), failure, ..row });
         let delivery =

@@ -4,7 +4,6 @@
 
 use std::process::Command;
 
-use acquaint_replica::IDENTITY;
 use acquaint_storage::{GroupId, KeyRange, LogBatch, SlotMap, SnapshotFiles};
 use acquaint_testing::{ImportOptions, Server, ServerOptions, TOKEN, assert_same_bytes, import};
 use serde_json::{Value, json};
@@ -66,7 +65,7 @@ async fn groups_that_end_at_different_moments_are_aligned() {
     let mut server = Server::start(&options).await;
     send(&server, 1).await;
     server.stop().await;
-    let [anchors, identity] = [ANCHORS, IDENTITY].map(|group| {
+    let [anchors, identity] = [ANCHORS, GroupId::Identity(0)].map(|group| {
         let (store, dir) = (open_store(&server.data_dir()).unwrap(), group.to_string());
         store
             .checkpoint()

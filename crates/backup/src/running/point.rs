@@ -124,7 +124,9 @@ impl Backup {
     /// Whether the logs have the history of a point. Another one comes from data directories that
     /// were replaced by older copies.
     async fn continues(&self, last: &Point, present: &FeedCursor) -> Result<bool, Error> {
-        if last.indexes.groups().any(|(group, index)| present.at(group) < index) {
+        // A base has none of the groups that were added later.
+        let has_new_groups = last.indexes.groups().count() != present.groups().count();
+        if has_new_groups || last.indexes.groups().any(|(group, index)| present.at(group) < index) {
             return Ok(false);
         }
         let found = self.checksums(&last.indexes).await?;

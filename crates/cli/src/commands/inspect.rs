@@ -6,7 +6,7 @@
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
-use acquaint_storage::{Family, Key, Store, StoreOptions, describe};
+use acquaint_storage::{Family, Key, StateMeta, Store, StoreOptions, describe};
 use anyhow::Context;
 use clap::{Args, ValueEnum};
 
@@ -76,6 +76,7 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         })?;
     let store = Store::open(&StoreOptions::new(&data_dir).read_only())
         .with_context(|| format!("cannot open the store in {}", data_dir.display()))?;
+    warn_of_absent_groups(&store);
     if arguments.records {
         terminal::print(&format!("{}\n", store.count_records()?))?;
         return Ok(Exit::Success);
@@ -88,6 +89,17 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         rows(&store, family, &prefix, &arguments)?;
     }
     Ok(Exit::Success)
+}
+
+/// A damaged store gets no warning, so that it can still be inspected.
+fn warn_of_absent_groups(store: &Store) {
+    let Ok(Some(node)) = store.node() else { return };
+    let mut absent = node.slot_map.groups();
+    absent.retain(|group| matches!(store.state_meta(*group, StateMeta::Applied), Ok(None)));
+    if !absent.is_empty() {
+        let absent = Vec::from_iter(absent.iter().map(ToString::to_string)).join(", ");
+        eprintln!("! this node does not hold {absent}: their rows are on other nodes");
+    }
 }
 
 fn rows(store: &Store, family: Family, prefix: &[u8], arguments: &Arguments) -> anyhow::Result<()> {

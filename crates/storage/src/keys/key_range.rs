@@ -1,5 +1,7 @@
 //! Ranges of rows, for scans and snapshots.
 
+use std::cmp::Ordering;
+
 use acquaint_identity::{KeyId, RowPrefix};
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
@@ -294,6 +296,15 @@ impl KeyRange {
     /// The rows of a group that belong to no slot.
     pub fn own_rows(group: GroupId) -> Self {
         Self::sections(group.section(), group.section() + 1)
+    }
+
+    /// Whether an encoded key is before the range, in it, or after it.
+    pub fn place_of(&self, key: &[u8]) -> Ordering {
+        match (key < self.from.as_slice(), key < self.to.as_slice()) {
+            (true, _) => Ordering::Less,
+            (false, true) => Ordering::Equal,
+            (false, false) => Ordering::Greater,
+        }
     }
 
     /// Restricts the range to keys after this one.

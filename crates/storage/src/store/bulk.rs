@@ -17,7 +17,7 @@ const TABLE_BYTES: u64 = 64 << 20;
 const DELETED_ROWS_MAX: usize = 10_000;
 
 impl Store {
-    /// Adds rows to a store that has none. The keys must ascend through all pages.
+    /// Adds rows to sections that have none. The keys must ascend through all pages.
     pub fn load_rows<E: From<Error>>(
         &self,
         pages: impl Iterator<Item = Result<Vec<(Bytes, Bytes)>, E>>,

@@ -69,6 +69,15 @@ impl Store {
         self.write("drop a group", writes, true)
     }
 
+    /// Deletes the positions that the moves of a group have left. A new cluster has other logs.
+    pub fn forget_moves(&self, group: GroupId) -> Result<(), Error> {
+        let mut writes = WriteBatch::default();
+        for fact in [Meta::Dropped, Meta::Copied] {
+            writes.delete_cf(family(self.db(), META)?, fact.key(group));
+        }
+        self.write("forget the moves of a group", writes, false)
+    }
+
     /// Frees the disk space of a dropped group.
     pub fn reclaim(&self, group: GroupId, map: &SlotMap) -> Result<(), Error> {
         self.shrink()?;

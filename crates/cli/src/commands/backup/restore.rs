@@ -1,13 +1,14 @@
-//! `acquaint restore`: a backup becomes the data directory of the first node of a new cluster.
+//! `acquaint restore`: a backup becomes the data directory of a node of a new cluster.
 
+use std::num::{NonZeroU16, NonZeroU64};
 use std::path::PathBuf;
 
-use acquaint_backup::{Archive, RestoreOptions, Restored, restore};
+use acquaint_backup::{Archive, NewNode, RestoreOptions, Restored, RestoredShare, Share, restore};
 use acquaint_node::Timestamp;
 use clap::{Args, value_parser};
 
 use super::source::Source;
-use crate::exit::Exit;
+use crate::exit::{Exit, InvalidArguments};
 use crate::terminal::{self, counted, printable, program};
 
 /// The arguments of a restore.
@@ -25,23 +26,101 @@ pub(crate) struct Arguments {
     /// Number of anchors groups; by default that of a given configuration, or else of the backup
     #[arg(long, value_name = "NUMBER", value_parser = value_parser!(u16).range(1..=256))]
     anchors_groups: Option<u16>,
+    /// Number of identity groups; by default the higher one of the backup and the configuration
+    #[arg(long, value_name = "NUMBER", value_parser = value_parser!(u16).range(1..=16))]
+    identity_groups: Option<u16>,
     /// Begin with this base, if a newer one is damaged
     #[arg(long, value_name = "NUMBER")]
     base: Option<u64>,
     /// Bring back people who were erased, and keys that were revoked or rotated, after the point
     #[arg(long)]
     without_ledger: bool,
+    #[command(flatten)]
+    layout: NewLayout,
+}
+
+/// The arguments for the share of one node.
+#[derive(Debug, Args)]
+struct NewLayout {
+    /// Restore one node's share of a cluster with this node; repeat it for each:
+    /// `HOST:PORT[,zone=NAME][,capacity=BYTES]`, with its peer address
+    #[arg(long = "node", value_name = "NODE", value_parser = new_node, requires = "new_cluster")]
+    nodes: Vec<NewNode>,
+    /// Any text that is the same on all these nodes, and new for each restored cluster
+    #[arg(long, value_name = "NAME", requires = "nodes")]
+    new_cluster: Option<String>,
+    /// Number of nodes that hold each anchors group; 3 by default
+    #[arg(long, value_name = "NUMBER", requires = "nodes")]
+    replicas: Option<u16>,
+    /// The node whose share to restore; cluster.peer_address by default
+    #[arg(long, value_name = "HOST:PORT", requires = "nodes")]
+    share: Option<String>,
+}
+
+impl NewLayout {
+    fn into_share(self, configured: &str) -> Result<Option<Share>, InvalidArguments> {
+        let Some(name) = self.new_cluster else { return Ok(None) };
+        let address = self.share.unwrap_or_else(|| configured.to_owned());
+        if address.is_empty() {
+            return Err(InvalidArguments(
+                "name this node with --share, or with --config".to_owned(),
+            ));
+        }
+        Ok(Some(Share { name, nodes: self.nodes, replicas: self.replicas.unwrap_or(3), address }))
+    }
+}
+
+fn new_node(text: &str) -> Result<NewNode, String> {
+    let mut parts = text.split(',');
+    let address = parts.next().unwrap_or_default().to_owned();
+    let (host, port) = address.rsplit_once(':').unwrap_or_default();
+    if host.is_empty() || host.contains(['/', ' ']) || port.parse::<NonZeroU16>().is_err() {
+        return Err("expected a peer address, such as node-2.internal:7400".to_owned());
+    }
+    let mut node = NewNode { address, ..NewNode::default() };
+    for part in parts {
+        match part.split_once('=') {
+            Some(("zone", zone)) => zone.clone_into(&mut node.zone),
+            Some(("capacity", bytes)) => {
+                let bytes = bytes.parse::<NonZeroU64>();
+                let bytes = bytes.map_err(|_| "expected a capacity in bytes, above 0")?;
+                node.capacity_bytes = Some(bytes.get());
+            }
+            _ => return Err(format!("unknown `{part}`: expected zone=NAME or capacity=BYTES")),
+        }
+    }
+    Ok(node)
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    let Arguments { source, data_dir, at, anchors_groups, base, without_ledger } = arguments;
+    let Arguments {
+        source,
+        data_dir,
+        at,
+        anchors_groups,
+        identity_groups,
+        base,
+        without_ledger,
+        layout,
+    } = arguments;
     let (config, settings) = source.settings.layers(Vec::new()).load()?;
     let is_configured = source.settings.config.is_some()
         || settings.0.iter().any(|one| one.key == "anchors_groups" && one.origin != "default");
     let anchors_groups = anchors_groups.or(is_configured.then_some(config.anchors_groups));
+    let share = layout.into_share(&config.cluster.peer_address)?;
+    let identity_groups_min = config.identity_groups;
     let archive = Archive::current(source.archives(config, None).await?).await?;
     let first = format!("restored cluster {} into {}\n", archive.cluster, data_dir.display());
-    let options = RestoreOptions { data_dir, at, base, anchors_groups, without_ledger };
+    let options = RestoreOptions {
+        data_dir,
+        at,
+        base,
+        anchors_groups,
+        identity_groups,
+        identity_groups_min,
+        share,
+        without_ledger,
+    };
     let mut progress = super::progress();
     let progress = move |done, all| progress(format!("{done} of {}", counted(all, "object")));
     let restored = restore(archive, options, progress).await?;
@@ -50,7 +129,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
 }
 
 fn report(
-    Restored { cluster, time, anchors_groups, webhooks, ended_keys, erasures }: &Restored,
+    Restored { cluster, time, anchors_groups, webhooks, ended_keys, erasures, share }: &Restored,
 ) -> String {
     let program = program();
     let mut text = format!(
@@ -70,6 +149,17 @@ fn report(
     for key in ended_keys {
         text +=
             &format!("! the key `{}` was revoked or rotated later, and stays so\n", printable(key));
+    }
+    if let Some(RestoredShare { node, groups, warnings }) = share {
+        text.extend(warnings.iter().map(|warning| format!("! {}\n", printable(warning))));
+        let groups = Vec::from_iter(groups.iter().map(ToString::to_string)).join(", ");
+        return text
+            + &format!(
+                "node {node} holds {groups}\n\
+             next: restore the other shares; each must name cluster {cluster}\n\
+             then start all nodes with anchors_groups = {anchors_groups}\n\
+             if they replace the old cluster, run `{program} backup create`\n"
+            );
     }
     text + &format!(
         "next: start a node on it with anchors_groups = {anchors_groups}; it forms cluster {cluster}\n\
