@@ -4,6 +4,7 @@
 
 mod clusters;
 mod failures;
+pub(crate) mod layouts;
 mod restores;
 mod s3;
 

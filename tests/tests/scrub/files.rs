@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::household::{ADA, ADA_KEY, BOB, BOB_KEY, plant, plant_sample};
 use super::{OPTIONS, scan};
+use crate::backup::layouts::{before_move, finish_moves, is_copying, open_move};
 use crate::backup::{self, Target, until};
 use crate::story_surfaces::{check, output};
 
@@ -129,6 +130,32 @@ async fn a_node_that_was_down_keeps_the_receipt_open_until_its_scrub() {
     until(down, "its scrub", async || receipt(down).await["status"] == "completed").await;
     nodes.iter().for_each(|node| assert_scrubbed(node, &texts));
     output(&nodes[0], "cluster compare", 0);
+}
+
+#[tokio::test]
+async fn an_erasure_completes_during_a_move() {
+    let [old, mut new] = before_move(Vec::new()).await;
+    let texts = plant(&old).await;
+    backup::send(&old, 0..200).await;
+    open_move(&old, &mut new).await;
+    // The leader of the registry then reads all anchors from the other node.
+    output(&old, "cluster drain 1", 0);
+    erase_ada(&new);
+    output(&new, "erasures scrub --wait", 0);
+    assert_eq!(receipt(&new).await["status"], "completed");
+    assert!(is_copying(&old).await);
+    [&old, &new].into_iter().for_each(|node| assert_scrubbed(node, &texts));
+    finish_moves(&old);
+    [&old, &new].into_iter().for_each(|node| assert_scrubbed(node, &texts));
+
+    // Each node now lacks a group, and the first one is a former host.
+    output(&old, "retention set --interactions 1 --orders 1 --yes --wait", 0);
+    assert!(!String::from_utf8_lossy(&new.export_settled().await).contains("order_id"));
+    output(&old, &format!("erase {BOB_KEY} --yes --wait"), 0);
+    output(&old, "erasures scrub --wait", 0);
+    for node in [&old, &new] {
+        assert_eq!(scan(node, node.dir(), &[BOB]), BTreeMap::new());
+    }
 }
 
 #[tokio::test]
