@@ -105,6 +105,9 @@ actions! {
     SetQuotas = "set_quotas",
     ReloadConfiguration = "reload_configuration",
     CreateBackup = "create_backup",
+    AddReadReplica = "add_read_replica",
+    PlanLayout = "plan_layout",
+    ApplyLayout = "apply_layout",
 }
 
 impl Action {

@@ -10,7 +10,8 @@ use crate::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
 };
 use crate::cluster::{
-    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
+    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, LayoutsBody, QuotasBody, WorkersBody,
+    WorkspacesBody,
 };
 use crate::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
@@ -391,6 +392,11 @@ pub trait Service: Send + Sync {
 
     /// Moves the leadership of a group to a node.
     fn transfer_leader(&self, group: &str, to: u64) -> impl Reply<()>;
+
+    /// Returns the layout with its moves, and the plan.
+    fn layout(&self) -> impl Reply<LayoutsBody> {
+        unsupported("read the layout")
+    }
 
     /// Compares the state of all replicas of each group.
     fn compare_states(&self) -> impl Reply<ComparisonsBody>;

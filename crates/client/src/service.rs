@@ -5,7 +5,8 @@ use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
 };
 use acquaint_api::cluster::{
-    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
+    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, LayoutsBody, QuotasBody, WorkersBody,
+    WorkspacesBody,
 };
 use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
@@ -140,6 +141,7 @@ service! {
     fn erasures(query: &ErasuresQuery) -> ErasuresBody;
     fn lift_suppression(id: &str) -> ErasureBody;
     fn cluster() -> ClusterBody;
+    fn layout() -> LayoutsBody;
     fn workers() -> WorkersBody;
     fn admit_node(node: &AdmitBody) -> AdmissionBody;
     fn add_learner(node: u64) -> ();

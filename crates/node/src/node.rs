@@ -49,6 +49,8 @@ pub struct Node {
     /// Erasure and retention.
     pub lifecycle: Arc<Lifecycle>,
     pub(crate) reloads: Mutex<Reloads>,
+    /// The room for groups under a layout.
+    pub(crate) capacity_bytes: u64,
     /// The authorization server, if there is one.
     pub(crate) issuer: Option<Arc<Issuer>>,
     /// The connections to other nodes. A single node has none.
@@ -71,6 +73,7 @@ impl Node {
         let oauth = &config.oauth;
         let issuer =
             oauth.is_enabled().then(|| Arc::new(Issuer::new(&oauth.issuer, oauth.token_form())));
+        let capacity_bytes = capacity_bytes(&config)?;
         let reloads = Mutex::new(Reloads::new(&config));
         let local = Arc::new(LocalReplica::new(config, row, replica));
         let query = Arc::new(Query::new(&local)?);
@@ -84,6 +87,7 @@ impl Node {
             local,
             query,
             reloads,
+            capacity_bytes,
             issuer,
             transport,
             ready: AtomicBool::new(false),
@@ -150,4 +154,17 @@ impl Node {
     pub(crate) fn transport(&self) -> Option<&TcpTransport> {
         self.transport.as_deref()
     }
+}
+
+/// The configured capacity, or else the size of the file system.
+fn capacity_bytes(config: &Config) -> Result<u64, Error> {
+    if config.cluster.capacity_bytes > 0 {
+        return Ok(config.cluster.capacity_bytes);
+    }
+    let disk = rustix::fs::statvfs(config.data_dir.as_path()).map_err(|error| {
+        Error::Configuration(format!(
+            "cannot read the size of the disk: {error}; set cluster.capacity_bytes"
+        ))
+    })?;
+    Ok(disk.f_blocks.saturating_mul(disk.f_frsize))
 }

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_api::cluster::WorkerState;
+use acquaint_api::cluster::{NodeRole, WorkerState};
 use acquaint_replica::{Error, Metrics, identity_steps, signed, stored_bytes};
 use acquaint_storage::GroupId;
 
@@ -61,11 +61,38 @@ impl Node {
         metrics.outbox_limit_rows.set(signed(self.local.config().ingest.outbox_rows_max));
     }
 
+    fn read_layout_gauges(&self) -> Result<(), Error> {
+        let (metrics, survey) = (&self.local.counters().layout, self.own_survey()?);
+        let (id, config) = (self.local.id(), self.local.config());
+        let role = match survey.role(id) {
+            NodeRole::Learner if survey.is_read_replica(id) => "read_replica",
+            role => role.as_str(),
+        };
+        metrics.node.reset();
+        let labels = [id.to_string(), config.cluster.zone.clone(), role.to_owned()];
+        metrics.node.with_label_values(&labels).set(1);
+        metrics.capacity_bytes.set(signed(self.capacity_bytes));
+        metrics.version.set(signed(survey.layout.as_ref().map_or(0, |layout| layout.version)));
+        let mut moves = Vec::new();
+        for group in self.local.groups() {
+            metrics.held.with_label_values(&[group.id().to_string()]).set(group.is_local().into());
+            let hosts = survey.layout.as_ref().and_then(|layout| layout.groups.get(&group.id()));
+            if let Some(hosts) = hosts.filter(|_| group.is_leader()) {
+                moves.extend(survey.moves(group.id(), hosts));
+            }
+        }
+        metrics.moves.set(signed(moves.len() as u64));
+        let copied: u64 = moves.iter().filter_map(|one| one.copied_bytes).sum();
+        metrics.copied_bytes.set(signed(copied));
+        Ok(())
+    }
+
     fn read_store_gauges(&self) -> Result<(), Error> {
         let (metrics, replica, store) =
             (self.local.counters(), self.local.replica(), self.local.store());
         metrics.store.read(&store.statistics()?);
         metrics.disk_free_bytes.set(signed(store.disk_space()?.free_bytes));
+        self.read_layout_gauges()?;
         self.derived.read_search_metrics();
         for number in 0..self.local.slot_map().anchors_groups {
             let gauge = metrics

@@ -13,7 +13,8 @@ use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
 };
 use acquaint_api::cluster::{
-    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, QuotasBody, WorkersBody, WorkspacesBody,
+    AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, LayoutsBody, QuotasBody, WorkersBody,
+    WorkspacesBody,
 };
 use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
@@ -421,6 +422,10 @@ impl Service for NodeService {
 
     async fn cluster(&self) -> Result<ClusterBody, ServiceError> {
         self.inspect(Action::ReadCluster, self.node.cluster()).await
+    }
+
+    async fn layout(&self) -> Result<LayoutsBody, ServiceError> {
+        self.inspect(Action::ReadCluster, self.node.layout()).await
     }
 
     async fn workers(&self) -> Result<WorkersBody, ServiceError> {

@@ -45,7 +45,7 @@ pub use local::source_counts::{self, SOURCES_MAX};
 pub use local::{LocalReplica, STOPPING};
 pub use machine::anchors::{AnchorsMachine, OnSettled};
 pub use machine::detached::detached_machine;
-pub use machine::layout::layout;
+pub use machine::layout::{layout, layout_plan, site};
 pub use machine::lifecycle::scrubs;
 pub use machine::members;
 pub use machine::peer_proof::proof_of;

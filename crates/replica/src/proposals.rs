@@ -68,12 +68,17 @@ pub fn waiting_upgrade(store: &Store) -> Result<Option<String>, Error> {
 
 /// The bytes of a command, if every node can apply it.
 fn admitted<C: Command>(store: &Store, command: &C) -> Result<Bytes, Error> {
-    let since = command.since();
+    check_allowed(store, command.since())?;
+    Ok(codec::encode(command).into())
+}
+
+/// Checks that every node can apply the commands of a version.
+pub fn check_allowed(store: &Store, since: u16) -> Result<(), Error> {
     // The first version needs no lookup.
     if since > FIRST_COMMANDS && since > allowed(store)? {
         return Err(too_new(store, since)?);
     }
-    Ok(codec::encode(command).into())
+    Ok(())
 }
 
 fn too_new(store: &Store, since: u16) -> Result<Error, Error> {

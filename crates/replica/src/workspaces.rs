@@ -28,7 +28,7 @@ use crate::machine::members::members;
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
-/// Settings of a cluster, at most: five for each workspace, one for each node, and a few others.
+/// Settings of a cluster, at most: five for each workspace, two for each node, and a few others.
 const SETTINGS_MAX: usize = 6 * WORKSPACES_MAX;
 
 /// The precision of the time at which a key was used.

@@ -18,7 +18,7 @@ use crate::layout::Pack;
 use crate::row::{
     AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
     DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition,
-    FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
+    FeedSpan, FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
     OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow,
     RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
     StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
@@ -69,6 +69,7 @@ const TYPES: &[NamedType] = types![
     IdentityRow,
     InteractionRow,
     Manifest,
+    FeedSpan,
     MemberRow,
     MembershipRow,
     NodeRow,

@@ -4,6 +4,7 @@ mod admission;
 mod backup;
 mod comparison;
 mod consistency;
+mod layout;
 mod node;
 mod process;
 mod replica;
@@ -14,6 +15,10 @@ pub use admission::{AdmissionBody, AdmitBody, DrainBody, TransferBody};
 pub use backup::{BackupBody, BaseProgressBody};
 pub use comparison::{ComparisonBody, ComparisonsBody};
 pub use consistency::{Consistency, ContradictoryRead, UnknownConsistency};
+pub use layout::{
+    ApplyLayoutBody, LayoutBody, LayoutGroupBody, LayoutNodeBody, LayoutsBody, MoveBody, MoveStep,
+    PlanLayoutBody,
+};
 pub use node::{ClusterBody, NodeBody, NodeRole};
 pub use process::{ProcessBody, ReloadBody, SettingBody, SettingChange, TakesEffect};
 pub use replica::{DigestBody, FollowerBody, ReplicaBody};

@@ -31,6 +31,12 @@ pub struct ClusterBody {
     pub ready: bool,
     /// The command version that the cluster writes.
     pub commands: u16,
+    /// Whether the responding node is configured as a read replica.
+    #[serde(default)]
+    pub read_replica: bool,
+    /// The version of the layout. Absent if the cluster has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layout: Option<u64>,
     /// Problems that need attention.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<String>,
@@ -54,6 +60,12 @@ pub struct NodeBody {
     pub program: String,
     /// The role in the groups.
     pub role: NodeRole,
+    /// Whether the node is to hold every group and to vote in none.
+    #[serde(default)]
+    pub read_replica: bool,
+    /// The zone, if the node has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub zone: Option<String>,
     /// Whether the node is drained, so that it leads no group.
     pub draining: bool,
     /// The number of groups that the node leads.
@@ -68,15 +80,25 @@ pub struct NodeBody {
     pub silent_ms: Option<u64>,
 }
 
+impl NodeBody {
+    /// The role in words, which tell a read replica from another learner.
+    pub fn role_name(&self) -> &'static str {
+        match self.role {
+            NodeRole::Learner if self.read_replica => "read replica",
+            role => role.as_str(),
+        }
+    }
+}
+
 /// The role of a node in the groups.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum NodeRole {
     /// The node has an id but no replicas yet.
     Admitted,
-    /// The node receives all log entries but does not vote.
+    /// The node receives log entries but does not vote.
     Learner,
-    /// The node votes and can lead.
+    /// The node votes and can lead: in every group, or under a layout in at least one.
     Voter,
 }
 

@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 use crate::address::listen_address;
 use crate::bounds::between;
 
+/// The longest name of a zone, as of a label in Kubernetes.
+const ZONE_BYTES_MAX: usize = 63;
+
 /// The cluster settings of a node. Without `peer_listen` it is a single node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -17,6 +20,13 @@ pub struct ClusterConfig {
     pub peer_address: String,
     /// The URL of the HTTP API as others see it. By default it is derived from `listen`.
     pub http_address: String,
+    /// The name of the nodes that can fail together. Without one, the node is a zone of its own.
+    pub zone: String,
+    /// The room for groups under a layout. 0 is the size of the file system.
+    #[serde(deserialize_with = "between::<_, u64, 0, 1_125_899_906_842_624>")]
+    pub capacity_bytes: u64,
+    /// Whether the node joins with every group, and never gets a vote.
+    pub read_replica: bool,
     /// The certificate for connections with other nodes, if it is not that of `[tls]`.
     pub certificate_file: String,
     /// The private key of this certificate.
@@ -47,6 +57,9 @@ impl Default for ClusterConfig {
             peer_listen: String::new(),
             peer_address: String::new(),
             http_address: String::new(),
+            zone: String::new(),
+            capacity_bytes: 0,
+            read_replica: false,
             certificate_file: String::new(),
             key_file: String::new(),
             heartbeat_ms: 250,
@@ -85,6 +98,15 @@ impl ClusterConfig {
                     self.heartbeat_ms.saturating_mul(4)
                 ),
             ));
+        }
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+        if self.zone.len() > ZONE_BYTES_MAX || !self.zone.bytes().all(is_plain) {
+            let expected = format!("at most {ZONE_BYTES_MAX} letters, digits, `-`, `_` and `.`");
+            return Err(("cluster.zone", format!("invalid name: expected {expected}")));
+        }
+        if self.is_alone() && self.read_replica {
+            let message = "a read replica joins a cluster: set cluster.peer_listen";
+            return Err(("cluster.read_replica", message.to_owned()));
         }
         if self.is_alone() {
             return Ok(());

@@ -1,9 +1,10 @@
-//! The cluster as the serving node sees it: nodes, groups, lag, workers, and moves of leaders.
+//! The cluster as the serving node sees it: nodes, groups, layout, workers, and moves of leaders.
 //!
 //! Only a leader has the progress of its followers. The page shows unknown values as unknown.
 
 use acquaint_api::cluster::{
-    ClusterBody, NodeBody, NodeRole, ReplicaBody, WorkerBody, WorkerState,
+    ClusterBody, LayoutBody, LayoutGroupBody, NodeBody, NodeRole, ReplicaBody, WorkerBody,
+    WorkerState,
 };
 use acquaint_api::{Service, ServiceError};
 use maud::{Markup, html};
@@ -17,7 +18,14 @@ const SILENT_MS_MAX: u64 = 3_000;
 
 pub(super) async fn page(service: &impl Service) -> Result<Page, ServiceError> {
     let (cluster, workers) = (service.cluster().await?, service.workers().await?);
-    Ok(Area::Cluster.page("Cluster", content(&cluster, &workers.workers)))
+    let layout = match cluster.layout {
+        Some(_) => service.layout().await.map_or_else(
+            |error| html! { p.notice.bad { "Cannot read the layout: " (text(&error.to_string())) } },
+            |layouts| card("Layout", layout(&layouts.current)),
+        ),
+        None => html! {},
+    };
+    Ok(Area::Cluster.page("Cluster", content(&cluster, &layout, &workers.workers)))
 }
 
 pub(super) async fn move_leader(
@@ -29,10 +37,11 @@ pub(super) async fn move_leader(
     Ok(Url::of("/cluster"))
 }
 
-fn content(cluster: &ClusterBody, workers: &[WorkerBody]) -> Markup {
+fn content(cluster: &ClusterBody, layout: &Markup, workers: &[WorkerBody]) -> Markup {
     let nodes = html! { @for one in &cluster.nodes { (node(cluster, one)) } };
     let groups = html! { @for one in &cluster.groups { (group(one)) } };
     let workers = html! { @for one in workers { (worker(one)) } };
+    let of_nodes = ["Node", "State", "Role", "Zone", "Leads", "Address", "Version"];
     let of_groups = ["Group", "Leader", "Term", "Applied", "To apply", "Follower lag"];
     let titled = |title, columns: &[&str], rows| card(title, table(title, columns, rows));
     html! {
@@ -45,8 +54,9 @@ fn content(cluster: &ClusterBody, workers: &[WorkerBody]) -> Markup {
             @if cluster.nodes.is_empty() {
                 p.notice { "This is a single node of version " (cluster.program) "." }
             } @else {
-                (titled("Nodes", &["Node", "State", "Role", "Leads", "Address", "Version"], nodes))
+                (titled("Nodes", &of_nodes, nodes))
             }
+            (layout)
             (titled("Groups", &of_groups, groups))
             (titled("Workers", &["Worker", "State", "Since, UTC", "Errors"], workers))
         }
@@ -60,12 +70,13 @@ fn is_silent(node: &NodeBody) -> bool {
 }
 
 fn problems(cluster: &ClusterBody) -> Markup {
+    let leads = cluster.groups.iter().any(|group| group.role == "leader");
     let silent = cluster.nodes.iter().filter(|node| is_silent(node)).count();
     html! {
         @for problem in &cluster.problems { p.notice.bad { (sentence(problem)) } }
         @if silent > 0 {
             p.notice.bad { "Unreachable: " (silent) " of " (cluster.nodes.len()) " nodes." }
-        } @else if cluster.groups.iter().all(|group| group.role != "leader") {
+        } @else if cluster.layout.is_none() && !leads {
             p.notice { "This node leads no group. Only a leader can show which nodes are down." }
         } @else if cluster.problems.is_empty() {
             p.notice.good { "This node reports no problem." }
@@ -87,10 +98,11 @@ fn node(cluster: &ClusterBody, node: &NodeBody) -> Markup {
             th scope="row" { "Node " (node.node) }
             td { span.badge.(tone) { (state) } }
             td {
-                (node.role)
-                @if node.role != NodeRole::Voter { " " span.badge.warn { "joining" } }
+                (node.role_name())
+                @if node.role == NodeRole::Admitted { " " span.badge.warn { "joining" } }
                 @if node.draining { " " span.badge.warn { "draining" } }
             }
+            td { @if let Some(zone) = &node.zone { (text(zone)) } @else { span.quiet { "none" } } }
             td { (node.leads) " of " (cluster.groups.len()) }
             td { (text(&node.http_address)) }
             td { (text(&node.program)) }
@@ -108,7 +120,10 @@ fn group(group: &ReplicaBody) -> Markup {
                 @else { span.badge.bad { "no leader" } }
             }
             td { (group.term) }
-            td { (number(applied)) }
+            td {
+                @if group.role == "remote" { span.quiet { "on other nodes" } }
+                @else { (number(applied)) }
+            }
             td { (number(group.committed.unwrap_or(0).saturating_sub(applied))) }
             td {
                 @for follower in &group.followers {
@@ -120,6 +135,69 @@ fn group(group: &ReplicaBody) -> Markup {
                 @else if group.followers.is_empty() { span.quiet { "no followers" } }
             }
         }
+    }
+}
+
+fn layout(layout: &LayoutBody) -> Markup {
+    let nodes = html! {
+        @for node in &layout.nodes {
+            tr {
+                th scope="row" { "Node " (node.node) }
+                td { (text(&node.zone)) }
+                td { (node.anchors_groups) }
+                td { (size(node.bytes)) }
+                td { (size(node.capacity_bytes)) }
+            }
+        }
+    };
+    let groups = html! { @for group in &layout.groups { (hosts(layout, group)) } };
+    html! {
+        .stack {
+            p {
+                "Version " (layout.version) ". Replicas of each anchors group: "
+                @if let Some(count) = layout.replicas { (count) } @else { "all nodes" } ". "
+                @if layout.settled { span.badge.good { "in place" } }
+                @else { span.badge.warn { (size(layout.move_bytes)) " to move" } }
+            }
+            @for warning in &layout.warnings { p.notice { (sentence(warning)) } }
+            (table("Shares", &["Node", "Zone", "Anchors groups", "Holds", "Capacity"], nodes))
+            (table("Hosts", &["Group", "Size", "Voters", "Moves"], groups))
+        }
+    }
+}
+
+fn hosts(layout: &LayoutBody, group: &LayoutGroupBody) -> Markup {
+    let voters = layout.nodes.iter().filter(|node| group.voters.contains(&node.node));
+    let moves = layout.moves.iter().filter(|one| one.group == group.group);
+    html! {
+        tr {
+            th scope="row" { (group.group) }
+            td { (group.bytes.map_or("unknown".to_owned(), size)) }
+            td {
+                @for node in voters {
+                    span.badge {
+                        "node " (node.node) @if !node.zone.is_empty() { " in " (node.zone) }
+                    } " "
+                }
+            }
+            td {
+                @for one in moves {
+                    span.badge.warn {
+                        (one.step.phrase()) " node " (one.node)
+                        @if let Some(bytes) = one.copied_bytes { ": " (size(bytes)) }
+                    } " "
+                }
+            }
+        }
+    }
+}
+
+/// `1536` as `1.5 KiB`.
+fn size(bytes: u64) -> String {
+    let mut units = [(40, "TiB"), (30, "GiB"), (20, "MiB"), (10, "KiB")].into_iter();
+    match units.find(|&(bits, _): &(u32, &str)| bytes >> bits > 0) {
+        Some((bits, unit)) => format!("{:.1} {unit}", bytes as f64 / (1_u64 << bits) as f64),
+        None => format!("{bytes} B"),
     }
 }
 

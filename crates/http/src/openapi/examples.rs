@@ -116,6 +116,8 @@ fn body(method: &str, path: &str) -> Option<Value> {
             "token": "0".repeat(64),
             "peers": {"1": "127.0.0.1:7401"},
         }),
+        ("post", "/v1/cluster/layout/plan") => json!({"replicas": 3}),
+        ("post", "/v1/cluster/layout/apply") => json!({"id": "5c1d0e7a92b4"}),
         ("post", "/v1/cluster/nodes") => {
             json!({"peerAddress": "127.0.0.1:7402", "httpAddress": "http://127.0.0.1:8082"})
         }

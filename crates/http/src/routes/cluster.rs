@@ -112,7 +112,7 @@ pub(crate) async fn admit(
     tag = "cluster",
     params(("node" = u64, Path, description = "The id of the node.")),
     responses(
-        (status = 204, description = "The node is a learner of every group."),
+        (status = 204, description = "The node is a learner of every group, or under a layout of the registry and the identity groups."),
         (status = 404, description = "The cluster has no such node.", body = ErrorBody),
         (status = 409, description = "Another membership change is in progress.", body = ErrorBody),
     ),
@@ -126,6 +126,27 @@ pub(crate) async fn add_learner(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Replicate every group to an admitted node without a vote, also under a layout.
+#[utoipa::path(
+    post,
+    path = "/v1/cluster/nodes/{node}/add-read-replica",
+    tag = "cluster",
+    params(("node" = u64, Path, description = "The id of the node.")),
+    responses(
+        (status = 204, description = "The node receives every group."),
+        (status = 404, description = "The cluster has no such node.", body = ErrorBody),
+        (status = 409, description = "The node votes, or another membership change is in progress.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn add_read_replica(
+    cluster: ClusterAccess,
+    Segment(node): Segment,
+) -> Result<StatusCode, Failure> {
+    let id = number(&node)?;
+    cluster.change(Action::AddReadReplica.on(&node), |node| node.add_read_replica(id)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
 /// Make a learner a voter. It must have caught up.
 #[utoipa::path(
     post,
@@ -134,9 +155,9 @@ pub(crate) async fn add_learner(
     tag = "cluster",
     params(("node" = u64, Path, description = "The id of the node.")),
     responses(
-        (status = 204, description = "The node votes in every group."),
+        (status = 204, description = "The node votes in every group. Under a layout, its share is moving to it."),
         (status = 404, description = "The cluster has no such node.", body = ErrorBody),
-        (status = 409, description = "The node is not a learner, or has not caught up.", body = ErrorBody),
+        (status = 409, description = "The node is not a learner, is configured as a read replica, or has not caught up.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn promote(
@@ -183,7 +204,7 @@ pub(crate) async fn drain(
     responses(
         (status = 204, description = "The node is removed."),
         (status = 404, description = "The cluster has no such node.", body = ErrorBody),
-        (status = 409, description = "The node is the last voter, or another membership change is in progress.", body = ErrorBody),
+        (status = 409, description = "The node is the last voter, or another membership change is in progress. Under a layout: too few nodes would remain, or its groups are still moving away.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn remove(

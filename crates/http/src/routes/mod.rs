@@ -17,6 +17,7 @@ mod graph;
 mod home;
 mod identity;
 mod keys;
+mod layout;
 mod lookup;
 mod measures;
 mod node;
@@ -131,11 +132,15 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(cluster::join))
         .routes(routes!(cluster::admit))
         .routes(routes!(cluster::add_learner))
+        .routes(routes!(cluster::add_read_replica))
         .routes(routes!(cluster::promote))
         .routes(routes!(cluster::drain))
         .routes(routes!(cluster::remove))
         .routes(routes!(cluster::transfer_leader))
         .routes(routes!(cluster::compare))
+        .routes(routes!(layout::read_layout))
+        .routes(routes!(layout::plan_layout))
+        .routes(routes!(layout::apply_layout))
         .routes(routes!(backup::read, backup::create))
         .routes(routes!(scrub::read_scrub, scrub::begin_scrub))
         .routes(routes!(cluster::workspaces))

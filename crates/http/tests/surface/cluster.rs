@@ -15,11 +15,15 @@ async fn only_administrators_see_the_cluster() {
     for (authorization, status) in [("", 401), (READER, 403)] {
         for line in [
             "GET /v1/cluster",
+            "GET /v1/cluster/layout",
             "GET /v1/cluster/workers",
             "POST /v1/cluster/init",
             "POST /v1/cluster/join",
+            "POST /v1/cluster/layout/apply",
+            "POST /v1/cluster/layout/plan",
             "POST /v1/cluster/nodes",
             "POST /v1/cluster/nodes/1/add-learner",
+            "POST /v1/cluster/nodes/1/add-read-replica",
             "POST /v1/cluster/nodes/1/promote",
             "POST /v1/cluster/nodes/1/drain",
             "DELETE /v1/cluster/nodes/1",
@@ -51,6 +55,7 @@ async fn invalid_operations_are_rejected() {
         ("POST /v1/cluster/nodes/one/promote", "".to_owned(), 400, "invalid_request"),
         ("POST /v1/cluster/nodes/9/drain", "{}".to_owned(), 400, "invalid_request"),
         ("POST /v1/cluster/nodes/9/promote", "".to_owned(), 404, "node_not_found"),
+        ("POST /v1/cluster/layout/plan", r#"{"replicas": 0}"#.to_owned(), 400, "invalid_request"),
         ("DELETE /v1/cluster/nodes/9", "".to_owned(), 404, "node_not_found"),
         ("DELETE /v1/cluster/nodes/1", "".to_owned(), 409, "cluster_conflict"),
     ] {

@@ -13,14 +13,17 @@ use crate::Surface;
 
 /// The operations that change the members of a cluster. The demo is a single node, so it rejects
 /// them, with these codes.
-pub(crate) const REJECTED: [(&str, &str); 16] = [
+pub(crate) const REJECTED: [(&str, &str); 19] = [
     ("delete /v1/cluster/nodes/{node}", "node_not_found"),
     ("post /v1/cluster/backup", "cluster_conflict"),
     ("post /v1/cluster/groups/{group}/transfer-leader", "node_not_found"),
     ("post /v1/cluster/init", "cluster_conflict"),
     ("post /v1/cluster/join", "cluster_conflict"),
+    ("post /v1/cluster/layout/apply", "cluster_conflict"),
+    ("post /v1/cluster/layout/plan", "cluster_conflict"),
     ("post /v1/cluster/nodes", "cluster_conflict"),
     ("post /v1/cluster/nodes/{node}/add-learner", "node_not_found"),
+    ("post /v1/cluster/nodes/{node}/add-read-replica", "node_not_found"),
     ("post /v1/cluster/nodes/{node}/drain", "node_not_found"),
     ("post /v1/cluster/nodes/{node}/promote", "node_not_found"),
     // The example has the mode `forget`.

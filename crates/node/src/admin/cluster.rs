@@ -14,7 +14,7 @@ use acquaint_api::cluster::{
     FollowerBody, NodeBody, NodeRole, ReplicaBody,
 };
 use acquaint_consensus::{
-    Change, Comparison, Group, Members, NodeId, Status, TokioRuntime, transfer_target,
+    Change, Comparison, Group, NodeId, Status, TokioRuntime, transfer_target,
 };
 use acquaint_replica::members::members;
 use acquaint_replica::version::PROGRAM;
@@ -25,6 +25,7 @@ use acquaint_storage::{GroupId, Key, Read, StateDigest};
 use data_encoding::HEXLOWER;
 
 use super::admission::new_token;
+use super::layout::{Survey, is_anchors};
 use crate::Node;
 
 impl Node {
@@ -32,14 +33,14 @@ impl Node {
     pub async fn cluster(&self) -> Result<ClusterBody, Error> {
         let health = self.health();
         let statuses: Vec<Status> = self.local.groups().map(Group::status).collect();
-        let members_of = |group: &Group<TokioRuntime>| (group.id(), group.members());
-        let membership: BTreeMap<GroupId, Members> = self.local.groups().map(members_of).collect();
-        let nodes = members(&self.local.store().view())?
-            .into_iter()
-            .map(|(node, row)| self.node_body(node, row, &statuses, &membership));
+        let survey = self.own_survey()?;
+        let nodes = survey.nodes.iter().map(|(&node, row)| node_body(node, row.clone(), &survey));
         let cluster = &self.local.config().cluster;
         let mut problems = health.problems;
         problems.extend(proposals::waiting_upgrade(self.local.store())?);
+        if cluster.read_replica && survey.votes(self.local.id()) > 0 {
+            problems.push("this read replica still votes: plan and apply a layout".to_owned());
+        }
         let address = |text: &str| (!text.is_empty()).then(|| text.to_owned());
         Ok(ClusterBody {
             cluster: Some(HEXLOWER.encode(&self.local.row().cluster)),
@@ -50,19 +51,17 @@ impl Node {
             formed: true,
             ready: health.ready,
             commands: proposals::allowed(self.local.store())?,
+            read_replica: cluster.read_replica,
+            layout: survey.layout.as_ref().map(|layout| layout.version),
             problems,
             nodes: nodes.collect(),
-            groups: statuses.into_iter().map(|status| replica_body(status, &membership)).collect(),
+            groups: statuses.into_iter().map(|status| replica_body(status, &survey)).collect(),
         })
     }
 
     /// Admits a node, and returns what it needs to join.
     pub async fn admit_node(&self, body: AdmitBody) -> Result<AdmissionBody, Error> {
-        if self.local.config().cluster.is_alone() {
-            return Err(Error::conflict(
-                "this is a single node: set cluster.peer_listen and restart it",
-            ));
-        }
+        self.check_is_cluster()?;
         addresses_are_fit(&body)?;
         let (token, key, expires_ms) = new_token();
         let command = RegistryCommand::AdmitWithToken {
@@ -89,26 +88,44 @@ impl Node {
         })
     }
 
-    /// Makes a node a learner of every group.
-    pub async fn add_learner(&self, node: NodeId) -> Result<(), Error> {
-        let address = self.member(node).await?.peer_address;
-        if (self.local.groups()).all(|group| group.members().voters.contains(&node)) {
-            return Err(Error::conflict(format!("node {node} already votes in every group")));
+    pub(super) fn check_is_cluster(&self) -> Result<(), Error> {
+        if self.local.config().cluster.is_alone() {
+            return Err(Error::conflict(
+                "this is a single node: set cluster.peer_listen and restart it",
+            ));
         }
-        self.change_all(&Change::AddLearner { node, address }).await
+        Ok(())
     }
 
-    /// Makes a node a voter of every group, once it has caught up.
+    /// Makes a node a learner of every group. Under a layout, it receives no anchors group yet.
+    pub async fn add_learner(&self, node: NodeId) -> Result<(), Error> {
+        let address = self.member(node).await?.peer_address;
+        let survey = self.survey().await?;
+        if survey.votes(node) == survey.groups.len() {
+            return Err(Error::conflict(format!("node {node} already votes in every group")));
+        }
+        let change = Change::AddLearner { node, address };
+        for group in self.local.groups() {
+            if survey.layout.is_none() || !is_anchors(group.id()) {
+                self.change(group, &change).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes a node a voter of every group, once it has caught up. Under a layout, this begins the
+    /// moves of its share.
     pub async fn promote_node(&self, node: NodeId) -> Result<(), Error> {
         self.member(node).await?;
-        for group in self.local.groups() {
-            let members = group.members();
-            if !members.contains(node) {
-                return Err(Error::conflict(format!(
-                    "node {node} is no learner of {}: add it as a learner first",
-                    group.id()
-                )));
-            }
+        let survey = self.survey().await?;
+        if survey.role(node) == NodeRole::Admitted {
+            return Err(Error::conflict(format!(
+                "node {node} is no learner yet: add it as a learner first"
+            )));
+        }
+        self.check_may_vote(node).await?;
+        if survey.layout.is_some() {
+            return self.give_share(node).await;
         }
         let nodes = BTreeSet::from([node]);
         // Only the leaders know the progress of a follower.
@@ -116,14 +133,18 @@ impl Node {
     }
 
     /// Removes a node from every group and from the registry. Its id is never used again.
+    ///
+    /// Under a layout, its groups move to other nodes first. If that takes long, this fails and the
+    /// moves continue.
     pub async fn remove_node(&self, node: NodeId) -> Result<(), Error> {
         if node == self.local.id() && !self.is_only_member()? {
             return Err(Error::conflict(format!(
                 "node {node} cannot remove itself: ask another node to do it"
             )));
         }
+        let survey = self.survey().await?;
         for group in self.local.groups() {
-            if group.members().voters == BTreeSet::from([node]) {
+            if survey.layout.is_none() && group.members().voters == BTreeSet::from([node]) {
                 return Err(Error::conflict(format!(
                     "node {node} is the only voter of {}",
                     group.id()
@@ -131,6 +152,9 @@ impl Node {
             }
         }
         self.member(node).await?;
+        if survey.layout.is_some() {
+            self.take_share(survey, node).await?;
+        }
         self.change_all(&Change::Remove { node }).await?;
         done(node, self.local.register(RegistryCommand::Forget { node: node.0 }).await?)
     }
@@ -234,48 +258,14 @@ impl Node {
 
     async fn change_all(&self, change: &Change) -> Result<(), Error> {
         for group in self.local.groups() {
-            let index = group.change(change.clone()).await?;
-            group.wait_members(index, self.local.wait_max()).await?;
+            self.change(group, change).await?;
         }
         Ok(())
     }
 
-    fn node_body(
-        &self,
-        node: NodeId,
-        row: MemberRow,
-        statuses: &[Status],
-        membership: &BTreeMap<GroupId, Members>,
-    ) -> NodeBody {
-        let everywhere =
-            |has: fn(&Members, NodeId) -> bool| membership.values().all(|m| has(m, node));
-        let role = if everywhere(|members, node| members.voters.contains(&node)) {
-            NodeRole::Voter
-        } else if everywhere(Members::contains) {
-            NodeRole::Learner
-        } else {
-            NodeRole::Admitted
-        };
-        let led = |status: &&Status| status.leader == Some(node);
-        let seen: Vec<_> = statuses
-            .iter()
-            .flat_map(|status| &status.followers)
-            .filter(|follower| follower.node == node)
-            .collect();
-        let silence = seen.iter().filter_map(|follower| follower.silence).min();
-        NodeBody {
-            node: node.0,
-            peer_address: row.peer_address,
-            http_address: row.http_address,
-            program: row.program,
-            role,
-            draining: row.draining,
-            leads: u32::try_from(statuses.iter().filter(led).count()).unwrap_or(u32::MAX),
-            caught_up: (!seen.is_empty())
-                .then(|| seen.iter().all(|follower| follower.is_caught_up())),
-            silent_ms: silence
-                .map(|silence| u64::try_from(silence.as_millis()).unwrap_or(u64::MAX)),
-        }
+    async fn change(&self, group: &Group<TokioRuntime>, change: &Change) -> Result<(), Error> {
+        let index = group.change(change.clone()).await?;
+        Ok(group.wait_members(index, self.local.wait_max()).await?)
     }
 }
 
@@ -320,8 +310,9 @@ fn unexpected(outcome: &RegistryOutcome) -> Error {
     Error::Inconsistent(format!("unexpected outcome of the registry: {outcome:?}"))
 }
 
-fn replica_body(status: Status, membership: &BTreeMap<GroupId, Members>) -> ReplicaBody {
-    let members = membership.get(&status.group).cloned().unwrap_or_default();
+fn replica_body(status: Status, survey: &Survey) -> ReplicaBody {
+    let state = survey.groups.get(&status.group);
+    let members = state.map(|state| state.members.clone()).unwrap_or_default();
     let follower = |follower: &acquaint_consensus::Follower| FollowerBody {
         node: follower.node.0,
         matched: follower.matched,
@@ -363,5 +354,26 @@ fn comparison_body(comparison: &Comparison) -> ComparisonBody {
             })
             .collect(),
         diverged: comparison.diverged.iter().map(|node| node.0).collect(),
+    }
+}
+
+fn node_body(node: NodeId, row: MemberRow, survey: &Survey) -> NodeBody {
+    let led = survey.groups.values().filter(|state| state.leader == Some(node));
+    let followers = survey.groups.values().flat_map(|state| &state.followers);
+    let seen: Vec<_> = followers.filter(|follower| follower.node == node).collect();
+    let zone = survey.sites.get(&node).map(|site| site.zone.clone());
+    let silence = seen.iter().filter_map(|follower| follower.silence).min();
+    NodeBody {
+        node: node.0,
+        peer_address: row.peer_address,
+        http_address: row.http_address,
+        program: row.program,
+        role: survey.role(node),
+        read_replica: survey.is_read_replica(node),
+        zone: zone.filter(|zone| !zone.is_empty()),
+        draining: row.draining,
+        leads: u32::try_from(led.count()).unwrap_or(u32::MAX),
+        caught_up: (!seen.is_empty()).then(|| seen.iter().all(|follower| follower.is_caught_up())),
+        silent_ms: silence.map(|silence| u64::try_from(silence.as_millis()).unwrap_or(u64::MAX)),
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod admission;
 mod cluster;
 pub(crate) mod facts;
 mod keys;
+pub(crate) mod layout;
 pub(crate) mod merge_runs;
 mod privacy;
 mod rebuild;

@@ -66,6 +66,8 @@ impl UnjoinedNode {
             formed: false,
             ready: false,
             commands: COMMANDS,
+            read_replica: self.cluster.read_replica,
+            layout: None,
             problems: vec![hint.to_owned()],
             nodes: Vec::new(),
             groups: Vec::new(),
@@ -74,6 +76,11 @@ impl UnjoinedNode {
 
     /// Makes it the first node of a new cluster.
     pub fn init(self) -> Result<(), Error> {
+        if self.cluster.read_replica {
+            return Err(Error::conflict(
+                "a read replica cannot form a cluster: form it on another node, and join this one",
+            ));
+        }
         Ok(self.store.set_node(&self.first)?)
     }
 

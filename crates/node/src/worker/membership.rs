@@ -3,7 +3,7 @@
 //! ```text
 //! every second, and after every write of the registry:
 //!   addresses of the registry ─► transport
-//!   own addresses, program    ─► registry, if they differ
+//!   addresses, program, site  ─► registry, if they differ
 //!   draining or stopping      ─► transfer the leaderships of this node
 //! where the registry is led:
 //!   uneven leaderships        ─► transfer one, from the node with most to the node with fewest
@@ -15,11 +15,12 @@
 //! - One leadership moves at a time, and only to a voter that responded recently and has little
 //!   lag.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use acquaint_consensus::{Change, Group, NodeId, TokioRuntime, transfer_target};
+use acquaint_consensus::{Change, NodeId};
 use acquaint_replica::members::members;
 use acquaint_replica::version::PROGRAM;
 use acquaint_replica::{Error, Progress, STOPPING, Worker, proposals};
@@ -29,6 +30,7 @@ use acquaint_storage::{GroupId, Key, Read};
 use tokio::sync::watch;
 
 use crate::Node;
+use crate::admin::layout::Survey;
 
 /// The longest pause between two rounds.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -111,8 +113,14 @@ fn known_commands(node: &Node) -> u16 {
     node.local.config().cluster.commands.unwrap_or(COMMANDS)
 }
 
-/// Registers the addresses and the version of this node, if they differ from the registry.
+/// Registers the description of this node, where it differs from the registry.
 pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
+    announce_member(node).await?;
+    node.announce_certificate().await?;
+    node.announce_site().await
+}
+
+async fn announce_member(node: &Node) -> Result<(), Error> {
     let (id, cluster) = (node.local.row().node, &node.local.config().cluster);
     let known: Option<MemberRow> = node.local.store().view().get(&Key::Node { node: id })?;
     let member = MemberRow {
@@ -123,11 +131,11 @@ pub(crate) async fn announce(node: &Node) -> Result<(), Error> {
         draining: known.as_ref().is_some_and(|known| known.draining),
     };
     if known.as_ref() == Some(&member) {
-        return node.announce_certificate().await;
+        return Ok(());
     }
     let command = RegistryCommand::Announce { node: id, member };
     match node.local.register(command).await? {
-        RegistryOutcome::Done => node.announce_certificate().await,
+        RegistryOutcome::Done => Ok(()),
         RegistryOutcome::Refused { reason } => Err(Error::conflict(reason)),
         RegistryOutcome::UnknownNode => Err(Error::conflict(
             "this node was removed from the cluster: stop it; it can join again with an empty data_dir",
@@ -169,32 +177,11 @@ fn known_by_all(members: &BTreeMap<NodeId, MemberRow>) -> Option<u16> {
 
 /// Moves one leadership, if some node leads two more than another one could.
 async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> {
-    let mut led: BTreeMap<NodeId, Vec<&Group<TokioRuntime>>> = BTreeMap::new();
-    let registry = node.local.group(GroupId::Registry)?;
-    let alive = node.alive(registry);
-    for voter in registry.members().voters {
-        if alive.contains(&voter) && !draining.contains(&voter) {
-            led.entry(voter).or_default();
-        }
-    }
-    for group in node.local.groups() {
-        if let Some(leads) = group.leader().and_then(|leader| led.get_mut(&leader)) {
-            leads.push(group);
-        }
-    }
-    let most = led.iter().max_by_key(|(_, leads)| leads.len());
-    let fewest = led.iter().min_by_key(|(_, leads)| leads.len());
-    let (Some((_, most)), Some((to, fewest))) = (most, fewest) else {
+    let Some((group, to)) = next_transfer(&node.own_survey()?, draining) else {
         return Ok(());
     };
-    if most.len() < fewest.len() + 2 {
-        return Ok(());
-    }
-    // Not the registry's own, as long as there is another one: that is where this is decided.
-    let Some(group) = most.last() else {
-        return Ok(());
-    };
-    match group.change(Change::TransferLeader { to: *to }).await {
+    let group = node.local.group(group)?;
+    match group.change(Change::TransferLeader { to }).await {
         // A node that stops or drains says so before others can know it.
         Err(acquaint_consensus::Error::Rejected { reason, .. }) => {
             tracing::debug!(group = %group.id(), to = to.0, reason, "the leadership was not transferred");
@@ -204,14 +191,29 @@ async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> 
     }
 }
 
-impl Node {
-    /// The voters that have answered the leader of a group lately, with the leader itself.
-    fn alive(&self, group: &Group<TokioRuntime>) -> BTreeSet<NodeId> {
-        let (status, members) = (group.status(), group.members());
-        let mut alive = BTreeSet::from([self.local.id()]);
-        while let Some(node) = transfer_target(&status, &members, &alive) {
-            alive.insert(node);
+/// The group whose leader has most leaderships beyond those of another voter, with this voter.
+fn next_transfer(survey: &Survey, draining: &BTreeSet<NodeId>) -> Option<(GroupId, NodeId)> {
+    // Every node follows the registry, which this node leads.
+    let registry = survey.groups.get(&GroupId::Registry)?;
+    let alive = registry.followers.iter().filter(|one| one.is_caught_up()).map(|one| one.node);
+    let leads =
+        |node: NodeId| survey.groups.values().filter(|one| one.leader == Some(node)).count();
+    let fit = alive.chain(registry.leader).filter(|node| !draining.contains(node));
+    let led: BTreeMap<NodeId, usize> = fit.map(|node| (node, leads(node))).collect();
+    let mut transfers = Vec::new();
+    for (&group, state) in &survey.groups {
+        let Some(most) = state.leader.and_then(|leader| led.get(&leader)) else { continue };
+        // Another leader would begin the snapshots of a move again.
+        let hosts = survey.layout.as_ref().and_then(|layout| layout.groups.get(&group));
+        if hosts.is_some_and(|hosts| !survey.moves(group, hosts).is_empty()) {
+            continue;
         }
-        alive
+        for (&to, fewer) in &led {
+            if *most >= fewer + 2 && state.members.voters.contains(&to) {
+                transfers.push((most - fewer, group, Reverse(to)));
+            }
+        }
     }
+    // The last group, and not the registry: that is where this is decided.
+    transfers.into_iter().max().map(|(_, group, Reverse(to))| (group, to))
 }

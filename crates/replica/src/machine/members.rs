@@ -98,6 +98,7 @@ pub(super) fn set_draining(
 pub(super) fn forget(node: u64, batch: &mut Batch<'_>) -> Result<RegistryOutcome, Error> {
     // Repeating this changes nothing.
     batch.delete(&Key::Node { node });
+    batch.delete(&super::layout::site_key(node));
     peer_proof::remove(node, batch);
     Ok(RegistryOutcome::Done)
 }

@@ -95,6 +95,8 @@ impl Machine for RegistryMachine {
                 members::set_draining(node, draining, batch)?
             }
             RegistryCommand::SetLayout(row) => super::layout::set(row, batch)?,
+            RegistryCommand::PlanLayout(row) => super::layout::set_plan(row, batch),
+            RegistryCommand::SetSite { node, site } => super::layout::set_site(node, site, batch)?,
             RegistryCommand::Forget { node } => members::forget(node, batch)?,
             RegistryCommand::AllowCommands(version) => members::allow_commands(version, batch)?,
             RegistryCommand::SetOrderSources { workspace, names } => {

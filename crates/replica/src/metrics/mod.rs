@@ -5,6 +5,7 @@
 //! Labels have few values, and never contain an identifier or a secret.
 
 mod cluster;
+mod layout;
 mod store;
 
 use std::cmp::Reverse;
@@ -21,6 +22,7 @@ use prometheus::{
 
 use crate::version;
 use cluster::ClusterMetrics;
+use layout::LayoutMetrics;
 use store::StoreMetrics;
 
 /// Buckets in seconds: from a fast append to the longest wait of a request.
@@ -122,6 +124,8 @@ pub struct Metrics {
     pub reading_store: Arc<tokio::sync::Mutex<()>>,
     /// The metrics of the groups and of the connections to other nodes.
     pub cluster: ClusterMetrics,
+    /// The part of this node in the layout.
+    pub layout: LayoutMetrics,
 }
 
 impl Metrics {
@@ -325,6 +329,7 @@ impl Metrics {
             store: StoreMetrics::new(&registry)?,
             reading_store: Arc::default(),
             cluster: ClusterMetrics::new(&registry)?,
+            layout: LayoutMetrics::new(&registry)?,
             registry,
         };
         metrics.register()?;

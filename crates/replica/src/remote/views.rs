@@ -79,6 +79,7 @@ impl Views {
         let stopped = || Error::Unavailable { message: "this node has stopped".to_owned() };
         let replica = self.replica.upgrade().ok_or_else(stopped)?;
         let group = replica.group(id)?;
+        replica.metrics.layout.remote_reads.inc();
         let host = self.open.lock().views.get(&view).and_then(|hosts| hosts.get(&id).copied());
         let question = Question::Rows { view, is_first: host.is_none(), rows }.encode();
         let reply = match (host, id) {

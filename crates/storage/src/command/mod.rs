@@ -19,8 +19,8 @@ pub use anchors::{
 pub use identity::{IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal};
 pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
-    AuditLimits, AuditRecord, COMMANDS, DeliveryChange, NODES_MAX, RegistryCommand,
-    RegistryOutcome, WebhookReport,
+    AuditLimits, AuditRecord, COMMANDS, DeliveryChange, LAYOUT_COMMANDS, NODES_MAX,
+    RegistryCommand, RegistryOutcome, WebhookReport,
 };
 
 use crate::codec::Stored;

@@ -241,6 +241,15 @@ pub enum RegistryCommand {
     Lifecycle(super::LifecycleCommand),
     /// Replaces the layout with the version before this one.
     SetLayout(crate::row::LayoutRow),
+    /// Replaces the plan for the next layout.
+    PlanLayout(crate::row::LayoutPlanRow),
+    /// Reports the zone, the capacity and the role of a node.
+    SetSite {
+        /// The node.
+        node: u64,
+        /// Its site.
+        site: crate::row::SiteRow,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -307,6 +316,8 @@ pub struct AuditLimits {
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
 pub const COMMANDS: u16 = 5;
+/// The first command version with layouts.
+pub const LAYOUT_COMMANDS: u16 = 5;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -368,7 +379,7 @@ impl Command for RegistryCommand {
             | Self::RecordTransitions { .. }
             | Self::SubscribeWebhook { .. } => 3,
             Self::Lifecycle(_) => 4,
-            Self::SetLayout(_) => 5,
+            Self::SetLayout(_) | Self::PlanLayout(_) | Self::SetSite { .. } => LAYOUT_COMMANDS,
         }
     }
 }

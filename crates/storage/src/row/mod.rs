@@ -33,7 +33,7 @@ pub use feed::{
     FeedCursor, FeedEntryRow,
 };
 pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
-pub use layout::{FeedSpan, Hosts, LayoutRow};
+pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 pub use lifecycle::{
     ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, Mark, OwnIdentifier,
     RetentionRow, ScrubRow,

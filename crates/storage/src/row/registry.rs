@@ -166,6 +166,10 @@ pub enum SettingRow {
     BlankSamples(acquaint_profile::Timestamp),
     /// The layout. The setting has the name [`super::LayoutRow::SETTING`].
     Layout(super::LayoutRow),
+    /// The plan. The setting has the name [`super::LayoutPlanRow::SETTING`].
+    LayoutPlan(super::LayoutPlanRow),
+    /// The site of a node. The setting has the name [`super::SiteRow::setting`].
+    Site(super::SiteRow),
 }
 
 /// The privacy policy of a workspace.

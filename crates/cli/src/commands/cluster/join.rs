@@ -1,4 +1,4 @@
-//! `acquaint cluster join`: makes a new node a voter, in one command.
+//! `acquaint cluster join`: makes a new node a voter or a read replica, in one command.
 //!
 //! ```text
 //! new node            member
@@ -11,6 +11,7 @@
 //!
 //! - An interrupted command can be repeated; it continues at the step that was reached.
 //! - A node that refuses its admission is removed again.
+//! - Under a layout, a node stays a learner until a plan gives it groups.
 
 use std::fmt;
 use std::time::{Duration, Instant};
@@ -22,6 +23,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 
 use super::init::{POLL, until_ready};
+use super::layout::{command_line, follow_node};
 use crate::connect::Connection;
 use crate::exit::Exit;
 use crate::terminal::{self, grouped};
@@ -31,12 +33,18 @@ const CHANGED_WITHIN: Duration = Duration::from_secs(120);
 /// The interval between two lines of progress.
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 
+/// The result for a read replica.
+const READS: &str = "is a learner and has caught up: it serves as a read replica";
+
 #[derive(Debug, Args)]
 pub(super) struct Join {
     /// Address of a member of the cluster
     #[arg(long, value_name = "URL")]
     member: String,
-    /// Keep the node a learner: it has all data and no vote
+    /// Make the node a read replica: it has all data and no vote
+    #[arg(long)]
+    read_replica: bool,
+    /// The same as --read-replica
     #[arg(long)]
     learner: bool,
     /// The node that joins
@@ -49,15 +57,19 @@ pub(super) async fn join(arguments: Join) -> anyhow::Result<Exit> {
         new: arguments.connection.client()?,
         member: arguments.connection.client_of(&arguments.member)?,
     };
-    let number = joining.number().await?;
-    joining.add(number).await?;
-    joining.catch_up(number, arguments.learner).await?;
-    until_ready(&joining.new).await?;
-    let (new, role) = match arguments.learner {
-        true => (joining.new.address(), "is a learner and has caught up"),
-        false => (joining.new.address(), "votes in every group"),
+    let new = joining.new.cluster().await.context("cannot read the status of the new node")?;
+    let reads = arguments.read_replica || arguments.learner || new.read_replica;
+    let number = joining.number(new).await?;
+    let role = if joining.member.cluster().await?.layout.is_some() {
+        joining.enter_layout(number, reads).await?
+    } else {
+        joining.add(number).await?;
+        joining.catch_up(number, reads).await?;
+        until_ready(&joining.new).await?;
+        let votes = !reads || joining.seen(number).await?.role == NodeRole::Voter;
+        if votes { "votes in every group" } else { READS }.to_owned()
     };
-    terminal::print(&format!("node {number} at {new} {role}\n"))?;
+    terminal::print(&format!("node {number} at {} {role}\n", joining.new.address()))?;
     Ok(Exit::Success)
 }
 
@@ -69,8 +81,7 @@ struct Joining {
 
 impl Joining {
     /// The id of the new node. Admits the node if it has none.
-    async fn number(&self) -> anyhow::Result<u64> {
-        let new = self.new.cluster().await.context("cannot read the status of the new node")?;
+    async fn number(&self, new: ClusterBody) -> anyhow::Result<u64> {
         let cluster =
             self.member.cluster().await.context("cannot read the status of the member")?;
         if !cluster.formed {
@@ -130,7 +141,40 @@ impl Joining {
         Ok(number)
     }
 
-    /// Makes the node a learner of every group.
+    /// Adds the node to a cluster with a layout, and returns its role in words.
+    async fn enter_layout(&self, number: u64, reads: bool) -> anyhow::Result<String> {
+        self.add(number).await?;
+        // It registers its program when it has the registry and the identity groups.
+        let mut reported = Instant::now();
+        while self.seen(number).await?.program.is_empty() {
+            if reported.elapsed() > REPORT_INTERVAL {
+                reported = Instant::now();
+                eprintln!("waiting until node {number} has the registry and the identity groups");
+            }
+            tokio::time::sleep(POLL).await;
+        }
+        until_ready(&self.new).await?;
+        let node = self.seen(number).await?;
+        let role = if reads || node.read_replica {
+            self.member.add_read_replica(number).await?;
+            READS
+        } else if node.role == NodeRole::Voter {
+            "is a voter"
+        } else if self.member.layout().await?.current.replicas.is_none() {
+            self.member.promote_node(number).await?;
+            "is a voter"
+        } else {
+            let plan = command_line(&self.member, "plan");
+            return Ok(format!(
+                "serves requests, and holds no anchors group yet\n\
+                 next: when all new nodes have joined, give them their share with\n  {plan}"
+            ));
+        };
+        follow_node(&self.member, number).await?;
+        Ok(role.to_owned())
+    }
+
+    /// Makes the node a learner.
     async fn add(&self, number: u64) -> anyhow::Result<()> {
         if self.seen(number).await?.role != NodeRole::Admitted {
             return Ok(());

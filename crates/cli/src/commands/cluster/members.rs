@@ -3,11 +3,14 @@
 
 use std::time::{Duration, Instant};
 
+use acquaint_api::ErrorCode;
 use acquaint_client::Client;
 use anyhow::bail;
 use clap::Args;
 
 use super::init::POLL;
+use super::layout::{command_line, follow_node};
+use super::layout_text::warnings_text;
 use crate::connect::{Connection, url_flag};
 use crate::exit::Exit;
 use crate::terminal::{self, counted};
@@ -59,19 +62,46 @@ pub(super) async fn add_learner(arguments: OfNode) -> anyhow::Result<Exit> {
 
 pub(super) async fn promote(arguments: OfNode) -> anyhow::Result<Exit> {
     let node = arguments.node;
-    arguments.connection.client()?.promote_node(node).await?;
-    terminal::print(&format!("node {node} votes in every group\n"))?;
+    let client = arguments.connection.client()?;
+    client.promote_node(node).await?;
+    let mut groups = "every group";
+    if has_layout(&client).await {
+        follow_node(&client, node).await?;
+        groups = "its share of the groups";
+    }
+    terminal::print(&format!("node {node} votes in {groups}\n"))?;
     Ok(Exit::Success)
 }
 
 pub(super) async fn remove(arguments: OfNode) -> anyhow::Result<Exit> {
     let node = arguments.node;
-    arguments.connection.client()?.remove_node(node).await?;
+    let client = arguments.connection.client()?;
+    let mut removed = client.remove_node(node).await;
+    let is_refused =
+        matches!(&removed, Err(error) if error.code() == Some(ErrorCode::ClusterConflict));
+    if is_refused && has_layout(&client).await {
+        // If the layout no longer has the node, only its moves are in the way.
+        let groups = client.layout().await?.current.groups;
+        if groups.iter().all(|group| !group.voters.contains(&node)) {
+            follow_node(&client, node).await?;
+            removed = client.remove_node(node).await;
+        }
+    }
+    removed?;
+    if has_layout(&client).await
+        && let Ok(layouts) = client.layout().await
+    {
+        eprint!("{}", warnings_text(layouts.current.warnings.iter()));
+    }
     terminal::print(&format!(
         "node {node} is removed, and its id is not reused\n\
          next: stop its process. To use the machine again, start it with an empty data directory and join it as a new node\n"
     ))?;
     Ok(Exit::Success)
+}
+
+async fn has_layout(client: &Client) -> bool {
+    client.cluster().await.is_ok_and(|cluster| cluster.layout.is_some())
 }
 
 pub(super) async fn transfer_leader(arguments: TransferLeader) -> anyhow::Result<Exit> {
@@ -90,6 +120,17 @@ pub(super) async fn drain(arguments: Drain) -> anyhow::Result<Exit> {
         terminal::print(&format!("node {node} may lead again\n"))?;
         return Ok(Exit::Success);
     }
+    let (cluster, plan) = (client.cluster().await?, command_line(&client, "plan"));
+    let may_lead = |id: &u64| cluster.nodes.iter().any(|one| one.node == *id && !one.draining);
+    let mut led = cluster.groups.iter().filter(|group| group.leader == Some(node));
+    if let Some(group) = led.find(|group| !group.voters.iter().any(may_lead)) {
+        terminal::print(&format!(
+            "node {node} is drained, but no other voter can lead {}\n\
+             next: before you stop it, move its groups away with\n  {plan}\n",
+            group.group
+        ))?;
+        return Ok(Exit::Success);
+    }
     until_drained(&client, node).await?;
     terminal::print(&format!(
         "node {node} leads no group and can be stopped\n\
@@ -98,6 +139,9 @@ pub(super) async fn drain(arguments: Drain) -> anyhow::Result<Exit> {
         terminal::program(),
         url_flag(client.address())
     ))?;
+    if cluster.layout.is_some() {
+        terminal::print(&format!("or move its groups to other nodes with\n  {plan}\n"))?;
+    }
     Ok(Exit::Success)
 }
 

@@ -1,12 +1,14 @@
 //! `acquaint cluster`: creates a cluster, changes its members, and shows its status.
 //!
 //! ```text
-//! serve ─► init ─► (serve, join)… ─► status, transfer-leader, drain, compare ─► remove
+//! serve ─► init ─► (serve, join)… ─► status, layout, transfer-leader, drain, compare ─► remove
 //! ```
 
 mod compare;
 mod init;
 mod join;
+mod layout;
+mod layout_text;
 mod members;
 mod recover;
 mod status;
@@ -27,11 +29,13 @@ pub(crate) struct Arguments {
 enum Command {
     /// Create a cluster of one node, which other nodes can join
     Init(init::Init),
-    /// Add the node at --url to the cluster of the node at --member, as a voter
+    /// Add the node at --url to the cluster of the node at --member, as a voter or a read replica
     Join(join::Join),
     /// Show the nodes and the Raft groups, as one node sees them
     Status(status::Status),
-    /// Replicate all data to an admitted node, without a vote
+    /// Spread the groups over the nodes, by zone and capacity
+    Layout(layout::Layout),
+    /// Start the replication to an admitted node, without a vote
     AddLearner(members::OfNode),
     /// Make a learner that has caught up a voter
     Promote(members::OfNode),
@@ -56,6 +60,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         Command::Init(arguments) => init::init(arguments).await,
         Command::Join(arguments) => join::join(arguments).await,
         Command::Status(arguments) => status::status(arguments).await,
+        Command::Layout(arguments) => layout::layout(arguments).await,
         Command::AddLearner(arguments) => members::add_learner(arguments).await,
         Command::Promote(arguments) => members::promote(arguments).await,
         Command::Remove(arguments) => members::remove(arguments).await,

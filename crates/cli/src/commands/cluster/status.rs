@@ -44,8 +44,9 @@ fn status_text(cluster: &ClusterBody) -> String {
     };
     let ready = if cluster.ready { "ready" } else { "not ready" };
     let node = cluster.node.map_or("?".to_owned(), |node| node.to_string());
+    let layout = cluster.layout.map(|version| format!(", layout {version}")).unwrap_or_default();
     let mut text = format!(
-        "cluster {id}, seen by node {node} ({ready}), command version {}\n",
+        "cluster {id}, seen by node {node} ({ready}), command version {}{layout}\n",
         cluster.commands
     );
     for problem in &cluster.problems {
@@ -81,6 +82,7 @@ fn nodes_table(cluster: &ClusterBody) -> String {
         "version",
         "peer address",
         "http address",
+        "zone",
     ];
     let row = |node: &NodeBody| {
         let draining = if node.draining { " (draining)" } else { "" };
@@ -96,13 +98,14 @@ fn nodes_table(cluster: &ClusterBody) -> String {
         };
         [
             node.node.to_string(),
-            format!("{}{draining}", node.role.as_str()),
+            format!("{}{draining}", node.role_name()),
             node.leads.to_string(),
             caught_up.to_owned(),
             last_contact,
             printable(&node.program),
             printable(&node.peer_address),
             printable(&node.http_address),
+            printable(node.zone.as_deref().unwrap_or_default()),
         ]
     };
     table(heading, cluster.nodes.iter().map(row))
@@ -150,6 +153,8 @@ mod tests {
             http_address: format!("http://n{number}:8080"),
             program: "1.0.0".to_owned(),
             role,
+            read_replica: false,
+            zone: Some(format!("z{number}")),
             draining: number == 2,
             leads: 3 - u32::try_from(number).unwrap_or(3),
             caught_up: Some(number < 3),
@@ -167,6 +172,8 @@ mod tests {
             formed: true,
             ready: true,
             commands: 7,
+            read_replica: false,
+            layout: None,
             problems: vec!["node 3 is silent".to_owned()],
             nodes: vec![
                 node(1, NodeRole::Voter),
@@ -197,10 +204,10 @@ mod tests {
             cluster c0ffee, seen by node 1 (ready), command version 7
             ! node 3 is silent
 
-            node  role              leads  caught up  last contact  version  peer address  http address
-            1     voter             2      yes        this node     1.0.0    n1:7400       http://n1:8080
-            2     voter (draining)  1      yes        12s ago       1.0.0    n2:7400       http://n2:8080
-            3     learner           0      no         18s ago       1.0.0    n3:7400       http://n3:8080
+            node  role              leads  caught up  last contact  version  peer address  http address    zone
+            1     voter             2      yes        this node     1.0.0    n1:7400       http://n1:8080  z1
+            2     voter (draining)  1      yes        12s ago       1.0.0    n2:7400       http://n2:8080  z2
+            3     learner           0      no         18s ago       1.0.0    n3:7400       http://n3:8080  z3
 
             group       leader  this node  term  applied  behind  voters  learners
             identity-0  1       leader     4     1,200    4       1,2     3
