@@ -2,17 +2,19 @@
 # The membership of nodes in containers; `acquaint-member` in the image. Every command can be
 # interrupted and repeated.
 #
-#   acquaint-member form URL...     makes these nodes the voters of one cluster, and exits
+#   acquaint-member form URL...     makes these nodes the members of one cluster, and exits
 #
 # In a pod of the Helm chart, for the node at ACQUAINT_URL:
 #
 #   acquaint-member serve           starts the node when its certificate is there
 #   acquaint-member idle            runs no node, so that a command can use its data directory
-#   acquaint-member sidecar         copies its certificate, joins it, and ends the drain of `drain`
+#   acquaint-member sidecar         copies its certificate, joins it, and ends the drain of `drain`;
+#                                   in the first pod, it also applies the first layout
 #   acquaint-member drain SECONDS   drains it until its next start; takes at least SECONDS
 set -u
 
-nodes_file=/etc/acquaint/config/nodes
+settings=/etc/acquaint/config
+nodes_file=$settings/nodes
 token_file=/etc/acquaint/secrets/membership-token
 all_certificates=/etc/acquaint/certificates
 own_certificate=/etc/acquaint/tls
@@ -45,12 +47,17 @@ has() {
 is_formed() { has "$status" '"formed":true'; }
 is_ready() { has "$status" '"ready":true'; }
 is_voter() { has "$entry" '"role":"voter"'; }
+has_layout() { has "$status" '"layout":'; }
+# A node that is configured as a read replica stays a learner, and so does a new one under a layout.
+has_joined() {
+    is_voter || { is_ready && { has_layout || has "${status%%\"nodes\":*}" '"readReplica":true'; }; }
+}
 
-# make_voter NODE URL...: one attempt to make NODE a voter of the cluster of the URLs.
+# make_member NODE URL...: one attempt to make NODE a member of the cluster of the URLs.
 #
 # Only the first node forms a cluster, and only if all nodes report that they belong to none. A node
 # without a response may hold the data, so a lost disk never leads to a second cluster.
-make_voter() {
+make_member() {
     node="$1"
     shift
     read_status "$node" || { log "waiting for $node: $response"; return 1; }
@@ -64,9 +71,9 @@ make_voter() {
             obstacle="$other: $response"
         elif is_voter && is_ready; then
             member="${member:-$other}"
-        elif [ -n "$is_earlier" ] && ! is_voter; then
+        elif [ -n "$is_earlier" ] && ! has_joined; then
             # A group changes one member at a time.
-            log "waiting for $other to become a voter"
+            log "waiting for $other to join"
             return 1
         elif is_formed; then
             obstacle="a ready member"
@@ -84,9 +91,9 @@ make_voter() {
 
 form() {
     for url in "$@"; do
-        until make_voter "$url" "$@"; do sleep 1; done
+        until make_member "$url" "$@"; do sleep 1; done
     done
-    log "all $# nodes are voters"
+    log "all $# nodes have joined"
 }
 
 # Kubernetes replaces the file when the secret changes.
@@ -113,17 +120,35 @@ end_drain() {
     is_ready && timeout 20 acquaint cluster drain "$id" --off && rm "$restarted"
 }
 
+# One attempt to apply the layout of the chart, when all nodes have joined a cluster without one.
+first_layout() {
+    [ -s "$settings/layout-replicas" ] && read_token || return 1
+    urls="$(cat "$nodes_file")"
+    for url in $urls; do
+        read_status "$url" && is_ready && has_joined || return 1
+        has_layout && return 0
+    done
+    acquaint cluster layout plan --replicas "$(cat "$settings/layout-replicas")" >/dev/null &&
+        acquaint cluster layout apply --yes && return 0
+    # Each refusal is a record in the audit log.
+    sleep 30
+    return 1
+}
+
 sidecar() {
     until copy_certificate; do sleep 1; done
     while sleep 5; do copy_certificate; done &
     # Each refused admission is a record in the audit log, so later attempts are slower.
     attempts=0
     # shellcheck disable=SC2046
-    until read_token && make_voter "$ACQUAINT_URL" $(cat "$nodes_file"); do
+    until read_token && make_member "$ACQUAINT_URL" $(cat "$nodes_file"); do
         attempts=$((attempts + 1))
         sleep $((attempts < 60 ? 1 : 15))
     done
-    log "$ACQUAINT_URL is a voter"
+    log "$ACQUAINT_URL has joined"
+    if [ "${POD_NAME##*-}" = 0 ]; then
+        until first_layout; do sleep 5; done &
+    fi
     while :; do
         [ ! -e "$restarted" ] || end_drain
         sleep 2
@@ -133,6 +158,9 @@ sidecar() {
 serve() {
     until [ -s "$own_certificate/tls.key" ]; do sleep 0.2; done
     [ ! -e "$drained" ] || mv "$drained" "$restarted"
+    zone="$(cat "$settings/$POD_NAME.zone" 2>/dev/null || echo "${POD_ZONE:-}")"
+    [ -z "$zone" ] || export ACQUAINT_CLUSTER__ZONE="${ACQUAINT_CLUSTER__ZONE:-$zone}"
+    [ ! -e "$settings/$POD_NAME.read-replica" ] || export ACQUAINT_CLUSTER__READ_REPLICA=true
     exec acquaint serve "$@"
 }
 

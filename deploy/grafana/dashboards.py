@@ -37,6 +37,8 @@ def measure(name: str, by: str = "workspace, segment, window") -> list[str]:
 SEARCH = 'route="/v1/search"'
 WORKSPACE = 'workspace=~"$workspace"'
 LOOKUP = 'route="/v1/profiles/{key}"'
+WITH_ZONE = "on (instance) group_left (zone) acquaint_node_info"
+CAPACITY = "on (instance) acquaint_node_capacity_bytes"
 
 DASHBOARDS = {
     "overview": ("Acquaint: overview", [
@@ -75,6 +77,14 @@ DASHBOARDS = {
         ("Commit latency, mean", "s", [mean("acquaint_proposals_seconds_total", "acquaint_proposals_total")]),
         ("Apply latency, mean", "s", [mean("acquaint_apply_seconds_total", "acquaint_applied_entries_total")]),
         ("Traffic between nodes", "Bps", [rate("acquaint_peer_bytes_total", "instance, direction")]),
+        ("Nodes by zone", "short", ["sum by (zone, role) (acquaint_node_info)"]),
+        ("Groups by node", "short", ["sum by (instance) (acquaint_group_held)"]),
+        ("Replicas by zone", "short", [f"sum by (group, zone) (acquaint_group_held * {WITH_ZONE})"]),
+        ("Capacity in use", "percentunit", [f"sum by (instance) (acquaint_store_level_bytes) / {CAPACITY}"]),
+        ("Version of the layout", "short", ["acquaint_layout_version"]),
+        ("Moves that are left", "short", ["sum(acquaint_layout_moves)"]),
+        ("Bytes of running moves", "bytes", ["acquaint_layout_copied_bytes"]),
+        ("Reads from other nodes", "reqps", [rate("acquaint_remote_reads_total")]),
     ]),
     "storage": ("Acquaint: storage", [
         ("Free disk space", "bytes", ["acquaint_disk_free_bytes"]),

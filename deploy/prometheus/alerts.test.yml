@@ -416,3 +416,18 @@ tests:
       - eval_time: 35m
         expr: 'count(ALERTS{alertname="AcquaintRetentionPaused", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintMoveStalls
+    interval: 1m
+    input_series:
+      - {series: "acquaint_layout_moves{instance=\"n1\"}", values: "2x79 0x10"}
+      - {series: "acquaint_layout_copied_bytes{instance=\"n1\"}", values: "0+1000x39 0x50"}
+    promql_expr_test:
+      - eval_time: 38m
+        expr: 'count(ALERTS{alertname="AcquaintMoveStalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 75m
+        expr: 'count(ALERTS{alertname="AcquaintMoveStalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 85m
+        expr: 'count(ALERTS{alertname="AcquaintMoveStalls", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]

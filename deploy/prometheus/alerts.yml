@@ -157,12 +157,19 @@ groups:
           summary: "{{ $labels.worker }} fails on {{ $labels.instance }}."
           runbook: docs/runbooks/worker-fails.md
       - alert: AcquaintManyElections
-        expr: "changes(acquaint_group_term[10m]) > 5"
+        expr: "changes(acquaint_group_term[10m]) > 5 unless acquaint_group_held == 0"
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.group }} has elected {{ $value }} leaders in ten minutes."
           runbook: docs/runbooks/many-elections.md
+      - alert: AcquaintMoveStalls
+        expr: "sum(acquaint_layout_moves) > 0 and sum(changes(acquaint_layout_moves[10m]) + changes(acquaint_layout_copied_bytes[10m])) == 0"
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} moves of the layout make no progress."
+          runbook: docs/runbooks/move-stalls.md
       - alert: AcquaintDiskSlow
         expr: "instance:acquaint_store_sync_seconds:mean_rate5m > 0.1"
         for: 5m

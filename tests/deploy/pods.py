@@ -97,6 +97,7 @@ class Pod:
         owner = release.objects["StatefulSet", "acquaint"]
         self.release, self.spec = release, owner["spec"]["template"]["spec"]
         self.name = f"acquaint-{index}"
+        self.zone = f"zone-{index % 3}"
         self.folder = work / self.name
         self.claims = [claim["metadata"]["name"] for claim in owner["spec"]["volumeClaimTemplates"]]
         service = release.objects["Service", owner["spec"]["serviceName"]]["metadata"]
@@ -117,6 +118,8 @@ class Pod:
                     value = re.sub(r"\$\((\w+)\)", lambda name: environment[name[1]], text)
                 case {"valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}:
                     value = self.name
+                case {"valueFrom": {"fieldRef": {"fieldPath": path}}} if "/zone" in path:
+                    value = self.zone
                 case _:
                     secret = variable["valueFrom"]["secretKeyRef"]
                     value = self.release.secrets[secret["name"]][secret["key"]]

@@ -57,6 +57,8 @@ class Chart(unittest.TestCase):
     def test_invalid_values_are_refused(self):
         for values, message in [
             ({"replicas": 2}, "replicas"),
+            ({"layout": {"replicas": 5}}, "exceeds the 3 pods"),
+            ({"replicas": 4, "readReplicas": [4]}, "readReplicas has pod 4"),
             ({"backup": {"url": "s3://bucket"}}, "backup.keySecret"),
             ({"backup": {"url": "file:///backup", "keySecret": "key"}}, "backup.claim"),
             ({"replicaCount": 3}, "replicaCount"),

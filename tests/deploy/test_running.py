@@ -116,7 +116,7 @@ class Chart(Running):
         self.assertFalse(first.probe("readiness"))
         third.start()
         for pod in (first, second, third):
-            until_logged(pod.sidecar, "is a voter")
+            until_logged(pod.sidecar, "has joined")
             until(f"{pod.name} is ready", lambda: pod.probe("readiness"))
         until("three voters", lambda: len(voters(first.node)) == 3)
         send(second.node)
@@ -156,7 +156,7 @@ class Chart(Running):
             return all(node["node"] != number for node in status(other.node)["nodes"])
 
         until("the node is removed", removed)
-        until_logged(pod.sidecar, "is a voter")
+        until_logged(pod.sidecar, "has joined")
 
     def grow(self, first):
         self.release.apply(render(**self.VALUES, replicas=5))
@@ -177,6 +177,21 @@ class Chart(Running):
             with connection.makefile() as response:
                 self.assertIn("acquaint_group_leader", response.read())
             return certificate
+
+
+class Layout(Running):
+    def test_the_pods_get_zones_roles_and_a_layout(self):
+        values = {"readReplicas": [1], "layout": {"replicas": 1}, "zones": {"ofPods": ["given"]}}
+        release = Release(render(**Chart.VALUES, **values))
+        pods = [Pod(engine, release, index, self.work) for index in range(3)]
+        self.containers = [container for pod in pods for container in pod.containers]
+        for pod in pods:
+            pod.start()
+        until_logged(pods[0].sidecar, "layout 1 is in place")
+        shown = json.loads(pods[2].node.execute("acquaint", "cluster", "layout", "show", "--json"))
+        nodes = shown["current"]["nodes"]
+        shares = [(node["zone"], node["readReplica"], node["anchorsGroups"]) for node in nodes]
+        self.assertEqual(shares, [("given", False, 1), ("zone-1", True, 2), ("zone-2", False, 1)])
 
 
 class Compose(Running):

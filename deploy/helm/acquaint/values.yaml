@@ -1,7 +1,22 @@
 # Every value of the chart with its default. docs/operating/deploy.md describes the installation.
 
-# Number of nodes: 1, 3 or 5. Remove nodes from the cluster before you reduce it.
+# Number of nodes, at most 32. Without a layout, 1, 3 or 5 of them must be voters. Remove nodes from
+# the cluster before you reduce it.
 replicas: 3
+# Numbers of the pods that hold everything and never vote, such as [3, 4]. Pod 0 is a voter.
+readReplicas: []
+
+layout:
+  # Voters of each anchors group in the first layout. 0: every node holds everything. Change an
+  # existing layout with `acquaint cluster layout`.
+  replicas: 0
+
+zones:
+  # "required": a pod waits rather than make the zones uneven. "preferred": it does not.
+  spread: preferred
+  # The zones of the pods 0, 1, and so on, if they lack the label topology.kubernetes.io/zone. This
+  # describes where their volumes are, and does not place them.
+  ofPods: []
 
 image:
   # Required: the repository to which you pushed the image of `make image`.

@@ -62,7 +62,7 @@ spec:
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: {{ eq .Values.zones.spread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
           labelSelector:
             matchLabels:
               {{- include "acquaint.selector" . | nindent 14 }}
@@ -74,6 +74,8 @@ spec:
             - {name: ACQUAINT_CLUSTER__HTTP_ADDRESS, value: "$(ACQUAINT_URL)"}
             - name: ACQUAINT_CLUSTER__PEER_ADDRESS
               value: "$(POD_NAME).{{ include "acquaint.domain" . }}:7400"
+            - name: POD_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             # For `kubectl exec POD -- acquaint …`.
             - name: ACQUAINT_TOKEN
               valueFrom:
@@ -159,7 +161,8 @@ spec:
           projected:
             defaultMode: 0440
             sources:
-              {{- range $index := until 5 }}
+              {{- $isLarge := or (gt (int .Values.layout.replicas) 0) (gt (int .Values.replicas) 5) }}
+              {{- range $index := until (ternary 32 5 $isLarge) }}
               - secret:
                   name: {{ $name }}-{{ $index }}-tls
                   optional: true
