@@ -28,6 +28,7 @@ mod import_export;
 mod import_files;
 mod import_orders;
 mod kill_nine;
+mod layout_commands;
 mod lifecycle;
 mod observability;
 mod operations;
