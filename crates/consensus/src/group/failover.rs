@@ -18,7 +18,7 @@ use acquaint_transport::NodeId;
 use openraft::ServerState;
 
 use super::Group;
-use crate::runtime::{Runtime, Select2, WatchReceiver, WatchReceiverOf};
+use crate::runtime::{Runtime, WatchReceiver, WatchReceiverOf};
 
 /// The turns of voters within one interval of heartbeats.
 const TURNS_PER_HEARTBEAT: u32 = 5;
@@ -74,7 +74,8 @@ impl<R: Runtime> Group<R> {
         let first = usize::from(self.id().number());
         for number in first..first + TURNS as usize {
             let voter = number.checked_rem(voters.len()).map(|place| voters[place]);
-            if voter == Some(self.node_id()) && self.leadership_refusal().is_none() {
+            let is_willing = self.may_campaign() && self.leadership_refusal().is_none();
+            if voter == Some(self.node_id()) && is_willing {
                 let raft = self.raft();
                 if self.last_heard(leader).await != Some(heard)
                     || raft.trigger().elect(true).await.is_err()
