@@ -1,5 +1,5 @@
 //! Commands and reads for the state machines of the product. A key of a board is a customer with an
-//! email address; a message is an interaction with one of the customer's loyalty cards.
+//! email address; a message is an interaction in one of the customer's browsers.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -36,8 +36,10 @@ const WORKSPACE: WorkspaceId = WorkspaceId(1);
 const SOURCE: &str = "simulation";
 /// The limit of rows per read.
 const ROWS_MAX: usize = 100_000;
-/// Messages per loyalty card. Each new card is new evidence.
-const MESSAGES_PER_CARD: u32 = 3;
+/// Messages per browser. Each new browser is new evidence.
+const MESSAGES_PER_BROWSER: u32 = 3;
+/// The browsers of a customer. With too many, the address would count as shared.
+const BROWSERS: u32 = 16;
 /// The time of the first message, and the interval between messages, in milliseconds.
 const BEGIN_MS: i64 = 1_750_000_000_000;
 const STEP_MS: i64 = 3_600_000;
@@ -159,10 +161,10 @@ fn ingest_message(
     let (GroupId::Anchors(number), key) = board_key else {
         return None;
     };
-    let card = format!("card-{number}-{key}-{}", message / MESSAGES_PER_CARD);
+    let browser = format!("browser-{number}-{key}-{}", message / MESSAGES_PER_BROWSER % BROWSERS);
     let mailbox = mailbox(map, board_key)?;
-    let card = identifier(&namespaces, "loyalty_id", &card)?;
-    let identifiers = Identifiers::new(&namespaces, vec![mailbox, card]).ok()?;
+    let browser = identifier(&namespaces, "anonymous_id", &browser)?;
+    let identifiers = Identifiers::new(&namespaces, vec![mailbox, browser]).ok()?;
     let time = Timestamp(BEGIN_MS + i64::from(message) * STEP_MS);
     let padding = Value::String("x".repeat(padding));
     let interaction = Interaction {
