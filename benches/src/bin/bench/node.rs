@@ -22,6 +22,10 @@ const ANSWERS: usize = 32;
 /// The longest wait for the search index, and the pause between two requests.
 const INDEXED_WITHIN: Duration = Duration::from_secs(1_800);
 const INDEXED_PAUSE: Duration = Duration::from_millis(100);
+/// The same for the evaluator of segments, and the line of the metrics with its lag.
+const EVALUATED_WITHIN: Duration = Duration::from_secs(7_200);
+const EVALUATED_PAUSE: Duration = Duration::from_millis(500);
+const UNEVALUATED: &str = "acquaint_segments_oldest_unevaluated_seconds ";
 
 const SECOND_WORKSPACE: &str = r#"
 [[workspace]]
@@ -82,10 +86,27 @@ impl Node {
         bytes_below(&self.server.data_dir())
     }
 
-    /// Waits until search has caught up, and segments and compactions take no more processor time.
+    /// Waits until search and segments have caught up, and compactions take no more processor time.
     pub(crate) async fn caught_up(&self) -> Result<(), String> {
+        let begun = Instant::now();
         indexed(&self.target).await?;
+        // The evaluator pauses between its steps, so an idle process proves nothing.
+        while begun.elapsed() < self.unevaluated_for().await? {
+            if begun.elapsed() > EVALUATED_WITHIN {
+                return Err(format!("the segments have not caught up in {EVALUATED_WITHIN:?}"));
+            }
+            tokio::time::sleep(EVALUATED_PAUSE).await;
+        }
         until_idle().await
+    }
+
+    /// The time since the evaluator last had no work left. An earlier program has no evaluator.
+    async fn unevaluated_for(&self) -> Result<Duration, String> {
+        let mut session = HttpSession::new(self.target.node_of(0));
+        let page = session.send(&self.target.get("/metrics")).await.map_err(reason)?;
+        let page = String::from_utf8_lossy(&page);
+        let seconds = page.lines().find_map(|line| line.strip_prefix(UNEVALUATED)?.parse().ok());
+        Ok(seconds.map_or(Duration::ZERO, Duration::from_secs_f64))
     }
 
     /// A size in the status of the process, such as `VmRSS`. `None` without `/proc`.
