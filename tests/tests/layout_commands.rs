@@ -102,7 +102,7 @@ async fn only_the_reviewed_plan_is_applied() {
     check(&first, "layout plan", 0, "to move in 1 transfer,");
     check(&second, "layout apply", 2, "add --yes");
     check(&second, "layout apply --yes --plan 0", 1, "it is unknown");
-    check(&second, "layout apply --yes --bytes-per-second 64", 1, "at least 65536");
+    check(&second, "layout apply --yes --bytes-per-second 64", 1, "at least 1024");
     check(&second, "layout apply --yes --bytes-per-second 1048576", 0, "layout 2 is in place");
     check(&first, "layout apply", 0, "layout 2 is in place");
     check(&first, "layout show", 0, "at most 1.00 MiB/s");

@@ -6,9 +6,8 @@ use acquaint_testing::{apply_layout, form_cluster, join_cluster};
 
 use super::*;
 
-/// The only node of a cluster with a layout, and a node that has not joined it. Both send slowly.
-pub(crate) async fn before_move(mut environment: Vec<(String, String)>) -> [Server; 2] {
-    environment.push(("ACQUAINT_CLUSTER__SNAPSHOT_BYTES_PER_SECOND_MAX".into(), "500".into()));
+/// The only node of a cluster with a layout, and a node that has not joined it.
+pub(crate) async fn before_move(environment: Vec<(String, String)>) -> [Server; 2] {
     let host = || Host { environment: environment.clone(), ..Host::loopback_with_peers() };
     let [mut old, new] = [(); 2].map(|()| Server::prepare_at(host(), &OPTIONS));
     form_cluster(&mut [&mut old]).await.unwrap();
@@ -16,7 +15,7 @@ pub(crate) async fn before_move(mut environment: Vec<(String, String)>) -> [Serv
     [old, new]
 }
 
-/// Applies a new plan. With the limit 0, its moves stay open.
+/// Applies a new plan. With a low limit, its moves stay open.
 async fn begin_moves(server: &Server, limit: u64) {
     let plan = call(server, "POST /v1/cluster/layout/plan", json!({})).await;
     let request = json!({"id": plan["id"], "bytesPerSecondMax": limit});
@@ -25,10 +24,10 @@ async fn begin_moves(server: &Server, limit: u64) {
 
 /// Joins a node, and begins to copy an anchors group to it.
 pub(crate) async fn open_move(old: &Server, new: &mut Server) {
-    // The limit also applies to the registry and to identity.
-    finish_moves(old);
+    // At the lowest rate, these messages take minutes.
+    send(old, 1_000..1_600).await;
     join_cluster(new, old).await.unwrap();
-    begin_moves(old, 0).await;
+    begin_moves(old, 1024).await;
     until(old, "the first bytes", async || {
         anchors_moves(old).await.iter().any(|one| one["copiedBytes"].as_u64() > Some(0))
     })
@@ -61,7 +60,6 @@ fn while_paused(nodes: [&Server; 2], change: impl FnOnce() -> std::io::Result<()
 async fn moves_leave_no_gap_in_the_backup() {
     let target = Target::new();
     let [mut old, mut new] = before_move(target.variables.clone()).await;
-    send(&old, 0..200).await;
     open_move(&old, &mut new).await;
     // This node reads all anchors from the other one.
     succeeds(at(&new, "backup create"));

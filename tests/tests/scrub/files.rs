@@ -134,9 +134,10 @@ async fn a_node_that_was_down_keeps_the_receipt_open_until_its_scrub() {
 
 #[tokio::test]
 async fn an_erasure_completes_during_a_move() {
-    let [old, mut new] = before_move(Vec::new()).await;
+    // The second identity group stays idle, and must not hold the erasure back.
+    let groups = ("ACQUAINT_IDENTITY_GROUPS".to_owned(), "2".to_owned());
+    let [old, mut new] = before_move(vec![groups]).await;
     let texts = plant(&old).await;
-    backup::send(&old, 0..200).await;
     open_move(&old, &mut new).await;
     // The leader of the registry then reads all anchors from the other node.
     output(&old, "cluster drain 1", 0);

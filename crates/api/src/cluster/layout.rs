@@ -140,7 +140,7 @@ pub struct PlanLayoutBody {
 pub struct ApplyLayoutBody {
     /// The id of the reviewed plan. With that of the layout in force, only the limit changes.
     pub id: String,
-    /// The limit of each transfer: at least 65,536, or 0 for that of the sender's configuration.
+    /// The limit of each transfer: at least 1,024, or 0 for that of the sender's configuration.
     /// By default it does not change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bytes_per_second_max: Option<u64>,

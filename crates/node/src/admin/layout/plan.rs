@@ -16,7 +16,7 @@ use crate::Node;
 
 const DEFAULT_REPLICAS: u16 = 3;
 /// The lowest limit of a transfer. A lower one is most likely in the wrong unit.
-const BYTES_PER_SECOND_MIN: u64 = 64 << 10;
+const BYTES_PER_SECOND_MIN: u64 = 1 << 10;
 
 impl Node {
     /// The layout with its moves, and the plan.
