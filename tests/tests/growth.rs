@@ -32,7 +32,7 @@ fn visit(number: usize) -> [Value; 3] {
     let time = format!("2026-03-01T{:02}:{:02}:00Z", number / 60 % 24, number % 60);
     let mut messages = [
         json!({"type": "track", "event": "Browsed"}),
-        json!({"type": "identify", "userId": user, "traits": {"tier": "grown", "name": "Quillon"}}),
+        json!({"type": "identify", "userId": user, "traits": {"tier": "grown", "name": "Zbyszko"}}),
         json!({"type": "track", "event": "Order Completed", "userId": user,
             "properties": {"order_id": format!("o-{number}"), "total": 5, "currency": "EUR"}}),
     ];
@@ -104,7 +104,7 @@ async fn answers(node: &Server) -> Vec<Value> {
         }
     }
     for (path, list) in [
-        ("/v1/search?q=quillon&consistency=strong", "customers"),
+        ("/v1/search?q=zbyszko&consistency=strong", "customers"),
         ("/v1/segments/grown/members", "members"),
     ] {
         let found =
@@ -119,7 +119,7 @@ async fn answers(node: &Server) -> Vec<Value> {
 fn remove_local_fields(value: &mut Value) {
     match value {
         Value::Object(fields) => {
-            fields.retain(|name, _| !["receivedAt", "position"].contains(&name.as_str()));
+            fields.retain(|name, _| !["received", "position"].contains(&name.as_str()));
             fields.values_mut().for_each(remove_local_fields);
         }
         Value::Array(values) => values.iter_mut().for_each(remove_local_fields),
