@@ -3,6 +3,7 @@
 use std::pin::pin;
 use std::time::Duration;
 
+use acquaint_consensus::runtime::Instant as _;
 use acquaint_consensus::{Group, Runtime, Topic};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, codec};
@@ -54,6 +55,7 @@ impl<R: Runtime> Replica<R> {
     pub async fn wait_feed(&self, within: Duration) -> Result<(), Error> {
         let placed = self.consensus.groups().filter(|group| group.goal().is_some());
         let ends: Vec<_> = placed.map(|group| (group.id(), group.applied())).collect();
+        let began = R::Instant::now();
         for (group, end) in ends {
             let copied = async {
                 let mut news = self.feed_news.subscribe();
@@ -62,7 +64,8 @@ impl<R: Runtime> Replica<R> {
                 }
                 Ok::<_, Error>(())
             };
-            R::timeout(within, copied).await.map_err(|_| Error::Unavailable {
+            let left = within.saturating_sub(began.elapsed());
+            R::timeout(left, copied).await.map_err(|_| Error::Unavailable {
                 message: format!("this node has not received the changes of {group} in time"),
             })??;
         }
