@@ -1,7 +1,7 @@
 //! Reads the log of a group from whichever node has the entries.
 //!
 //! - A node returns only entries that it has applied, since later ones may never be committed.
-//! - After a move, the old host has the entries before the snapshot, and the new one those after it.
+//! - After a move, the old host has the entries before the snapshot, and the new one the rest.
 //! - Without a layout no other node is asked, because an older program would not understand it.
 
 use std::sync::{Arc, Weak};

@@ -126,7 +126,8 @@ impl Store {
         remove_dir(&snapshot.dir)
     }
 
-    /// Removes incomplete directories and those of transfers after a crash. No install may need them.
+    /// Removes incomplete directories and those of transfers after a crash. No install may need
+    /// them.
     pub(crate) fn remove_unfinished(&self) -> Result<(), Error> {
         remove_dir(&self.path().join("checkpoints"))?;
         for group in directories(&self.path().join("snapshots"))? {

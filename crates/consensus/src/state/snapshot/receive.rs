@@ -1,6 +1,6 @@
 //! Receiving snapshots from a leader.
 //!
-//! - [`stream_step`] receives a stream. [`Receiver`] receives the files that release e4eb9d30 sends.
+//! - [`stream_step`] receives a stream. [`Receiver`] receives the files of release e4eb9d30.
 //! - Each page or part is verified by its checksum and written at once.
 //! - The position and the membership come from the manifest of the files.
 //! - openraft decides about the installation, and drops snapshots that are older than the local
