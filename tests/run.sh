@@ -22,7 +22,9 @@ export ACQUAINT_TEST_SDK_DIR="${ACQUAINT_TEST_SDK_DIR:-$HOME/.cache/acquaint/sdk
 export CARGO_TERM_COLOR="${CARGO_TERM_COLOR:-never}"
 
 scratch="$(mktemp -d)"
-trap 'rm -rf "$scratch"' EXIT
+linter=""
+trap '[ -z "$linter" ] || kill "$linter" 2>/dev/null; rm -rf "$scratch"' EXIT
+trap 'exit 130' INT TERM
 export ACQUAINT_TEST_SKIPS_FILE="$scratch/skips"
 : >"$ACQUAINT_TEST_SKIPS_FILE"
 : >"$scratch/summary"
@@ -52,9 +54,38 @@ structure() {
     (cd tests && python3 -B -m unittest --quiet test_structure && python3 -B structure.py)
 }
 
+has_nextest() {
+    "$cargo" nextest --version >/dev/null 2>&1
+}
+
+# With the list of the programs, nextest needs no lock on the target directory, which clippy holds.
+build() {
+    "$cargo" build --locked --workspace --bins --tests || return
+    ! has_nextest || "$cargo" nextest list --locked --workspace --list-type binaries-only \
+        --message-format json >"$scratch/programs"
+}
+
+# Clippy takes the processor time that the other parts leave while they wait.
+start_lints() {
+    nice -n 19 "$cargo" clippy --locked --workspace --all-targets -- -D warnings >"$scratch/lints" 2>&1 &
+    linter=$!
+}
+
+lints() {
+    wait "$linter"
+    code=$?
+    linter=""
+    cat "$scratch/lints"
+    return $code
+}
+
+docs() {
+    RUSTDOCFLAGS="-D warnings" "$cargo" doc --locked --workspace --no-deps --quiet
+}
+
 # Also writes the list of slow and failed tests for the summary.
 tests() {
-    if ! "$cargo" nextest --version >/dev/null 2>&1; then
+    if ! has_nextest; then
         long=""
         [ "$mode" = all ] || long="$(sed -n 's/^  - test(\(.*\))$/--skip \1/p' .config/nextest.toml)"
         # Word splitting is intended: these are several flags.
@@ -65,9 +96,9 @@ tests() {
     report=target/nextest/default/junit.xml
     rm -f "$report"
     [ "$mode" != all ] || set -- --ignore-default-filter
-    "$cargo" nextest run --locked --workspace "$@"
+    "$cargo" nextest run --binaries-metadata "$scratch/programs" "$@"
     code=$?
-    # There is no report if the tests do not compile.
+    # There is no report if nextest cannot start.
     [ ! -f "$report" ] || python3 tests/failures.py "$report" >"$scratch/failures"
     return $code
 }
@@ -167,19 +198,20 @@ part scripts sh tests/lint.sh
 
 part rocksdb sh deploy/rocksdb.sh || finish
 if [ "$mode" != verify ]; then
-    part build "$cargo" build --locked --workspace --bins --tests || finish
+    part build build || finish
 fi
-part lints "$cargo" clippy --locked --workspace --all-targets -- -D warnings
+start_lints
 # Licences, banned crates and sources of the dependencies. `make deny` installs cargo-deny, which
 # takes minutes, and CI runs it as a job of its own; here the check runs only where cargo-deny is
 # installed.
 if "$cargo" deny --version >/dev/null 2>&1; then
     part deny "$cargo" deny --locked check licenses bans sources
 fi
-if [ "$mode" != test ]; then
-    part docs env RUSTDOCFLAGS="-D warnings" "$cargo" doc --locked --workspace --no-deps --quiet
+if [ "$mode" = verify ]; then
+    part lints lints
+    part docs docs
+    finish
 fi
-[ "$mode" != verify ] || finish
 
 part sdks sdks
 part clients clients
@@ -193,10 +225,12 @@ fi
 part releases releases
 part measures measures
 part tests tests
+part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
+part lints lints
 # nextest does not run the examples in the documentation.
 part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet
-part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
 if [ "$mode" = all ]; then
+    part docs docs
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
     part upgrade-first make upgrade-first
