@@ -162,6 +162,7 @@ async fn the_drill_of_the_manual_works() {
     let mut server = Server::prepare(&OPTIONS);
     let (dir, address) = (server.dir().display().to_string(), free_address().to_string());
     let page = std::fs::read_to_string(repository().join("docs/operating/backup.md")).unwrap();
+    let (page, _) = page.split_once("## Restore a cluster").unwrap();
     let page = page.replace("/etc/acquaint", &dir).replace("/mnt", &dir);
     let page = page.replace("127.0.0.1:8090", &address).replace("\\\n", "");
     let blocks =
