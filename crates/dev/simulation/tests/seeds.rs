@@ -38,11 +38,12 @@ fn promises_hold_in_the_third_seeds() {
 #[test]
 fn equal_seeds_give_equal_runs() {
     // One seed for each scenario.
-    for seed in [8, 9] {
+    let [one, other] = [8, 9].map(|seed| {
         let first = run(seed, false);
         assert_eq!(first, run(seed, false));
-        assert_ne!(first.trace, run(12, false).trace);
-    }
+        first.trace
+    });
+    assert_ne!(one, other);
 }
 
 /// Runs seeds with layouts, in which these events must occur.
