@@ -35,6 +35,8 @@ class Engine:
         ip("link set lo up", "link add hosts up type bridge", "address add 10.0.0.254/24 dev hosts")
 
     def add_host(self, name):
+        if name in self.addresses:
+            return
         number = len(self.addresses) + 1
         address = self.addresses[name] = f"10.0.0.{number}"
         ip(
