@@ -79,7 +79,8 @@ const NODE_PARTS: [&str; 7] =
 /// The filter of a level. The consensus library logs every step of an election at `info`, so only
 /// its errors are logged unless the level names it.
 fn filter(level: &str) -> Result<EnvFilter, Error> {
-    let quiet = format!("openraft=error,{level}");
+    // It also logs each refused change of members, which the caller gets and repeats.
+    let quiet = format!("openraft=error,openraft::raft::api::management=off,{level}");
     let whole = if level.contains("openraft") { level } else { &quiet };
     // The level of the node is also that of its parts, unless they have their own.
     let of_node = level.rsplit(',').find_map(|part| part.trim().strip_prefix("acquaint_node="));
@@ -165,6 +166,7 @@ mod tests {
         for level in ["warn", "info", "debug"] {
             let filter = filter(level).unwrap().to_string();
             assert!(filter.contains("openraft=error"), "{filter}");
+            assert!(filter.contains("api::management=off"), "{filter}");
         }
         let named = filter("info,openraft=debug").unwrap().to_string();
         assert!(named.contains("openraft=debug") && !named.contains("error"), "{named}");
