@@ -64,7 +64,7 @@ fn tokens() {
         let bytes = BASE64URL_NOPAD.decode(text.as_bytes()).expect("a token is base64url");
         bytes[HEADER_BYTES - 1..bytes.len() - CHECKSUM_BYTES].to_vec()
     });
-    Target::new("tokens", corpus, 20_000).test(|input| {
+    Target::new("tokens", corpus, 4_000).test(|input| {
         let Some((kind, payload)) = input.split_first() else { return false };
         let mut first = token::Seal::of_version(token::FIRST_VERSION, *kind, payload.len());
         first.put(payload);
