@@ -7,8 +7,8 @@ pub(crate) const OPENING: &str = "\
 # Benchmarks
 
 `make bench` writes this page from one run on one machine. [Measuring](operating/measuring.md) explains how to measure your own store.
-The program of dfc007ef was built without link-time optimisation. Its sizes at a million profiles were taken before measures had
-caught up, and sustained ingest may have ended as early. Lookups among a million profiles have no valid measurement.
+The program of dfc007ef was built without link-time optimisation. Its growth, sustained ingest and memory are from
+`make bench-growth` on the same machine.
 
 - **A ratio compares two contenders in the same round**: they take turns, round by round, so that a drift of the machine meets both. A
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
