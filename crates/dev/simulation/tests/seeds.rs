@@ -37,13 +37,13 @@ fn promises_hold_in_the_third_seeds() {
 
 #[test]
 fn equal_seeds_give_equal_runs() {
+    let other = run(12, false).trace;
     // One seed for each scenario.
-    let [one, other] = [8, 9].map(|seed| {
+    for seed in [8, 9] {
         let first = run(seed, false);
         assert_eq!(first, run(seed, false));
-        first.trace
-    });
-    assert_ne!(one, other);
+        assert_ne!(first.trace, other);
+    }
 }
 
 /// Runs seeds with layouts, in which these events must occur.
