@@ -20,7 +20,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 SKIPPED_FOLDERS = {"target", "data", "node_modules"}
 # The folder of a crate, with its name as the group.
-CRATE = r"(?:crates/(?:dev/|tools/)?)?([\w-]+)"
+CRATE = r"(?:crates/(?:(?:model|base|cluster|service|surfaces|tools|dev)/)?)?([\w-]+)"
 # Pages that a program writes.
 GENERATED = {"docs/benchmarks.md"}
 

@@ -15,7 +15,7 @@ mod resolve;
     clippy::unwrap_used,
     reason = "it belongs to the example that scores the sample, which reads more of it"
 )]
-#[path = "../../../crates/identity/examples/omnichannel/sample.rs"]
+#[path = "../../../crates/model/identity/examples/omnichannel/sample.rs"]
 mod sample;
 mod stream;
 

@@ -12,11 +12,11 @@
 #![allow(clippy::unwrap_used, reason = "the questions are shared with a test")]
 
 mod lag;
-#[path = "../../../../crates/search/tests/judged/population.rs"]
+#[path = "../../../../crates/service/search/tests/judged/population.rs"]
 mod population;
-#[path = "../../../../crates/search/tests/judged/questions.rs"]
+#[path = "../../../../crates/service/search/tests/judged/questions.rs"]
 mod questions;
-#[path = "../../../../crates/search/tests/judged/scores.rs"]
+#[path = "../../../../crates/service/search/tests/judged/scores.rs"]
 mod scores;
 
 use std::collections::BTreeMap;

@@ -1,0 +1,66 @@
+//! The function from an interaction to its rollup, by its version.
+//!
+//! - Replicas store what it computes, so they have to compute the same. Each interaction names the
+//!   version in its flags, which the node that received it has set.
+//! - A version has the number of the command version that introduced it. New messages have the
+//!   newest one that every node knows.
+//! - A change of the function is a new version: the old ones stay, because stored interactions are
+//!   read again. A test with frozen results (`crates/model/profile/tests/laws/frozen.rs`) notices it.
+
+use std::sync::OnceLock;
+
+use acquaint_profile::reading::{Aliases, Reading, Shelf};
+use acquaint_profile::{IdentifierId, Interaction, Rollup, Trust, WorkspaceId};
+use acquaint_storage::{Error, InteractionId, Key, Slot, Store};
+
+use crate::machine::members::FIRST_COMMANDS;
+use crate::proposals;
+
+/// A function from an interaction to its rollup.
+type Function = fn(&Interaction) -> Rollup;
+
+/// A later version with its function. Only tests of upgrades set it.
+pub static LATER: OnceLock<(u16, Function)> = OnceLock::new();
+
+/// The rollup of one interaction. This is the only caller of [`Rollup::of`] in this crate.
+#[expect(clippy::disallowed_methods, reason = "the version is known here")]
+pub fn rollup_of(interaction: &Interaction) -> Result<Rollup, Error> {
+    match (interaction.flags.rollup_version(), LATER.get()) {
+        (1, _) => Ok(Rollup::of(interaction)),
+        (version, Some((later, function))) if version == *later => Ok(function(interaction)),
+        (version, later) => {
+            Err(Error::UnknownRollup { version, known: later.map_or(1, |(later, _)| *later) })
+        }
+    }
+}
+
+/// The rollup of one interaction with its part in the story, and its shelf if it is notable. A
+/// group that has no index yet has no aliases.
+pub fn indexed(
+    interaction: &Interaction,
+    aliases: Option<&Aliases>,
+) -> Result<(Rollup, Option<Shelf>), Error> {
+    let rollup = rollup_of(interaction)?;
+    Ok(match aliases.map(|aliases| Reading::of(interaction, aliases)) {
+        Some(reading) => (rollup.with_story(&reading), reading.role.shelf()),
+        None => (rollup, None),
+    })
+}
+
+/// The key of an interaction on a shelf of the index.
+pub(crate) fn notable_key(
+    (workspace, anchor, row): (WorkspaceId, IdentifierId, InteractionId),
+    interaction: &Interaction,
+    shelf: Shelf,
+) -> Key {
+    let (public, time) = (interaction.trust != Trust::Server, interaction.time);
+    Key::Notable { slot: Slot::of(&anchor), workspace, anchor, public, shelf, time, row }
+}
+
+/// The version for new messages.
+pub fn version_of_new(store: &Store) -> Result<u16, crate::Error> {
+    match LATER.get() {
+        Some((later, _)) if *later <= proposals::allowed(store)? => Ok(*later),
+        _ => Ok(FIRST_COMMANDS),
+    }
+}
