@@ -43,7 +43,7 @@ pub use local::limiter::Limiter;
 pub use local::quotas::stored_bytes;
 pub use local::source_counts::{self, SOURCES_MAX};
 pub use local::{LocalReplica, STOPPING};
-pub use machine::anchors::{AnchorsMachine, OnSettled};
+pub use machine::anchors::AnchorsMachine;
 pub use machine::detached::detached_machine;
 pub use machine::layout::{layout, layout_plan, site};
 pub use machine::lifecycle::scrubs;

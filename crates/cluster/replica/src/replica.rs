@@ -11,7 +11,7 @@ use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
 use tokio::sync::{Notify, watch};
 
 use crate::Error;
-use crate::machine::{AnchorsMachine, IdentityMachine, OnSettled, RegistryMachine};
+use crate::machine::{AnchorsMachine, IdentityMachine, RegistryMachine};
 use crate::metrics::Metrics;
 use crate::remote::feed_copier::FeedCopier;
 use crate::remote::host::Host;
@@ -46,8 +46,6 @@ pub struct Replica<R: Runtime> {
     pub feed_news: Arc<FeedNews>,
     /// The positions of the readers of the feed.
     pub feed_holds: Arc<FeedHolds>,
-    /// The listener for changed anchors.
-    pub on_settled: Arc<OnSettled>,
     /// The metrics.
     pub metrics: Arc<Metrics>,
     /// Notified when the identity group with that number has deferred work.
@@ -98,14 +96,12 @@ impl<R: Runtime> Replica<R> {
         let epochs = Arc::new(Epochs::default());
         let feed_news = Arc::new(FeedNews::default());
         let feed = |group| FeedWriter::new(group, Arc::clone(&feed_news));
-        let on_settled = Arc::new(OnSettled::new());
         let identity = |number| {
             let (group, own) = (GroupId::Identity(number), watermarks.of_identity(number));
             IdentityMachine::new(group, store.clone(), own, Arc::clone(&epochs), feed(group))
         };
         let anchors = |number| {
-            let mut machine =
-                AnchorsMachine::new(feed(GroupId::Anchors(number)), Arc::clone(&on_settled));
+            let mut machine = AnchorsMachine::new(feed(GroupId::Anchors(number)));
             if slot_map.identity_groups > 1 {
                 machine.note_gaps(number, store.clone(), Arc::clone(&watermarks));
             }
@@ -139,7 +135,6 @@ impl<R: Runtime> Replica<R> {
             feed,
             feed_news,
             feed_holds: Arc::default(),
-            on_settled,
             metrics: Arc::new(Metrics::new()?),
             steps: slot_map.identities().map(|_| Arc::default()).collect(),
             registered: machines.registry.hints(),

@@ -47,9 +47,6 @@ pub use disclosed::is_complete;
 pub use export::chunks::ExportTimes;
 pub use fold::attribution::Attribution;
 pub use fold::{Fold, Folded};
-pub use lookup::answer_cache::REFRESHES_MAX;
-pub use lookup::answer_refresher::AnswerRefresher;
-pub use lookup::conversations::{Conversation, Conversations};
 pub use lookup::one;
 pub use options::{
     AuditFilters, ExperienceFields, LookupOptions, TimelineOptions, page_size, profile_key,

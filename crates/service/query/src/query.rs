@@ -26,7 +26,6 @@ use crate::explain::{self, graph};
 use crate::export::chunks::{Chunks, ExportTimes};
 use crate::export::{self, evidence};
 use crate::lookup::answer_cache::AnswerCache;
-use crate::lookup::conversations::Conversations;
 use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
 use crate::pool::ReadPool;
 use crate::{audit, doctor, facts, lookup, parsed, render, sources, timeline};
@@ -51,8 +50,6 @@ pub struct Query {
     answers: AnswerCache,
     /// The threads for large reads.
     reads: ReadPool,
-    /// The customers whose cached responses are refreshed after a message.
-    pub(crate) conversations: Arc<Conversations>,
 }
 
 impl Query {
@@ -63,7 +60,6 @@ impl Query {
             local: Arc::clone(local),
             answers: AnswerCache::new(config.answers_bytes_max),
             reads: ReadPool::start(config.read.waiting_max).map_err(Error::Thread)?,
-            conversations: Conversations::listening(&local.replica().on_settled),
         })
     }
 
@@ -143,19 +139,16 @@ impl Query {
         let disclosure = Disclosure::to(caller, workspace)?;
         let kept = self.answers();
         let last = kept.last(workspace, &disclosure, key, options);
-        if let Some(answer) = last.as_ref().filter(|last| last.is_current(self.local.store())) {
+        if let Some(answer) = last.filter(|last| last.is_current(self.local.store())) {
             if let Some(trail) = trail {
                 trail.note(workspace, key, &answer.view);
             }
             self.local.counters().answer_cache_hits.inc();
-            return Ok(answer.serve());
+            return Ok(answer.json.clone());
         }
         self.local.counters().answer_cache_misses.inc();
         let read = |_: &Query, context: &ReadContext<'_>| lookup::one(context, kept, key, options);
-        if let Some(json) = self.read_inline(caller, workspace, disclosure.clone(), &trail, read)? {
-            if let Some(stale) = last {
-                self.watch_conversation(workspace, disclosure, key, options, &stale);
-            }
+        if let Some(json) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
             return Ok(json);
         }
         let (key, options) = (key.clone(), options.clone());

@@ -1,10 +1,9 @@
 //! The state machine of an anchors group: interactions, rollups, strands, and the outbox.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::{FeedWriter, Outbox, Recent, Watermarks};
-use acquaint_profile::{IdentifierId, WorkspaceId};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome};
 use acquaint_storage::row::{FeedPosition, OutboxRow};
 use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read, Store, codec};
@@ -18,9 +17,6 @@ use super::reemit::reemit;
 use super::refold;
 use super::revoke::revoke;
 use super::slots::Slots;
-
-/// The listener for anchors with new interactions and no new evidence, once these are readable.
-pub type OnSettled = OnceLock<Box<dyn Fn(WorkspaceId, IdentifierId) + Send + Sync>>;
 
 /// Rows that one trim deletes. A longer command would delay the group; the next trim continues.
 const TRIM_ROWS_MAX: usize = 10_000;
@@ -37,7 +33,6 @@ pub struct AnchorsMachine {
     feed: FeedWriter,
     /// The latest outbox rows, for the delivery.
     recent: Arc<Recent>,
-    on_settled: Arc<OnSettled>,
     written: Mutex<Written>,
     gaps: Option<Gaps>,
 }
@@ -55,13 +50,11 @@ struct Written {
     /// The index of the first command with such changes.
     first: Option<u64>,
     rows: Vec<(FeedPosition, OutboxRow)>,
-    /// The anchors with new interactions and no new evidence.
-    settled: Vec<(WorkspaceId, IdentifierId)>,
 }
 
 impl AnchorsMachine {
     /// The machine of the group with this feed.
-    pub fn new(feed: FeedWriter, on_settled: Arc<OnSettled>) -> Self {
+    pub fn new(feed: FeedWriter) -> Self {
         Self {
             applied: watch::Sender::new(0),
             trimmed: Mutex::default(),
@@ -69,7 +62,6 @@ impl AnchorsMachine {
             fence: Fence::default(),
             feed,
             recent: Arc::default(),
-            on_settled,
             written: Mutex::default(),
             gaps: None,
         }
@@ -103,11 +95,9 @@ impl Machine for AnchorsMachine {
                     None => {
                         let workspace = messages.workspace;
                         let stopped = self.fence.stop(&mut messages, batch)?;
-                        let Ingested { outcomes, outbox, added, settled } =
+                        let Ingested { outcomes, outbox, added } =
                             Ingest::new(at, workspace).run(messages, batch)?;
                         rows = outbox;
-                        let settled = settled.into_iter().map(|anchor| (workspace, anchor));
-                        self.written.lock().settled.extend(settled);
                         self.feed.put(at.index, added, batch)?;
                         AnchorsOutcome::Ingested(stopped.complete(outcomes))
                     }
@@ -158,16 +148,13 @@ impl Machine for AnchorsMachine {
     }
 
     fn published(&self, index: u64) {
-        let Written { first, rows, settled } = std::mem::take(&mut *self.written.lock());
+        let Written { first, rows } = std::mem::take(&mut *self.written.lock());
         let has_evidence = !rows.is_empty();
         if let Some(first) = first {
             self.recent.publish(first, rows);
         }
         if has_evidence {
             self.applied.send_replace(index);
-        }
-        if let Some(listener) = self.on_settled.get() {
-            settled.into_iter().for_each(|(workspace, anchor)| listener(workspace, anchor));
         }
     }
 

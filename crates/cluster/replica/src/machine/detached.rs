@@ -19,6 +19,6 @@ pub fn detached_machine(group: GroupId, store: &Store) -> Result<Box<dyn Machine
         GroupId::Identity(_) => {
             Box::new(IdentityMachine::new(group, store, Vec::new(), Arc::default(), feed))
         }
-        GroupId::Anchors(_) => Box::new(AnchorsMachine::new(feed, Arc::default())),
+        GroupId::Anchors(_) => Box::new(AnchorsMachine::new(feed)),
     })
 }

@@ -50,9 +50,6 @@ pub(super) struct Ingested {
     pub(super) outbox: Vec<(FeedPosition, OutboxRow)>,
     /// The interactions that it added, for the local feed.
     pub(super) added: Option<(WorkspaceId, FeedChange)>,
-    /// The anchors with new interactions and no new evidence, so that the command has no later
-    /// effect on their customers.
-    pub(super) settled: BTreeSet<IdentifierId>,
 }
 
 /// A command that is being applied.
@@ -122,13 +119,9 @@ impl Ingest {
             outcome.outbox = strand.and_then(|row| row.last_outbox);
         }
         self.count_bytes(batch)?;
-        let mut settled: BTreeSet<_> = self.added.keys().map(|(anchor, ..)| *anchor).collect();
         let added = self.added();
         let outbox = self.write(batch);
-        for (_, row) in &outbox {
-            settled.remove(&IdentifierId(row.evidence.anchor.0));
-        }
-        Ok(Ingested { outcomes, outbox, added, settled })
+        Ok(Ingested { outcomes, outbox, added })
     }
 
     /// The added interactions, for the local feed.

@@ -30,7 +30,7 @@ mod slots;
 pub(crate) mod webhooks;
 mod writing;
 
-pub(crate) use anchors::{AnchorsMachine, OnSettled};
+pub(crate) use anchors::AnchorsMachine;
 pub(crate) use identity::IdentityMachine;
 pub(crate) use registry::RegistryMachine;
 pub(crate) use rules::{Removal, left};

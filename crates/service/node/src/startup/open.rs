@@ -12,7 +12,6 @@ use acquaint_derived::{
     MatcherKeeper, MeasureGauges, SearchIndexer, SegmentEvaluator, WebhookSender,
 };
 use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
-use acquaint_query::AnswerRefresher;
 use acquaint_replica::version::PROGRAM;
 use acquaint_replica::{
     AuditPruner, AuditWriter, Error, FeedTrimmer, Refolder, Replica, SourceWriter,
@@ -93,7 +92,6 @@ impl Node {
         }
         node.start_worker(Refolder::new(node.local.replica()));
         node.start_worker(SourceWriter::new(&node.local));
-        node.start_worker(AnswerRefresher::new(&node.query));
         node.start_worker(AuditWriter::new(&node.local));
         node.start_worker(AuditPruner::new(&node.local)?);
         if node.transport().is_some() {

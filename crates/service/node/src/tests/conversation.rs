@@ -7,7 +7,7 @@ use acquaint_access::{Disclosure, now};
 use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{ProfileBody, Section};
 use acquaint_profile::Timestamp;
-use acquaint_query::{Conversation, LookupOptions, REFRESHES_MAX, ReadContext};
+use acquaint_query::{LookupOptions, ReadContext};
 use acquaint_replica::ReadGuarantee;
 use acquaint_storage::command::RegistryCommand;
 use rand::rngs::StdRng;
@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::cluster::Cluster;
-use super::support::{caller, config, ingest, key, lookup, track, until};
+use super::support::{caller, config, ingest, key, lookup, track};
 use crate::Node;
 
 const BROWSERS: usize = 8;
@@ -124,13 +124,6 @@ fn is_cached(node: &Node, disclosure: &Disclosure, options: &LookupOptions) -> b
     last.is_some_and(|last| last.is_current(node.local.store()))
 }
 
-/// A conversation with a cached response, which only the test refreshes: a batch begins none.
-async fn unwatched_conversation(node: &Arc<Node>, options: &LookupOptions) -> Conversation {
-    let caller = caller(node);
-    node.query.lookup_many(&caller, vec![KEY.into()], options.clone()).await.unwrap();
-    Conversation::new(caller.workspace, Disclosure::everything(), key(KEY), options.clone())
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn any_anchor_can_change_between_lookups() {
     let mut pair = Pair::open().await;
@@ -236,50 +229,28 @@ async fn cached_identifiers_are_hidden_when_the_consent_ends() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refreshed_response_is_that_of_its_purpose_and_options() {
+async fn a_cached_response_is_that_of_its_purpose_and_options() {
     let mut pair = Pair::open().await;
     pair.define_purpose().await;
     let node = Arc::clone(&pair.nodes[0]);
     let counters = node.local.counters();
     for (purpose, interactions) in [(None, 0), (Some("desk"), 0), (None, 3)] {
         let options = LookupOptions { interactions, ..LookupOptions::default() };
-        // The second lookup finds a stale response, and begins the conversation.
-        for _ in 0..2 {
-            pair.consent(true).await;
-            pair.compare(purpose, &options).await;
-        }
         let caller = caller(&node).for_purpose(purpose).unwrap();
         let disclosure = Disclosure::to(&caller, &node.local.workspace(caller.workspace).unwrap());
         let disclosure = disclosure.unwrap();
         let hits = counters.answer_cache_hits.get();
-        for step in 0..3 * REFRESHES_MAX {
+        for step in 0..12 {
             pair.consent(step % 3 > 0).await;
-            until("the refresh", || is_cached(&node, &disclosure, &options)).await;
-            pair.compare(purpose, &options).await;
+            assert!(!is_cached(&node, &disclosure, &options));
+            // The second lookup gets the response of the first.
+            for _ in 0..2 {
+                pair.compare(purpose, &options).await;
+            }
         }
         // Rarely, another row has the same cell.
-        assert!(counters.answer_cache_hits.get() - hits >= u64::from(2 * REFRESHES_MAX));
+        assert!(counters.answer_cache_hits.get() - hits >= 8);
     }
-    pair.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn refreshes_end_without_a_lookup_and_continue_after_one() {
-    let mut pair = Pair::open().await;
-    let (node, options) = (Arc::clone(&pair.nodes[0]), LookupOptions::default());
-    for round in 1..=2 {
-        let conversation = unwatched_conversation(&node, &options).await;
-        for step in 0..REFRESHES_MAX + 3 {
-            pair.track(0, "Message Sent", json!({})).await;
-            node.query.refresh_answer(&conversation).unwrap();
-            assert_eq!(conversation.has_ended(), step >= REFRESHES_MAX);
-        }
-        assert_eq!(
-            node.local.counters().answer_cache_refreshes.get(),
-            round * u64::from(REFRESHES_MAX)
-        );
-    }
-    pair.compare(None, &options).await;
     pair.shutdown().await;
 }
 
@@ -299,20 +270,7 @@ async fn a_slow_read_does_not_replace_the_response_of_a_later_one() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_conversation_ends_when_its_customer_outgrows_a_refresh() {
-    let mut pair = Pair::open().await;
-    let conversation = unwatched_conversation(&pair.nodes[0], &LookupOptions::default()).await;
-    for part in 0..5 {
-        let traits = (0..14).map(|number| (format!("t{part}-{number}"), "v".repeat(2_000)));
-        pair.identify(0, traits.collect()).await;
-    }
-    pair.nodes[0].query.refresh_answer(&conversation).unwrap();
-    assert!(conversation.has_ended());
-    pair.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn every_node_refreshes_after_the_messages_of_another_one() {
+async fn every_node_folds_again_after_the_messages_of_another_one() {
     let cluster = Cluster::start(2).await;
     let (disclosure, options) = (Disclosure::everything(), LookupOptions::default());
     let strong = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
@@ -320,9 +278,7 @@ async fn every_node_refreshes_after_the_messages_of_another_one() {
         ingest(&cluster.nodes[0], &[track(&format!("m{step}"), "u-1", "Seen")]).await;
         for node in &cluster.nodes {
             node.local.ensure_fresh(&strong).await.unwrap();
-            if step > 2 {
-                until("the refresh", || is_cached(node, &disclosure, &options)).await;
-            }
+            assert!(!is_cached(node, &disclosure, &options));
             assert_eq!(lookup(node, KEY).await.unwrap().seen.unwrap().interactions, step);
         }
     }

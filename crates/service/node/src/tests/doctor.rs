@@ -255,7 +255,8 @@ fn every_finding_is_documented() {
     // Read at run time, because several work trees can share a target directory.
     let crate_dir = std::env::var("CARGO_MANIFEST_DIR").expect("cargo sets it");
     let manual =
-        std::fs::read_to_string(Path::new(&crate_dir).join("../../../docs/guides/send.md")).unwrap();
+        std::fs::read_to_string(Path::new(&crate_dir).join("../../../docs/guides/send.md"))
+            .unwrap();
     for code in FindingCode::ALL {
         assert!(manual.contains(&format!("| `{}` |", code.as_str())), "{code:?}");
         assert_eq!(serde_json::to_value(code).unwrap(), code.as_str());

@@ -192,7 +192,7 @@ async fn the_latest_interactions_of_short_and_long_histories_are_cached() {
         assert_eq!(latest(&node, "user_id:u", 3).await.unwrap(), expected);
         cached += hits.get() - before;
     }
-    // Twelve of the histories are long. Very rarely, a late refresh replaces a newer response.
+    // Twelve of the histories are long.
     assert!(cached >= 139, "{cached}");
     node.shutdown().await;
 }

@@ -16,7 +16,6 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU8, Ordering};
 
 use acquaint_access::{Disclosure, Workspace, now};
 use acquaint_api::ProfileKey;
@@ -38,9 +37,6 @@ const MEMBER_BYTES: u64 = 256;
 const WITH_INTERACTIONS_BYTES_MAX: usize = 128 << 10;
 /// The typical size of an entry, for the number of entries.
 const ENTRY_BYTES_USUAL: u64 = 2_048;
-/// The refreshes of a response that can follow its last lookup. Several messages can precede the
-/// next lookup, and a conversation that has ended must not cost more.
-pub const REFRESHES_MAX: u8 = 4;
 
 /// The cache of lookup responses.
 pub struct AnswerCache(Cache<Question, Arc<Answer>, Bytewise>);
@@ -87,8 +83,6 @@ pub struct Answer {
     pub(crate) view: Arc<ProfileView>,
     /// The rows that the profile view depends on.
     pub(crate) identity: Footprint,
-    /// The refreshes since the last lookup, including the failed ones.
-    pub(crate) refreshes: AtomicU8,
 }
 
 impl Answer {
@@ -100,21 +94,6 @@ impl Answer {
     /// Whether a new lookup would give the same response.
     pub fn is_current(&self, store: &Store) -> bool {
         store.holds(&self.footprint) && self.is_valid()
-    }
-
-    /// The response for a lookup, which allows further refreshes.
-    pub(crate) fn serve(&self) -> Bytes {
-        // Without a write, the cores that serve a hot customer can share this memory.
-        if self.refreshes.load(Ordering::Relaxed) > 0 {
-            self.refreshes.store(0, Ordering::Relaxed);
-        }
-        self.json.clone()
-    }
-
-    /// Counts a refresh, and returns the new count. `None` after [`REFRESHES_MAX`].
-    pub(crate) fn begin_refresh(&self) -> Option<u8> {
-        let next = |count| (count < REFRESHES_MAX).then(|| count + 1);
-        next(self.refreshes.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).ok()?)
     }
 }
 

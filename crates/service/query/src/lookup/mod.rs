@@ -1,9 +1,6 @@
 //! Lookups of one key or of many, as JSON.
 
 pub(crate) mod answer_cache;
-pub(crate) mod answer_refresher;
-pub(crate) mod conversations;
-mod refresh;
 
 use std::sync::Arc;
 
@@ -53,7 +50,7 @@ pub fn one(
 }
 
 /// The JSON of a key's profile, with its entry for the cache if it can have one.
-pub(crate) fn compute(
+fn compute(
     context: &ReadContext<'_>,
     last: Option<Arc<Answer>>,
     key: &ProfileKey,
@@ -109,7 +106,6 @@ pub(crate) fn compute(
         valid_until: ends.into_iter().flatten().min(),
         view,
         identity,
-        refreshes: 0.into(),
     });
     Ok((json, answer))
 }
@@ -162,7 +158,7 @@ pub(crate) fn many(
                 |known| {
                     context.note(&parsed, &known.view);
                     context.view.spend(known.json.len())?;
-                    Ok(known.serve())
+                    Ok(known.json.clone())
                 },
             )
         });
