@@ -26,7 +26,7 @@ pub use privacy::disclosed::{Disclosed, DisclosedValue};
 pub use privacy::disclosure::Disclosure;
 pub use privacy::names::Names;
 pub use privacy::policy::{POLICY_BYTES_MAX, PrivacyPolicy};
-pub use privacy::searchable::text_origin;
+pub use privacy::purpose::Purpose;
 pub use privacy::third_parties::{Mention, ThirdParties};
 pub use scope::Scope;
 pub use trail::Trail;

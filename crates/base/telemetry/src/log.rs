@@ -72,9 +72,12 @@ pub fn recent_problems() -> Vec<String> {
     PROBLEMS.lock().iter().cloned().collect()
 }
 
-/// The crates that `acquaint_node` assembles.
-const NODE_PARTS: [&str; 7] =
-    ["access", "backup", "config", "derived", "ingest", "query", "replica"];
+/// Names whose level also holds for other crates. A part can have parts itself.
+const PARTS: [(&str, &[&str]); 3] = [
+    ("node", &["access", "backup", "config", "derived", "ingest", "query", "replica"]),
+    ("derived", &["duplicates", "follower", "indexer", "segments", "webhooks"]),
+    ("replica", &["audit", "error", "usage"]),
+];
 
 /// The filter of a level. The consensus library logs every step of an election at `info`, so only
 /// its errors are logged unless the level names it.
@@ -82,15 +85,27 @@ fn filter(level: &str) -> Result<EnvFilter, Error> {
     // It also logs each refused change of members, which the caller gets and repeats.
     let quiet = format!("openraft=error,openraft::raft::api::management=off,{level}");
     let whole = if level.contains("openraft") { level } else { &quiet };
-    // The level of the node is also that of its parts, unless they have their own.
-    let of_node = level.rsplit(',').find_map(|part| part.trim().strip_prefix("acquaint_node="));
-    let parts =
-        of_node.map(|own| NODE_PARTS.map(|part| format!("acquaint_{part}={own},")).concat());
-    let whole = parts.unwrap_or_default() + whole;
+    let whole = with_parts(whole);
     // The library takes a misspelt level for the name of a module, and then logs nothing.
     let is_valid = |part: &str| part.contains('=') || part.trim().parse::<LevelFilter>().is_ok();
     let filter = EnvFilter::try_new(whole).ok().filter(|_| level.split(',').all(is_valid));
     filter.ok_or_else(|| Error::Level(level.to_owned()))
+}
+
+/// A filter in which the level of a name is also that of its parts, unless they have their own.
+fn with_parts(filter: &str) -> String {
+    let mut filter = filter.to_owned();
+    for (name, parts) in PARTS {
+        let prefix = format!("acquaint_{name}=");
+        let Some(own) = filter.rsplit(',').find_map(|one| one.trim().strip_prefix(&prefix)) else {
+            continue;
+        };
+        let inherited: String =
+            parts.iter().map(|part| format!("acquaint_{part}={own},")).collect();
+        // Of two levels for one name, the later one holds.
+        filter.insert_str(0, &inherited);
+    }
+    filter
 }
 
 /// Whether to write colours: only to a terminal, and not if `NO_COLOR` is set.
@@ -177,6 +192,13 @@ mod tests {
         let filter = filter("info,acquaint_query=warn,acquaint_node=debug").unwrap().to_string();
         assert!(filter.contains("acquaint_ingest=debug"), "{filter}");
         assert!(filter.contains("query=warn") && !filter.contains("query=debug"), "{filter}");
+        assert!(filter.contains("acquaint_audit=debug"), "{filter}");
+    }
+
+    #[test]
+    fn the_level_of_derived_data_holds_for_each_product() {
+        let filter = filter("acquaint_derived=trace,acquaint_node=warn").unwrap().to_string();
+        assert!(filter.contains("acquaint_indexer=trace"), "{filter}");
     }
 
     #[test]

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use acquaint_http::{Options, Server};
 use acquaint_node::config::{LogFormat, Override, listen_address};
-use acquaint_node::{Config, Node, OpenFiles, UnjoinedNode};
+use acquaint_node::{Config, Node, OpenFiles, StartupError, UnjoinedNode};
 use acquaint_telemetry::{log, spans};
 use clap::Args;
 use tokio::net::{TcpListener, TcpSocket};
@@ -75,7 +75,9 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     }
     check_open_files(&config)?;
     let listener = bind(config.listen)?;
-    let tls = config.server_tls().map_err(acquaint_node::Error::from)?;
+    let tls = config
+        .server_tls()
+        .map_err(|error| acquaint_node::Error::from(StartupError::from(error)))?;
     let scheme = if tls.is_some() { "https" } else { "http" };
     let server = Server::new(Options { tls, ..Options::of(&config) });
     let url = format!("{scheme}://{}", listener.local_addr()?);

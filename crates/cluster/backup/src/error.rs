@@ -43,7 +43,7 @@ pub enum Error {
     Storage(#[from] acquaint_storage::Error),
     /// A group failed.
     #[error(transparent)]
-    Replica(#[from] acquaint_replica::Error),
+    Replica(#[from] acquaint_error::Error),
 }
 
 impl Error {
@@ -80,7 +80,7 @@ impl From<object_store::Error> for Error {
     }
 }
 
-impl From<Error> for acquaint_replica::Error {
+impl From<Error> for acquaint_error::Error {
     fn from(error: Error) -> Self {
         match error {
             Error::Replica(error) => error,

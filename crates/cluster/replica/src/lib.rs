@@ -13,9 +13,7 @@
 //! - Every replica runs the workers, and those of a group work only on its leader. A new leader
 //!   continues from the stored rows.
 
-mod audit;
 mod erasures;
-mod error;
 mod fair_queue;
 mod local;
 mod machine;
@@ -33,17 +31,13 @@ pub mod version;
 mod worker;
 mod workspaces;
 
-pub use audit::writer::{AuditPruner, AuditWriter};
 pub use erasures::{ErasurePlace, Erasures, WorkspaceErasures};
-pub use error::Error;
 pub use fair_queue::FairQueue;
 pub use local::disk::{low, stalled_disk};
 pub use local::freshness::{Freshness, ReadGuarantee};
-pub use local::limiter::Limiter;
-pub use local::quotas::stored_bytes;
-pub use local::source_counts::{self, SOURCES_MAX};
 pub use local::{LocalReplica, STOPPING};
 pub use machine::anchors::AnchorsMachine;
+pub use machine::audit::extent as audit_extent;
 pub use machine::detached::detached_machine;
 pub use machine::layout::{layout, layout_plan, site};
 pub use machine::lifecycle::scrubs;
@@ -53,7 +47,7 @@ pub use machine::registry::{RegistryMachine, SLOT_MAP};
 pub use machine::segments::last_transitions;
 pub use machine::webhooks::delivery_of;
 pub use matching::newest_matching;
-pub use metrics::{Metrics, signed};
+pub use metrics::{Metrics, registered, signed};
 pub use replica::Replica;
 pub use resolve::evidence_delivery::{EvidenceDelivery, Parts};
 pub use resolve::identity_steps;
@@ -62,6 +56,5 @@ pub use serving_rules::{FIRST_EPOCH, ServingRules, ServingState, rules_row};
 pub use worker::feed_trimmer::FeedTrimmer;
 pub use worker::refolder::Refolder;
 pub use worker::running::RunningWorker;
-pub use worker::source_writer::SourceWriter;
 pub use worker::{Progress, Worker};
 pub use workspaces::{WORKSPACES_MAX, Workspaces};

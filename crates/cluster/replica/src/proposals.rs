@@ -10,11 +10,11 @@
 
 use acquaint_consensus::Group;
 use acquaint_consensus::runtime::Runtime;
-use acquaint_storage::command::Command;
+use acquaint_error::Error;
+use acquaint_storage::command::{Command, RegistryOutcome};
 use acquaint_storage::{Store, codec};
 use bytes::Bytes;
 
-use crate::Error;
 use crate::machine::members::{FIRST_COMMANDS, allowed_commands, members, older_than};
 
 /// A command that the leader of its group has applied.
@@ -43,6 +43,20 @@ pub async fn propose_repeatable<R: Runtime, C: Command>(
 ) -> Result<Committed<C::Outcome>, Error> {
     let applied = group.propose_repeatable(admitted(store, command)?).await?;
     Ok(Committed { index: applied.index, outcome: codec::decode(&applied.outcome)? })
+}
+
+/// The result of a command that the registry either executes or refuses.
+pub fn accepted(outcome: RegistryOutcome) -> Result<(), Error> {
+    match outcome {
+        RegistryOutcome::Done => Ok(()),
+        RegistryOutcome::Refused { reason } => Err(Error::conflict(reason)),
+        other => Err(unexpected(&other)),
+    }
+}
+
+/// The error for an outcome that a command cannot have.
+pub fn unexpected(outcome: &RegistryOutcome) -> Error {
+    Error::Inconsistent(format!("unexpected outcome of the registry: {outcome:?}"))
 }
 
 /// The highest version of commands that may be proposed.
@@ -107,7 +121,6 @@ mod tests {
 
     use acquaint_api::ErrorCode;
     use acquaint_storage::codec::Stored;
-    use acquaint_storage::command::RegistryOutcome;
     use acquaint_storage::row::{MemberRow, SettingRow};
     use acquaint_storage::{GroupId, Key, StoreOptions};
     use serde::{Deserialize, Serialize};

@@ -5,13 +5,14 @@ use std::time::Duration;
 use acquaint_access::Workspace;
 use acquaint_api::profiles::RevocationBody;
 use acquaint_consensus::Runtime;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Command, RevokeStatements};
 use acquaint_storage::row::{RefoldsRow, Selection};
 use acquaint_storage::{GroupId, Key, Read};
 
+use crate::proposals;
 use crate::replica::Replica;
-use crate::{Error, proposals};
 
 impl<R: Runtime> Replica<R> {
     /// The ids of the anchors groups.

@@ -5,12 +5,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use acquaint_access::Workspace;
 use acquaint_consensus::{Consensus, Group, Machine, NodeId, Options, Runtime, Topic};
+use acquaint_error::Error;
 use acquaint_feed::{Backlog, Feed, FeedHolds, FeedNews, FeedWriter, Outbox, Watermarks};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
 use tokio::sync::{Notify, watch};
 
-use crate::Error;
 use crate::machine::{AnchorsMachine, IdentityMachine, RegistryMachine};
 use crate::metrics::Metrics;
 use crate::remote::feed_copier::FeedCopier;

@@ -58,7 +58,7 @@ pub(crate) fn notable_key(
 }
 
 /// The version for new messages.
-pub fn version_of_new(store: &Store) -> Result<u16, crate::Error> {
+pub fn version_of_new(store: &Store) -> Result<u16, acquaint_error::Error> {
     match LATER.get() {
         Some((later, _)) if *later <= proposals::allowed(store)? => Ok(*later),
         _ => Ok(FIRST_COMMANDS),

@@ -238,7 +238,7 @@ impl Workspaces {
     }
 
     /// The hours in which keys were used, if the registry does not have them yet.
-    pub(crate) fn unwritten_uses(&self, max: usize) -> Vec<(KeyDigest, i64)> {
+    pub fn unwritten_uses(&self, max: usize) -> Vec<(KeyDigest, i64)> {
         let table = self.table.load();
         let used = table.keys.iter().filter_map(|(digest, holder)| {
             let used_ms = holder.current().used_ms;

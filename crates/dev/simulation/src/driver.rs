@@ -10,11 +10,12 @@ use acquaint_access::{Disclosure, Workspace};
 use acquaint_api::profiles::TimelinePage;
 use acquaint_api::{ErrorCode, ProfileKeyError};
 use acquaint_consensus::Runtime;
+use acquaint_error::Error;
 use acquaint_identity::{Fact, FactId, IdentifierId};
 use acquaint_ingest::{Ack, ingest};
 use acquaint_profile::{Profile, WorkspaceId};
 use acquaint_query::{ReadContext, TimelineOptions, parsed, timeline};
-use acquaint_replica::{Error, LastEvidence, Replica};
+use acquaint_replica::{LastEvidence, Replica};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, IngestBatch};
 use acquaint_storage::{GroupId, Slot};
 

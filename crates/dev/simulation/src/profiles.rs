@@ -87,7 +87,7 @@ pub(crate) fn timeline(
     replica: &Replica<HostRuntime>,
     map: SlotMap,
     board_key: BoardKey,
-) -> Result<Option<NumberSet>, acquaint_replica::Error> {
+) -> Result<Option<NumberSet>, acquaint_error::Error> {
     let key = mailbox(map, board_key).map_or_else(String::new, |mailbox| mailbox.to_string());
     let messages = Driver(replica).messages(WORKSPACE, &key)?;
     Ok(messages.map(|ids| ids.iter().filter_map(|id| id.parse().ok()).collect()))
@@ -126,7 +126,7 @@ pub(crate) async fn state_fact(
     replica: &Replica<HostRuntime>,
     number: u32,
     within: Duration,
-) -> Result<(), acquaint_replica::Error> {
+) -> Result<(), acquaint_error::Error> {
     let namespaces = Namespaces::builtin();
     let unseen = |side: &str| {
         let identifier = identifier(&namespaces, "loyalty_id", &format!("unseen-{side}-{number}"))?;
@@ -146,7 +146,7 @@ pub(crate) async fn state_fact(
 }
 
 /// The numbers of the facts that a node lists.
-pub(crate) fn facts(replica: &Replica<HostRuntime>) -> Result<NumberSet, acquaint_replica::Error> {
+pub(crate) fn facts(replica: &Replica<HostRuntime>) -> Result<NumberSet, acquaint_error::Error> {
     let facts = Driver(replica).facts(WORKSPACE)?.into_iter();
     Ok(facts.filter_map(|id| u128::from_be_bytes(id.0).try_into().ok()).collect())
 }

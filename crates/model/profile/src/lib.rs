@@ -33,6 +33,7 @@ mod identifier;
 mod identity_secret;
 mod interaction;
 mod monoid;
+mod name_traits;
 mod preferences_in_force;
 mod profile;
 pub mod reading;
@@ -50,6 +51,7 @@ pub use identifier::{
 pub use identity_secret::IdentitySecret;
 pub use interaction::{Channel, FactEvent, Flags, Interaction, Kind, MessageId, Trust};
 pub use monoid::{Monoid, Semilattice};
+pub use name_traits::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
 pub use profile::{Profile, fold};
 pub use rollup::{Orders, Rollup};
 pub use settlement::{OrderRules, Settlement};

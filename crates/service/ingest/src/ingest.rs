@@ -6,16 +6,20 @@ use std::time::Instant;
 use acquaint_access::{Action, Caller, Scope, now};
 use acquaint_api::Position;
 use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictKind};
+use acquaint_audit::Audit;
 use acquaint_config::IngestConfig;
+use acquaint_error::Error;
 use acquaint_profile::{Interaction, WorkspaceId};
 use acquaint_query::Query;
-use acquaint_replica::{Erasures, Error, LastEvidence, LocalReplica, rollups, source_counts};
+use acquaint_replica::{Erasures, LastEvidence, LocalReplica, rollups};
 use acquaint_storage::command::MessageOutcome;
+use acquaint_usage::{Usage, source_counts};
 use futures::future::try_join_all;
 
 use crate::admission::{Admission, Permit};
 use crate::batcher::entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
 use crate::batcher::gather::Gather;
+use crate::metrics::Metrics;
 use crate::normalize::Normalizer;
 use crate::normalize::consents::Consents;
 use crate::normalize::message_id::{self, Delivery};
@@ -51,19 +55,36 @@ struct Done {
 /// The write path of a node, with its queues and limits.
 pub struct Ingest {
     pub(crate) local: Arc<LocalReplica>,
+    audit: Arc<Audit>,
+    usage: Arc<Usage>,
     /// The reads that find the customers of statements.
     pub(crate) query: Arc<Query>,
     /// The queues of messages, one for each anchors group.
     pub(crate) gathers: Vec<Gather>,
     pub(crate) admission: Admission,
+    metrics: Arc<Metrics>,
 }
 
 impl Ingest {
     /// The write path of a node.
-    pub fn new(local: &Arc<LocalReplica>, query: &Arc<Query>) -> Result<Self, Error> {
-        let gathers = Gather::of_groups(local.replica(), local.config().ingest.entry_messages_max)?;
-        let admission = Admission::new(local, &gathers);
-        Ok(Self { local: Arc::clone(local), query: Arc::clone(query), gathers, admission })
+    pub fn new(
+        local: &Arc<LocalReplica>,
+        audit: &Arc<Audit>,
+        usage: &Arc<Usage>,
+        query: &Arc<Query>,
+    ) -> Result<Self, Error> {
+        let metrics = Arc::new(Metrics::new(local.counters().registry())?);
+        let messages_max = local.config().ingest.entry_messages_max;
+        let gathers = Gather::of_groups(local.replica(), messages_max, &metrics)?;
+        Ok(Self {
+            local: Arc::clone(local),
+            audit: Arc::clone(audit),
+            usage: Arc::clone(usage),
+            query: Arc::clone(query),
+            admission: Admission::new(local, usage, &gathers, &metrics),
+            gathers,
+            metrics,
+        })
     }
 
     /// Replaces the rate limits of access keys.
@@ -116,7 +137,7 @@ impl Ingest {
             // It is boxed to keep the future of other requests small.
             let restored =
                 Box::pin(self.commit(caller, &normalizer, request, &mut permit, options));
-            self.local.audited_change(caller, Action::RestoreMessages, restored).await?
+            self.audit.audited_change(caller, Action::RestoreMessages, restored).await?
         } else {
             self.commit(caller, &normalizer, request, &mut permit, options).await?
         };
@@ -159,7 +180,7 @@ impl Ingest {
         }
         self.count(&verdicts, caller.label());
         let counts = source_counts::of_request(&verdicts, normalizer.received, caller.trust);
-        if let Err(error) = self.local.count_source(workspace.id, normalizer.source, &counts).await
+        if let Err(error) = self.usage.count_source(workspace.id, normalizer.source, &counts).await
         {
             // The messages are stored. Only their counts are lost.
             tracing::error!(%error, "cannot count the messages of a source");
@@ -230,7 +251,7 @@ impl Ingest {
             return Ok((done, position));
         }
         let durable = Instant::now();
-        let metrics = self.local.counters();
+        let metrics = &self.metrics;
         metrics.durable_seconds.observe(durable.duration_since(start).as_secs_f64());
         if options.ack == Ack::Durable {
             position.identified = false;
@@ -263,12 +284,12 @@ impl Ingest {
     }
 
     fn undetermined(&self, error: Error) -> Error {
-        self.local.counters().undetermined.inc();
+        self.metrics.undetermined.inc();
         error
     }
 
     fn count(&self, verdicts: &[Verdict], key: &str) {
-        let metrics = self.local.counters();
+        let metrics = &self.metrics;
         for verdict in verdicts {
             let label = match verdict.verdict {
                 VerdictKind::Accepted => "accepted",

@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 use acquaint_access::Workspace;
 use acquaint_api::tracking::Message;
+use acquaint_error::Error;
 use acquaint_identity::Trust;
 use acquaint_profile::{Interaction, Timestamp};
-use acquaint_replica::{Error, rollups};
+use acquaint_replica::rollups;
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 
 use crate::Ingest;

@@ -18,9 +18,11 @@
 
 mod admission;
 mod batcher;
+mod error;
 pub mod expiry;
 mod ingest;
 mod legacy;
+mod metrics;
 mod named_contacts;
 mod normalize;
 mod options;
@@ -30,5 +32,4 @@ mod statements;
 pub use batcher::gather::ingest;
 pub use ingest::{Ingest, stored_source};
 pub use legacy::SourceTrust;
-pub use normalize::contribution::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
 pub use options::{Ack, IngestOptions};

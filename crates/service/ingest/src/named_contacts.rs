@@ -6,8 +6,8 @@
 
 use acquaint_access::Workspace;
 use acquaint_api::tracking::VerdictKind;
+use acquaint_error::Error;
 use acquaint_profile::{Identifier, Identifiers, Interaction, StrandId, strand_id};
-use acquaint_replica::Error;
 use acquaint_storage::row::SeenRow;
 use acquaint_storage::{Key, MessageHash, Read, Slot};
 

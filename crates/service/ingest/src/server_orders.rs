@@ -4,8 +4,8 @@
 //! count only the orders of servers.
 
 use acquaint_access::Workspace;
+use acquaint_error::Error;
 use acquaint_profile::{Interaction, Trust};
-use acquaint_replica::Error;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 
 use crate::Ingest;

@@ -2,11 +2,14 @@
 
 use std::sync::Arc;
 
+use acquaint_audit::Audit;
 use acquaint_backup::Backup;
-use acquaint_derived::Derived;
+use acquaint_error::Error;
+use acquaint_indexer::Search;
 use acquaint_profile::WorkspaceId;
 use acquaint_query::{Query, ReadContext};
-use acquaint_replica::{Error, LocalReplica};
+use acquaint_replica::LocalReplica;
+use acquaint_segments::Segments;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{LifecycleCommand, RegistryCommand, RegistryOutcome};
 use parking_lot::Mutex;
@@ -17,8 +20,10 @@ use crate::metrics::Metrics;
 /// check the scope `erase`.
 pub struct Lifecycle {
     pub(crate) local: Arc<LocalReplica>,
+    pub(crate) audit: Arc<Audit>,
     pub(crate) query: Arc<Query>,
-    pub(crate) derived: Arc<Derived>,
+    pub(crate) search: Arc<Search>,
+    pub(crate) segments: Arc<Segments>,
     pub(crate) backup: Arc<Backup>,
     pub(crate) metrics: Metrics,
     /// The work of this node on a round of the scrub.
@@ -29,14 +34,18 @@ impl Lifecycle {
     /// Registers the metrics.
     pub fn new(
         local: &Arc<LocalReplica>,
+        audit: &Arc<Audit>,
         query: &Arc<Query>,
-        derived: &Arc<Derived>,
+        search: &Arc<Search>,
+        segments: &Arc<Segments>,
         backup: &Arc<Backup>,
     ) -> Result<Self, Error> {
         Ok(Self {
             local: Arc::clone(local),
+            audit: Arc::clone(audit),
             query: Arc::clone(query),
-            derived: Arc::clone(derived),
+            search: Arc::clone(search),
+            segments: Arc::clone(segments),
             backup: Arc::clone(backup),
             metrics: Metrics::new(local.counters().registry())?,
             scrubbing: Mutex::default(),

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_replica::Error;
 use acquaint_storage::command::{AnchorsCommand, Edit, Revise, Revision, StrandPlace};
 use acquaint_storage::row::{RefoldsRow, StrandRow};
 use acquaint_storage::{GroupId, Key, Read, Slot, codec};

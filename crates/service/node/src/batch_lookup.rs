@@ -6,8 +6,8 @@ use acquaint_access::Caller;
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{LookupBody, LookupRequest};
 use acquaint_context::Selection;
+use acquaint_error::Error;
 use acquaint_query::parsed;
-use acquaint_replica::Error;
 
 use crate::Node;
 

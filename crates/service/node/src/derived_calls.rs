@@ -24,7 +24,7 @@ macro_rules! derived_calls {
             Erase erasures(query: &ErasuresQuery) -> ErasuresBody;
             Erase lift_suppression(id: &str) -> ErasureBody;
         }
-        derived_calls! { plain derived:
+        derived_calls! { plain segments:
             Admin put_segment(name: &str, request: &cx::SegmentRequest) -> cx::SegmentBody;
             Admin delete_segment(name: &str) -> ();
             ProfilesRead experience() -> cx::ExperienceBody;
@@ -40,7 +40,7 @@ macro_rules! derived_calls {
         ) -> Result<$body, ServiceError> {
             let caller = self.reader(Scope::$scope, at.purpose.as_deref())?;
             self.wait_for(at).await?;
-            Ok(self.node.derived.$name(&caller, $($argument),*).await?)
+            Ok(self.node.segments.$name(&caller, $($argument),*).await?)
         }
     )*};
     (plain $part:ident:

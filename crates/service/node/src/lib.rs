@@ -35,16 +35,18 @@ pub use acquaint_access::{Action, Caller, Error as AccessError, Operation};
 pub use acquaint_config as config;
 pub use acquaint_config::Config;
 pub use acquaint_consensus::NodeId;
+pub use acquaint_error::Error;
 pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{AuditFilters, LookupOptions, StoryPart, TimelineOptions, profile_api};
-pub use acquaint_replica::{Error, Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
+pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
 pub use admin::admission::AdmittedNode;
 pub use node::Node;
 pub use open_files::OpenFiles;
 pub use service::NodeService;
 pub use startup::bootstrap::UnjoinedNode;
+pub use startup::error::StartupError;
 
 #[cfg(test)]
 mod tests;

@@ -13,18 +13,25 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use acquaint_api::cluster::WorkersBody;
+use acquaint_audit::Audit;
 use acquaint_backup::Backup;
 use acquaint_config::{Config, Reloads};
 use acquaint_consensus::TokioRuntime;
-use acquaint_derived::Derived;
+use acquaint_duplicates::Duplicates;
+use acquaint_error::Error;
+use acquaint_indexer::Search;
 use acquaint_ingest::Ingest;
 use acquaint_lifecycle::Lifecycle;
 use acquaint_oauth::Issuer;
 use acquaint_query::Query;
-use acquaint_replica::{Error, LocalReplica, Replica, RunningWorker, Worker};
+use acquaint_replica::{LocalReplica, Replica, RunningWorker, Worker, registered};
+use acquaint_segments::Segments;
 use acquaint_storage::row::NodeRow;
 use acquaint_transport::TcpTransport;
+use acquaint_usage::Usage;
+use acquaint_webhooks::Webhooks;
 use parking_lot::Mutex;
+use prometheus::IntGauge;
 
 /// The name of the workspace that exists if none is configured.
 pub(crate) const DEFAULT_WORKSPACE: &str = "default";
@@ -36,19 +43,31 @@ const SHRINK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A running node.
 pub struct Node {
-    /// The replicated state, the configuration in force and the audit log.
+    /// The replicated state, and the configuration in force.
     pub local: Arc<LocalReplica>,
+    /// The audit log.
+    pub audit: Arc<Audit>,
+    /// The quotas, and the counts of sources.
+    pub usage: Arc<Usage>,
     /// The write path.
     pub ingest: Arc<Ingest>,
     /// The reads.
     pub query: Arc<Query>,
-    /// The search index and the webhooks.
-    pub derived: Arc<Derived>,
+    /// The search and its index.
+    pub search: Arc<Search>,
+    /// The matcher.
+    pub duplicates: Arc<Duplicates>,
+    /// Segments and measures.
+    pub segments: Arc<Segments>,
+    /// The webhooks.
+    pub webhooks: Arc<Webhooks>,
     /// The continuous backup.
     pub backup: Arc<Backup>,
     /// Erasure and retention.
     pub lifecycle: Arc<Lifecycle>,
     pub(crate) reloads: Mutex<Reloads>,
+    /// 1 if the last reload found an invalid configuration, else 0.
+    pub(crate) reload_failed: IntGauge,
     /// The room for groups under a layout.
     pub(crate) capacity_bytes: u64,
     /// The authorization server, if there is one.
@@ -76,16 +95,30 @@ impl Node {
         let capacity_bytes = capacity_bytes(&config)?;
         let reloads = Mutex::new(Reloads::new(&config));
         let local = Arc::new(LocalReplica::new(config, row, replica));
-        let query = Arc::new(Query::new(&local)?);
-        let derived = Arc::new(Derived::open(&local, &query)?);
+        let audit = Arc::new(Audit::new(&local)?);
+        let usage = Arc::new(Usage::new(&local)?);
+        let query = Arc::new(Query::new(&local, &audit, &usage)?);
+        let search = Arc::new(Search::open(&local, &audit, &usage, &query)?);
+        let segments = Arc::new(Segments::new(&local, &audit, &usage, &query)?);
         let backup = Arc::new(Backup::open(&local)?);
+        let lifecycle = Lifecycle::new(&local, &audit, &query, &search, &segments, &backup)?;
+        let reload_failed = IntGauge::new(
+            "acquaint_config_reload_failed",
+            "1 if the last reload found an invalid configuration, else 0.",
+        )?;
         Ok(Self {
-            ingest: Arc::new(Ingest::new(&local, &query)?),
-            lifecycle: Arc::new(Lifecycle::new(&local, &query, &derived, &backup)?),
-            derived,
-            backup,
+            ingest: Arc::new(Ingest::new(&local, &audit, &usage, &query)?),
+            duplicates: Arc::new(Duplicates::new(&local, &usage, &query, &search)?),
+            webhooks: Arc::new(Webhooks::new(&local, &audit, &query, &segments)?),
+            lifecycle: Arc::new(lifecycle),
+            reload_failed: registered(local.counters().registry(), reload_failed)?,
             local,
+            audit,
+            usage,
             query,
+            search,
+            segments,
+            backup,
             reloads,
             capacity_bytes,
             issuer,
@@ -119,8 +152,8 @@ impl Node {
     /// Stops the workers, then the groups. All acknowledged writes are already on disk. Only the
     /// latest counts of the sources and audit records are written now, if the registry responds.
     pub async fn shutdown(&self) {
-        let counts = tokio::time::timeout(LAST_WRITES_TIMEOUT, self.local.write_source_counts());
-        let records = tokio::time::timeout(LAST_WRITES_TIMEOUT, self.local.audit().buffer.flush());
+        let counts = tokio::time::timeout(LAST_WRITES_TIMEOUT, self.usage.write_source_counts());
+        let records = tokio::time::timeout(LAST_WRITES_TIMEOUT, self.audit.flush());
         // Either may fail, as after a crash.
         let _ = tokio::join!(counts, records);
         self.stop_workers().await;

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_api::cluster::{NodeRole, WorkerState};
-use acquaint_replica::{Error, Metrics, identity_steps, signed, stored_bytes};
+use acquaint_error::Error;
+use acquaint_replica::{Metrics, identity_steps, signed};
 use acquaint_storage::GroupId;
 
 use crate::Node;
@@ -53,11 +54,10 @@ impl Node {
             metrics.worker_retrying.with_label_values(&[worker.name]).set(is_retrying.into());
         }
         metrics.disk_stall_seconds.set(consensus.disk_stalled().unwrap_or_default().as_secs_f64());
-        self.derived.read_segment_metrics();
+        self.segments.read_metrics();
         self.lifecycle.read_metrics();
-        metrics.reads_waiting.set(signed(self.query.reads().waiting()));
-        metrics.audit_waiting.set(signed(self.local.audit().buffer.unwritten()));
-        metrics.answer_cache_bytes.set(signed(self.query.answers().bytes()));
+        self.query.read_metrics();
+        self.audit.read_metrics();
         metrics.outbox_limit_rows.set(signed(self.local.config().ingest.outbox_rows_max));
     }
 
@@ -93,7 +93,7 @@ impl Node {
         metrics.store.read(&store.statistics()?);
         metrics.disk_free_bytes.set(signed(store.disk_space()?.free_bytes));
         self.read_layout_gauges()?;
-        self.derived.read_search_metrics();
+        self.search.read_metrics();
         for number in 0..self.local.slot_map().anchors_groups {
             let gauge = metrics
                 .outbox_waiting_rows
@@ -103,12 +103,7 @@ impl Node {
         for (reader, entries) in replica.feed_holds.lags(&replica.feed.end(&store.view())?) {
             metrics.feed_lag_entries.with_label_values(&[reader]).set(signed(entries));
         }
-        let mut workspaces = Vec::new();
-        for workspace in self.local.workspaces().all() {
-            let bytes = stored_bytes(&store.view(), self.local.slot_map(), workspace.id)?;
-            workspaces.push((workspace.name.clone(), bytes, workspace.quotas));
-        }
-        metrics.set_workspaces(workspaces);
+        self.usage.read_metrics()?;
         let pending =
             identity_steps::pending_of_all(store, self.local.workspaces(), self.local.epochs())?;
         metrics.identity_pending.set(signed(pending));

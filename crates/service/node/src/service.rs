@@ -19,7 +19,6 @@ use acquaint_api::cluster::{
 use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
 };
-use acquaint_api::experience as cx;
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::limits::BATCH_MESSAGES_MAX;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
@@ -34,12 +33,13 @@ use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBod
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
-use acquaint_api::{ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError};
+use acquaint_api::{ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError, experience as cx};
+use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
 use acquaint_query::{
     AuditFilters, LookupOptions, StoryPart, TimelineOptions, parsed, profile_key,
 };
-use acquaint_replica::{Error, ReadGuarantee};
+use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
 
@@ -84,7 +84,7 @@ impl NodeService {
         read: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, ServiceError> {
         let caller = self.caller(Scope::ClusterAdmin)?;
-        Ok(self.node.local.audited_read(caller, action, read).await?)
+        Ok(self.node.audit.audited_read(caller, action, read).await?)
     }
 
     /// Changes the cluster.
@@ -94,7 +94,7 @@ impl NodeService {
         change: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, ServiceError> {
         let caller = self.caller(Scope::ClusterAdmin)?;
-        Ok(self.node.local.audited_change(caller, operation, change).await?)
+        Ok(self.node.audit.audited_change(caller, operation, change).await?)
     }
 
     /// The caller of a read for this purpose, if it has the scope.
@@ -224,8 +224,8 @@ impl Service for NodeService {
         let at = ReadOptions { after: at.after.clone().or(after), ..at.clone() };
         let at = ReadGuarantee::try_from(at)?;
         self.node.local.ensure_fresh(&at).await?;
-        self.node.derived.ensure_indexed(&at).await?;
-        Ok(self.node.derived.search(&caller, request.clone()).await?)
+        self.node.search.ensure_indexed(&at).await?;
+        Ok(self.node.search.search(&caller, request.clone()).await?)
     }
 
     async fn facts(&self) -> Result<FactsBody, ServiceError> {
@@ -266,7 +266,7 @@ impl Service for NodeService {
     ) -> Result<DuplicatesBody, ServiceError> {
         let caller = self.reader(Scope::FactsRead, at.purpose.as_deref())?;
         self.wait_for(at).await?;
-        Ok(self.node.derived.duplicates(&caller, query, &at.clone().try_into()?).await?)
+        Ok(self.node.duplicates.duplicates(&caller, query, &at.clone().try_into()?).await?)
     }
 
     async fn hubs(&self, query: &ReviewQuery) -> Result<HubsBody, ServiceError> {
@@ -287,7 +287,7 @@ impl Service for NodeService {
     }
 
     async fn webhooks(&self) -> Result<WebhooksBody, ServiceError> {
-        Ok(self.node.list_webhooks(self.caller(Scope::Admin)?).await?)
+        Ok(self.node.webhooks.list_webhooks(self.caller(Scope::Admin)?).await?)
     }
 
     derived_calls!();
@@ -296,22 +296,22 @@ impl Service for NodeService {
         &self,
         request: &cx::SubscriptionRequest,
     ) -> Result<WebhookSecretBody, ServiceError> {
-        Ok(self.node.subscribe_webhook(self.caller(Scope::Admin)?, request).await?)
+        Ok(self.node.webhooks.subscribe_webhook(self.caller(Scope::Admin)?, request).await?)
     }
 
     async fn create_webhook(
         &self,
         webhook: &NewWebhookBody,
     ) -> Result<WebhookSecretBody, ServiceError> {
-        Ok(self.node.create_webhook(self.caller(Scope::Admin)?, webhook).await?)
+        Ok(self.node.webhooks.create_webhook(self.caller(Scope::Admin)?, webhook).await?)
     }
 
     async fn delete_webhook(&self, id: &str) -> Result<(), ServiceError> {
-        Ok(self.node.delete_webhook(self.caller(Scope::Admin)?, id).await?)
+        Ok(self.node.webhooks.delete_webhook(self.caller(Scope::Admin)?, id).await?)
     }
 
     async fn dead_letters(&self, id: &str) -> Result<DeadLettersBody, ServiceError> {
-        Ok(self.node.dead_letters(self.caller(Scope::Admin)?, id).await?)
+        Ok(self.node.webhooks.dead_letters(self.caller(Scope::Admin)?, id).await?)
     }
 
     async fn rotate_webhook(
@@ -319,11 +319,11 @@ impl Service for NodeService {
         id: &str,
         rotation: &RotateKeyBody,
     ) -> Result<WebhookSecretBody, ServiceError> {
-        Ok(self.node.rotate_webhook(self.caller(Scope::Admin)?, id, rotation).await?)
+        Ok(self.node.webhooks.rotate_webhook(self.caller(Scope::Admin)?, id, rotation).await?)
     }
 
     async fn replay_webhook(&self, id: &str) -> Result<(), ServiceError> {
-        Ok(self.node.replay_webhook(self.caller(Scope::Admin)?, id).await?)
+        Ok(self.node.webhooks.replay_webhook(self.caller(Scope::Admin)?, id).await?)
     }
 
     async fn doctor(&self) -> Result<DoctorBody, ServiceError> {

@@ -11,12 +11,12 @@ use std::sync::Arc;
 
 use acquaint_access::{Caller, Disclosure};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_identity::{
     Class, KeyId, Member, Placement, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue, Trust,
     VertexRow,
 };
 use acquaint_profile::{Day, Identifier, IdentifierId, Identifiers, Profile, StrandId};
-use acquaint_replica::Error;
 
 use crate::Query;
 use crate::context::{PART_OF_BUDGET, ReadContext};

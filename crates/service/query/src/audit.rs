@@ -13,8 +13,8 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::audit::AuditLine;
+use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, Timestamp, WorkspaceId};
-use acquaint_replica::Error;
 use acquaint_storage::row::{ALL_CUSTOMERS, AuditRow};
 use acquaint_storage::{AuditClass, Key, KeyRange, Order, Read};
 

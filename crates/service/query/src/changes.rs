@@ -18,11 +18,11 @@ use acquaint_api::changes::{
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX, CHANGES_WAIT_SECONDS_MAX};
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, Position};
+use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::{
     Cause, IdentifierId, ProfileChange, Reader, RowPrefix, RowValue, StrandId,
 };
-use acquaint_replica::Error;
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{AllChanged, FactSections, FeedChange};
 use tokio::time::{Instant, timeout_at};
@@ -76,7 +76,7 @@ impl Query {
                 let cursor = self.local.replica().feed.end(&self.local.store().view())?;
                 Ok(self.changes_body(ChangesPage { cursor, ..ChangesPage::default() }))
             };
-            return self.local.audited_read(caller, Action::ReadChanges, end).await;
+            return self.audit.audited_read(caller, Action::ReadChanges, end).await;
         };
         self.local.check_origin("cursor", cursor.origin)?;
         let mut after = feed_cursor(cursor)?;

@@ -1,10 +1,10 @@
 //! The visible data of a read: that of each customer, and the names of identifiers.
 
 use acquaint_access::Disclosed;
+use acquaint_error::Error;
 use acquaint_identity::{
     Fact, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowValue, Statement,
 };
-use acquaint_replica::Error;
 
 use crate::context::ReadContext;
 use crate::fold::Folded;

@@ -2,9 +2,9 @@
 
 use acquaint_api::limits::FACTS_MAX;
 use acquaint_api::profiles::{FactBody, FactStatement, FactsBody};
+use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, FactRow, Statement};
 use acquaint_profile::Timestamp;
-use acquaint_replica::Error;
 
 use crate::context::ReadContext;
 

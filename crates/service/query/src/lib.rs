@@ -27,6 +27,7 @@ mod facts;
 mod fold;
 mod identity_rows;
 mod lookup;
+mod metrics;
 mod options;
 pub mod parsed;
 mod pool;

@@ -11,8 +11,8 @@ use acquaint_api::limits::{
 use acquaint_api::profiles::{LookupRequest, Section, TimelineQuery};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ErrorCode, PageToken, ProfileKey};
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_replica::Error;
 
 use crate::render::event_names::EventNames;
 

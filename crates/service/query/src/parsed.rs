@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use acquaint_api::profiles::LookupBody;
 use acquaint_api::tracking::json::parsed_bytes;
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};

@@ -20,8 +20,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Once};
 use std::thread;
 
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::Error;
 use acquaint_telemetry::Trace;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;

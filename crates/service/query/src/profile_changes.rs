@@ -10,9 +10,9 @@ use acquaint_api::changes::ChangeBody;
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, CHANGES_PAGE_MAX};
 use acquaint_api::profiles::{ProfileChangeBody, ProfileChangeCursor, ProfileChangesBody};
 use acquaint_api::{ErrorCode, TokenOrigin};
+use acquaint_error::Error;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::ProfileChange;
-use acquaint_replica::Error;
 use acquaint_storage::row::{AllChanged, FeedChange};
 
 use crate::options::page_size;

@@ -12,10 +12,13 @@ use acquaint_api::profiles::{
 };
 use acquaint_api::tracking::SourcesBody;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_audit::Audit;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{Error, LocalReplica, test_delays};
+use acquaint_replica::{LocalReplica, signed, test_delays};
 use acquaint_storage::{Error as StorageError, ReadBudget};
 use acquaint_telemetry::Trace;
+use acquaint_usage::Usage;
 use bytes::Bytes;
 use serde_json::Value;
 use tokio::sync::mpsc::{Receiver, channel};
@@ -26,6 +29,7 @@ use crate::explain::{self, graph};
 use crate::export::chunks::{Chunks, ExportTimes};
 use crate::export::{self, evidence};
 use crate::lookup::answer_cache::AnswerCache;
+use crate::metrics::Metrics;
 use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
 use crate::pool::ReadPool;
 use crate::{audit, doctor, facts, lookup, parsed, render, sources, timeline};
@@ -46,21 +50,37 @@ const EXPORT_STALL_MAX: Duration = Duration::from_secs(60);
 /// The reads of a node, with their cache and their threads.
 pub struct Query {
     pub(crate) local: Arc<LocalReplica>,
+    pub(crate) audit: Arc<Audit>,
+    pub(crate) usage: Arc<Usage>,
     /// The cache of lookup responses.
     answers: AnswerCache,
     /// The threads for large reads.
     reads: ReadPool,
+    metrics: Metrics,
 }
 
 impl Query {
     /// Starts the threads for large reads.
-    pub fn new(local: &Arc<LocalReplica>) -> Result<Self, Error> {
+    pub fn new(
+        local: &Arc<LocalReplica>,
+        audit: &Arc<Audit>,
+        usage: &Arc<Usage>,
+    ) -> Result<Self, Error> {
         let config = local.config();
         Ok(Self {
             local: Arc::clone(local),
+            audit: Arc::clone(audit),
+            usage: Arc::clone(usage),
             answers: AnswerCache::new(config.answers_bytes_max),
             reads: ReadPool::start(config.read.waiting_max).map_err(Error::Thread)?,
+            metrics: Metrics::new(local.counters().registry())?,
         })
+    }
+
+    /// Sets the gauges.
+    pub fn read_metrics(&self) {
+        self.metrics.reads_waiting.set(signed(self.reads().waiting()));
+        self.metrics.answer_cache_bytes.set(signed(self.answers.bytes()));
     }
 
     /// The cache of responses.
@@ -88,9 +108,9 @@ impl Query {
             tokio::time::sleep(delay).await;
         }
         let workspace = self.local.workspace(caller.workspace)?;
-        self.local.check_lookup_quota(&workspace, 1)?;
+        self.usage.check_lookup_quota(&workspace, 1)?;
         let read = |trail| self.look_up(caller, &workspace, key, options, trail);
-        self.local.recorded_read(caller, &workspace, Action::ReadProfile, read).await
+        self.audit.recorded_read(caller, &workspace, Action::ReadProfile, read).await
     }
 
     /// The same for the customer who asks, with the proof of the login: see
@@ -143,10 +163,10 @@ impl Query {
             if let Some(trail) = trail {
                 trail.note(workspace, key, &answer.view);
             }
-            self.local.counters().answer_cache_hits.inc();
+            self.metrics.answer_cache_hits.inc();
             return Ok(answer.json.clone());
         }
-        self.local.counters().answer_cache_misses.inc();
+        self.metrics.answer_cache_misses.inc();
         let read = |_: &Query, context: &ReadContext<'_>| lookup::one(context, kept, key, options);
         if let Some(json) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
             return Ok(json);
@@ -166,7 +186,7 @@ impl Query {
         keys: Vec<String>,
         options: LookupOptions,
     ) -> Result<Bytes, Error> {
-        self.local.check_lookups(caller, keys.len())?;
+        self.usage.check_lookups(caller, keys.len())?;
         self.read(caller, Action::ReadProfiles, move |query, context| {
             lookup::many(context, query.answers(), &keys, &options)
         })
@@ -202,9 +222,9 @@ impl Query {
     ) -> Result<Bytes, Error> {
         check_page(options.page, timeline::question(&options))?;
         let workspace = self.local.workspace(caller.workspace)?;
-        self.local.check_lookup_quota(&workspace, 1)?;
+        self.usage.check_lookup_quota(&workspace, 1)?;
         let read = |trail| self.read_page(caller, &workspace, key, options, weight, trail);
-        self.local.recorded_read(caller, &workspace, Action::ReadTimeline, read).await
+        self.audit.recorded_read(caller, &workspace, Action::ReadTimeline, read).await
     }
 
     async fn read_page(
@@ -235,7 +255,7 @@ impl Query {
         caller: &Caller,
         key: ProfileKey,
     ) -> Result<IdentifiersBody, Error> {
-        self.local.check_lookups(caller, 1)?;
+        self.usage.check_lookups(caller, 1)?;
         self.read(caller, Action::ReadIdentifiers, move |_, context| {
             let view = context.profile(&key)?;
             context.extent(&view)?;
@@ -256,7 +276,7 @@ impl Query {
         caller: &Caller,
         key: ProfileKey,
     ) -> Result<GraphBody, Error> {
-        self.local.check_lookups(caller, 1)?;
+        self.usage.check_lookups(caller, 1)?;
         let read = move |_: &Query, context: &ReadContext<'_>| {
             context.count_json(graph::graph(context, &key)?)
         };
@@ -270,7 +290,7 @@ impl Query {
         a: ProfileKey,
         b: ProfileKey,
     ) -> Result<ExplanationBody, Error> {
-        self.local.check_lookups(caller, 2)?;
+        self.usage.check_lookups(caller, 2)?;
         self.read(caller, Action::ExplainIdentity, move |_, context| {
             context.count_json(explain::explain(context, &a, &b)?)
         })
@@ -350,7 +370,7 @@ impl Query {
         filters: AuditFilters,
     ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
         // If the registry has no leader, the older records are still there.
-        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.local.audit().buffer.flush()).await;
+        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
         let workspace = self.local.workspace(caller.workspace)?;
         let customer = filters.customer.as_ref();
         let customer = customer.and_then(|key| workspace.identifier_id(key));
@@ -376,7 +396,7 @@ impl Query {
         let workspace = self.local.workspace(caller.workspace)?;
         let disclosure = Disclosure::to(caller, &workspace)?;
         // Its record is written before the first line.
-        self.local.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
+        self.audit.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
         let (sender, receiver) = channel(EXPORT_CHUNKS_MAX);
         let last = sender.clone();
         let (begin, begun) = oneshot::channel();
@@ -424,7 +444,7 @@ impl Query {
     ) -> Result<T, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
         let read = |trail| self.read_in_pool(caller, bytes_max, trail, read);
-        self.local.recorded_read(caller, &workspace, action, read).await
+        self.audit.recorded_read(caller, &workspace, action, read).await
     }
 
     /// Runs a read on the thread of its request. `None` if it is too large, or needs the disk.

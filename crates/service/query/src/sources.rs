@@ -9,11 +9,12 @@ use std::collections::BTreeMap;
 
 use acquaint_access::now;
 use acquaint_api::tracking::{RemarkBody, SampleBody, SourceBody, SourcesBody};
+use acquaint_error::Error;
 use acquaint_identity::Trust;
-use acquaint_replica::{Error, SOURCES_MAX};
 use acquaint_storage::command::NODES_MAX;
 use acquaint_storage::row::{AccessRight, RemarkRow, SourceRow, SourceSample, SourceTotals};
 use acquaint_storage::{Key, KeyRange, Order, Read};
+use acquaint_usage::SOURCES_MAX;
 
 use crate::Query;
 use crate::context::ReadContext;
@@ -34,8 +35,8 @@ pub(crate) fn totals(
         }
     };
     let workspace = context.workspace.id;
-    query.local.blank_samples();
-    let own = query.local.source_counts.of_workspace(workspace);
+    query.usage.blank_samples();
+    let own = query.usage.source_counts.of_workspace(workspace);
     let range = KeyRange::sources(workspace);
     let rows = context.view.scan::<SourceRow>(&range, Order::Ascending, ROWS_MAX)?;
     let truncated = rows.len() == ROWS_MAX;

@@ -96,7 +96,8 @@ impl Disclosure {
         if self.shows_links() { Ok(()) } else { Err(self.forbidden(what)) }
     }
 
-    pub(super) fn forbidden(&self, what: &str) -> Error {
+    /// The refusal to show `what`.
+    pub fn forbidden(&self, what: &str) -> Error {
         let message = match &self.purpose {
             Some(purpose) => format!("the purpose `{}` does not include {what}", purpose.name),
             None => format!("a token that sees masked identifiers cannot read {what}"),

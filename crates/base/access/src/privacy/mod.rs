@@ -20,9 +20,8 @@ mod mask;
 mod measurable;
 pub(crate) mod names;
 pub(crate) mod policy;
-mod purpose;
+pub(crate) mod purpose;
 mod redactor;
-pub(crate) mod searchable;
 pub(crate) mod third_parties;
 
 pub(crate) use disclosed::Disclosed;

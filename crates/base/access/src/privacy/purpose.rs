@@ -26,28 +26,28 @@ pub struct Purpose {
 
 impl Purpose {
     /// Whether a section is visible with all its entries.
-    pub(super) fn shows_all(&self, section: Section) -> bool {
+    pub fn shows_all(&self, section: Section) -> bool {
         self.sections.get(&section) == Some(&Names::All)
     }
 
     /// Whether an entry of a section is visible.
-    pub(super) fn shows_entry(&self, section: Section, name: &str) -> bool {
+    pub fn shows_entry(&self, section: Section, name: &str) -> bool {
         self.sections.get(&section).is_some_and(|names| names.include(name))
     }
 
     /// Whether an interaction is visible: by its type, or a track message by its event.
-    pub(super) fn shows_interaction(&self, kind: Kind, event: Option<&str>) -> bool {
+    pub fn shows_interaction(&self, kind: Kind, event: Option<&str>) -> bool {
         self.interactions.is_some() && self.lists(kind, event)
     }
 
     /// Whether the number of these events is visible.
-    pub(super) fn shows_event(&self, event: &str) -> bool {
+    pub fn shows_event(&self, event: &str) -> bool {
         self.sections.contains_key(&Section::Events) && self.lists(Kind::Track, Some(event))
     }
 
     /// Whether the properties of a visible interaction are visible. Those of an order are a part of
     /// the orders, and so on.
-    pub(super) fn shows_properties(&self, event: Option<FactEvent>) -> bool {
+    pub fn shows_properties(&self, event: Option<FactEvent>) -> bool {
         event.is_none_or(|event| {
             self.shows_all(match event {
                 FactEvent::OrderCompleted | FactEvent::OrderRefunded => Section::Orders,

@@ -8,7 +8,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_consensus::{NodeId, Service, Topic};
-use acquaint_replica::{Error, LocalReplica};
+use acquaint_error::Error;
+use acquaint_replica::LocalReplica;
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::{Error as StorageError, GroupId, Store};
 use bytes::Bytes;

@@ -92,7 +92,7 @@ fn target(config: &BackupConfig) -> Result<Option<Target>, Error> {
 
 impl Backup {
     /// Reads the key, and keeps all log entries until the end of the backup is known.
-    pub fn open(local: &Arc<LocalReplica>) -> Result<Self, acquaint_replica::Error> {
+    pub fn open(local: &Arc<LocalReplica>) -> Result<Self, acquaint_error::Error> {
         let config = local.config().backup.clone();
         let backup = Self {
             local: Arc::clone(local),
@@ -127,7 +127,7 @@ impl Backup {
     }
 
     /// Requests a base that is later than the returned status.
-    pub fn request(&self) -> Result<BackupBody, acquaint_replica::Error> {
+    pub fn request(&self) -> Result<BackupBody, acquaint_error::Error> {
         self.archive()?;
         let status = self.status();
         self.state.lock().is_requested = true;
@@ -143,9 +143,9 @@ impl Backup {
         }
     }
 
-    fn archive(&self) -> Result<&Archive, acquaint_replica::Error> {
+    fn archive(&self) -> Result<&Archive, acquaint_error::Error> {
         let message = "this node has no backup: set backup.url and backup.key_file, and restart it";
-        self.archive.as_ref().ok_or_else(|| acquaint_replica::Error::conflict(message))
+        self.archive.as_ref().ok_or_else(|| acquaint_error::Error::conflict(message))
     }
 
     fn leads(&self) -> bool {

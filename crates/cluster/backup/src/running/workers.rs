@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use acquaint_access::now;
 use acquaint_api::cluster::BaseProgressBody;
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_replica::{Error, Progress, Worker};
+use acquaint_replica::{Progress, Worker};
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::Backup;

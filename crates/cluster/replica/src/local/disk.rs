@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use crate::{Error, LocalReplica};
+use acquaint_error::Error;
+
+use crate::LocalReplica;
 
 impl LocalReplica {
     /// Rejects writes while the disk is nearly full or does not respond. Called before a proposal.

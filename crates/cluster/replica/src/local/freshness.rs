@@ -21,8 +21,9 @@ use acquaint_api::cluster::Consistency;
 use acquaint_api::{ErrorCode, Position, ReadOptions};
 use acquaint_consensus::runtime::Instant as _;
 use acquaint_consensus::{ReadPoint, TokioRuntime};
+use acquaint_error::Error;
 
-use crate::{Error, LocalReplica};
+use crate::LocalReplica;
 
 /// The guarantee that a read asks for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -4,12 +4,9 @@
 
 pub(crate) mod disk;
 pub(crate) mod freshness;
-pub(crate) mod limiter;
 mod positions;
 mod propose;
-pub(crate) mod quotas;
 mod rows;
-pub mod source_counts;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -18,16 +15,13 @@ use std::time::Duration;
 use acquaint_access::Workspace;
 use acquaint_config::Config;
 use acquaint_consensus::{Group, NodeId, TokioRuntime};
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::NodeRow;
 use acquaint_storage::{GroupId, SlotMap, Store, View};
 use arc_swap::ArcSwap;
 use tokio_util::task::TaskTracker;
 
-use crate::Error;
-use crate::audit::Audit;
-use crate::local::quotas::QuotaRates;
-use crate::local::source_counts::SourceCounts;
 use crate::metrics::Metrics;
 use crate::remote::views::Views;
 use crate::replica::Replica;
@@ -37,17 +31,11 @@ use crate::workspaces::Workspaces;
 /// The reason of a stopping node to refuse leaderships.
 pub const STOPPING: &str = "it is about to stop";
 
-/// The replica on this node, with the configuration in force, the quotas and the audit log.
+/// The replica on this node, with the configuration in force.
 pub struct LocalReplica {
     config: ArcSwap<Config>,
     row: NodeRow,
     replica: Arc<Replica<TokioRuntime>>,
-    /// The used parts of the quotas of workspaces.
-    pub(crate) quota_rates: QuotaRates,
-    /// The messages of each source that this node has received.
-    pub source_counts: SourceCounts,
-    /// The audit log.
-    audit: Audit,
     /// Whether the node is about to stop, and refuses leaderships.
     stopping: AtomicBool,
     /// The background work that a shutdown waits for.
@@ -60,12 +48,9 @@ impl LocalReplica {
         let replica = Arc::new(replica);
         Views::connect(&replica);
         Self {
-            audit: Audit::new(&config.audit, &config.workspaces),
             config: ArcSwap::from_pointee(config),
             row,
             replica,
-            quota_rates: QuotaRates::new(),
-            source_counts: SourceCounts::default(),
             stopping: AtomicBool::new(false),
             background: TaskTracker::new(),
         }
@@ -159,11 +144,6 @@ impl LocalReplica {
     /// The background work that a shutdown waits for.
     pub fn background(&self) -> &TaskTracker {
         &self.background
-    }
-
-    /// The audit log.
-    pub fn audit(&self) -> &Audit {
-        &self.audit
     }
 
     /// The serving rules of the workspaces.

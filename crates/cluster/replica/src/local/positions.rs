@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use acquaint_api::{ErrorCode, Position, TokenOrigin};
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::GroupId;
 use acquaint_storage::row::FeedPosition;
 
-use crate::{Error, LocalReplica};
+use crate::LocalReplica;
 
 impl LocalReplica {
     /// The origin of the tokens in responses.

@@ -3,10 +3,11 @@
 //! A proposal returns when this node has applied the command, also if it follows another leader.
 //! The next read on this node therefore shows the effect.
 
+use acquaint_error::Error;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{Command, RegistryCommand, RegistryOutcome};
 
-use crate::{Error, LocalReplica, proposals};
+use crate::{LocalReplica, proposals};
 
 impl LocalReplica {
     /// Proposes a command to the registry.

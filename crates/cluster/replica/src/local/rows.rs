@@ -4,9 +4,10 @@
 //!   that does not respond delays neither the timeout of a request nor other requests.
 //! - It is a blocking thread of the runtime. In the pool for reads, a write could wait for exports.
 
+use acquaint_error::Error;
 use acquaint_storage::{Error as StorageError, ReadBudget, View};
 
-use crate::{Error, LocalReplica};
+use crate::LocalReplica;
 
 impl LocalReplica {
     /// Reads a few rows. `read` runs a second time if one of them is not in memory.

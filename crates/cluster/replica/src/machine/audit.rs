@@ -92,7 +92,7 @@ fn close(
 }
 
 /// The extent of the records of a class. None if there never was one.
-pub(crate) fn extent(
+pub fn extent(
     rows: &impl Read,
     workspace: WorkspaceId,
     class: AuditClass,

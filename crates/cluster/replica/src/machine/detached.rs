@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use acquaint_consensus::Machine;
+use acquaint_error::Error;
 use acquaint_feed::FeedWriter;
 use acquaint_storage::{GroupId, Store};
 
 use super::{AnchorsMachine, IdentityMachine, RegistryMachine};
-use crate::{Error, Workspaces};
+use crate::Workspaces;
 
 /// The state machine of a group. Its hints reach no reader.
 pub fn detached_machine(group: GroupId, store: &Store) -> Result<Box<dyn Machine>, Error> {

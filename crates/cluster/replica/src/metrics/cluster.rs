@@ -12,7 +12,7 @@ use prometheus::{
     Counter, Gauge, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
 };
 
-use super::{added, signed};
+use super::{registered, signed};
 
 /// The counter of the consensus layer that a metric reads.
 type Counted = fn(&Counters) -> &Count;
@@ -44,11 +44,11 @@ impl ClusterMetrics {
     /// Declares and registers all metrics.
     pub(super) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
         let gauges = |name: &str, help: &str, labels: &[&str]| {
-            added(registry, IntGaugeVec::new(Opts::new(name, help), labels)?)
+            registered(registry, IntGaugeVec::new(Opts::new(name, help), labels)?)
         };
         let by_group = |name, help| gauges(name, help, &["group"]);
         let counts = |name: &str, help: &str, labels: &[&str]| {
-            added(registry, IntCounterVec::new(Opts::new(name, help), labels)?)
+            registered(registry, IntCounterVec::new(Opts::new(name, help), labels)?)
         };
         Ok(Self {
             leader: by_group("acquaint_group_leader", "1 if this node leads the group, else 0.")?,
@@ -72,18 +72,18 @@ impl ClusterMetrics {
             )?,
             counters: counters(registry)?,
             durations: durations(registry)?,
-            outbox_retries: added(
+            outbox_retries: registered(
                 registry,
                 IntCounter::new("acquaint_outbox_retries_total", "Errors of evidence deliveries.")?,
             )?,
-            step_retries: added(
+            step_retries: registered(
                 registry,
                 IntCounter::new(
                     "acquaint_identity_step_retries_total",
                     "Errors of identity steps.",
                 )?,
             )?,
-            staleness_seconds: added(
+            staleness_seconds: registered(
                 registry,
                 Gauge::new(
                     "acquaint_staleness_seconds",
@@ -105,14 +105,14 @@ impl ClusterMetrics {
                 "Open connections from this node to another one.",
                 &["node"],
             )?,
-            peer_callers_refused: added(
+            peer_callers_refused: registered(
                 registry,
                 IntCounter::new(
                     "acquaint_peer_callers_refused_total",
                     "Connections rejected on the peer port: no valid certificate, another cluster, a removed node.",
                 )?,
             )?,
-            peer_certificate_expires: added(
+            peer_certificate_expires: registered(
                 registry,
                 IntGauge::new(
                     "acquaint_peer_certificate_expires_seconds",
@@ -279,9 +279,9 @@ fn counters(registry: &Registry) -> Result<Vec<(IntCounter, Counted)>, prometheu
             |counters| &counters.digests_differed,
         ),
     ];
-    let declared = counters
-        .into_iter()
-        .map(|(name, help, counted)| Ok((added(registry, IntCounter::new(name, help)?)?, counted)));
+    let declared = counters.into_iter().map(|(name, help, counted)| {
+        Ok((registered(registry, IntCounter::new(name, help)?)?, counted))
+    });
     declared.collect()
 }
 
@@ -298,9 +298,9 @@ fn durations(registry: &Registry) -> Result<Vec<(Counter, Counted)>, prometheus:
             |counters| &counters.apply_micros,
         ),
     ];
-    let declared = durations
-        .into_iter()
-        .map(|(name, help, counted)| Ok((added(registry, Counter::new(name, help)?)?, counted)));
+    let declared = durations.into_iter().map(|(name, help, counted)| {
+        Ok((registered(registry, Counter::new(name, help)?)?, counted))
+    });
     declared.collect()
 }
 

@@ -2,7 +2,7 @@
 
 use prometheus::{IntCounter, IntGauge, IntGaugeVec, Opts, Registry};
 
-use super::added;
+use super::registered;
 
 /// The metrics of a node's part in the layout.
 #[derive(Debug)]
@@ -26,9 +26,9 @@ pub struct LayoutMetrics {
 impl LayoutMetrics {
     /// Declares and registers all metrics.
     pub(super) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
-        let gauge = |name: &str, help: &str| added(registry, IntGauge::new(name, help)?);
+        let gauge = |name: &str, help: &str| registered(registry, IntGauge::new(name, help)?);
         let gauges = |name: &str, help: &str, labels: &[&str]| {
-            added(registry, IntGaugeVec::new(Opts::new(name, help), labels)?)
+            registered(registry, IntGaugeVec::new(Opts::new(name, help), labels)?)
         };
         let remote_reads = IntCounter::new(
             "acquaint_remote_reads_total",
@@ -58,7 +58,7 @@ impl LayoutMetrics {
                 "acquaint_layout_copied_bytes",
                 "Bytes that this node has sent in the running transfers of moves.",
             )?,
-            remote_reads: added(registry, remote_reads)?,
+            remote_reads: registered(registry, remote_reads)?,
         })
     }
 }

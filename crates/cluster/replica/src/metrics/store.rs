@@ -3,7 +3,7 @@
 use acquaint_storage::StoreStatistics;
 use prometheus::{Counter, IntGauge, IntGaugeVec, Opts, Registry};
 
-use super::{added, signed};
+use super::{registered, signed};
 
 /// The name, the help and the value of a metric.
 type Declared<T> = (&'static str, &'static str, fn(&StoreStatistics) -> T);
@@ -66,11 +66,12 @@ impl StoreMetrics {
     pub(super) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
         let levels = Opts::new("acquaint_store_level_bytes", "Size of the table files of a level.");
         let gauges =
-            GAUGES.iter().map(|(name, help, _)| added(registry, IntGauge::new(*name, *help)?));
-        let counters =
-            COUNTERS.iter().map(|(name, help, _)| added(registry, Counter::new(*name, *help)?));
+            GAUGES.iter().map(|(name, help, _)| registered(registry, IntGauge::new(*name, *help)?));
+        let counters = COUNTERS
+            .iter()
+            .map(|(name, help, _)| registered(registry, Counter::new(*name, *help)?));
         Ok(Self {
-            level_bytes: added(registry, IntGaugeVec::new(levels, &["level"])?)?,
+            level_bytes: registered(registry, IntGaugeVec::new(levels, &["level"])?)?,
             gauges: gauges.collect::<Result<_, _>>()?,
             counters: counters.collect::<Result<_, _>>()?,
         })

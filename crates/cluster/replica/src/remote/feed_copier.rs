@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use acquaint_consensus::{Group, NodeId, Runtime, Topic};
+use acquaint_error::Error;
 use acquaint_feed::{FeedCopy, FeedNews};
 use acquaint_storage::row::FeedSpan;
 use acquaint_storage::{StateMeta, Store, codec};
 
 use super::host::FEED_WAIT_MAX;
 use super::question::{Question, Reply, unexpected};
-use crate::Error;
 use crate::worker::{Progress, Worker};
 
 /// The pause in which entries gather for the next copy.

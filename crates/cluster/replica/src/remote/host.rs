@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use acquaint_consensus::runtime::Instant as _;
 use acquaint_consensus::{Group, NodeId, Runtime, Service};
+use acquaint_error::Error;
 use acquaint_feed::{Backlog, FeedCopy, Outbox, Watermarks};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, HeldView, RowQuestion, SlotMap, Store, codec};
@@ -14,7 +15,6 @@ use futures::future::BoxFuture;
 use parking_lot::Mutex;
 
 use super::question::{Question, Reply};
-use crate::Error;
 
 /// The longest wait for a new entry before an empty feed is sent.
 pub(super) const FEED_WAIT_MAX: Duration = Duration::from_secs(1);

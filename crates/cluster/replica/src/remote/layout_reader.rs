@@ -5,11 +5,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_consensus::{Consensus, Goal, Runtime};
+use acquaint_error::Error;
 use acquaint_storage::Store;
 use tokio::sync::watch;
 
 use super::host::Host;
-use crate::Error;
 use crate::machine::{layout::layout, members::members};
 use crate::worker::{Progress, Worker};
 

@@ -1,13 +1,12 @@
 //! The questions to a node that holds a group, and its replies. New variants go at the end.
 
+use acquaint_error::Error;
 use acquaint_feed::{FeedCopy, Gap};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{RowAnswer, RowQuestion};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-
-use crate::Error;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Question {

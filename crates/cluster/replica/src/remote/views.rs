@@ -9,6 +9,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_consensus::{NodeId, TokioRuntime, Topic};
+use acquaint_error::Error;
 use acquaint_storage::{
     Error as StorageError, GroupId, RemoteRows, RemoteView, RowAnswer, RowQuestion, codec,
 };
@@ -17,7 +18,6 @@ use parking_lot::Mutex;
 use tokio::runtime::Handle;
 
 use super::question::{Question, Reply, unexpected};
-use crate::Error;
 use crate::replica::Replica;
 
 /// The pause between two lists of views, and the longest wait for a host to take one.

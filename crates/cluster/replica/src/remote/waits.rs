@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use acquaint_consensus::runtime::Instant as _;
 use acquaint_consensus::{Group, Runtime, Topic};
+use acquaint_error::Error;
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, codec};
 
 use super::host::last_evidence;
 use super::question::{Question, Reply, unexpected};
-use crate::Error;
 use crate::replica::Replica;
 
 /// The longest wait for news. An entry without changes makes none.

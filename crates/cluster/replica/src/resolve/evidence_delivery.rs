@@ -22,6 +22,7 @@ use std::time::Duration;
 
 use acquaint_consensus::Group;
 use acquaint_consensus::runtime::{Instant as _, Runtime};
+use acquaint_error::Error;
 use acquaint_feed::{Outbox, OutboxPage, PageLimits, Watermark, Watermarks};
 use acquaint_storage::command::{AnchorsCommand, IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::FeedPosition;
@@ -29,7 +30,6 @@ use acquaint_storage::{SlotMap, Store};
 use tokio::sync::{Notify, watch};
 
 use super::upcoming_rows::{UpcomingRows, command_bytes_max};
-use crate::Error;
 use crate::metrics::Metrics;
 use crate::proposals::propose_repeatable;
 use crate::worker::{Progress, Worker};

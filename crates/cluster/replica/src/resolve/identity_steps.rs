@@ -17,13 +17,13 @@ use std::time::Duration;
 use acquaint_access::Workspace;
 use acquaint_consensus::Group;
 use acquaint_consensus::runtime::Runtime;
+use acquaint_error::Error;
 use acquaint_identity::RowValue;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::IdentityOutcome;
 use acquaint_storage::{Key, Store};
 use tokio::sync::Notify;
 
-use crate::Error;
 use crate::machine::{Removal, left};
 use crate::proposals::propose_repeatable;
 use crate::serving_rules::Epochs;

@@ -10,13 +10,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use acquaint_consensus::Runtime;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, MessageOutcome};
 use acquaint_storage::row::FeedPosition;
 use futures::future::try_join_all;
 
-use crate::Error;
 use crate::proposals::propose;
 use crate::replica::Replica;
 

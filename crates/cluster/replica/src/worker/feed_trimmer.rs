@@ -4,10 +4,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_access::now;
+use acquaint_error::Error;
 use acquaint_feed::FeedBounds;
 
 use super::{Progress, Worker};
-use crate::{Error, LocalReplica};
+use crate::LocalReplica;
 
 /// The pause between two searches for old rows.
 const INTERVAL: Duration = Duration::from_secs(60);

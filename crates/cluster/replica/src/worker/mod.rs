@@ -16,11 +16,10 @@
 pub(crate) mod feed_trimmer;
 pub(crate) mod refolder;
 pub(crate) mod running;
-pub(crate) mod source_writer;
 
 use std::time::Duration;
 
-use crate::Error;
+use acquaint_error::Error;
 
 pub(crate) use running::RunningWorker;
 

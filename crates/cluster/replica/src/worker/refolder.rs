@@ -4,9 +4,9 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_consensus::TokioRuntime;
+use acquaint_error::Error;
 
 use super::{Progress, Worker};
-use crate::Error;
 use crate::replica::Replica;
 
 /// The pause between two searches for work.

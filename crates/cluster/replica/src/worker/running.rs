@@ -7,6 +7,7 @@ use std::time::Duration;
 use acquaint_access::now;
 use acquaint_api::cluster::{WorkerBody, WorkerErrorBody, WorkerState};
 use acquaint_consensus::runtime::Runtime;
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use futures::future::select;
 use parking_lot::Mutex;
@@ -14,7 +15,6 @@ use prometheus::IntCounter;
 use tokio::sync::watch;
 
 use super::{Progress, Worker};
-use crate::Error;
 use crate::metrics::Metrics;
 
 /// The longest pause between two attempts.

@@ -4,9 +4,10 @@
 
 use std::time::Duration;
 
+use acquaint_error::Error;
 use acquaint_history::NumberSet;
 use acquaint_ingest::Ack;
-use acquaint_replica::{Error, Replica};
+use acquaint_replica::Replica;
 
 use super::answers::Answers;
 use super::records::BoardKey;

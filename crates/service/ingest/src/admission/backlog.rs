@@ -11,8 +11,9 @@ use std::time::Duration;
 
 use acquaint_access::Workspace;
 use acquaint_api::limits::BATCH_MESSAGES_MAX;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{Error, LastEvidence};
+use acquaint_replica::LastEvidence;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout, timeout_at};
 

@@ -15,7 +15,9 @@ use std::sync::Arc;
 
 use acquaint_access::{Caller, Workspace};
 use acquaint_config::IngestConfig;
-use acquaint_replica::{Error, LocalReplica};
+use acquaint_error::Error;
+use acquaint_replica::LocalReplica;
+use acquaint_usage::Usage;
 use arc_swap::ArcSwap;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
@@ -24,15 +26,18 @@ use self::rates::Rates;
 use self::shares::Shares;
 use crate::batcher::entries::{Entry, MESSAGE_BYTES};
 use crate::batcher::gather::Gather;
+use crate::metrics::Metrics;
 use crate::{Ack, IngestOptions};
 
 /// The state of the limits of a node.
 pub(crate) struct Admission {
     local: Arc<LocalReplica>,
+    usage: Arc<Usage>,
     /// They know the evidence that waits.
     gathers: Vec<Gather>,
     rates: ArcSwap<Rates>,
     shares: Shares,
+    metrics: Arc<Metrics>,
 }
 
 /// A request in progress. It ends when this is dropped.
@@ -45,12 +50,19 @@ pub(crate) struct Permit<'a> {
 }
 
 impl Admission {
-    pub(crate) fn new(local: &Arc<LocalReplica>, gathers: &[Gather]) -> Self {
+    pub(crate) fn new(
+        local: &Arc<LocalReplica>,
+        usage: &Arc<Usage>,
+        gathers: &[Gather],
+        metrics: &Arc<Metrics>,
+    ) -> Self {
         Self {
             local: Arc::clone(local),
+            usage: Arc::clone(usage),
             gathers: gathers.to_vec(),
             rates: ArcSwap::from_pointee(Rates::new(&local.config().ingest)),
             shares: Shares::default(),
+            metrics: Arc::clone(metrics),
         }
     }
 
@@ -67,7 +79,7 @@ impl Admission {
         options: &IngestOptions,
     ) -> Result<Permit<'a>, Error> {
         self.local.check_space()?;
-        self.local.check_message_quotas(workspace, messages).await?;
+        self.usage.check_message_quotas(workspace, messages).await?;
         self.check_messages(workspace, caller, messages)?;
         if options.ack == Ack::Durable {
             self.check_evidence_age(workspace)?;

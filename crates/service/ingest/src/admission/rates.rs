@@ -15,13 +15,15 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::{Caller, Workspace};
 use acquaint_config::IngestConfig;
+use acquaint_error::Error;
 use acquaint_identity::Trust;
 use acquaint_profile::{IdentifierId, WorkspaceId};
-use acquaint_replica::{Error, Limiter};
 use acquaint_storage::{Key, Slot};
+use acquaint_usage::Limiter;
 
 use super::Admission;
 use crate::batcher::entries::Entry;
+use crate::error::RateLimited;
 
 const SECOND: Duration = Duration::from_secs(1);
 const MINUTE: Duration = Duration::from_secs(60);
@@ -141,8 +143,8 @@ impl Admission {
         retry_after_seconds: u64,
     ) -> Error {
         let labels = [workspace.name.as_str(), caller.label(), limit];
-        self.local.counters().rate_refusals.with_label_values(&labels).inc();
-        Error::RateLimited { key: caller.source.clone(), limit, retry_after_seconds }
+        self.metrics.rate_refusals.with_label_values(&labels).inc();
+        RateLimited { key: caller.source.clone(), limit, retry_after_seconds }.into()
     }
 }
 

@@ -10,8 +10,8 @@ use std::collections::HashMap;
 use acquaint_access::Workspace;
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BATCH_PARSED_BYTES_MAX;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::Error;
 use parking_lot::Mutex;
 
 use super::backlog::DurableLimit;

@@ -22,10 +22,11 @@ use std::time::Instant;
 
 use acquaint_consensus::Group;
 use acquaint_consensus::runtime::{Runtime, TokioRuntime};
+use acquaint_error::Error;
 use acquaint_feed::Watermarks;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::proposals::propose_repeatable;
-use acquaint_replica::{Error, FairQueue, Metrics, Replica, Workspaces};
+use acquaint_replica::{FairQueue, Replica, Workspaces};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, IngestBatch, MessageOutcome};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, Store};
@@ -35,6 +36,7 @@ use tokio::sync::oneshot;
 
 use super::entries::entry_bytes_max;
 use super::waiting_evidence::WaitingEvidence;
+use crate::metrics::Metrics;
 
 /// The outcomes of messages, with the log index of their command.
 pub(crate) type Outcomes = (u64, Vec<MessageOutcome>);
@@ -141,13 +143,14 @@ impl Gather {
     pub(crate) fn of_groups(
         replica: &Replica<TokioRuntime>,
         messages_max: usize,
+        metrics: &Arc<Metrics>,
     ) -> Result<Vec<Self>, Error> {
         let of_group = |number| {
             let shared = Shared {
                 store: replica.store.clone(),
                 group: replica.group(GroupId::Anchors(number))?.clone(),
                 messages_max,
-                metrics: Arc::clone(&replica.metrics),
+                metrics: Arc::clone(metrics),
                 queue: Mutex::default(),
                 watermarks: Arc::clone(&replica.watermarks),
                 workspaces: Arc::clone(&replica.workspaces),

@@ -11,15 +11,10 @@
 use std::collections::BTreeMap;
 
 use acquaint_identity::{Contribution, Day, NameFields, NameRules, PersonName, Trust};
-use acquaint_profile::{Interaction, Kind, MessageId, Value};
+use acquaint_profile::{
+    FIRST_NAME_TRAITS, FULL_NAME_TRAITS, Interaction, Kind, LAST_NAME_TRAITS, MessageId, Value,
+};
 
-/// Traits with a first name.
-pub const FIRST_NAME_TRAITS: [&str; 4] = ["firstName", "first_name", "givenName", "given_name"];
-/// Traits with a last name.
-pub const LAST_NAME_TRAITS: [&str; 5] =
-    ["lastName", "last_name", "familyName", "family_name", "surname"];
-/// Traits with a full name.
-pub const FULL_NAME_TRAITS: [&str; 3] = ["name", "fullName", "full_name"];
 /// Traits with a birth date.
 const BIRTH_DATE_TRAITS: [&str; 4] = ["birthday", "birthDate", "birth_date", "dateOfBirth"];
 

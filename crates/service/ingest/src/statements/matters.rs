@@ -2,10 +2,10 @@
 
 use acquaint_access::{Caller, Disclosure, Scope, Workspace};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role, Shelf};
 use acquaint_profile::{Interaction, Timestamp, Value};
 use acquaint_query::{Depth, ReadContext};
-use acquaint_replica::Error;
 use acquaint_story::{Matter, Report, made_matter_id};
 
 use crate::Ingest;

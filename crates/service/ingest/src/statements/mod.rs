@@ -18,10 +18,11 @@ use acquaint_access::{Caller, Scope, now};
 use acquaint_api::profiles::{PreferenceBody, PreferencesBody, StatedBody, StatementRequest};
 use acquaint_api::tracking::{Message, Note, RejectReason, Report, Verdict, VerdictKind};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, MessageId, Trust};
 use acquaint_query::{Addressee, LookupOptions, ReadContext};
-use acquaint_replica::{Error, rollups};
+use acquaint_replica::rollups;
 use futures::future::BoxFuture;
 use serde_json::json;
 

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use acquaint_api::profiles::PreferenceBody;
 use acquaint_api::tracking::Note;
+use acquaint_error::Error;
 use acquaint_profile::rollup::{
     CONSENTS_MAX, Entry, Origin, PREFERENCES_MAX, Preference, PreferenceKey, StatementKey,
     facts_not_taken, folded_name,
 };
 use acquaint_profile::{Interaction, MessageId, Monoid, Profile, Timestamp, Value};
 use acquaint_query::Addressee;
-use acquaint_replica::Error;
 use acquaint_replica::rollups::rollup_of;
 
 /// The reason why a stored statement is not in force.

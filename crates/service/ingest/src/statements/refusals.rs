@@ -13,10 +13,10 @@ use std::collections::BTreeMap;
 use acquaint_access::Caller;
 use acquaint_api::ProfileKey;
 use acquaint_api::tracking::{Note, Report, VerdictKind};
+use acquaint_error::Error;
 use acquaint_profile::rollup::StatementKey;
 use acquaint_profile::{Flags, Interaction, Kind, MessageId, Trust, Value};
 use acquaint_query::{Addressee, ReadContext};
-use acquaint_replica::Error;
 use acquaint_replica::rollups::rollup_of;
 
 use super::plan::after_all;

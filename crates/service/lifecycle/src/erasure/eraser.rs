@@ -9,8 +9,9 @@ use std::time::Duration;
 use acquaint_access::now;
 use acquaint_api::cluster::Consistency;
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{ErasurePlace, Error, Progress, ReadGuarantee, Worker};
+use acquaint_replica::{ErasurePlace, Progress, ReadGuarantee, Worker};
 use acquaint_storage::command::{AnchorsCommand, LifecycleCommand};
 use acquaint_storage::row::{ErasureRow, FenceRow};
 use acquaint_storage::{GroupId, Key, Read};
@@ -217,10 +218,10 @@ impl Lifecycle {
     /// Waits until the search index has all that this node has applied. One that is far behind
     /// delays no removal, and has an alert of its own.
     pub(super) async fn wait_for_search(&self) {
-        if self.derived.has_search_index() {
+        if self.search.has_index() {
             let strong =
                 ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
-            let _ = self.derived.ensure_indexed(&strong).await;
+            let _ = self.search.ensure_indexed(&strong).await;
         }
     }
 }

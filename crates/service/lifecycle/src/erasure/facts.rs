@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use acquaint_access::Workspace;
+use acquaint_error::Error;
 use acquaint_identity::{Fact, FactId, Reader, RowPrefix, RowValue, SourceId, Statement};
 use acquaint_profile::{IdentifierId, StrandId};
 use acquaint_query::ReadContext;
-use acquaint_replica::Error;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::{ErasurePlan, ErasureRow};
 

@@ -19,9 +19,9 @@ use acquaint_api::erasure::{
 };
 use acquaint_api::limits::{ERASURE_ID_BYTES_MAX, ERASURE_KEYS_MAX};
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, WorkspaceId};
 use acquaint_query::{ReadContext, page_size, profile_key};
-use acquaint_replica::Error;
 use acquaint_storage::row::{ErasureProgress, ErasureRow};
 use acquaint_storage::{Key, NameHash, Read};
 
@@ -47,7 +47,7 @@ impl Lifecycle {
         let (keys, ids) = self.keys_of(caller, request)?;
         let operation = Action::PreviewErasure.on("").about(ids);
         let person = self
-            .local
+            .audit
             .audited_read(&without_reason(caller), operation, self.person(caller, keys))
             .await?;
         let Person { plan, names, unknown, .. } = person;
@@ -106,7 +106,7 @@ impl Lifecycle {
             }
             self.receipt(row).await
         };
-        self.local.audited_change(&without_reason(caller), operation, Box::pin(begin)).await
+        self.audit.audited_change(&without_reason(caller), operation, Box::pin(begin)).await
     }
 
     /// The receipt of an erasure. Unless it is pending, this node no longer shows the person.
@@ -117,7 +117,7 @@ impl Lifecycle {
     ) -> Result<ErasureBody, Error> {
         check_id(id)?;
         let read = async { self.receipt(self.existing(caller.workspace, id).await?).await };
-        self.local.audited_read(&without_reason(caller), Action::ReadErasures.on(id), read).await
+        self.audit.audited_read(&without_reason(caller), Action::ReadErasures.on(id), read).await
     }
 
     /// A page of receipts, newest first.
@@ -157,7 +157,7 @@ impl Lifecycle {
             let keys = keys.unwrap_or_default();
             self.query.read_for_write(caller, move |context| page(context, &keys, limit)).await
         };
-        self.local.audited_read(&without_reason(caller), Action::ReadErasures, read).await
+        self.audit.audited_read(&without_reason(caller), Action::ReadErasures, read).await
     }
 
     /// Ends the suppression of an erasure, which then has the effect of the mode `forget`.
@@ -185,7 +185,7 @@ impl Lifecycle {
             }
             Err(conflict("it keeps changing; repeat the request"))
         };
-        self.local
+        self.audit
             .audited_change(&without_reason(caller), Action::LiftSuppression.on(id), Box::pin(lift))
             .await
     }

@@ -11,12 +11,12 @@ use std::ops::ControlFlow;
 use acquaint_access::{Workspace, now};
 use acquaint_api::limits::ERASURE_MEMBERS_MAX;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_identity::{
     Day, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue, Scope, Trust,
 };
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
 use acquaint_query::ReadContext;
-use acquaint_replica::Error;
 use acquaint_storage::row::{ErasedPart, ErasurePlan, ErasureRow, InteractionRow, OwnIdentifier};
 use acquaint_storage::{Key, Order, Read};
 

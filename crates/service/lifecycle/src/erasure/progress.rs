@@ -7,10 +7,11 @@ use std::time::Duration;
 
 use acquaint_access::now;
 use acquaint_backup::Backup;
+use acquaint_error::Error;
 use acquaint_identity::{Reader, RowKey};
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::members::{FIRST_NODE, members};
-use acquaint_replica::{Error, Progress, Worker, scrubs};
+use acquaint_replica::{Progress, Worker, scrubs};
 use acquaint_storage::row::{ErasureProgress, ErasureRow, FeedCursor, ScrubRow};
 use acquaint_storage::{Graph, GroupId, View};
 

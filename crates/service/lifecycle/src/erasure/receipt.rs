@@ -4,9 +4,9 @@ use acquaint_access::now;
 use acquaint_api::erasure::{
     ErasureBody, ErasureCounts, ErasureMode, ErasureNodeBody, ErasureStatus, ErasureStepBody,
 };
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;
-use acquaint_replica::Error;
 use acquaint_storage::row::{ErasurePlan, ErasureProgress, ErasureRow};
 use data_encoding::BASE64URL_NOPAD;
 use ring::hkdf;

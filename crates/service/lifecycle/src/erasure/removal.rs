@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_access::Workspace;
+use acquaint_error::Error;
 use acquaint_identity::{Day, EvidenceIdentifier, RowPrefix};
 use acquaint_profile::{Identifier, IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
-use acquaint_replica::Error;
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, Edit, IdentityCommand, IngestBatch, IngestMessage, StrandPlace,
 };

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
-use acquaint_replica::{Error, delivery_of};
+use acquaint_replica::delivery_of;
 use acquaint_storage::command::{AnchorsCommand, LifecycleCommand, Trace};
 use acquaint_storage::row::{
     AuditRow, AuditedCustomerRow, DeadLetterRow, ErasureRow, TransitionsRow, WebhookRow,
@@ -29,8 +30,7 @@ impl Lifecycle {
         erasures: Vec<ErasureRow>,
     ) -> Result<(), Error> {
         // Records that cannot be written now would make the command below fail as well.
-        let _ =
-            tokio::time::timeout(self.local.wait_max(), self.local.audit().buffer.flush()).await;
+        let _ = tokio::time::timeout(self.local.wait_max(), self.audit.flush()).await;
         let read = self.read(workspace, move |context| {
             let ids = ids(context, &erasures)?;
             let mut traces =

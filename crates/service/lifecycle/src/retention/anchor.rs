@@ -6,11 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_api::retention::RetentionCounts;
+use acquaint_error::Error;
 use acquaint_identity::{Class, Lookup, Placement, Rank, Scope};
 use acquaint_ingest::expiry;
 use acquaint_profile::{Flags, IdentifierId, Interaction, StrandId, Timestamp};
 use acquaint_query::{Attribution, ReadContext, is_complete};
-use acquaint_replica::Error;
 use acquaint_replica::rollups::rollup_of;
 use acquaint_storage::command::Edit;
 use acquaint_storage::row::{InteractionRow, RetentionRow, RollupRow, StrandRow};

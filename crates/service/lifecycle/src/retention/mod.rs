@@ -13,8 +13,8 @@ use acquaint_api::limits::RETENTION_DAYS_MAX;
 use acquaint_api::retention::{
     RetentionBody, RetentionCounts, RetentionPolicy, RetentionPreviewBody,
 };
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_replica::Error;
 use acquaint_storage::Slot;
 use acquaint_storage::command::LifecycleCommand;
 use acquaint_storage::row::RetentionRow;
@@ -38,7 +38,7 @@ impl Lifecycle {
             self.local.barrier().await?;
             Ok(self.local.workspace(caller.workspace)?.retention.map(body).unwrap_or_default())
         };
-        self.local.audited_read(caller, Action::ReadRetention, read).await
+        self.audit.audited_read(caller, Action::ReadRetention, read).await
     }
 
     /// Replaces the periods, and begins a sweep.
@@ -59,7 +59,7 @@ impl Lifecycle {
             Err(Error::conflict("other requests keep changing the retention: repeat this one"))
         };
         let operation = Action::SetRetention.on(&serde_json::json!(policy).to_string());
-        self.local.audited_change(caller, operation, set).await
+        self.audit.audited_change(caller, operation, set).await
     }
 
     /// The preview of a policy.
@@ -84,7 +84,7 @@ impl Lifecycle {
                 counts(row.counts.map(|count| count * all / all.min(u64::from(row.slot) + 1)));
             Ok(RetentionPreviewBody { counts, estimated: !sweep.is_done() })
         };
-        self.local.audited_read(caller, Action::ReadRetention, read).await
+        self.audit.audited_read(caller, Action::ReadRetention, read).await
     }
 }
 

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_access::now;
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{Error, Progress, Worker};
+use acquaint_replica::{Progress, Worker};
 use acquaint_storage::Slot;
 use acquaint_storage::command::LifecycleCommand;
 use acquaint_storage::row::RetentionRow;

@@ -7,6 +7,7 @@
 //! A round covers everything that was committed before it began. A node stores no progress: after
 //! a crash it finds the round without its report, and begins again.
 
+mod derived;
 mod run;
 mod scrubber;
 
@@ -14,8 +15,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::{Action, Caller, now};
 use acquaint_api::scrub::{ScrubBody, ScrubNodeBody};
+use acquaint_error::Error;
 use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_replica::Error;
 use acquaint_storage::command::LifecycleCommand;
 use acquaint_storage::row::ErasureProgress;
 
@@ -30,7 +31,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 impl Lifecycle {
     /// The latest round.
     pub async fn scrub(&self, caller: &Caller) -> Result<ScrubBody, Error> {
-        self.local.audited_read(caller, Action::ReadCluster, async { self.scrub_body() }).await
+        self.audit.audited_read(caller, Action::ReadCluster, async { self.scrub_body() }).await
     }
 
     /// Begins a round, once the earlier erasures of the caller's workspace have removed their rows.
@@ -41,7 +42,7 @@ impl Lifecycle {
             self.register(LifecycleCommand::BeginScrub(now())).await?;
             self.scrub_body()
         };
-        self.local.audited_change(caller, Action::BeginScrub, begin).await
+        self.audit.audited_change(caller, Action::BeginScrub, begin).await
     }
 
     /// Waits until the present erasures of a workspace have reached a step of their removal.

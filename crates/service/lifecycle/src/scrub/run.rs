@@ -15,10 +15,11 @@ use std::time::{Duration, Instant};
 
 use acquaint_api::Position;
 use acquaint_backup::{BEFORE_RECOVERY, RESTORING};
-use acquaint_derived::{DerivedScrub, with_niceness};
-use acquaint_replica::Error;
+use acquaint_error::Error;
+use acquaint_follower::with_niceness;
 use acquaint_storage::{FileScrub, GroupId, ScrubStep};
 
+use super::derived::DerivedScrub;
 use crate::Lifecycle;
 
 /// The longest wait for a follower that responds, and would need a snapshot after the purge.
@@ -111,7 +112,7 @@ impl Files {
     fn step(&mut self, lifecycle: &Lifecycle, position: &Position) -> Result<ScrubStep, Error> {
         if self.is_store_done {
             return with_niceness(NICENESS, || {
-                lifecycle.derived.scrub(&mut self.derived, position)
+                lifecycle.scrub_derived(&mut self.derived, position)
             });
         }
         let store = lifecycle.local.store();

@@ -6,8 +6,9 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_access::now;
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_replica::{Error, Progress, Worker, scrubs};
+use acquaint_replica::{Progress, Worker, scrubs};
 use acquaint_storage::ScrubStep;
 use acquaint_storage::command::LifecycleCommand;
 use acquaint_storage::row::ScrubRow;

@@ -16,8 +16,10 @@ use acquaint_access::now;
 use acquaint_api::cluster::AdmissionBody;
 use acquaint_config::Config;
 use acquaint_consensus::NodeId;
+use acquaint_error::Error;
 use acquaint_replica::members::{FIRST_NODE, members, too_old};
-use acquaint_replica::{Error, proof_of};
+use acquaint_replica::proof_of;
+use acquaint_replica::proposals::accepted;
 use acquaint_storage::command::{COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{MemberRow, NodeRow, PeerProofRow};
 use acquaint_storage::{KeyDigest, SlotMap};
@@ -27,8 +29,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use rand::Rng;
 
-use super::cluster::accepted;
-use crate::Node;
+use crate::{Node, StartupError};
 
 /// The time in which a new node must use its token.
 const TOKEN_VALID_MS: i64 = 60 * 60 * 1_000;
@@ -139,7 +140,7 @@ impl AdmittedNode {
     /// Uses the token of an admission at one of the members that it names.
     pub async fn claim(config: &Config, admission: &AdmissionBody) -> Result<Self, Error> {
         let row = checked(config, admission)?;
-        let tls = config.peer_tls()?;
+        let tls = config.peer_tls().map_err(StartupError::from)?;
         let claim = AdmissionClaim {
             cluster: ClusterId(row.cluster),
             node: NodeId(row.node),

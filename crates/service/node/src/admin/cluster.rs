@@ -16,9 +16,11 @@ use acquaint_api::cluster::{
 use acquaint_consensus::{
     Change, Comparison, Group, NodeId, Status, TokioRuntime, transfer_target,
 };
+use acquaint_error::Error;
 use acquaint_replica::members::members;
+use acquaint_replica::proposals;
+use acquaint_replica::proposals::{accepted, unexpected};
 use acquaint_replica::version::PROGRAM;
-use acquaint_replica::{Error, proposals};
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::MemberRow;
 use acquaint_storage::{GroupId, Key, Read, StateDigest};
@@ -235,7 +237,7 @@ impl Node {
             return Ok(row);
         }
         self.local.barrier().await?;
-        known()?.ok_or_else(|| Error::no_node(node))
+        known()?.ok_or_else(|| unknown_node(node))
     }
 
     /// The draining nodes.
@@ -292,22 +294,13 @@ fn addresses_are_fit(body: &AdmitBody) -> Result<(), Error> {
 
 fn done(node: NodeId, outcome: RegistryOutcome) -> Result<(), Error> {
     match outcome {
-        RegistryOutcome::UnknownNode => Err(Error::no_node(node)),
+        RegistryOutcome::UnknownNode => Err(unknown_node(node)),
         other => accepted(other),
     }
 }
 
-/// The result of a command that the registry either executes or refuses.
-pub(super) fn accepted(outcome: RegistryOutcome) -> Result<(), Error> {
-    match outcome {
-        RegistryOutcome::Done => Ok(()),
-        RegistryOutcome::Refused { reason } => Err(Error::conflict(reason)),
-        other => Err(unexpected(&other)),
-    }
-}
-
-fn unexpected(outcome: &RegistryOutcome) -> Error {
-    Error::Inconsistent(format!("unexpected outcome of the registry: {outcome:?}"))
+fn unknown_node(node: NodeId) -> Error {
+    Error::refused(ErrorCode::NodeNotFound, format!("unknown node {node}"))
 }
 
 fn replica_body(status: Status, survey: &Survey) -> ReplicaBody {

@@ -7,13 +7,13 @@ use acquaint_api::limits::FACT_TEXT_BYTES_MAX;
 use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
 use acquaint_api::review::PreviewBody;
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_identity::{
     EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, Refusal, RevokedMessage, RowKey,
     RowValue, Source, Statement, Undo,
 };
 use acquaint_ingest::stored_source;
 use acquaint_profile::{Identifier, IdentifierId, Timestamp};
-use acquaint_replica::Error;
 use acquaint_storage::Graph;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::ALL_CUSTOMERS;
@@ -32,7 +32,7 @@ impl Node {
         let id = new_fact_id(at);
         let operation =
             self.operation_of_fact(caller, Action::StateFact, id, &request.statement)?;
-        self.local.audited_change(caller, operation, self.state_fact(caller, id, at, request)).await
+        self.audit.audited_change(caller, operation, self.state_fact(caller, id, at, request)).await
     }
 
     /// Adds a fact of an export, with its id and time. Repeating it changes nothing.
@@ -49,7 +49,7 @@ impl Node {
             reason: fact.reason.clone(),
         };
         let operation = self.operation_of_fact(caller, Action::RestoreFact, id, &fact.statement)?;
-        self.local
+        self.audit
             .audited_change(caller, operation, self.state_fact(caller, id, at, &request))
             .await
     }
@@ -164,7 +164,7 @@ impl Node {
             }
         };
         let operation = Action::UndoFact.on(&fact.to_string()).about(customers(statement));
-        self.local.audited_change(caller, operation, undo).await
+        self.audit.audited_change(caller, operation, undo).await
     }
 
     fn stored_fact(&self, workspace: &Workspace, fact: FactId) -> Result<Arc<FactRow>, Error> {

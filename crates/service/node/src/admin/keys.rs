@@ -17,16 +17,16 @@ use acquaint_api::keys::{
 };
 use acquaint_api::limits::{KEY_NAME_BYTES_MAX, KEY_PURPOSES_MAX};
 use acquaint_config::{IDENTITY_SECRET_CHARACTERS_MIN, Secret};
+use acquaint_error::Error;
 use acquaint_identity::Trust;
 use acquaint_profile::{IdentitySecret, Interaction, Timestamp, WorkspaceId};
-use acquaint_replica::Error;
+use acquaint_replica::proposals::accepted;
 use acquaint_storage::KeyDigest;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 use data_encoding::HEXLOWER;
 use rand::Rng;
 
-use super::cluster::accepted;
 use crate::Node;
 
 /// The validity of a token for the recovery of access.
@@ -36,7 +36,7 @@ impl Node {
     /// The access keys of the caller's workspace, without their secrets.
     pub async fn list_keys(&self, caller: &Caller) -> Result<KeysBody, Error> {
         let keys = async { Ok(self.keys(caller)) };
-        self.local.audited_read(caller, Action::ListKeys, keys).await
+        self.audit.audited_read(caller, Action::ListKeys, keys).await
     }
 
     fn keys(&self, caller: &Caller) -> KeysBody {
@@ -161,7 +161,7 @@ impl Node {
         command: RegistryCommand,
     ) -> Result<(), Error> {
         let change = async { accepted(self.local.register(command).await?) };
-        self.local.audited_change(caller, operation, change).await
+        self.audit.audited_change(caller, operation, change).await
     }
 
     fn key(&self, caller: &Caller, id: &str) -> Result<KeyBody, Error> {

@@ -11,11 +11,11 @@ use acquaint_api::ErrorCode;
 use acquaint_api::review::duplicates::{
     BulkMergeBody, BulkMergeRequest, DuplicateBody, MergeRunBody, MergeRunsBody,
 };
-use acquaint_derived::{MergePlan, MergeStep};
+use acquaint_duplicates::{MergePlan, MergeStep};
+use acquaint_error::Error;
 use acquaint_identity::{Fact, FactId, FactRow, Statement};
 use acquaint_profile::{ProfileId, Timestamp};
 use acquaint_query::ReadContext;
-use acquaint_replica::Error;
 use acquaint_storage::command::IdentityCommand;
 use acquaint_storage::row::ALL_CUSTOMERS;
 use futures::{TryStreamExt, stream};
@@ -99,7 +99,7 @@ impl Node {
         request: &BulkMergeRequest,
     ) -> Result<BulkMergeBody, Error> {
         let (run, step) = step(request)?;
-        Ok(run.response(self.derived.plan_merges(caller, step).await?, false))
+        Ok(run.response(self.duplicates.plan_merges(caller, step).await?, false))
     }
 
     /// Does a step of a bulk merge.
@@ -110,7 +110,7 @@ impl Node {
     ) -> Result<BulkMergeBody, Error> {
         caller.require(Scope::FactsRead)?;
         let (run, step) = step(request)?;
-        let plan = self.derived.plan_merges(caller, step).await?;
+        let plan = self.duplicates.plan_merges(caller, step).await?;
         self.state_links(caller, run, &plan).await?;
         Ok(run.response(plan, true))
     }
@@ -134,8 +134,8 @@ impl Node {
             let merged: Vec<_> = plan.links.iter().flat_map(|(link, _)| customers(link)).collect();
             let operation = Action::MergeDuplicates.on(&run.id()).about(merged);
             let stated = stream::iter(commands).try_for_each_concurrent(IN_FLIGHT, state);
-            self.local.audited_change(caller, operation, stated).await?;
-            self.derived.count_merges(plan.links.len());
+            self.audit.audited_change(caller, operation, stated).await?;
+            self.duplicates.count_merges(plan.links.len());
         }
         Ok(())
     }
@@ -154,7 +154,7 @@ impl Node {
         };
         let read = |_| self.fold_facts(&workspace, None, count);
         let runs =
-            self.local.recorded_read(caller, &workspace, Action::ListMergeRuns, read).await?;
+            self.audit.recorded_read(caller, &workspace, Action::ListMergeRuns, read).await?;
         let (truncated, disclosed) =
             (runs.len() > RUNS_MAX, disclosure.of_customer(&workspace, [], true));
         let shown = |run: MergeRunBody| MergeRunBody {
@@ -170,7 +170,7 @@ impl Node {
     /// Undoes facts of a bulk merge. It is repeated until the run has no links.
     pub async fn undo_merge_run(&self, caller: &Caller, id: &str) -> Result<MergeRunBody, Error> {
         let operation = Action::UndoMergeRun.on(id).about([ALL_CUSTOMERS]);
-        self.local.audited_change(caller, operation, self.withdraw_run(caller, id)).await
+        self.audit.audited_change(caller, operation, self.withdraw_run(caller, id)).await
     }
 
     async fn withdraw_run(&self, caller: &Caller, id: &str) -> Result<MergeRunBody, Error> {

@@ -12,5 +12,4 @@ mod reload;
 mod revoke;
 mod revoke_statements;
 mod rules;
-mod webhooks;
 mod workspaces;

@@ -3,13 +3,13 @@
 use acquaint_access::{Action, Caller, PrivacyPolicy};
 use acquaint_api::ErrorCode;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
+use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::Error;
+use acquaint_replica::proposals::accepted;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{PrivacyPolicyRow, SettingRow};
 use acquaint_storage::{Key, Read};
 
-use super::cluster::accepted;
 use crate::Node;
 
 impl Node {
@@ -19,7 +19,7 @@ impl Node {
             let row = self.privacy_policy_row(caller.workspace)?;
             Ok(row.map_or(PolicyBody { version: 0, policy: String::new() }, body))
         };
-        self.local.audited_read(caller, Action::ReadPrivacyPolicy, policy).await
+        self.audit.audited_read(caller, Action::ReadPrivacyPolicy, policy).await
     }
 
     /// Replaces the privacy policy of the caller's workspace. The next read on this node follows
@@ -41,7 +41,7 @@ impl Node {
                 Error::Inconsistent("the registry has lost a privacy policy".to_owned())
             })
         };
-        let row = self.local.audited_change(caller, Action::SetPrivacyPolicy, change).await?;
+        let row = self.audit.audited_change(caller, Action::SetPrivacyPolicy, change).await?;
         Ok(body(row))
     }
 

@@ -13,8 +13,8 @@ use std::time::Instant;
 use acquaint_access::{Action, Caller};
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{RebuildBody, RebuildRequest};
+use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_replica::Error;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, ReemitStrands, StrandPlace};
 use data_encoding::HEXLOWER;
@@ -37,7 +37,7 @@ impl Node {
         request: &RebuildRequest,
     ) -> Result<RebuildBody, Error> {
         let rebuild = self.rebuild_part(caller.workspace, request);
-        self.local.audited_change(caller, Action::RebuildIdentity, rebuild).await
+        self.audit.audited_change(caller, Action::RebuildIdentity, rebuild).await
     }
 
     async fn rebuild_part(

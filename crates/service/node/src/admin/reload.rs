@@ -6,7 +6,8 @@
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{ProcessBody, ReloadBody, SettingChange, TakesEffect};
 use acquaint_config::{Config, ConfigSources, Settings};
-use acquaint_replica::{Error, version};
+use acquaint_error::Error;
+use acquaint_replica::version;
 use acquaint_telemetry::log;
 
 use crate::Node;
@@ -27,7 +28,7 @@ impl Node {
     /// Reads the configuration again, and applies the changes that need no restart.
     pub fn reload(&self) -> Result<ReloadBody, Error> {
         let changes = self.read_and_apply();
-        self.local.counters().config_reload_failed.set(changes.is_err().into());
+        self.reload_failed.set(changes.is_err().into());
         let changes = changes.map_err(|error| {
             let message = format!("cannot reload the configuration: {error}");
             Error::refused(ErrorCode::InvalidRequest, message)

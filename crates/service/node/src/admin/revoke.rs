@@ -11,9 +11,9 @@ use std::collections::BTreeSet;
 
 use acquaint_access::Workspace;
 use acquaint_api::ErrorCode;
+use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, FactId, Reader, RowKey, RowPrefix, RowValue};
 use acquaint_profile::{IdentifierId, StrandId};
-use acquaint_replica::Error;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, RevokeMessage};
 use acquaint_storage::row::SeenRow;
 use acquaint_storage::{Graph, GroupId, KeyRange, MessageHash, Order, Read, Slot};

@@ -11,9 +11,9 @@ use std::time::{Duration, Instant};
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::RevocationBody;
+use acquaint_error::Error;
 use acquaint_identity::FactId;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::Error;
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
 use futures::future::try_join_all;
 

@@ -5,9 +5,10 @@ use acquaint_access::{Action, Caller, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{BuildingBody, EpochBody, RulesBody, RulesRequest, RulesTextBody};
 use acquaint_config::names;
+use acquaint_error::Error;
 use acquaint_identity::{EpochBuild, Rules, RulesRow};
 use acquaint_profile::Timestamp;
-use acquaint_replica::{Error, ServingRules, matching, rules_row};
+use acquaint_replica::{ServingRules, matching, rules_row};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::{Graph, PartitionId, Read};
 
@@ -24,7 +25,7 @@ impl Node {
             let workspace = self.local.workspace(caller.workspace)?;
             self.epochs_of(&workspace)
         };
-        self.local.audited_read(caller, Action::ReadRules, rules).await
+        self.audit.audited_read(caller, Action::ReadRules, rules).await
     }
 
     fn epochs_of(&self, workspace: &Workspace) -> Result<RulesBody, Error> {
@@ -70,7 +71,7 @@ impl Node {
             let row = row.ok_or_else(|| unknown_epoch(epoch))?;
             Ok(RulesTextBody { epoch: body(epoch, &row), rules: row.text })
         };
-        self.local.audited_read(caller, Action::ReadRules.on(&epoch.to_string()), text).await
+        self.audit.audited_read(caller, Action::ReadRules.on(&epoch.to_string()), text).await
     }
 
     /// Begins to build a partition by new rules. The serving partition continues, and new input
@@ -95,7 +96,7 @@ impl Node {
         row.at_ms = now().0;
         let command = IdentityCommand::BuildRules { workspace: workspace.id, rules: row.clone() };
         let change = self.change_rules(&workspace, &command);
-        match self.local.audited_change(caller, Action::BuildRules, change).await? {
+        match self.audit.audited_change(caller, Action::BuildRules, change).await? {
             IdentityOutcome::Building { epoch } => Ok(body(epoch, &row)),
             other => Err(unexpected(&other)),
         }
@@ -106,7 +107,7 @@ impl Node {
         let workspace = self.local.workspace(caller.workspace)?;
         let command = IdentityCommand::SwitchRules { workspace: workspace.id, epoch };
         let change = self.finish_rules_change(&workspace, &command);
-        self.local.audited_change(caller, Action::SwitchRules.on(&epoch.to_string()), change).await
+        self.audit.audited_change(caller, Action::SwitchRules.on(&epoch.to_string()), change).await
     }
 
     /// Cancels the build of an epoch.
@@ -114,7 +115,7 @@ impl Node {
         let workspace = self.local.workspace(caller.workspace)?;
         let command = IdentityCommand::CancelRules { workspace: workspace.id, epoch };
         let change = self.finish_rules_change(&workspace, &command);
-        self.local.audited_change(caller, Action::CancelRules.on(&epoch.to_string()), change).await
+        self.audit.audited_change(caller, Action::CancelRules.on(&epoch.to_string()), change).await
     }
 
     /// The rules in a request: a text, or the rules of an earlier epoch.

@@ -2,11 +2,12 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{QuotasBody, WorkspaceBody, WorkspacesBody};
+use acquaint_error::Error;
 use acquaint_replica::proposals::propose_repeatable;
-use acquaint_replica::{Error, stored_bytes};
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::QuotasRow;
+use acquaint_usage::stored_bytes;
 
 use crate::Node;
 

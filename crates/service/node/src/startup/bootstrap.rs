@@ -15,7 +15,7 @@ use std::net::TcpListener;
 
 use acquaint_api::cluster::ClusterBody;
 use acquaint_config::{ClusterConfig, Config};
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use acquaint_replica::members::{FIRST_NODE, members};
 use acquaint_replica::version::PROGRAM;
 use acquaint_storage::command::COMMANDS;
@@ -24,8 +24,8 @@ use acquaint_storage::{SlotMap, Store, StoreOptions};
 use data_encoding::HEXLOWER;
 use rand::Rng;
 
-use crate::OpenFiles;
 use crate::admin::admission::AdmittedNode;
+use crate::{OpenFiles, StartupError};
 
 /// A node that is configured for a cluster, with a data directory that belongs to none yet.
 pub struct UnjoinedNode {
@@ -98,7 +98,7 @@ fn can_listen(config: &Config) -> Result<(), Error> {
     };
     match TcpListener::bind(listen) {
         Ok(_freed_at_once) => Ok(()),
-        Err(source) => Err(Error::PeerListen { listen, source }),
+        Err(source) => Err(StartupError::PeerListen { listen, source }.into()),
     }
 }
 
@@ -120,25 +120,25 @@ pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error>
     check_groups(&row, config)?;
     let others = members(&store.view())?.len() > 1 || !row.peers.is_empty();
     if others && config.cluster.is_alone() {
-        return Err(Error::FrozenSetting {
+        return Err(StartupError::FrozenSetting {
             setting: "cluster.peer_listen",
             detail: format!(
                 "the data directory belongs to node {} of cluster {}, which has other nodes: set the address for them",
                 row.node,
                 HEXLOWER.encode(&row.cluster)
             ),
-        });
+        }.into());
     }
     let (made, wanted) = (row.slot_map.identity_groups, config.identity_groups);
     if wanted > made {
         // All nodes must run the same groups, and only a first node forms one.
         if others || !row.is_first {
-            return Err(Error::FrozenSetting {
+            return Err(StartupError::FrozenSetting {
                 setting: "identity_groups",
                 detail: format!(
                     "the cluster has {made}, the configuration {wanted}, and only a single node can add groups: set identity_groups = {made}, or restore a backup with `acquaint restore --identity-groups {wanted}`"
                 ),
-            });
+            }.into());
         }
         row.slot_map = row.slot_map.with_identity_groups(wanted);
         store.set_node(&row)?;
@@ -150,13 +150,13 @@ pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error>
 pub(super) fn check_groups(row: &NodeRow, config: &Config) -> Result<(), Error> {
     let made = row.slot_map.anchors_groups;
     if made != config.anchors_groups {
-        return Err(Error::FrozenSetting {
+        return Err(StartupError::FrozenSetting {
             setting: "anchors_groups",
             detail: format!(
                 "the data directory has {made} groups, the configuration {}: set anchors_groups = {made}, or import into a new data_dir",
                 config.anchors_groups
             ),
-        });
+        }.into());
     }
     Ok(())
 }

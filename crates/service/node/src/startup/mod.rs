@@ -2,5 +2,6 @@
 
 pub(crate) mod bootstrap;
 mod conversion;
+pub(crate) mod error;
 mod open;
 mod provision;

@@ -5,25 +5,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_audit::{AuditPruner, AuditWriter};
 use acquaint_backup::{Archiver, BaseWriter};
 use acquaint_config::Config;
 use acquaint_consensus::Options;
-use acquaint_derived::{
-    MatcherKeeper, MeasureGauges, SearchIndexer, SegmentEvaluator, WebhookSender,
-};
+use acquaint_duplicates::MatcherKeeper;
+use acquaint_error::Error;
+use acquaint_indexer::SearchIndexer;
 use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
-use acquaint_replica::{
-    AuditPruner, AuditWriter, Error, FeedTrimmer, Refolder, Replica, SourceWriter,
-};
+use acquaint_replica::{FeedTrimmer, Refolder, Replica};
+use acquaint_segments::{MeasureGauges, SegmentEvaluator};
 use acquaint_storage::row::NodeRow;
 use acquaint_transport::{ClusterId, NodeId, TcpOptions, TcpTransport};
+use acquaint_usage::SourceWriter;
+use acquaint_webhooks::WebhookSender;
 use futures::future::BoxFuture;
 
 use super::bootstrap::node_row;
 use super::conversion::open_converted;
 use super::provision::{provision, slot_map};
-use crate::Node;
 use crate::admin::admission::RegistryAdmission;
 use crate::worker::automatic_merges::AutomaticMerges;
 use crate::worker::comparison::Comparison;
@@ -31,6 +32,7 @@ use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::{MembershipReconciler, allow_commands, announce};
 use crate::worker::startup::Startup;
 use crate::worker::story_rules::{StoryRulesWriter, configure_stories, index_stories};
+use crate::{Node, StartupError};
 
 /// Applied entries that a single node keeps in the log of a group. No follower needs them. They
 /// help to investigate incidents.
@@ -91,9 +93,9 @@ impl Node {
             node.start_worker(Startup::new(node));
         }
         node.start_worker(Refolder::new(node.local.replica()));
-        node.start_worker(SourceWriter::new(&node.local));
-        node.start_worker(AuditWriter::new(&node.local));
-        node.start_worker(AuditPruner::new(&node.local)?);
+        node.start_worker(SourceWriter::new(&node.usage));
+        node.start_worker(AuditWriter::new(&node.audit));
+        node.start_worker(AuditPruner::new(&node.audit)?);
         if node.transport().is_some() {
             node.start_worker(MembershipReconciler::new(node));
             node.start_worker(StoryRulesWriter::new(node));
@@ -105,15 +107,15 @@ impl Node {
             node.start_worker(IssuerKeys(Arc::clone(issuer)));
         }
         if node.local.config().search.enabled {
-            node.start_worker(SearchIndexer::new(&node.derived));
-            node.start_worker(MatcherKeeper::new(&node.derived));
+            node.start_worker(SearchIndexer::new(&node.search));
+            node.start_worker(MatcherKeeper::new(&node.duplicates));
         }
         AutomaticMerges::start(node);
         if node.local.config().experience.enabled {
-            node.start_worker(SegmentEvaluator::new(&node.derived));
-            node.start_worker(MeasureGauges::new(&node.derived));
+            node.start_worker(SegmentEvaluator::new(&node.segments));
+            node.start_worker(MeasureGauges::new(&node.segments));
         }
-        node.start_worker(WebhookSender::new(&node.derived));
+        node.start_worker(WebhookSender::new(&node.webhooks));
         node.start_worker(Eraser::new(&node.lifecycle));
         node.start_worker(ErasureTracker::new(&node.lifecycle));
         node.start_worker(RetentionSweeper::new(&node.lifecycle));
@@ -186,9 +188,9 @@ async fn bind(config: &Config, row: &NodeRow) -> Result<Option<Arc<TcpTransport>
     let mut options = TcpOptions::new(listen, ClusterId(row.cluster), NodeId(row.node));
     options.advertise.clone_from(&config.cluster.peer_address);
     PROGRAM.clone_into(&mut options.program);
-    options.tls = config.peer_tls()?;
+    options.tls = config.peer_tls().map_err(StartupError::from)?;
     let bound = TcpTransport::bind(options).await;
-    let transport = bound.map_err(|source| Error::PeerListen { listen, source })?;
+    let transport = bound.map_err(|source| StartupError::PeerListen { listen, source })?;
     let peers = row.peers.iter();
     transport.set_peers(peers.map(|(id, address)| (NodeId(*id), address.clone())).collect());
     Ok(Some(transport))

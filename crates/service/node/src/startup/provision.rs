@@ -12,12 +12,13 @@ use acquaint_access::{Workspace, now};
 use acquaint_config::{
     AuditReadsConfig, OrdersConfig, QuotasConfig, Secret, TrustClass, WorkspaceConfig, names,
 };
+use acquaint_error::Error;
 use acquaint_identity::{Rules, RulesError, RulesRow, Trust};
 use acquaint_profile::{
     IdentitySecret, Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_replica::proposals::{allowed, propose_repeatable};
-use acquaint_replica::{Error, SLOT_MAP, ServingRules, matching};
+use acquaint_replica::{SLOT_MAP, ServingRules, matching};
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, Command, IdentityCommand, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
@@ -28,9 +29,9 @@ use acquaint_storage::row::{
 use acquaint_storage::{GroupId, Key, KeyDigest, Read, SlotMap, Store};
 use rand::Rng;
 
-use crate::Node;
 use crate::node::DEFAULT_WORKSPACE;
 use crate::worker::membership::{allow_commands, announce};
+use crate::{Node, StartupError};
 
 /// The slot map in the registry, or else that of the data directory. The directory has further
 /// identity groups first.
@@ -299,7 +300,7 @@ fn compare(
     region: Region,
 ) -> Result<(), Error> {
     let name = &known.name;
-    let frozen = |setting, detail| Err(Error::FrozenSetting { setting, detail });
+    let frozen = |setting, detail| Err(StartupError::FrozenSetting { setting, detail }.into());
     let exact = |namespaces: &Namespaces| namespaces.clone().with_exact_logins();
     if let Some(given) = configured.login_addresses
         && *namespaces != known.namespaces

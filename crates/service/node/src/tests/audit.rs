@@ -9,13 +9,13 @@ use acquaint_api::audit::AuditLine;
 use acquaint_api::profiles::RebuildRequest;
 use acquaint_api::tracking::Message;
 use acquaint_config::AuditReadsConfig;
+use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
 use acquaint_query::{AuditFilters, LookupOptions};
-use acquaint_replica::Error;
 
 use super::cluster::Cluster;
 use super::fairness::{caller_of, two_workspaces};
-use super::support::{caller, config, export, ingest, key, lookup, track};
+use super::support::{caller, config, counter, export, ingest, key, lookup, track};
 use crate::Node;
 
 const FAIL_CLOSED: AuditReadsConfig = AuditReadsConfig { reads: 0.0, fail_closed: true };
@@ -33,7 +33,7 @@ async fn records(node: &Arc<Node>, filters: AuditFilters) -> Vec<AuditLine> {
 }
 
 fn dropped(node: &Node) -> u64 {
-    node.local.counters().audit_dropped.get()
+    counter(node, "acquaint_audit_dropped_total")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -64,7 +64,7 @@ async fn without_a_majority_a_workspace_that_fails_closed_answers_nothing() {
     let open = caller_of(node, "loud");
     let unknown = node.query.lookup(&open, &key("user_id:u"), &LookupOptions::default()).await;
     assert_eq!(unknown.unwrap_err().code(), ErrorCode::ProfileNotFound);
-    let status = node.local.audited_read(&caller(node), Action::ReadCluster, node.cluster()).await;
+    let status = node.audit.audited_read(&caller(node), Action::ReadCluster, node.cluster()).await;
     assert_eq!(status.unwrap().cluster.map(|id| id.len()), Some(32));
     node.shutdown().await;
 }
@@ -106,7 +106,7 @@ async fn reads_are_sampled_and_changes_are_not() {
     // All records are older than the new retention.
     config.audit.retention_days = 0;
     let node = Node::open(config).await.unwrap();
-    while node.local.prune_audit_records().await.unwrap() {}
+    while node.audit.prune_audit_records().await.unwrap() {}
     assert_eq!(records(&node, AuditFilters::default()).await, []);
     node.shutdown().await;
 }
@@ -160,7 +160,7 @@ async fn an_interrupted_change_has_an_unknown_outcome() {
         std::future::pending::<Result<(), Error>>().await
     };
     let caller = caller(&node);
-    let change = node.local.audited_change(&caller, Action::DrainNode.on("2"), never);
+    let change = node.audit.audited_change(&caller, Action::DrainNode.on("2"), never);
     tokio::select! {
         _ = change => unreachable!("it never ends"),
         begun = begun => begun.unwrap(),

@@ -5,14 +5,15 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_consensus::TokioRuntime;
+use acquaint_error::Error;
 use acquaint_feed::{Outbox, Watermarks};
 use acquaint_ingest::IngestOptions;
-use acquaint_replica::{Error, EvidenceDelivery, Metrics, Parts, RunningWorker, Workspaces};
+use acquaint_replica::{EvidenceDelivery, Metrics, Parts, RunningWorker, Workspaces};
 use acquaint_storage::GroupId;
 use tokio::sync::watch;
 
 use super::support::{IDENTITY, config, open, track, try_ingest};
-use crate::Node;
+use crate::{Node, StartupError};
 
 const GROUP: GroupId = GroupId::Anchors(0);
 
@@ -72,7 +73,7 @@ async fn a_start_that_is_refused_lets_the_directory_go() {
     let mut region = config(directory.path(), 1);
     region.workspaces[0].region = "DE".to_owned();
     let refused = Node::open(region).await;
-    assert!(matches!(refused, Err(Error::FrozenSetting { .. })));
+    assert!(matches!(refused.err().unwrap().of_part(), Some(StartupError::FrozenSetting { .. })));
     drop(refused);
     open(directory.path(), 1).await.shutdown().await;
 }

@@ -9,8 +9,8 @@ use acquaint_access::now;
 use acquaint_api::ErrorCode;
 use acquaint_api::changes::{ChangeCursor, ChangeKind, ChangesBody, ChangesQuery};
 use acquaint_api::profiles::{FactStatement, ProfileBody};
+use acquaint_error::Error;
 use acquaint_feed::FeedBounds;
-use acquaint_replica::Error;
 
 use super::follower::{all, profile, state};
 use super::steps::{messages, settle};

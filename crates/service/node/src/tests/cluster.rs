@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::AdmitBody;
 use acquaint_config::Config;
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use acquaint_storage::command::COMMANDS;
 use acquaint_testing::free_address;
 use tempfile::TempDir;

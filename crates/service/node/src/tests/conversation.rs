@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::cluster::Cluster;
-use super::support::{caller, config, ingest, key, lookup, track};
+use super::support::{caller, config, counter, ingest, key, lookup, track};
 use crate::Node;
 
 const BROWSERS: usize = 8;
@@ -233,13 +233,13 @@ async fn a_cached_response_is_that_of_its_purpose_and_options() {
     let mut pair = Pair::open().await;
     pair.define_purpose().await;
     let node = Arc::clone(&pair.nodes[0]);
-    let counters = node.local.counters();
+    let all_hits = || counter(&node, "acquaint_answer_cache_hits_total");
     for (purpose, interactions) in [(None, 0), (Some("desk"), 0), (None, 3)] {
         let options = LookupOptions { interactions, ..LookupOptions::default() };
         let caller = caller(&node).for_purpose(purpose).unwrap();
         let disclosure = Disclosure::to(&caller, &node.local.workspace(caller.workspace).unwrap());
         let disclosure = disclosure.unwrap();
-        let hits = counters.answer_cache_hits.get();
+        let hits = all_hits();
         for step in 0..12 {
             pair.consent(step % 3 > 0).await;
             assert!(!is_cached(&node, &disclosure, &options));
@@ -249,7 +249,7 @@ async fn a_cached_response_is_that_of_its_purpose_and_options() {
             }
         }
         // Rarely, another row has the same cell.
-        assert!(counters.answer_cache_hits.get() - hits >= 8);
+        assert!(all_hits() - hits >= 8);
     }
     pair.shutdown().await;
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{FactRequest, FactStatement, RulesBody, RulesRequest};
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use acquaint_storage::row::{FeedChange, FeedChangeRow};
 use acquaint_storage::{KeyRange, Order, Read};
 

@@ -7,13 +7,13 @@ use acquaint_access::Caller;
 use acquaint_api::ErrorCode;
 use acquaint_api::tracking::{Message, Report};
 use acquaint_config::Config;
+use acquaint_error::Error;
 use acquaint_ingest::{Ack, IngestOptions};
 use acquaint_query::LookupOptions;
-use acquaint_replica::Error;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use super::support::{caller, config, key, track};
+use super::support::{caller, config, counter, key, track};
 use crate::Node;
 
 pub(super) const IDENTIFIED: IngestOptions =
@@ -95,7 +95,7 @@ async fn commands_are_small_while_another_workspace_is_silent() {
     let batches: Vec<_> = (0..BATCHES).map(|batch| newcomers(batch * BATCH, BATCH)).collect();
     let sent = join_all(batches.iter().map(|batch| send(&node, &loud, batch, &IDENTIFIED)));
     assert!(sent.await.iter().all(Result::is_ok));
-    let messages_per_command = BATCHES * BATCH / node.local.counters().entries.get();
+    let messages_per_command = BATCHES * BATCH / counter(&node, "acquaint_ingest_entries_total");
     assert!(messages_per_command <= 250, "{messages_per_command}");
     node.shutdown().await;
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement, ProfileBody, RulesRequest};
-use acquaint_derived::{ChangedProfile, Followed, Follower, WorkspaceChanges};
+use acquaint_follower::{ChangedProfile, Followed, Follower, WorkspaceChanges};
 use acquaint_profile::{IdentifierId, ProfileId};
 use acquaint_query::ReadContext;
 use acquaint_storage::{GroupId, SnapshotFiles};

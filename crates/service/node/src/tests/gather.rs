@@ -7,7 +7,7 @@ use futures::FutureExt;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use super::support::{export, ingest, lookup, open, track};
+use super::support::{counter, export, ingest, lookup, open, track};
 use crate::Node;
 
 const REQUESTS: usize = 200;
@@ -41,10 +41,10 @@ async fn all(node: &Arc<Node>) -> Vec<VerdictKind> {
 async fn requests_share_commands_and_have_answers_of_their_own() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 2).await;
-    let before = node.local.counters().entries.get();
+    let before = counter(&node, "acquaint_ingest_entries_total");
     let verdicts = all(&node).await;
     assert!(verdicts.iter().all(|one| *one == VerdictKind::Accepted));
-    let commands = node.local.counters().entries.get() - before;
+    let commands = counter(&node, "acquaint_ingest_entries_total") - before;
     assert!(commands < REQUESTS as u64 / 2, "{commands} commands");
     let known = export(&node).await;
 

@@ -9,7 +9,7 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 
-use super::support::{caller, config, ingest, key, lookup, open, overflow_rows, track};
+use super::support::{caller, config, counter, ingest, key, lookup, open, overflow_rows, track};
 use crate::Node;
 
 const PEOPLE: usize = 6;
@@ -180,7 +180,7 @@ async fn a_reader_never_goes_back_in_time() {
 async fn the_latest_interactions_of_short_and_long_histories_are_cached() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 1).await;
-    let (hits, mut cached) = (&node.local.counters().answer_cache_hits, 0);
+    let (hits, mut cached) = (|| counter(&node, "acquaint_answer_cache_hits_total"), 0);
     for number in 0..140_u64 {
         let mut message = track(&format!("m{number}"), "u", "Seen");
         message["timestamp"] =
@@ -188,9 +188,9 @@ async fn the_latest_interactions_of_short_and_long_histories_are_cached() {
         ingest(&node, &[message]).await;
         let expected: Vec<_> = (0..=number).rev().take(3).map(|one| format!("m{one}")).collect();
         assert_eq!(latest(&node, "user_id:u", 3).await.unwrap(), expected);
-        let before = hits.get();
+        let before = hits();
         assert_eq!(latest(&node, "user_id:u", 3).await.unwrap(), expected);
-        cached += hits.get() - before;
+        cached += hits() - before;
     }
     // Twelve of the histories are long.
     assert!(cached >= 139, "{cached}");

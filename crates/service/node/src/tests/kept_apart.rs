@@ -15,7 +15,7 @@ use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use serde_json::{Value, json};
 
-use super::support::{assert_same, caller, config, lookup, open, state};
+use super::support::{assert_same, caller, config, counter_with, lookup, open, state};
 use crate::Node;
 
 const SHOP: (Trust, &str) = (Trust::Public, "web");
@@ -77,8 +77,7 @@ async fn a_public_key_changes_no_consent_of_a_server() {
     }
     // A duplicate is not counted again.
     send(&node, SHOP, consent("m3", "u1", 3, false)).await;
-    let metric = &node.local.counters().facts_kept_apart;
-    assert_eq!(metric.with_label_values(&["web"]).get(), 4);
+    assert_eq!(counter_with(&node, "acquaint_facts_kept_apart_total", Some("web")), 4);
     node.shutdown().await;
 }
 

@@ -13,7 +13,7 @@ use futures::poll;
 use serde_json::{Value, json};
 
 use super::fairness::{DURABLE, IDENTIFIED, caller_of, newcomers, send, two_workspaces};
-use super::support::{caller, config, lookup};
+use super::support::{caller, config, counter, lookup};
 use crate::Node;
 
 const LARGEST: u64 = BATCH_MESSAGES_MAX as u64;
@@ -120,7 +120,7 @@ async fn small_members_count_by_their_memory() {
     assert_eq!(refused.code(), ErrorCode::TooLarge);
     assert!(refused.to_string().contains("fewer members"), "{refused}");
     assert!(taken() < 200, "{} messages were parsed", taken());
-    assert_eq!(node.local.counters().entries.get(), 0);
+    assert_eq!(counter(&node, "acquaint_ingest_entries_total"), 0);
     node.shutdown().await;
 }
 
@@ -149,7 +149,7 @@ async fn a_large_request_has_small_commands_if_there_is_another_workspace() {
     let node = Node::open(config).await.unwrap();
     let loud = caller_of(&node, "loud");
     send(&node, &loud, &newcomers(0, LARGEST), &IDENTIFIED).await.unwrap();
-    let messages_per_command = LARGEST / node.local.counters().entries.get();
+    let messages_per_command = LARGEST / counter(&node, "acquaint_ingest_entries_total");
     assert!(messages_per_command <= 250, "{messages_per_command}");
     node.shutdown().await;
 }
@@ -184,7 +184,7 @@ async fn a_durable_request_without_a_turn_is_refused_and_stores_nothing() {
     // This request is not polled after its first proposal, so it keeps its turn.
     let (messages, _) = counted(newcomers(0, 2 * LARGEST));
     let mut admitted = Box::pin(node.ingest.ingest(&sender, messages, &DURABLE));
-    while node.local.counters().entries.get() == 0 {
+    while counter(&node, "acquaint_ingest_entries_total") == 0 {
         assert!(poll!(&mut admitted).is_pending());
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
@@ -193,7 +193,7 @@ async fn a_durable_request_without_a_turn_is_refused_and_stores_nothing() {
     assert_eq!(refused.code(), ErrorCode::Overloaded);
     let message = refused.to_string();
     assert!(message.contains("limit of 5000") && message.contains("ingest.evidence_rows_max"));
-    assert_eq!(node.local.counters().undetermined.get(), 0);
+    assert_eq!(counter(&node, "acquaint_ingest_undetermined_total"), 0);
     drop(admitted);
     // A later message is stored after everything in the queue, which can exceed one wait.
     let (later, begun) = (newcomers(3 * LARGEST, 1), Instant::now());

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::QuotasBody;
 use acquaint_config::QuotasConfig;
+use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
 use acquaint_query::LookupOptions;
-use acquaint_replica::Error;
 use acquaint_storage::command::{COMMANDS, RegistryCommand};
 use acquaint_storage::row::MemberRow;
 

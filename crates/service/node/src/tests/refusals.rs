@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::tracking::{RejectReason, VerdictKind};
+use acquaint_error::Error;
 use acquaint_ingest::IngestOptions;
-use acquaint_replica::Error;
 use acquaint_storage::GroupId;
 use serde_json::{Value, json};
 
 use super::support::{config, ingest, lookup, open, state, track, try_ingest, until};
-use crate::Node;
+use crate::{Node, StartupError};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rejected_message_says_why_and_takes_no_other_with_it() {
@@ -98,10 +98,10 @@ async fn what_is_frozen_does_not_change() {
     region.workspaces[0].region = "DE".to_owned();
     groups.workspaces.clear();
     for (changed, setting) in [(groups, "anchors_groups"), (region, "workspace.region")] {
-        match Node::open(changed).await {
-            Err(Error::FrozenSetting { setting: named, .. }) => assert_eq!(named, setting),
-            Err(other) => panic!("{setting}: {other}"),
-            Ok(_) => panic!("{setting} was changed"),
+        let Err(error) = Node::open(changed).await else { panic!("{setting} was changed") };
+        match error.of_part() {
+            Some(StartupError::FrozenSetting { setting: named, .. }) => assert_eq!(*named, setting),
+            _ => panic!("{setting}: {error}"),
         }
     }
 }

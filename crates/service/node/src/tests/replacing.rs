@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
 
 use acquaint_api::ErrorCode;
+use acquaint_error::Error;
 use acquaint_profile::IdentifierId;
 use acquaint_query::{LookupOptions, TimelineOptions};
-use acquaint_replica::Error;
 use acquaint_storage::{GroupId, InstallStep, Key, Order, Read, Slot, SnapshotFiles};
 use parking_lot::Mutex;
 use serde_json::json;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::tracking::VerdictKind;
+use acquaint_error::Error;
 use acquaint_identity::RowValue;
-use acquaint_replica::Error;
 use acquaint_storage::command::REVOKE_INTERACTIONS_MAX;
 use acquaint_storage::row::{IdentityRow, StrandRow};
 use acquaint_storage::{Key, codec};

@@ -2,7 +2,7 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_config::Config;
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use serde_json::json;
 
 use super::support::{config, ingest, lookup};

@@ -7,8 +7,9 @@ use acquaint_access::Disclosure;
 use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_error::Error;
 use acquaint_query::ReadContext;
-use acquaint_replica::{Error, ReadGuarantee};
+use acquaint_replica::ReadGuarantee;
 use serde_json::{Value, json};
 
 use super::support::{caller, ingest, open, until};
@@ -18,10 +19,10 @@ use crate::Node;
 async fn search(node: &Arc<Node>, query: &str) -> Result<SearchBody, Error> {
     let at = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
     node.local.ensure_fresh(&at).await?;
-    node.derived.ensure_indexed(&at).await?;
+    node.search.ensure_indexed(&at).await?;
     let facets = vec!["channel".to_owned()];
     let request = SearchRequest { query: query.to_owned(), facets, ..SearchRequest::default() };
-    node.derived.search(&caller(node), request).await
+    node.search.search(&caller(node), request).await
 }
 
 /// The names of the customers that a search finds.

@@ -4,9 +4,9 @@ use acquaint_api::tracking::{RemarkBody, SourceBody};
 use acquaint_identity::Trust;
 use acquaint_ingest::IngestOptions;
 use acquaint_profile::Timestamp;
-use acquaint_replica::SOURCES_MAX;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::{SourceRow, SourceTotals};
+use acquaint_usage::SOURCES_MAX;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
@@ -65,7 +65,7 @@ async fn messages_are_counted_across_restarts() {
     assert_eq!(text(&second.notes)[0].split(':').next(), Some("placeholder_dropped 8"));
     assert!(text(&second.reasons)[0].starts_with("missing_identifier 2: 2-lost"));
     assert_eq!(second.first_seen, first.first_seen);
-    node.local.write_source_counts().await.unwrap();
+    node.usage.write_source_counts().await.unwrap();
     assert_eq!(only_source(&node).await, second, "no message counts twice");
     node.shutdown().await;
 }
@@ -105,13 +105,13 @@ async fn sources_beyond_the_limit_are_counted_together_across_restarts() {
         };
         join_all((0..SOURCES_MAX).map(send)).await;
         join_all((SOURCES_MAX..SOURCES_MAX + 5).map(send)).await;
-        let rows = node.local.source_counts.of_workspace(caller(&node).workspace);
+        let rows = node.usage.source_counts.of_workspace(caller(&node).workspace);
         assert_eq!(rows.len(), SOURCES_MAX + 1);
         for row in rows {
             let each = if row.name == "(others)" { 5 } else { 1 };
             assert_eq!(row.totals.accepted, run * each, "{}", row.name);
         }
-        node.local.write_source_counts().await.unwrap();
+        node.usage.write_source_counts().await.unwrap();
         node.shutdown().await;
     }
 }

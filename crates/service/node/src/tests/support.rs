@@ -13,11 +13,12 @@ use acquaint_api::ProfileKey;
 use acquaint_api::profiles::ProfileBody;
 use acquaint_api::tracking::{Message, Report};
 use acquaint_config::Config;
+use acquaint_error::Error;
 use acquaint_identity::{MatchingFunction, RowKey};
 use acquaint_ingest::IngestOptions;
 use acquaint_profile::Timestamp;
 use acquaint_query::LookupOptions;
-use acquaint_replica::{Error, matching, rollups};
+use acquaint_replica::{matching, rollups};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{GroupId, Key, Order, codec};
 use futures::future::BoxFuture;
@@ -91,6 +92,21 @@ pub(super) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
         assert!(begun.elapsed() < Duration::from_secs(30), "{what} did not happen in time");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
+}
+
+/// The sum of all series of a counter.
+pub(super) fn counter(node: &Node, name: &str) -> u64 {
+    counter_with(node, name, None)
+}
+
+/// The same for the series that have a label with this value.
+pub(super) fn counter_with(node: &Node, name: &str, label: Option<&str>) -> u64 {
+    let families = node.local.counters().registry().gather();
+    let family = families.iter().find(|family| family.name() == name).expect("a known metric");
+    let series = family.get_metric().iter().filter(|series| {
+        label.is_none_or(|wanted| series.get_label().iter().any(|pair| pair.value() == wanted))
+    });
+    series.map(|series| series.get_counter().get_value() as u64).sum()
 }
 
 pub(super) fn key(text: &str) -> ProfileKey {

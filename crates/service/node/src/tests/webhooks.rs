@@ -36,7 +36,7 @@ async fn receiver(accepts: Arc<AtomicBool>, received: Arc<AtomicUsize>) -> Strin
 async fn dead_letters(node: &Node, id: &str, count: usize) -> DeadLettersBody {
     let begun = Instant::now();
     loop {
-        let letters = node.dead_letters(&caller(node), id).await.unwrap();
+        let letters = node.webhooks.dead_letters(&caller(node), id).await.unwrap();
         if letters.dead_letters.len() == count {
             return letters;
         }
@@ -54,7 +54,8 @@ async fn what_was_not_delivered_in_time_can_be_sent_again() {
     let (accepts, received) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
     let url = receiver(Arc::clone(&accepts), Arc::clone(&received)).await;
     let caller = caller(&node);
-    let webhook = node.create_webhook(&caller, &NewWebhookBody { url }).await.unwrap().webhook;
+    let webhook =
+        node.webhooks.create_webhook(&caller, &NewWebhookBody { url }).await.unwrap().webhook;
 
     // It has failed since yesterday.
     let since = Timestamp(now().0 - 86_400_000);
@@ -70,7 +71,7 @@ async fn what_was_not_delivered_in_time_can_be_sent_again() {
 
     // One failure ends the repetition.
     let before = received.load(Ordering::Relaxed);
-    node.replay_webhook(&caller, &webhook.id).await.unwrap();
+    node.webhooks.replay_webhook(&caller, &webhook.id).await.unwrap();
     let begun = Instant::now();
     while received.load(Ordering::Relaxed) == before {
         assert!(begun.elapsed() < Duration::from_secs(30), "nothing was sent again");
@@ -79,9 +80,9 @@ async fn what_was_not_delivered_in_time_can_be_sent_again() {
     dead_letters(&node, &webhook.id, 1).await;
     accepts.store(true, Ordering::Relaxed);
     tokio::time::sleep(Duration::from_millis(200)).await;
-    node.replay_webhook(&caller, &webhook.id).await.unwrap();
+    node.webhooks.replay_webhook(&caller, &webhook.id).await.unwrap();
     dead_letters(&node, &webhook.id, 0).await;
-    let listed = node.list_webhooks(&caller).await.unwrap().webhooks;
+    let listed = node.webhooks.list_webhooks(&caller).await.unwrap().webhooks;
     assert_eq!((&listed[0].failing_since, listed[0].dead_letters), (&None, 0));
     node.shutdown().await;
 }

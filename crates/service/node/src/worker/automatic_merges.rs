@@ -5,9 +5,10 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_access::{Caller, Scope, Workspace, now};
-use acquaint_derived::MergeStep;
+use acquaint_duplicates::MergeStep;
+use acquaint_error::Error;
 use acquaint_identity::{FactRow, KeyId, Statement, Trust};
-use acquaint_replica::{Error, Progress, Worker};
+use acquaint_replica::{Progress, Worker};
 
 use crate::Node;
 use crate::admin::merge_runs::Run;
@@ -52,7 +53,7 @@ impl AutomaticMerges {
     }
 
     async fn merge(&mut self, node: &Node, workspace: &Arc<Workspace>) -> Result<(), Error> {
-        let state = node.derived.surveyed_changes(workspace.id).await?;
+        let state = node.duplicates.surveyed_changes(workspace.id).await?;
         if state.is_some() && state == self.seen {
             return Ok(());
         }
@@ -76,7 +77,7 @@ impl AutomaticMerges {
         let (run, mut start) = (Run(now()), None);
         loop {
             let step = MergeStep { above: Some(self.above), start };
-            let mut plan = node.derived.plan_merges(&caller, step).await?;
+            let mut plan = node.duplicates.plan_merges(&caller, step).await?;
             if !plan.links.is_empty() {
                 // After the plan, which can see the effect of an undo that began during its survey.
                 plan.keep_apart(&node.fold_facts(workspace, None, add_undone).await?);

@@ -6,7 +6,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_consensus::{Group, TokioRuntime};
-use acquaint_replica::{Error, Progress, Worker};
+use acquaint_error::Error;
+use acquaint_replica::{Progress, Worker};
 use acquaint_storage::GroupId;
 use tokio::time::Instant;
 

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_error::Error;
 use acquaint_oauth::Issuer;
-use acquaint_replica::{Error, Progress, Worker};
+use acquaint_replica::{Progress, Worker};
 
 /// The shortest pause between two reads. Anyone can send tokens with unknown keys.
 const PAUSE_MIN: Duration = Duration::from_secs(5);

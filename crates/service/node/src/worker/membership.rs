@@ -21,9 +21,10 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_consensus::{Change, NodeId};
+use acquaint_error::Error;
 use acquaint_replica::members::members;
 use acquaint_replica::version::PROGRAM;
-use acquaint_replica::{Error, Progress, STOPPING, Worker, proposals};
+use acquaint_replica::{Progress, STOPPING, Worker, proposals};
 use acquaint_storage::command::{COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::MemberRow;
 use acquaint_storage::{GroupId, Key, Read};

@@ -5,7 +5,8 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use acquaint_replica::{Error, Progress, Worker};
+use acquaint_error::Error;
+use acquaint_replica::{Progress, Worker};
 
 use crate::Node;
 

@@ -4,7 +4,8 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use acquaint_replica::{Error, Progress, Worker, proposals};
+use acquaint_error::Error;
+use acquaint_replica::{Progress, Worker, proposals};
 use acquaint_storage::command::{Command, RegistryCommand};
 use tokio::sync::watch;
 

@@ -16,8 +16,8 @@ mod survey;
 use std::collections::BTreeMap;
 
 use acquaint_api::profiles::DoctorBody;
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_replica::Error;
 use acquaint_storage::row::SourceTotals;
 
 use crate::context::ReadContext;

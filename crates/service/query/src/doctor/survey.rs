@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use acquaint_error::Error;
 use acquaint_identity::{
     Class, IdentifierId, KeyId, Placement, Rank, Reader, Reason, RowKey, RowPrefix, RowValue,
     Source, SourceId, StrandId, Trust, VertexRow,
 };
-use acquaint_replica::Error;
 use acquaint_storage::row::SourceTotals;
 
 use super::{Affected, BYTES_MAX, Holder, Namespace, SAMPLES_MAX, Survey};

@@ -2,8 +2,8 @@
 
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{GraphBody, GraphNodeBody, OmittedBody, Share};
+use acquaint_error::Error;
 use acquaint_identity::{Scope, SubgraphVertex};
-use acquaint_replica::Error;
 
 use super::link_body::{self, in_links, refusals_withheld};
 use crate::context::ReadContext;

@@ -2,12 +2,12 @@
 //! contradicting values.
 
 use acquaint_api::profiles::{LinkBody, RefusalBody, Section, WithheldBody, WithheldReason};
+use acquaint_error::Error;
 use acquaint_identity::{
     Contradiction, Day, DayRange, FactId, KeyId, LinkRule, PersonName, Reader, Reason, Refused,
     RowKey, RowValue, Sighting, Step, Stopped,
 };
 use acquaint_profile::Timestamp;
-use acquaint_replica::Error;
 
 use super::samples;
 use crate::context::ReadContext;

@@ -7,8 +7,8 @@ pub(crate) mod samples;
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{ExplanationBody, ExplanationVerdict};
+use acquaint_error::Error;
 use acquaint_identity::{Explanation, KeyId, Lookup, Step, Stopped};
-use acquaint_replica::Error;
 
 use self::link_body::{in_links, refusals_withheld};
 use crate::context::ReadContext;

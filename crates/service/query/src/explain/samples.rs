@@ -9,9 +9,9 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_error::Error;
 use acquaint_identity as identity;
 use acquaint_profile::{IdentifierId, StrandId};
-use acquaint_replica::Error;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{KeyRange, Order, Read};
 

@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use bytes::Bytes;
 use serde::Serialize;
 use tokio::sync::mpsc::Sender;

@@ -5,8 +5,8 @@
 //! - All lines come from one view, so the digest belongs to exactly this evidence.
 
 use acquaint_api::profiles::{EvidenceLine, PartitionBody};
+use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, Reader, RowKey, RowPrefix, RowValue};
-use acquaint_replica::Error;
 use acquaint_storage::PartitionDigest;
 use data_encoding::HEXLOWER;
 use serde::Serialize;

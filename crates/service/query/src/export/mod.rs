@@ -26,8 +26,8 @@ use std::ops::ControlFlow;
 
 use acquaint_access::{Disclosed, now};
 use acquaint_api::profiles::{ExportLine, WithheldBody};
+use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, KeyId};
-use acquaint_replica::Error;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, Order, Slot, codec};
 

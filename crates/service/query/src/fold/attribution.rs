@@ -12,11 +12,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use acquaint_error::Error;
 use acquaint_identity::{
     IdentifierId, KeyId, Placement, Reader, RowKey, RowValue, Scope, SortedMap, StrandId, VertexRow,
 };
 use acquaint_profile::Day;
-use acquaint_replica::Error;
 
 use crate::context::ReadContext;
 

@@ -18,11 +18,11 @@ pub(crate) mod extent;
 use std::ops::{ControlFlow, RangeInclusive};
 
 use acquaint_access::Workspace;
+use acquaint_error::Error;
 use acquaint_profile::reading::Aliases;
 use acquaint_profile::{
     Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
 };
-use acquaint_replica::Error;
 use acquaint_replica::rollups::indexed;
 use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use acquaint_access::{Disclosed, now};
 use acquaint_api::{ErrorCode, ErrorDetail, ProfileKey};
+use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_replica::Error;
 use bytes::Bytes;
 use serde::Serialize;
 use serde_json::value::RawValue;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
+use acquaint_error::Error;
 use acquaint_profile::{Interaction, Kind, Timestamp};
-use acquaint_replica::Error;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{IdentifierBody, Section};
+use acquaint_error::Error;
 use acquaint_profile::Interaction;
-use acquaint_replica::Error;
 use serde_json::{Value, json};
 
 use super::{Answer, ID_TYPES, PAGE_MAX, Parameters, names, namespace_of};

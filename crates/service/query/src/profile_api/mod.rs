@@ -13,7 +13,7 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller};
 use acquaint_api::profiles::WithheldBody;
 use acquaint_api::{ErrorCode, ProfileKey};
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -94,7 +94,7 @@ impl Query {
                 return Err(Error::refused(ErrorCode::NotFound, message));
             }
         };
-        self.local.check_lookups(caller, 1)?;
+        self.usage.check_lookups(caller, 1)?;
         self.read(caller, action, move |_, context| read(context, &key, &asked)).await
     }
 

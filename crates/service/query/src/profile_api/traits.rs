@@ -6,7 +6,7 @@ use std::sync::Arc;
 use acquaint_access::{Caller, Disclosure, now};
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::WithheldBody;
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -10,9 +10,9 @@ use acquaint_api::experience::{
 };
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
 use acquaint_cx::{Data, Emotion, Measures, Number, Points, Score};
+use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
-use acquaint_replica::Error;
 
 use super::profile::ExperienceJson;
 use crate::options::ExperienceFields;

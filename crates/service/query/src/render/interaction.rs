@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use acquaint_access::{Disclosed, DisclosedValue};
 use acquaint_api::profiles::{Section, WithheldBody};
 use acquaint_api::tracking::Note;
+use acquaint_error::Error;
 use acquaint_profile::{Day, Flags, Identifier, Interaction, Kind, Timestamp, Trust, Value};
-use acquaint_replica::Error;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 

@@ -13,8 +13,8 @@ mod profile;
 mod statements;
 pub(crate) mod story;
 
+use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
-use acquaint_replica::Error;
 
 pub(crate) use identifiers::identifiers;
 pub(crate) use interaction::{exported, interaction};

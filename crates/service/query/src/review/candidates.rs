@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use acquaint_api::review::{MergeCandidateBody, MergeCandidatesBody};
+use acquaint_error::Error;
 use acquaint_identity::{Explanation, KeyId, Reader, Reason, RowKey, RowPrefix, RowValue};
-use acquaint_replica::Error;
 
 use crate::context::ReadContext;
 use crate::explain::link_body;

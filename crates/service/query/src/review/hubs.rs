@@ -1,8 +1,8 @@
 //! The queue of hubs, in the order of their hashes. Hubs have no index, so a page reads vertices.
 
 use acquaint_api::review::{HubBody, HubsBody};
+use acquaint_error::Error;
 use acquaint_identity::{KeyId, Reader, RowKey, RowPrefix, RowValue, VertexRow};
-use acquaint_replica::Error;
 
 use crate::context::ReadContext;
 use crate::render;

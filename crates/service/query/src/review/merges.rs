@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use acquaint_api::changes::ChangeKind;
 use acquaint_api::review::{MergeBody, MergedProfileBody, MergesBody};
+use acquaint_error::Error;
 use acquaint_feed::Feed;
 use acquaint_identity::{IdentifierId, ProfileChange};
-use acquaint_replica::Error;
 use acquaint_storage::row::FeedChange;
 
 use crate::context::ReadContext;

@@ -17,8 +17,8 @@ use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::{REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX};
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_error::Error;
 use acquaint_identity::Fact;
-use acquaint_replica::Error;
 use serde::Serialize;
 
 use crate::Query;
@@ -78,7 +78,7 @@ impl Query {
         read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         caller.require(Scope::ProfilesRead)?;
-        self.local.check_lookups(caller, 1)?;
+        self.usage.check_lookups(caller, 1)?;
         self.read(caller, action, |_, context| {
             context.disclosure.require_links("the review of identities")?;
             context.count_json(read(context)?)

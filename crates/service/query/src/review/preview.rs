@@ -2,8 +2,8 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_api::review::{PreviewBody, PreviewedProfileBody};
+use acquaint_error::Error;
 use acquaint_identity::{Fact, Preview, ProfileView};
-use acquaint_replica::Error;
 
 use crate::context::ReadContext;
 use crate::render;

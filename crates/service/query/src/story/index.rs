@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use acquaint_error::Error;
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, Timestamp};
-use acquaint_replica::Error;
 use acquaint_storage::{InteractionId, Key, KeyRange, Order};
 
 use super::Depth;

@@ -17,10 +17,10 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
+use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{Reading, Role, Shelf};
 use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
-use acquaint_replica::Error;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Read, codec};
 use acquaint_story::{Report, Story};

@@ -7,9 +7,9 @@ use acquaint_access::{Action, Caller, now};
 use acquaint_api::limits::{STORY_PAGE_DEFAULT, STORY_PAGE_MAX};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::{ErrorCode, PageToken, ProfileKey};
+use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::Shelf;
-use acquaint_replica::Error;
 use bytes::Bytes;
 
 use super::{Depth, Told};
@@ -56,7 +56,7 @@ impl Query {
         query: StoryQuery,
     ) -> Result<Bytes, Error> {
         let request = Request::new(part, query)?;
-        self.local.check_lookups(caller, 1)?;
+        self.usage.check_lookups(caller, 1)?;
         self.read(caller, Action::ReadStory, move |_, context| request.json(context, &key)).await
     }
 }

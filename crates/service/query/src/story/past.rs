@@ -5,10 +5,10 @@
 
 use acquaint_access::{Disclosure, Workspace};
 use acquaint_cx::{Customer, Definitions, History, ROUTINE_MAX};
+use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifier, Interaction, Profile};
-use acquaint_replica::Error;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Read, codec};
 

@@ -21,8 +21,8 @@ use acquaint_api::profiles::{
     SubjectAccessBody, SubjectFactBody, SubjectQuery, SubjectSourceBody, SubjectSummaryBody,
     SubjectTransitionBody,
 };
+use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_replica::Error;
 use acquaint_storage::KeyRange;
 use acquaint_storage::row::TransitionsRow;
 use bytes::Bytes;
@@ -57,7 +57,7 @@ impl Query {
         let workspace = self.local.workspace(caller.workspace)?;
         Disclosure::to(caller, &workspace)?.require_everything("all data of a person")?;
         // If it fails, the older records are still there.
-        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.local.audit().buffer.flush()).await;
+        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
         self.local.catch_up().await?;
         let operation = Operation::from(Action::ExportSubject).about(workspace.identifier_id(&key));
         let (with_audit, names) = (caller.may(Scope::AuditRead), names_sharers(caller));

@@ -11,9 +11,9 @@ use std::collections::BTreeSet;
 
 use acquaint_access::{Mention, ThirdParties};
 use acquaint_api::ProfileKey;
+use acquaint_error::Error;
 use acquaint_identity::{EvidenceIdentifier, KeyId};
 use acquaint_profile::{Kind, Value};
-use acquaint_replica::Error;
 
 use super::person::{Person, check_count, for_each_interaction, named, vertex};
 use crate::ReadContext;

@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
 use acquaint_identity::{
     EvidenceIdentifier, FactRow, KeyId, Lookup, ProfileView, Scope, Statement,
 };
 use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
-use acquaint_replica::Error;
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{KeyRange, Order, Read, Slot};

@@ -117,7 +117,7 @@ impl ClusterAccess {
     {
         let read = read(&self.node);
         Ok(match &self.caller {
-            Some(caller) => self.node.local.audited_read(caller, action, read).await?,
+            Some(caller) => self.node.audit.audited_read(caller, action, read).await?,
             None => read.await?,
         })
     }
@@ -134,6 +134,6 @@ impl ClusterAccess {
         let Some(caller) = &self.caller else {
             return Err(Failure::new(ErrorCode::Unavailable, NOT_READY));
         };
-        Ok(self.node.local.audited_change(caller, operation, change(&self.node)).await?)
+        Ok(self.node.audit.audited_change(caller, operation, change(&self.node)).await?)
     }
 }

@@ -31,7 +31,7 @@ pub(crate) async fn match_person(
     JsonBody(request): JsonBody<MatchRequest>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let matches = caller.node().derived.match_person(&caller, &request, &at).await;
+    let matches = caller.node().duplicates.match_person(&caller, &request, &at).await;
     Ok(freshness.with(matches.map(Json)))
 }
 
@@ -51,7 +51,7 @@ pub(crate) async fn list_duplicates(
     ReadQuery { parameters, at }: ReadQuery<DuplicatesQuery>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let pairs = caller.node().derived.duplicates(&caller, &parameters, &at).await;
+    let pairs = caller.node().duplicates.duplicates(&caller, &parameters, &at).await;
     Ok(freshness.with(pairs.map(Json)))
 }
 

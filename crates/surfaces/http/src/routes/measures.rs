@@ -36,7 +36,7 @@ pub(crate) async fn measures(
     ReadQuery { parameters, at }: ReadQuery<PopulationQuery>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.measures(&caller, &parameters).await;
+    let body = caller.node().segments.measures(&caller, &parameters).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -62,7 +62,7 @@ pub(crate) async fn measure(
     ReadQuery { parameters, at }: ReadQuery<MeasureQuery>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.measure(&caller, &name, &parameters).await;
+    let body = caller.node().segments.measure(&caller, &name, &parameters).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -88,7 +88,7 @@ pub(crate) async fn measure_customers(
     ReadQuery { parameters, at }: ReadQuery<MeasureQuery>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.measure_customers(&caller, &name, &parameters).await;
+    let body = caller.node().segments.measure_customers(&caller, &name, &parameters).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -109,7 +109,7 @@ pub(crate) async fn journey(
     ReadQuery { parameters, at }: ReadQuery<PopulationQuery>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.journey(&caller, &parameters).await;
+    let body = caller.node().segments.journey(&caller, &parameters).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -130,7 +130,7 @@ pub(crate) async fn comments(
     ReadQuery { parameters, at }: ReadQuery<PopulationQuery>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.comments(&caller, &parameters).await;
+    let body = caller.node().segments.comments(&caller, &parameters).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -146,7 +146,7 @@ pub(crate) async fn comments(
 pub(crate) async fn experience(
     caller: Caller<ProfilesRead>,
 ) -> Result<Json<ExperienceBody>, Failure> {
-    Ok(Json(caller.node().derived.experience(&caller).await?))
+    Ok(Json(caller.node().segments.experience(&caller).await?))
 }
 
 /// Replace the settings of journeys and measures.
@@ -165,7 +165,7 @@ pub(crate) async fn set_experience(
     caller: Caller<Admin>,
     JsonBody(request): JsonBody<ExperienceSettings>,
 ) -> Result<Json<ExperienceBody>, Failure> {
-    Ok(Json(caller.node().derived.set_experience(&caller, &request.0).await?))
+    Ok(Json(caller.node().segments.set_experience(&caller, &request.0).await?))
 }
 
 /// Fit the forecast of orders to the stored ones.
@@ -184,5 +184,5 @@ pub(crate) async fn fit_forecast(
     caller: Caller<Admin>,
     JsonBody(request): JsonBody<ForecastRequest>,
 ) -> Result<Json<ForecastBody>, Failure> {
-    Ok(Json(caller.node().derived.fit_forecast(&caller, &request).await?))
+    Ok(Json(caller.node().segments.fit_forecast(&caller, &request).await?))
 }

@@ -92,7 +92,7 @@ async fn search(
     at: &ReadGuarantee,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(at).await?;
-    caller.node().derived.ensure_indexed(at).await?;
-    let found = caller.node().derived.search(caller, request).await;
+    caller.node().search.ensure_indexed(at).await?;
+    let found = caller.node().search.search(caller, request).await;
     Ok(freshness.with(found.map(Json)))
 }

@@ -58,7 +58,7 @@ pub(crate) async fn segments(
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.segments(&caller).await;
+    let body = caller.node().segments.segments(&caller).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -80,7 +80,7 @@ pub(crate) async fn segment(
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.segment(&caller, &name).await;
+    let body = caller.node().segments.segment(&caller, &name).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -102,7 +102,7 @@ pub(crate) async fn put_segment(
     Segment(name): Segment,
     JsonBody(request): JsonBody<SegmentRequest>,
 ) -> Result<Json<SegmentBody>, Failure> {
-    Ok(Json(caller.node().derived.put_segment(&caller, &name, &request).await?))
+    Ok(Json(caller.node().segments.put_segment(&caller, &name, &request).await?))
 }
 
 /// Delete a segment.
@@ -122,7 +122,7 @@ pub(crate) async fn delete_segment(
     caller: Caller<Admin>,
     Segment(name): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().derived.delete_segment(&caller, &name).await?;
+    caller.node().segments.delete_segment(&caller, &name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -144,7 +144,7 @@ pub(crate) async fn preview_segment(
     JsonBody(request): JsonBody<SegmentRequest>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.preview_segment(&caller, &request).await;
+    let body = caller.node().segments.preview_segment(&caller, &request).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -179,7 +179,7 @@ pub(crate) async fn members(
     if is_csv {
         return Ok(freshness.with(csv(caller, &app, name, query.page).await));
     }
-    Ok(freshness.with(caller.node().derived.members(&caller, &name, &query).await.map(Json)))
+    Ok(freshness.with(caller.node().segments.members(&caller, &name, &query).await.map(Json)))
 }
 
 /// Streams the members, page by page. An error after the first page breaks the connection.
@@ -191,7 +191,7 @@ async fn csv(
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
     let query = |page| MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page };
-    let first = caller.node().derived.members(&caller, &name, &query(page)).await?;
+    let first = caller.node().segments.members(&caller, &name, &query(page)).await?;
     // A file has no place for the mark.
     if first.building.is_some() {
         let message = "this node has not evaluated all customers yet: repeat the request later";
@@ -208,7 +208,7 @@ async fn csv(
             if next.is_none() {
                 return Ok(None);
             }
-            let page = caller.node().derived.members(&caller, &name, &query(next)).await?;
+            let page = caller.node().segments.members(&caller, &name, &query(next)).await?;
             if page.building.is_some() && page.position.is_some() {
                 return Err(Error::conflict("the segment has changed during its export"));
             }
@@ -238,7 +238,7 @@ pub(crate) async fn persona(
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.persona(&caller, &name).await;
+    let body = caller.node().segments.persona(&caller, &name).await;
     Ok(freshness.with(body.map(Json)))
 }
 
@@ -267,7 +267,7 @@ pub(crate) async fn explain_membership(
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.explain_membership(&caller, &key, &name).await;
+    let body = caller.node().segments.explain_membership(&caller, &key, &name).await;
     Ok(freshness.with(body.map(|body| known.json(&body))))
 }
 
@@ -292,6 +292,6 @@ pub(crate) async fn transitions(
     let _place =
         (parameters.wait > Some(0)).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
     let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().derived.transitions(&caller, &parameters).await;
+    let body = caller.node().segments.transitions(&caller, &parameters).await;
     Ok(freshness.with(body.map(Json)))
 }

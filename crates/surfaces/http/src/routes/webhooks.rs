@@ -20,7 +20,7 @@ use crate::request::{JsonBody, Segment};
     responses((status = 200, description = "The webhooks with their last failures.", body = WebhooksBody)),
 )]
 pub(crate) async fn list(caller: Caller<Admin>) -> Result<Json<WebhooksBody>, Failure> {
-    Ok(Json(caller.node().list_webhooks(&caller).await?))
+    Ok(Json(caller.node().webhooks.list_webhooks(&caller).await?))
 }
 
 /// Create a webhook, which receives the changes from now on. The response is the only one that has
@@ -42,7 +42,7 @@ pub(crate) async fn create(
     caller: Caller<Admin>,
     JsonBody(webhook): JsonBody<SubscriptionRequest>,
 ) -> Result<(StatusCode, Json<WebhookSecretBody>), Failure> {
-    let created = caller.node().subscribe_webhook(&caller, &webhook).await?;
+    let created = caller.node().webhooks.subscribe_webhook(&caller, &webhook).await?;
     Ok((StatusCode::CREATED, Json(created)))
 }
 
@@ -66,7 +66,7 @@ pub(crate) async fn rotate(
     Segment(id): Segment,
     JsonBody(rotation): JsonBody<RotateKeyBody>,
 ) -> Result<Json<WebhookSecretBody>, Failure> {
-    Ok(Json(caller.node().rotate_webhook(&caller, &id, &rotation).await?))
+    Ok(Json(caller.node().webhooks.rotate_webhook(&caller, &id, &rotation).await?))
 }
 
 /// Delete a webhook with its dead letters.
@@ -85,7 +85,7 @@ pub(crate) async fn delete(
     caller: Caller<Admin>,
     Segment(id): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().delete_webhook(&caller, &id).await?;
+    caller.node().webhooks.delete_webhook(&caller, &id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -105,7 +105,7 @@ pub(crate) async fn dead_letters(
     caller: Caller<Admin>,
     Segment(id): Segment,
 ) -> Result<Json<DeadLettersBody>, Failure> {
-    Ok(Json(caller.node().dead_letters(&caller, &id).await?))
+    Ok(Json(caller.node().webhooks.dead_letters(&caller, &id).await?))
 }
 
 /// Send the dead letters of a webhook again, and enable a disabled one. After a failure, the rest
@@ -125,6 +125,6 @@ pub(crate) async fn replay(
     caller: Caller<Admin>,
     Segment(id): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().replay_webhook(&caller, &id).await?;
+    caller.node().webhooks.replay_webhook(&caller, &id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -57,7 +57,7 @@ pub(crate) async fn load_demo_customer(surface: &Surface, authorization: &str) {
     assert_eq!(sent.status, 200, "{sent:?}");
     // A new node answers searches a moment later.
     let at = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
-    surface.node.derived.ensure_indexed(&at).await.unwrap();
+    surface.node.search.ensure_indexed(&at).await.unwrap();
 }
 
 /// The request line and the body of an operation as the document describes it: with the examples of

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use acquaint_api::cluster::NodeRole;
 use acquaint_consensus::NodeId;
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use acquaint_storage::command::RegistryCommand;
 
 use super::survey::Survey;

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{ApplyLayoutBody, LayoutBody, LayoutsBody, NodeRole, PlanLayoutBody};
 use acquaint_consensus::NodeId;
+use acquaint_error::Error;
 use acquaint_placement::{self as placement, Replicas};
-use acquaint_replica::{Error, layout_plan, proposals};
+use acquaint_replica::{layout_plan, proposals};
 use acquaint_storage::command::{LAYOUT_COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 

@@ -3,7 +3,8 @@
 use std::time::{Duration, Instant};
 
 use acquaint_consensus::NodeId;
-use acquaint_replica::{Error, proposals, site};
+use acquaint_error::Error;
+use acquaint_replica::{proposals, site};
 use acquaint_storage::command::{LAYOUT_COMMANDS, RegistryCommand};
 use acquaint_storage::row::SiteRow;
 

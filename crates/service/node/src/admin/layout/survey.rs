@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use acquaint_api::cluster::NodeRole;
 use acquaint_consensus::{Description, Follower, Members, NodeId};
+use acquaint_error::Error;
 use acquaint_placement as placement;
 use acquaint_replica::members::members;
-use acquaint_replica::{Error, layout, site};
+use acquaint_replica::{layout, site};
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{Hosts, LayoutRow, MemberRow, SiteRow};
 use futures::future::join_all;

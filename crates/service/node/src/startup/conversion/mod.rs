@@ -16,7 +16,8 @@ mod transfer;
 use std::time::Duration;
 
 use acquaint_config::Config;
-use acquaint_replica::{Error, Replica};
+use acquaint_error::Error;
+use acquaint_replica::Replica;
 use acquaint_storage::legacy::{LegacyStore, Staging};
 use acquaint_storage::{Store, StoreOptions};
 use acquaint_transport::NodeId;

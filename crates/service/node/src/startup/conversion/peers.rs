@@ -7,10 +7,12 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use acquaint_config::Config;
-use acquaint_replica::Error;
+use acquaint_error::Error;
 use acquaint_replica::members::members;
 use acquaint_storage::legacy::LegacyStore;
 use tokio::net::{TcpListener, TcpStream};
+
+use crate::StartupError;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -30,7 +32,7 @@ pub(super) async fn check_stopped(
     }
     let Some(listen) = config.cluster.peer_listen() else { return Ok(None) };
     let bound = TcpListener::bind(listen).await;
-    let listener = bound.map_err(|source| Error::PeerListen { listen, source })?;
+    let listener = bound.map_err(|source| StartupError::PeerListen { listen, source })?;
     let members = members(&old.store.view())?;
     for (node, member) in members {
         let address = member.peer_address;

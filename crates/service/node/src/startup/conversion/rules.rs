@@ -3,9 +3,10 @@
 
 use acquaint_access::Workspace;
 use acquaint_config::names;
+use acquaint_error::Error;
 use acquaint_identity::{Algorithm, Rules, RulesRow};
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::{Error, FIRST_EPOCH, matching};
+use acquaint_replica::{FIRST_EPOCH, matching};
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::legacy::LegacyIdentity;
 

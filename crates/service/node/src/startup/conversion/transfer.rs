@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
+use acquaint_error::Error;
 use acquaint_identity::{FactRow, Statement};
 use acquaint_ingest::SourceTrust;
 use acquaint_profile::{
     Identifier, IdentifierId, Interaction, StrandId, Trust, WorkspaceId, strand_id,
 };
-use acquaint_replica::Error;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, RegistryCommand};
 use acquaint_storage::legacy::{LegacyStore, PageCursor};
 

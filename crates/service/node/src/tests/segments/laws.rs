@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::{AT, HOUR, Shop, event, now, typed};
 use crate::Timestamp;
-use crate::tests::support::lookup_with;
+use crate::tests::support::{counter, lookup_with};
 
 const NAMES: [&str; 3] = ["a", "b", "c"];
 
@@ -49,7 +49,7 @@ async fn members_follow_messages_merges_definitions_and_time() {
         let (mut shop, rng) = (Shop::new().await, &mut StdRng::seed_from_u64(seed));
         let (mut time, mut facts) = (Timestamp(now() + HOUR), Vec::new());
         let mut copy = BTreeMap::from(NAMES.map(|name| (name, BTreeSet::new())));
-        shop.node.derived.simulate_time(time);
+        shop.node.segments.simulate_time(time);
         for name in NAMES {
             shop.put(name, definition(rng, name)).await.unwrap();
         }
@@ -61,7 +61,7 @@ async fn members_follow_messages_merges_definitions_and_time() {
                 4 => time.0 += 13 * HOUR,
                 _ => shop.send(&[message(rng), message(rng), message(rng)]).await,
             }
-            shop.node.derived.simulate_time(time);
+            shop.node.segments.simulate_time(time);
             for one in shop.transitions().await {
                 let members = copy.get_mut(one.segment.as_str()).unwrap();
                 match one.kind {
@@ -79,7 +79,7 @@ async fn members_follow_messages_merges_definitions_and_time() {
         }
         let measures = shop.measures().await;
         shop = shop.restart(|folder| std::fs::remove_dir_all(folder).unwrap()).await;
-        shop.node.derived.simulate_time(time);
+        shop.node.segments.simulate_time(time);
         assert_eq!(shop.measures().await, measures, "seed {seed}");
         for name in NAMES {
             assert_eq!(shop.members(name).await, copy[name], "seed {seed}, {name}");
@@ -140,7 +140,7 @@ async fn a_cached_profile_follows_definitions_and_clicks_hide_no_answer() {
     for _ in 0..2 {
         assert_eq!(read("story,measures,stage,emotion").await["measures"]["nps"]["score"], 3);
     }
-    assert!(shop.node.local.counters().answer_cache_hits.get() > 0);
+    assert!(counter(&shop.node, "acquaint_answer_cache_hits_total") > 0);
     shop.send(&[answer(10, HOUR)]).await;
     assert_eq!(read("segments").await["segments"], json!([]));
     shop.node.shutdown().await;

@@ -47,7 +47,7 @@ async fn a_window_ends_at_its_millisecond() {
     shop.send(&[event("ada", "Called", time, json!({}))]).await;
     assert_eq!(shop.news().await, "entered message!");
     for (offset, news, members) in [(-1, "", 1), (0, "exited time!", 0), (1, "", 0)] {
-        shop.node.derived.simulate_time(Timestamp(time + 24 * HOUR + offset));
+        shop.node.segments.simulate_time(Timestamp(time + 24 * HOUR + offset));
         assert_eq!(shop.news().await, news, "{offset}");
         assert_eq!(shop.members("recent").await.len(), members);
     }
@@ -71,7 +71,7 @@ async fn a_trigger_needs_its_consent_and_keeps_its_cooldown() {
         (6, "ada", "tin", "exited message"),
         (8, "ada", "gold", "entered message!"),
     ] {
-        shop.node.derived.simulate_time(Timestamp(now() + day * 24 * HOUR));
+        shop.node.segments.simulate_time(Timestamp(now() + day * 24 * HOUR));
         shop.send(&[identify(user, json!({"tier": tier}))]).await;
         assert_eq!(shop.news().await, news, "day {day}");
     }

@@ -1,0 +1,39 @@
+//! The metrics of the audit log.
+
+use acquaint_replica::registered;
+use prometheus::{IntCounter, IntGauge, Registry};
+
+/// The metrics.
+pub(crate) struct Metrics {
+    /// Records of the audit log that this node has written.
+    pub(crate) records: IntCounter,
+    /// Records of reads that were not written.
+    pub(crate) dropped: IntCounter,
+    /// Records that wait for the registry.
+    pub(crate) waiting: IntGauge,
+}
+
+impl Metrics {
+    pub(crate) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
+        Ok(Self {
+            records: registered(
+                registry,
+                IntCounter::new(
+                    "acquaint_audit_records_total",
+                    "Records that this node has written to the audit log.",
+                )?,
+            )?,
+            dropped: registered(
+                registry,
+                IntCounter::new(
+                    "acquaint_audit_dropped_total",
+                    "Records of reads that are missing in the audit log, because too many waited for the registry, or the disk is nearly full.",
+                )?,
+            )?,
+            waiting: registered(
+                registry,
+                IntGauge::new("acquaint_audit_waiting", "Records that wait for the registry.")?,
+            )?,
+        })
+    }
+}

@@ -1,0 +1,170 @@
+//! The search on a node, and the state of its index.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller, Disclosure, Trail, now};
+use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_api::{ErrorCode, Position, ProfileKey};
+use acquaint_audit::Audit;
+use acquaint_error::Error;
+use acquaint_feed::FeedCursor;
+use acquaint_query::Query;
+use acquaint_replica::{LocalReplica, ReadGuarantee};
+use acquaint_search::{IndexScrub, SearchIndex};
+use acquaint_storage::ScrubStep;
+use acquaint_usage::Usage;
+use prometheus::IntGauge;
+use tokio::sync::watch;
+
+use crate::directory;
+use crate::error::index_error;
+use crate::metrics::Metrics;
+use crate::visibility::visibility;
+
+/// The search for customers on a node.
+pub struct Search {
+    pub(crate) local: Arc<LocalReplica>,
+    pub(crate) audit: Arc<Audit>,
+    pub(crate) usage: Arc<Usage>,
+    pub(crate) query: Arc<Query>,
+    index: SearchIndex,
+    /// The changes that searches include.
+    indexed: watch::Sender<FeedCursor>,
+    metrics: Metrics,
+}
+
+impl Search {
+    /// Opens the index.
+    pub fn open(
+        local: &Arc<LocalReplica>,
+        audit: &Arc<Audit>,
+        usage: &Arc<Usage>,
+        query: &Arc<Query>,
+    ) -> Result<Self, Error> {
+        Ok(Self {
+            local: Arc::clone(local),
+            audit: Arc::clone(audit),
+            usage: Arc::clone(usage),
+            query: Arc::clone(query),
+            index: directory::open(&local.config())?,
+            indexed: watch::Sender::new(FeedCursor::default()),
+            metrics: Metrics::new(local.counters().registry())?,
+        })
+    }
+
+    /// The index.
+    pub fn index(&self) -> &SearchIndex {
+        &self.index
+    }
+
+    /// The changes that searches include. Empty before the index is complete.
+    pub(crate) fn indexed(&self) -> &watch::Sender<FeedCursor> {
+        &self.indexed
+    }
+
+    /// Finds customers by a query: see `docs/guides/search.md`.
+    pub async fn search(
+        self: &Arc<Self>,
+        caller: &Caller,
+        request: SearchRequest,
+    ) -> Result<SearchBody, Error> {
+        self.require_search()?;
+        let workspace = self.local.workspace(caller.workspace)?;
+        self.usage.check_lookup_quota(&workspace, 1)?;
+        let visibility =
+            visibility(&Disclosure::to(caller, &workspace)?, &workspace.story.aliases)?;
+        let (search, searched) = (Arc::clone(self), Arc::clone(&workspace));
+        // The read stays in its thread until it ends. It is short, and its memory is bounded.
+        let find = move |trail: Option<Trail>| {
+            // The position first: the search then includes at least that.
+            let position = search.indexed_position();
+            let (_, serving) = search.local.serving(&searched)?;
+            let names = &serving.rules.rules.names;
+            let found = search.index().search(searched.id, visibility, names, &request, now());
+            if matches!(found, Err(acquaint_search::Error::Damaged)) {
+                search.local.wake_followers();
+            }
+            let found = found.map_err(index_error)?;
+            if let Some(trail) = trail {
+                let ids = found.customers.iter().map(|customer| customer.id.clone());
+                ids.for_each(|id| trail.note_key(&searched, &ProfileKey::Profile(id)));
+            }
+            Ok(SearchBody { position, ..found })
+        };
+        let read = |trail| self.query.reads().run(caller.workspace, move |_| find(trail));
+        self.audit.recorded_read(caller, &workspace, Action::Search, read).await
+    }
+
+    /// Fails on a node without an index.
+    pub fn require_search(&self) -> Result<(), Error> {
+        if !self.local.config().search.enabled {
+            let message = "this node has no search index (`search.enabled`): use another node";
+            return Err(Error::refused(ErrorCode::Unavailable, message));
+        }
+        Ok(())
+    }
+
+    /// Waits until searches on this node give the guarantee too. Call it after
+    /// [`acquaint_replica::LocalReplica::ensure_fresh`].
+    pub async fn ensure_indexed(&self, at: &ReadGuarantee) -> Result<(), Error> {
+        if *at == ReadGuarantee::default() {
+            return Ok(());
+        }
+        // The node has applied everything that the guarantee includes.
+        self.wait_indexed().await
+    }
+
+    /// Waits until the index includes all that this node has applied.
+    pub async fn wait_indexed(&self) -> Result<(), Error> {
+        let position = self.local.position();
+        let mut indexed = self.indexed().subscribe();
+        self.local.wake_followers();
+        let covers = |cursor: &FeedCursor| cursor.covers(&position.groups);
+        match tokio::time::timeout(self.local.wait_max(), indexed.wait_for(covers)).await {
+            Ok(Ok(_)) => Ok(()),
+            _ => Err(Error::Unavailable {
+                message: "the search index does not include the position in `after` yet".to_owned(),
+            }),
+        }
+    }
+
+    /// Whether this node has a complete index that follows its changes.
+    pub fn has_index(&self) -> bool {
+        self.indexed_position().is_some()
+    }
+
+    /// Sets the gauges of the index.
+    pub fn read_metrics(&self) {
+        let (size, metrics) = (self.index().size(), &self.metrics);
+        let gauge =
+            |gauge: &IntGauge, value: u64| gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
+        gauge(&metrics.profiles, size.profiles);
+        gauge(&metrics.segments, size.segments as u64);
+        gauge(&metrics.amendments, size.amendments as u64);
+        gauge(&metrics.bytes, size.bytes);
+        let indexed = self.indexed().borrow().clone();
+        let lag =
+            self.local.groups().map(|group| group.applied().saturating_sub(indexed.at(group.id())));
+        gauge(&metrics.lag_entries, lag.sum());
+    }
+
+    /// Does a step of the scrub, which removes what was erased up to a position. It blocks.
+    pub fn scrub(&self, scrub: &mut IndexScrub, position: &Position) -> Result<ScrubStep, Error> {
+        if !self.local.config().search.enabled {
+            self.index.discard();
+        } else if !self.indexed.borrow().covers(&position.groups) {
+            return Ok(ScrubStep::Waits("the search index".to_owned()));
+        }
+        let is_done = self.index.scrub(scrub).map_err(index_error)?;
+        Ok(if is_done { ScrubStep::Done } else { ScrubStep::More })
+    }
+
+    /// The position that searches on this node include. None before the index is complete.
+    fn indexed_position(&self) -> Option<Position> {
+        let indexed = self.indexed().borrow();
+        let groups = indexed.groups().map(|(group, index)| (group.number(), index));
+        let groups: BTreeMap<u16, u64> = groups.collect();
+        (!groups.is_empty()).then(|| Position { groups, ..self.local.start_of_position() })
+    }
+}

@@ -1,0 +1,83 @@
+//! Keeps the searchable part of stories, so that a click does not read a whole story again.
+//!
+//! An entry holds while the profile has the same members, settings and number of notable
+//! interactions. The indexer clears the cache when the feed reports a change of stored ones.
+
+use std::sync::Arc;
+
+use acquaint_error::Error;
+use acquaint_identity::ProfileView;
+use acquaint_profile::{ProfileId, WorkspaceId};
+use acquaint_query::{Folded, ReadContext};
+use acquaint_search::ProfileDocument;
+use quick_cache::Weighter;
+use quick_cache::sync::Cache;
+
+use crate::story::add_story;
+
+/// The approximate memory of an identifier or a strand in the view of a profile.
+const MEMBER_BYTES: usize = 256;
+/// The size from which the cache computes its number of shards. With few, a long story fits.
+const LARGE_ENTRY_BYTES: usize = 256 << 10;
+
+type Key = (WorkspaceId, ProfileId);
+
+struct Entry {
+    view: ProfileView,
+    /// The number of notable interactions, and the hash of the settings.
+    state: (u64, u64),
+    document: ProfileDocument,
+    bytes: usize,
+}
+
+#[derive(Clone)]
+struct Bytes;
+
+impl Weighter<Key, Arc<Entry>> for Bytes {
+    fn weight(&self, _: &Key, entry: &Arc<Entry>) -> u64 {
+        entry.bytes as u64
+    }
+}
+
+/// The stories of the profiles that were indexed lately.
+pub(crate) struct StoryCache(Cache<Key, Arc<Entry>, Bytes>);
+
+impl StoryCache {
+    pub(crate) fn new(bytes_max: usize) -> Self {
+        Self(Cache::with_weighter(1 + bytes_max / LARGE_ENTRY_BYTES, bytes_max as u64, Bytes))
+    }
+
+    pub(crate) fn clear(&self) {
+        self.0.clear();
+    }
+
+    /// A document with the story of a profile, and nothing else.
+    pub(crate) fn document(
+        &self,
+        context: &ReadContext<'_>,
+        id: ProfileId,
+        view: &ProfileView,
+        folded: &Folded,
+    ) -> Result<ProfileDocument, Error> {
+        let (rollup, key) = (&folded.profile.rollup, (context.workspace.id, id));
+        let mut document = ProfileDocument::new(key.0, id);
+        let is_counted = rollup.has_story() && acquaint_query::is_complete(view, folded);
+        if is_counted && rollup.story.notable == 0 {
+            return Ok(document);
+        }
+        let state = (rollup.story.notable, context.workspace.settings_hash);
+        let holds = |entry: &Arc<Entry>| is_counted && entry.state == state && entry.view == *view;
+        if let Some(entry) = self.0.get(&key).filter(holds) {
+            return Ok(entry.document.clone());
+        }
+        add_story(&mut document, context, view, folded)?;
+        document.bound();
+        if is_counted {
+            let identifiers: usize = view.members.iter().map(|one| one.identifiers.len()).sum();
+            let bytes = document.memory_bytes() + (identifiers + view.strands.len()) * MEMBER_BYTES;
+            let entry = Entry { view: view.clone(), state, document: document.clone(), bytes };
+            self.0.insert(key, Arc::new(entry));
+        }
+        Ok(document)
+    }
+}

@@ -1,0 +1,352 @@
+//! Lists and changes the segments and the settings of a workspace.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller, Experience, Operation, Workspace, now};
+use acquaint_api::ErrorCode;
+use acquaint_api::experience::{
+    ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
+};
+use acquaint_api::limits::{DEFINITIONS_BYTES_MAX, SEGMENT_NAME_BYTES_MAX};
+use acquaint_cx::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
+use acquaint_error::Error;
+use acquaint_query::ReadContext;
+use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
+use acquaint_storage::row::{ExperienceRow, SegmentRow};
+use serde_json::Value;
+
+use crate::population::Population;
+use crate::rows::encode;
+use crate::segments::{duration_ms, invalid};
+use crate::{Segments, forecast};
+
+/// The last parts of other routes under `/v1/segments`.
+const RESERVED: [&str; 2] = ["changes", "preview"];
+/// The attempts of a change while other nodes change the definitions too.
+const ATTEMPTS_MAX: usize = 8;
+
+impl Segments {
+    /// The segments that the caller may read.
+    pub async fn segments(self: &Arc<Self>, caller: &Caller) -> Result<SegmentsBody, Error> {
+        let read = |population: &Population<'_>| {
+            let (experience, disclosure) =
+                (&population.context.workspace.experience, population.context.disclosure());
+            let mut all = with_stock(&experience.row);
+            all.retain(|name, _| experience.shows(name, disclosure));
+            let totals = population.totals(&all.values().collect::<Vec<_>>())?;
+            let segments = all.into_iter().zip(totals).map(|((name, row), total)| {
+                let building = population.building_of(row.revision);
+                body(name, row, total, building)
+            });
+            Ok(SegmentsBody { segments: segments.collect() })
+        };
+        self.read_population(caller, Action::ReadSegments, None, read).await
+    }
+
+    /// A segment with the number of its members.
+    pub async fn segment(
+        self: &Arc<Self>,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<SegmentBody, Error> {
+        let name = name.to_owned();
+        let read = move |population: &Population<'_>| {
+            let row = readable(population.context, &name)?;
+            let (total, building) =
+                (population.totals(&[&row])?[0], population.building_of(row.revision));
+            Ok(body(name, row, total, building))
+        };
+        self.read_population(caller, Action::ReadSegments, None, read).await
+    }
+
+    /// Creates or replaces a segment, and waits a moment for its build.
+    pub async fn put_segment(
+        self: &Arc<Self>,
+        caller: &Caller,
+        name: &str,
+        request: &SegmentRequest,
+    ) -> Result<SegmentBody, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        check_namespaces(&workspace, request.when.as_ref().unwrap_or(&Value::Null), "/when")?;
+        let put = |known: &Experience, next: &mut ExperienceRow| put(known, next, name, request);
+        let stored = self.define(caller, Action::PutSegment.on(name), put).await?;
+        let row = find(&stored, name)?;
+        self.catch_up(caller.workspace, Some(row.revision)).await?;
+        let progress = self.results.evaluated.borrow().workspaces.get(&caller.workspace).cloned();
+        let progress = progress.unwrap_or_default();
+        let building = progress.building(row.revision);
+        let total = progress.members.get(&row.id).filter(|_| building.is_none());
+        Ok(body(name.to_owned(), row, total.copied().unwrap_or(0), building))
+    }
+
+    /// Deletes a segment. A stock segment returns to its disabled definition.
+    pub async fn delete_segment(&self, caller: &Caller, name: &str) -> Result<(), Error> {
+        let delete = |known: &Experience, next: &mut ExperienceRow| {
+            find(next, name)?;
+            require_unused(known, name)?;
+            if next.segments.remove(name).is_some() {
+                next.evaluated = next.revision;
+            }
+            Ok(())
+        };
+        self.define(caller, Action::DeleteSegment.on(name), delete).await.map(drop)
+    }
+
+    /// Fails unless the workspace has a segment with this name.
+    pub fn require_segment(&self, caller: &Caller, name: &str) -> Result<(), Error> {
+        find(&self.local.workspace(caller.workspace)?.experience.row, name).map(drop)
+    }
+
+    /// The settings and the forecast.
+    pub async fn experience(&self, caller: &Caller) -> Result<ExperienceBody, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let mut body = experience_body(&workspace.experience);
+        // The forecast counts the orders of all customers.
+        body.forecast.take_if(|_| !caller.purposes.is_empty());
+        self.audit.audited_read(caller, Action::ReadSegments, async { Ok(body) }).await
+    }
+
+    /// Replaces the settings.
+    pub async fn set_experience(
+        &self,
+        caller: &Caller,
+        settings: &Value,
+    ) -> Result<ExperienceBody, Error> {
+        let parsed = Settings::parse(settings).map_err(invalid)?;
+        let set = |known: &Experience, next: &mut ExperienceRow| {
+            let segments = known.definitions.segments();
+            let after = Definitions::new(parsed.clone(), None, segments.clone());
+            for (name, condition) in segments {
+                after.check(name, condition).map_err(|error| {
+                    invalid(format!("the settings break the segment `{name}`: {error}"))
+                })?;
+            }
+            if parsed.to_json() != known.definitions.settings().to_json() {
+                next.settings = Some(settings.to_string());
+                reconfigure(known, next);
+            }
+            Ok(())
+        };
+        self.define(caller, Action::SetExperience.into(), set).await?;
+        Ok(experience_body(&self.local.workspace(caller.workspace)?.experience))
+    }
+
+    /// Stores the next revision of the definitions, and returns it.
+    pub(crate) async fn define(
+        &self,
+        caller: &Caller,
+        operation: Operation,
+        change: impl Fn(&Experience, &mut ExperienceRow) -> Result<(), Error> + Sync,
+    ) -> Result<ExperienceRow, Error> {
+        let workspace = caller.workspace;
+        self.require_evaluator()?;
+        // Definitions apply to all data, and their counts would show it.
+        if !caller.purposes.is_empty() || caller.is_masked() {
+            let message =
+                "a token with a purpose or a mask cannot change segments and their settings";
+            return Err(Error::refused(ErrorCode::Forbidden, message));
+        }
+        let define = async {
+            let _alone = self.results.defining.lock().await;
+            self.local.barrier().await?;
+            for _ in 0..ATTEMPTS_MAX {
+                let known = Arc::clone(&self.local.workspace(workspace)?.experience);
+                let mut row =
+                    ExperienceRow { revision: known.row.revision + 1, ..known.row.clone() };
+                change(&known, &mut row)?;
+                if encode(&row)?.len() > DEFINITIONS_BYTES_MAX {
+                    let message = format!(
+                        "the segments and settings exceed the limit of {DEFINITIONS_BYTES_MAX} bytes"
+                    );
+                    return Err(Error::refused(ErrorCode::TooLarge, message));
+                }
+                let command = RegistryCommand::SetExperience { workspace, row: row.clone() };
+                if self.local.register(command).await? == RegistryOutcome::Done {
+                    return Ok(row);
+                }
+            }
+            Err(Error::conflict("other requests are changing the segments: repeat this one"))
+        };
+        self.audit.audited_change(caller, operation, define).await
+    }
+}
+
+fn put(
+    known: &Experience,
+    next: &mut ExperienceRow,
+    name: &str,
+    request: &SegmentRequest,
+) -> Result<(), Error> {
+    check_name(name, request)?;
+    let old = with_stock(next).remove(name);
+    let mut row = match (&request.when, old.clone()) {
+        (Some(when), old) => {
+            let SegmentRow { id, revision, changed_ms, version, .. } = old.unwrap_or_default();
+            let when = when.to_string();
+            SegmentRow {
+                id,
+                revision,
+                changed_ms,
+                version,
+                when,
+                is_enabled: true,
+                ..Default::default()
+            }
+        }
+        (None, Some(old)) => old,
+        (None, None) => return Err(invalid_segment("/when: expected a condition")),
+    };
+    row.says = request.says.clone().unwrap_or(row.says);
+    row.is_enabled = request.enabled.unwrap_or(row.is_enabled);
+    if let Some(TriggerBody { purpose, cooldown, once, backfill }) = request.trigger.clone() {
+        let cooldown = cooldown.map(|text| match duration_ms(&text) {
+            Some(ms) => Ok((text, ms)),
+            None => Err(invalid_segment("/trigger/cooldown: expected a duration such as `7d`")),
+        });
+        row = SegmentRow { purpose, cooldown: cooldown.transpose()?, once, backfill, ..row };
+    }
+    known.definitions.check(name, &condition(&row)?).map_err(invalid_segment)?;
+    if !row.is_enabled {
+        require_unused(known, name)?;
+    }
+    let old = old.filter(|old| old.id > 0);
+    let is_new = old.as_ref().is_none_or(|old| old.when != row.when);
+    let is_switched = old.as_ref().is_some_and(|old| old.is_enabled != row.is_enabled);
+    row.id = old.map_or(next.revision, |old| old.id);
+    row.version += u32::from(is_new);
+    next.segments.insert(name.to_owned(), row);
+    if next.segments.len() > SEGMENTS_MAX {
+        return Err(invalid_segment(format!(
+            "the workspace exceeds the limit of {SEGMENTS_MAX} segments"
+        )));
+    }
+    if is_new || is_switched {
+        redefine(known, next, name);
+    }
+    Ok(())
+}
+
+fn check_name(name: &str, request: &SegmentRequest) -> Result<(), Error> {
+    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
+    if !is_plain || !(1..=SEGMENT_NAME_BYTES_MAX).contains(&name.len()) || RESERVED.contains(&name)
+    {
+        return Err(invalid_segment(format!(
+            "invalid name: expected 1 to {SEGMENT_NAME_BYTES_MAX} letters, digits, `_` and `-`, \
+             and neither `changes` nor `preview`"
+        )));
+    }
+    match request.name.as_ref().is_none_or(|own| own == name) {
+        true => Ok(()),
+        false => Err(invalid_segment(format!("/name: expected `{name}`, as in the path"))),
+    }
+}
+
+/// Refuses an `identifier` that names no namespace of the workspace.
+pub(crate) fn check_namespaces(
+    workspace: &Workspace,
+    when: &Value,
+    pointer: &str,
+) -> Result<(), Error> {
+    if let Some(name) = when["identifier"].as_str()
+        && workspace.namespaces.get(name).is_none()
+    {
+        let known: Vec<&str> = workspace.namespaces.iter().map(|spec| spec.name.as_str()).collect();
+        let pointer = format!("{pointer}/identifier");
+        return Err(invalid_segment(Invalid::unknown(&pointer, "a namespace", name, &known)));
+    }
+    for list in ["all", "any"] {
+        for (index, inner) in when[list].as_array().into_iter().flatten().enumerate() {
+            check_namespaces(workspace, inner, &format!("{pointer}/{list}/{index}"))?;
+        }
+    }
+    when.get("not")
+        .map_or(Ok(()), |inner| check_namespaces(workspace, inner, &format!("{pointer}/not")))
+}
+
+/// Marks a segment and its users as changed.
+fn redefine(known: &Experience, next: &mut ExperienceRow, name: &str) {
+    next.evaluated = next.revision;
+    for name in known.definitions.users_of(name).into_iter().chain([name]) {
+        if let Some(row) = next.segments.get_mut(name) {
+            (row.revision, row.changed_ms) = (next.revision, now().0);
+        }
+    }
+}
+
+/// Marks all that can depend on the settings or the forecast as changed.
+pub(crate) fn reconfigure(known: &Experience, next: &mut ExperienceRow) {
+    (next.configured, next.evaluated) = (next.revision, next.revision);
+    for (name, row) in known.enabled() {
+        if ["\"measure\":", "\"stage\":"].iter().any(|leaf| row.when.contains(leaf)) {
+            redefine(known, next, name);
+        }
+    }
+}
+
+fn require_unused(known: &Experience, name: &str) -> Result<(), Error> {
+    match known.definitions.users_of(name).first() {
+        Some(user) => {
+            Err(invalid_segment(format!("the segment `{user}` uses `{name}`: change it first")))
+        }
+        None => Ok(()),
+    }
+}
+
+/// The stored segments, and the stock ones that they do not replace.
+fn with_stock(row: &ExperienceRow) -> BTreeMap<String, SegmentRow> {
+    let stock = stock().into_iter().map(|one| {
+        let (says, when) = (one.says.to_owned(), one.when.to_string());
+        (one.name.to_owned(), SegmentRow { says, when, ..SegmentRow::default() })
+    });
+    stock.chain(row.segments.clone()).collect()
+}
+
+fn find(row: &ExperienceRow, name: &str) -> Result<SegmentRow, Error> {
+    row.segments.get(name).cloned().or_else(|| with_stock(row).remove(name)).ok_or_else(|| {
+        let message = format!("unknown segment `{name}`: GET /v1/segments lists the segments");
+        Error::refused(ErrorCode::SegmentNotFound, message)
+    })
+}
+
+/// A segment, if the caller may read all of its data.
+pub(crate) fn readable(context: &ReadContext<'_>, name: &str) -> Result<SegmentRow, Error> {
+    let (experience, disclosure) = (&context.workspace.experience, context.disclosure());
+    let row = find(&experience.row, name)?;
+    disclosure
+        .require_data(experience.shows(name, disclosure), &format!("the segment `{name}`"))?;
+    Ok(row)
+}
+
+pub(crate) fn condition(row: &SegmentRow) -> Result<Condition, Error> {
+    let when = serde_json::from_str(&row.when).map_err(invalid_segment)?;
+    Condition::parse(&when).map_err(invalid_segment)
+}
+
+pub(crate) fn invalid_segment(message: impl ToString) -> Error {
+    Error::refused(ErrorCode::InvalidSegment, message.to_string())
+}
+
+fn body(name: String, row: SegmentRow, total: u64, building: Option<u16>) -> SegmentBody {
+    let SegmentRow { version, says, when, is_enabled, purpose, cooldown, once, backfill, .. } = row;
+    let state = match building {
+        _ if !is_enabled => SegmentState::Disabled,
+        Some(_) => SegmentState::Building,
+        None => SegmentState::Ready,
+    };
+    SegmentBody {
+        name,
+        says,
+        when: serde_json::from_str(&when).unwrap_or_default(),
+        trigger: TriggerBody { purpose, cooldown: cooldown.map(|(text, _)| text), once, backfill },
+        version,
+        state,
+        total,
+        building: building.filter(|_| is_enabled),
+    }
+}
+
+fn experience_body(experience: &Experience) -> ExperienceBody {
+    let settings = experience.definitions.settings().to_json();
+    ExperienceBody { settings, forecast: experience.fit.as_ref().map(forecast::body) }
+}

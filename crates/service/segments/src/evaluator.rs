@@ -1,0 +1,213 @@
+//! The worker that keeps the local results up to date, and records their transitions.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use acquaint_error::Error;
+use acquaint_feed::FeedCursor;
+use acquaint_follower::{Followed, Follower, with_niceness};
+use acquaint_profile::WorkspaceId;
+use acquaint_replica::{Progress, Worker};
+use acquaint_storage::{DerivedStore, Error as StorageError};
+
+use crate::recorder::Recorder;
+use crate::rows::{
+    FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode, is_damage,
+};
+use crate::{Segments, evaluation};
+
+/// The name of this reader of the feed.
+const READER: &str = "experience";
+/// The pause in which changes gather, so that several messages of a customer cost one evaluation.
+const GATHER_TIME: Duration = Duration::from_millis(100);
+/// The same while no workspace has a segment.
+const GATHER_TIME_UNWATCHED: Duration = Duration::from_secs(2);
+/// The time after which a pause ends if a request waits.
+const GATHER_SLICE: Duration = Duration::from_millis(20);
+/// The longest wait for news. Timers and leaderships send none.
+const IDLE_TIME: Duration = Duration::from_millis(250);
+/// The increment of the `nice` value, as for the search index.
+pub(crate) const NICENESS: i32 = 10;
+
+/// The worker that evaluates customers.
+pub struct SegmentEvaluator {
+    segments: Weak<Segments>,
+    /// None before the first step, and after a failure of the store.
+    state: Option<State>,
+}
+
+struct State {
+    store: Arc<DerivedStore>,
+    follower: Follower,
+    /// The end of the evaluated changes.
+    cursor: Option<FeedCursor>,
+    workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
+    /// Those of the workspaces that this node leads.
+    recorders: BTreeMap<WorkspaceId, Recorder>,
+}
+
+impl SegmentEvaluator {
+    /// Registers the worker as a reader of the feed.
+    pub fn new(segments: &Arc<Segments>) -> Self {
+        segments.local.replica().feed_holds.hold(READER, FeedCursor::default());
+        segments.results.evaluated.send_modify(|done| done.caught_up = Some(Instant::now()));
+        Self { segments: Arc::downgrade(segments), state: None }
+    }
+
+    fn gather_time(&self) -> Duration {
+        let Some(segments) = self.segments.upgrade() else { return Duration::ZERO };
+        let workspaces = segments.local.workspaces().all();
+        match workspaces.iter().any(|workspace| workspace.experience.enabled().next().is_some()) {
+            _ if segments.results.evaluated.receiver_count() > 0 => Duration::ZERO,
+            true => GATHER_TIME,
+            false => GATHER_TIME_UNWATCHED,
+        }
+    }
+}
+
+impl Worker for SegmentEvaluator {
+    fn name(&self) -> String {
+        "segment-evaluator".to_owned()
+    }
+
+    async fn work(&mut self) -> Result<Progress, Error> {
+        let Some(segments) = self.segments.upgrade() else {
+            return Ok(Progress::Finished);
+        };
+        let (began, mut state) = (Instant::now(), self.state.take());
+        let step = segments.local.run_blocking(&segments, move |segments| {
+            let more = step(segments, &mut state);
+            (state, more)
+        });
+        let more;
+        (self.state, more) = step.await?;
+        let (is_behind, Some(state)) = (more?, &mut self.state) else { return Ok(Progress::More) };
+        let recorded = state.record(&segments).await;
+        segments.results.evaluated.send_modify(|done| {
+            done.cursor = state.cursor.clone().unwrap_or_default();
+            done.workspaces.clone_from(&state.workspaces);
+            done.caught_up = if is_behind { done.caught_up } else { Some(began) };
+        });
+        let is_scanning = state.workspaces.values().any(|progress| progress.scan.is_some());
+        Ok(if recorded? || is_behind || is_scanning { Progress::More } else { Progress::Idle })
+    }
+
+    async fn wait(&mut self) {
+        let began = Instant::now();
+        if let Some(state) = &mut self.state {
+            let _ = tokio::time::timeout(IDLE_TIME, state.follower.wait()).await;
+        }
+        while began.elapsed() < self.gather_time() {
+            tokio::time::sleep(GATHER_SLICE).await;
+        }
+    }
+}
+
+/// Does a step, and opens the store if it must. Returns whether changes or timers are left.
+fn step(segments: &Segments, slot: &mut Option<State>) -> Result<bool, Error> {
+    let is_damaged = &segments.results.is_damaged;
+    let known = slot.take().filter(|_| !is_damaged.load(Ordering::Relaxed));
+    let more = known.map_or_else(|| State::open(segments), Ok).and_then(|state| {
+        let state = slot.insert(state);
+        let more = with_niceness(NICENESS, || state.step(segments));
+        if more.is_err() {
+            state.follower = Follower::new(&segments.local, READER, state.cursor.clone());
+        }
+        more
+    });
+    if let Err(error @ Error::Storage(StorageError::Derived { .. })) = &more {
+        // After a failed write, RocksDB accepts no other until it is opened again.
+        *slot = None;
+        is_damaged.fetch_or(is_damage(error), Ordering::Relaxed);
+    }
+    more
+}
+
+fn origin(segments: &Segments) -> String {
+    let row = segments.local.row();
+    format!("{FORMAT} {:?} {}", row.cluster, row.generation)
+}
+
+impl State {
+    fn open(segments: &Segments) -> Result<Self, Error> {
+        let (config, results) = (segments.local.config(), &segments.results);
+        let path = config.data_dir.join(FOLDER);
+        results.store.lock().take();
+        results.evaluated.send_modify(|done| done.workspaces.clear());
+        if results.is_damaged.swap(false, Ordering::Relaxed) {
+            tracing::info!("segments and measures are built again");
+            std::fs::remove_dir_all(&path).map_err(|source| StorageError::Io {
+                action: "delete",
+                path: path.clone(),
+                source,
+            })?;
+        }
+        let memory = usize::try_from(config.experience.memory_bytes_max).unwrap_or(usize::MAX);
+        let store = Arc::new(DerivedStore::open(&path, memory)?);
+        let head: Option<Head> = store.view().get(HEAD)?.map(|bytes| decode(&bytes)).transpose()?;
+        if head.as_ref().is_some_and(|head| head.origin != origin(segments)) {
+            return Err(damaged("it belongs to another format, or to the data before a restore"));
+        }
+        *results.store.lock() = Some(Arc::clone(&store));
+        let cursor = head.map(|head| head.cursor);
+        let follower = Follower::new(&segments.local, READER, cursor.clone());
+        Ok(Self {
+            store,
+            follower,
+            cursor,
+            workspaces: BTreeMap::new(),
+            recorders: BTreeMap::new(),
+        })
+    }
+
+    fn step(&mut self, segments: &Segments) -> Result<bool, Error> {
+        let (mut changed, cursor, more, is_lost) = match self.follower.next(&segments.local)? {
+            Followed::Changes(part) => (part.workspaces, part.cursor, part.more, false),
+            Followed::Lost(cursor) => (BTreeMap::new(), cursor, false, true),
+        };
+        let (at, has_changes) = (segments.now(), is_lost || !changed.is_empty());
+        // A workspace that the registry of this node does not have yet begins with a scan.
+        for workspace in segments.local.workspaces().all() {
+            let (changes, definitions) = (changed.remove(&workspace.id), &workspace.experience.row);
+            if definitions.evaluated > 0
+                && segments.local.group(workspace.identity_group)?.is_leader()
+            {
+                self.recorders.entry(workspace.id).or_default();
+            } else {
+                self.recorders.remove(&workspace.id);
+            }
+            let is_idle = self.workspaces.get(&workspace.id).is_some_and(|known| {
+                known.scan.is_none() && known.revision == definitions.evaluated && !known.is_due(at)
+            });
+            if is_idle && changes.is_none() && !is_lost {
+                continue;
+            }
+            let mut changes = changes.unwrap_or_default();
+            changes.all |= is_lost;
+            let (progress, ids) =
+                evaluation::step(segments, &self.store, &workspace, changes, !more)?;
+            self.workspaces.insert(workspace.id, Arc::new(progress));
+            if let Some(recorder) = self.recorders.get_mut(&workspace.id) {
+                recorder.add(ids);
+            }
+        }
+        if has_changes {
+            let head = Head { origin: origin(segments), cursor: cursor.clone() };
+            self.store.write(vec![(HEAD.to_vec(), Some(encode(&head)?))])?;
+        }
+        self.follower.stored(&cursor);
+        self.cursor = Some(cursor);
+        Ok(more || self.workspaces.values().any(|progress| progress.is_due(at)))
+    }
+
+    /// Records the transitions of the last step. Returns whether there may be more.
+    async fn record(&mut self, segments: &Arc<Segments>) -> Result<bool, Error> {
+        let (cursor, mut more) = (self.cursor.clone().unwrap_or_default(), false);
+        for (workspace, recorder) in &mut self.recorders {
+            more |= recorder.record(segments, &self.store, *workspace, &cursor).await?;
+        }
+        Ok(more)
+    }
+}

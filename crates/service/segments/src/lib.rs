@@ -1,0 +1,31 @@
+//! Segments, their transitions, and the measures of populations.
+//!
+//! ```text
+//! feed, timers, scan ─► evaluate the customer again ─► local row ─► members, measures
+//!                                                         │ on the leader of the identity group
+//!                        standings in the registry ◄─ difference ─► transitions ─► webhooks
+//! ```
+//!
+//! `docs/internals/segments.md` has the reasons.
+
+mod cause;
+mod definitions;
+mod evaluation;
+mod evaluator;
+mod forecast;
+mod gauges;
+mod journey;
+mod measures;
+mod members;
+mod metrics;
+mod population;
+mod recorder;
+mod rows;
+mod scrub;
+mod segments;
+mod transitions;
+
+pub use evaluator::SegmentEvaluator;
+pub use gauges::MeasureGauges;
+pub use segments::Segments;
+pub use transitions::NextMessage;

@@ -1,0 +1,339 @@
+//! The members of a segment: their pages, a preview, their persona, and the reason for one of them.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller, Disclosed, with_sections};
+use acquaint_api::ErrorCode;
+use acquaint_api::experience::{
+    ConditionBody, CountBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
+    SegmentMemberBody, SegmentRequest,
+};
+use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX};
+use acquaint_api::profiles::Section;
+use acquaint_cx::{Condition, Customer, Definitions};
+use acquaint_error::Error;
+use acquaint_identity::{IdentifierId, ProfileView};
+use acquaint_profile::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS, ProfileId};
+use acquaint_query::{Depth, MEASURED_DATA, ReadContext, page_size, profile_key};
+use serde_json::Value;
+
+use crate::Segments;
+use crate::definitions::{check_namespaces, condition, invalid_segment, readable};
+use crate::population::Population;
+use crate::recorder::{standings_of, stored};
+
+/// The customers that a preview evaluates, and the members that it lists.
+const PREVIEW_CUSTOMERS: u64 = 5_000;
+const PREVIEW_MEMBERS: usize = 20;
+/// The members that a persona is taken from, and the entries of each of its lists.
+const PERSONA_MEMBERS: u64 = 500;
+const PERSONA_ENTRIES: usize = 10;
+/// The interactions after which a preview or a persona reads no further customer.
+const SAMPLE_INTERACTIONS: u64 = 200_000;
+/// The longest name in a list.
+const NAME_CHARACTERS_MAX: usize = 200;
+
+impl Segments {
+    /// A page of the members of a segment.
+    pub async fn members(
+        self: &Arc<Self>,
+        caller: &Caller,
+        name: &str,
+        query: &MembersQuery,
+    ) -> Result<MembersBody, Error> {
+        let (after, limit) = page_of(query.page.as_deref(), query.limit)?;
+        let read = move |population: &Population<'_>| {
+            let mut ids = Vec::new();
+            population.for_each(after, |id, _| {
+                ids.push(id);
+                Ok(ids.len() <= limit)
+            })?;
+            population.page(&ids, limit, population.total()?)
+        };
+        self.read_population(caller, Action::ReadMembers, Some(name.to_owned()), read).await
+    }
+
+    /// The number of the customers for whom a condition holds, and some of them.
+    pub async fn preview_segment(
+        self: &Arc<Self>,
+        caller: &Caller,
+        request: &SegmentRequest,
+    ) -> Result<MembersBody, Error> {
+        let when = request.when.as_ref().unwrap_or(&Value::Null);
+        check_namespaces(&*self.local.workspace(caller.workspace)?, when, "/when")?;
+        let condition = Condition::parse(when).map_err(invalid_segment)?;
+        let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());
+        let read = move |population: &Population<'_>| {
+            let context = population.context;
+            let (known, disclosure) =
+                (&context.workspace.experience.definitions, context.disclosure());
+            known.check(&name, &condition).map_err(invalid_segment)?;
+            let reads = with_sections(known.reads(&condition), &context.workspace.story.aliases);
+            disclosure.require_data(disclosure.shows_data(&reads), "the condition")?;
+            let (definitions, mut ids) = (known.with(&name, condition), Vec::new());
+            let (sample, is_all) =
+                population.sample(&definitions, PREVIEW_CUSTOMERS, |id, customer, _| {
+                    ids.extend(customer.at(population.at).is_member(&name).then_some(id));
+                })?;
+            let found = ids.len() as u64;
+            let total = if is_all { found } else { found * population.total()? / sample };
+            let page = population.page(&ids, PREVIEW_MEMBERS, total)?;
+            Ok(MembersBody { next: None, sampled: !is_all, ..page })
+        };
+        self.read_population(caller, Action::ReadMembers, None, read).await
+    }
+
+    /// The measured facts about the members of a segment.
+    pub async fn persona(
+        self: &Arc<Self>,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<PersonaBody, Error> {
+        let segment = name.to_owned();
+        let read = move |population: &Population<'_>| {
+            let (context, disclosure) = (population.context, population.context.disclosure());
+            disclosure.require_data(disclosure.shows_data(&MEASURED_DATA), "a persona")?;
+            let [mut channels, mut categories, mut friction, mut answers] =
+                [const { Vec::new() }; 4];
+            let definitions = &context.workspace.experience.definitions;
+            let (sample, _) =
+                population.sample(definitions, PERSONA_MEMBERS, |_, customer, disclosed| {
+                    let own = customer.at(population.at).measures();
+                    channels.extend(own.channels.into_iter().next().map(|(name, _)| name));
+                    categories.extend(
+                        own.categories.iter().map(|(name, _)| disclosed.text(name).into_owned()),
+                    );
+                    friction
+                        .extend(own.friction.reasons.iter().map(|reason| reason.name.to_owned()));
+                    for (survey, last) in [("nps", own.nps), ("csat", own.csat), ("ces", own.ces)] {
+                        answers.extend(last.map(|last| format!("{survey} {}", last.class)));
+                    }
+                })?;
+            let [channels, categories, friction, answers] =
+                [channels, categories, friction, answers].map(most_frequent);
+            let says = population.segment.as_ref().map(|row| row.says.clone()).unwrap_or_default();
+            let (total, building) = (population.total()?, population.building());
+            Ok(PersonaBody {
+                segment,
+                says,
+                total,
+                sample,
+                channels,
+                categories,
+                friction,
+                answers,
+                building,
+            })
+        };
+        self.read_population(caller, Action::ReadMeasures, Some(name.to_owned()), read).await
+    }
+
+    /// The result of each condition of a segment for a customer. The segment can be disabled.
+    pub async fn explain_membership(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: &str,
+        name: &str,
+    ) -> Result<MembershipBody, Error> {
+        let (key, segment, at) = (profile_key(key)?, name.to_owned(), self.now());
+        self.usage.check_lookups(caller, 1)?;
+        let read = self.query.read(caller, Action::ExplainMembership, move |_, context| {
+            let condition = condition(&readable(context, &segment)?)?;
+            let definitions =
+                context.workspace.experience.definitions.with(&segment, condition.clone());
+            let view = context.profile(&key)?;
+            let body = evaluated(context, &view, &definitions, &mut 0, |customer, _| {
+                let moment = customer.at(at);
+                let explained = moment.explain(&condition);
+                let conditions = explained.leaves.into_iter().map(|leaf| ConditionBody {
+                    pointer: leaf.pointer,
+                    holds: leaf.holds,
+                    decides: leaf.decides,
+                    value: shown(&leaf.condition, leaf.value, context),
+                    condition: leaf.condition,
+                    since: leaf.since.map(|time| time.to_string()),
+                });
+                MembershipBody {
+                    id: id_text(view.canonical),
+                    segment,
+                    member: explained.holds,
+                    conditions: conditions.collect(),
+                    next_change: moment.next_change().map(|time| time.to_string()),
+                    truncated: customer.is_truncated(),
+                }
+            })?;
+            let message = "the customer has not granted the consent that the purpose needs";
+            body.ok_or_else(|| Error::refused(ErrorCode::Forbidden, message))
+        });
+        read.await
+    }
+}
+
+impl Population<'_> {
+    fn total(&self) -> Result<u64, Error> {
+        match &self.segment {
+            Some(segment) => Ok(self.totals(&[segment])?[0]),
+            None if !self.context.disclosure().needs_consent() => Ok(self.progress.customers),
+            None => {
+                let mut total = 0;
+                self.for_each(None, |_, _| {
+                    total += 1;
+                    Ok(true)
+                })?;
+                Ok(total)
+            }
+        }
+    }
+
+    /// Evaluates the first customers: a fair sample, because ids are hashes. Returns their number,
+    /// and whether they were all.
+    fn sample(
+        &self,
+        definitions: &Definitions,
+        customers_max: u64,
+        mut visit: impl FnMut(IdentifierId, &Customer<'_>, &Disclosed<'_>),
+    ) -> Result<(u64, bool), Error> {
+        let (mut customers, mut interactions, mut is_all) = (0, 0, true);
+        self.for_each(None, |id, _| {
+            is_all = customers < customers_max && interactions < SAMPLE_INTERACTIONS;
+            if is_all && let Some(view) = self.context.customer(id)? {
+                customers += 1;
+                evaluated(
+                    self.context,
+                    &view,
+                    definitions,
+                    &mut interactions,
+                    |customer, disclosed| visit(id, customer, disclosed),
+                )?;
+            }
+            Ok(is_all)
+        })?;
+        Ok((customers, is_all))
+    }
+
+    /// The page with the first of these customers.
+    pub(crate) fn page(
+        &self,
+        ids: &[IdentifierId],
+        limit: usize,
+        total: u64,
+    ) -> Result<MembersBody, Error> {
+        let members = ids.iter().take(limit).filter_map(|id| self.member(*id).transpose());
+        Ok(MembersBody {
+            members: members.collect::<Result<_, _>>()?,
+            total,
+            next: (ids.len() > limit).then(|| id_text(ids[limit - 1])),
+            building: self.building(),
+            sampled: false,
+            truncated: self.progress.truncated > 0,
+            position: self.position.clone(),
+        })
+    }
+
+    /// A customer as the caller may see it. None if its consent has just been withdrawn.
+    pub(crate) fn member(&self, id: IdentifierId) -> Result<Option<SegmentMemberBody>, Error> {
+        let context = self.context;
+        context.view.refund(context.view.spent());
+        let mut body = SegmentMemberBody { id: id_text(context.noted(id)), ..Default::default() };
+        if let Some(segment) = &self.segment {
+            let standings = standings_of(&context.view, context.workspace.id, id)?;
+            body.since = standings.0.get(&segment.id).and_then(|own| Some(own.since?.to_string()));
+        }
+        let Some(view) = context.customer(id)? else { return Ok(Some(body)) };
+        let folded = context.fold(&view)?;
+        let disclosed = context.disclosed_of(&view, &folded);
+        let shows =
+            |section, name: &str| disclosed.names(section).is_some_and(|names| names.include(name));
+        [body.user_id, body.email] = ["user_id", "email"].map(|namespace| {
+            let value = identifier(context, &view, namespace)
+                .filter(|_| shows(Section::Identifiers, namespace))?;
+            Some(disclosed.identifier(namespace, value).into_owned())
+        });
+        let text = |names: &[&str]| {
+            let mut traits = folded
+                .profile
+                .traits()
+                .filter(|(name, _)| names.contains(name) && shows(Section::Traits, name));
+            traits.find_map(|(_, entry)| entry.value.as_str()).unwrap_or_default()
+        };
+        // The trait is the present address. The identifiers also have earlier ones.
+        let stated = text(&["email"]);
+        if body.email.is_some()
+            && stated.contains('@')
+            && stated.len() <= NAME_CHARACTERS_MAX
+            && !context.disclosure().hides_identifiers()
+        {
+            body.email = Some(stated.trim().to_owned());
+        }
+        let parts = [text(&FIRST_NAME_TRAITS), text(&LAST_NAME_TRAITS)].join(" ");
+        let name =
+            [text(&FULL_NAME_TRAITS), parts.trim()].into_iter().find(|name| !name.is_empty());
+        body.name =
+            name.map(|name| disclosed.text(name).chars().take(NAME_CHARACTERS_MAX).collect());
+        Ok(disclosed.has_consent().then_some(body))
+    }
+}
+
+/// Calls `read` with a customer who has granted the consent of the purpose, and counts the
+/// interactions.
+pub(crate) fn evaluated<T>(
+    context: &ReadContext<'_>,
+    view: &ProfileView,
+    definitions: &Definitions,
+    interactions: &mut u64,
+    read: impl FnOnce(&Customer<'_>, &Disclosed<'_>) -> T,
+) -> Result<Option<T>, Error> {
+    let folded = context.fold(view)?;
+    let disclosed = context.disclosed_of(view, &folded);
+    let past = context.past(view, &folded, definitions, Depth::Notable, |_| *interactions += 1)?;
+    Ok(disclosed.has_consent().then(|| read(&past.customer(), &disclosed)))
+}
+
+/// A compared value, unless it is the customer's own and the caller does not see identifiers: it
+/// can be one.
+fn shown(condition: &Value, value: Value, context: &ReadContext<'_>) -> Value {
+    let is_own = ["trait", "preference", "group"].iter().any(|leaf| condition.get(leaf).is_some());
+    let is_computed = !is_own && (value.is_number() || value.is_boolean());
+    if is_computed || !context.disclosure().hides_identifiers() { value } else { Value::Null }
+}
+
+/// The first identifier of a profile in a namespace.
+pub(crate) fn identifier<'v>(
+    context: &ReadContext<'_>,
+    view: &'v ProfileView,
+    namespace: &str,
+) -> Option<&'v str> {
+    let member =
+        view.members.iter().find(|member| context.namespace(member.rank.0) == namespace)?;
+    Some(&member.identifiers.first()?.canonical)
+}
+
+/// The customer before a page, and the size of the page.
+pub(crate) fn page_of(
+    page: Option<&str>,
+    limit: Option<usize>,
+) -> Result<(Option<IdentifierId>, usize), Error> {
+    let after = page.map(str::parse::<ProfileId>).transpose().map_err(|_| {
+        Error::refused(ErrorCode::InvalidToken, "`page`: expected the `next` of the previous page")
+    })?;
+    Ok((
+        after.map(|id| IdentifierId(id.0.0)),
+        page_size(limit, MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX)?,
+    ))
+}
+
+fn id_text(id: IdentifierId) -> String {
+    ProfileId(stored(id)).to_string()
+}
+
+fn most_frequent(names: Vec<String>) -> Vec<CountBody> {
+    let mut counts = BTreeMap::new();
+    names.into_iter().for_each(|name| *counts.entry(name).or_default() += 1);
+    let mut counts: Vec<_> =
+        counts.into_iter().map(|(name, count)| CountBody { name, count }).collect();
+    counts.sort_by_key(|one| Reverse(one.count));
+    counts.truncate(PERSONA_ENTRIES);
+    counts
+}

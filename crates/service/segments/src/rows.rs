@@ -1,0 +1,236 @@
+//! The rows of the local results.
+//!
+//! | key | value |
+//! |---|---|
+//! | `h` | [`Head`] |
+//! | `w` workspace | [`WorkspaceProgress`] |
+//! | `c` workspace, profile id | [`CustomerRow`], then its [`Contribution`] |
+//! | `t` workspace, time, profile id | nothing: a timer |
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use acquaint_cx::Contribution;
+use acquaint_error::Error;
+use acquaint_feed::FeedCursor;
+use acquaint_identity::{IdentifierId, KeyId};
+use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_storage::DerivedView;
+use acquaint_storage::row::{MembershipCause, SegmentRow};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+/// The version of these rows and of their meaning. With another one, they are built again.
+pub(crate) const FORMAT: u32 = 1;
+/// The folder in the data directory.
+pub(crate) const FOLDER: &str = "experience";
+pub(crate) const HEAD: &[u8] = b"h";
+
+/// The data that the rows were derived from.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Head {
+    /// The format, the cluster and its generation.
+    pub(crate) origin: String,
+    pub(crate) cursor: FeedCursor,
+}
+
+/// The progress and the sums of a workspace.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct WorkspaceProgress {
+    /// The revision of the definitions with which the last scan began.
+    pub(crate) revision: u32,
+    /// That of the last complete scan. None before the first one.
+    pub(crate) built: Option<u32>,
+    /// Whether rows can miss changes until the scan ends.
+    pub(crate) is_stale: bool,
+    /// The start of the last step that has reached the end of the feed, in milliseconds since 1970.
+    /// It rests while rows are stale.
+    pub(crate) current_ms: i64,
+    pub(crate) scan: Option<Scan>,
+    /// The number of scans so far.
+    pub(crate) edition: u32,
+    /// The log index up to which merges and splits are known.
+    pub(crate) lineage: u64,
+    /// No timer is earlier.
+    pub(crate) timer: Option<Timestamp>,
+    pub(crate) customers: u64,
+    /// The customers with more interactions than an evaluation reads.
+    pub(crate) truncated: u64,
+    /// The number of members by the id of the segment.
+    pub(crate) members: BTreeMap<u32, u64>,
+}
+
+/// The place of a scan of all customers.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Scan {
+    /// It evaluates the profiles after this one.
+    Profiles(Option<KeyId>),
+    /// It looks for rows that the first part has not reached, because their profiles have ended.
+    Rows(Option<IdentifierId>),
+}
+
+impl WorkspaceProgress {
+    /// The progress in thousandths, unless all customers are evaluated with this revision.
+    pub(crate) fn building(&self, revision: u32) -> Option<u16> {
+        (self.is_stale || self.built < Some(revision)).then(|| match self.scan {
+            _ if self.revision < revision => 0,
+            // Roots are hashes, so they are spread evenly.
+            Some(Scan::Profiles(Some(root))) => u16::from_be_bytes([root.0[0], root.0[1]]) / 66,
+            Some(Scan::Rows(_)) => 999,
+            _ => 0,
+        })
+    }
+
+    pub(crate) fn is_due(&self, at: Timestamp) -> bool {
+        self.timer.is_some_and(|timer| timer <= at)
+    }
+
+    /// Adds a customer to the sums, or with -1 subtracts it.
+    pub(crate) fn count(&mut self, row: &CustomerRow, sign: i64) {
+        let add = |sum: &mut u64| *sum = sum.saturating_add_signed(sign);
+        add(&mut self.customers);
+        if row.is_truncated {
+            add(&mut self.truncated);
+        }
+        row.segments.iter().for_each(|segment| add(self.members.entry(*segment).or_default()));
+    }
+}
+
+/// The last evaluation of a customer.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct CustomerRow {
+    /// The revision of the definitions.
+    pub(crate) revision: u32,
+    /// The number of the latest scan at that time.
+    pub(crate) edition: u32,
+    pub(crate) timer: Option<Timestamp>,
+    pub(crate) is_truncated: bool,
+    /// The ids of its segments.
+    pub(crate) segments: BTreeSet<u32>,
+    /// The cause of the last change in each segment.
+    pub(crate) causes: BTreeMap<u32, MembershipCause>,
+    /// The segments that it has left by a merge or a split, without having had them under this id.
+    pub(crate) forfeited: BTreeSet<u32>,
+    /// The profile ids of its last merge or split.
+    pub(crate) previous: Vec<IdentifierId>,
+    /// The granted consents with their ends.
+    pub(crate) consents: Vec<(String, Option<Timestamp>)>,
+    pub(crate) interactions: u64,
+    /// The number of interactions that were no history, and the last receipt of one.
+    pub(crate) live: (u64, i64),
+}
+
+impl CustomerRow {
+    /// Whether it is a member under the present definition.
+    pub(crate) fn is_in(&self, segment: &SegmentRow) -> bool {
+        self.revision >= segment.revision && self.segments.contains(&segment.id)
+    }
+
+    pub(crate) fn has_granted(&self, purpose: &str, at: Timestamp) -> bool {
+        self.consents.iter().any(|(own, end)| own == purpose && end.is_none_or(|end| at < end))
+    }
+}
+
+/// The value of a customer. Most reads need only one of its parts.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct Encoded<'a>(&'a [u8], &'a [u8]);
+
+impl<'a> Encoded<'a> {
+    pub(crate) fn write(row: &CustomerRow, contribution: &Contribution) -> Result<Vec<u8>, Error> {
+        encode(&Encoded(&encode(row)?, &encode(contribution)?))
+    }
+
+    fn read(bytes: &'a [u8]) -> Result<Self, Error> {
+        let read = bincode::serde::borrow_decode_from_slice(bytes, bincode::config::standard());
+        Ok(read.map_err(damaged)?.0)
+    }
+
+    pub(crate) fn row(self) -> Result<CustomerRow, Error> {
+        decode(self.0)
+    }
+
+    pub(crate) fn contribution(self) -> Result<Contribution, Error> {
+        decode(self.1)
+    }
+}
+
+/// The rows of a workspace in one state.
+pub(crate) struct Rows<'a> {
+    pub(crate) view: DerivedView<'a>,
+    pub(crate) workspace: WorkspaceId,
+}
+
+impl Rows<'_> {
+    fn key(&self, kind: u8, rest: &[u8]) -> Vec<u8> {
+        [&[kind][..], &self.workspace.0.to_be_bytes(), rest].concat()
+    }
+
+    pub(crate) fn progress_key(&self) -> Vec<u8> {
+        self.key(b'w', &[])
+    }
+
+    pub(crate) fn customer_key(&self, id: IdentifierId) -> Vec<u8> {
+        self.key(b'c', &id.0)
+    }
+
+    pub(crate) fn timer_key(&self, time: Timestamp, id: IdentifierId) -> Vec<u8> {
+        self.key(b't', &[&time.0.to_be_bytes()[..], &id.0].concat())
+    }
+
+    pub(crate) fn progress(&self) -> Result<WorkspaceProgress, Error> {
+        let bytes = self.view.get(&self.progress_key())?;
+        Ok(bytes.map(|bytes| decode(&bytes)).transpose()?.unwrap_or_default())
+    }
+
+    pub(crate) fn customer(&self, id: IdentifierId) -> Result<Option<CustomerRow>, Error> {
+        self.view.get(&self.customer_key(id))?.map(|bytes| Encoded::read(&bytes)?.row()).transpose()
+    }
+
+    /// Visits the customers after an id, until `visit` returns false.
+    pub(crate) fn customers(
+        &self,
+        after: Option<IdentifierId>,
+        mut visit: impl FnMut(IdentifierId, Encoded<'_>) -> Result<bool, Error>,
+    ) -> Result<(), Error> {
+        let start = after.map(|id| [&id.0[..], &[0]].concat()).unwrap_or_default();
+        self.view.for_each(&self.key(b'c', &[]), &start, |key, value| {
+            visit(IdentifierId(key.try_into().map_err(damaged)?), Encoded::read(value)?).map(flow)
+        })
+    }
+
+    /// Visits the timers from a time on, until `visit` returns false.
+    pub(crate) fn timers(
+        &self,
+        from: Timestamp,
+        mut visit: impl FnMut(Timestamp, IdentifierId) -> bool,
+    ) -> Result<(), Error> {
+        self.view.for_each(&self.key(b't', &[]), &from.0.to_be_bytes(), |key, _| {
+            let (time, id) = key.split_first_chunk().ok_or_else(|| damaged("short key"))?;
+            let id = IdentifierId(id.try_into().map_err(damaged)?);
+            Ok(flow(visit(Timestamp(i64::from_be_bytes(*time)), id)))
+        })
+    }
+}
+
+fn flow(continues: bool) -> ControlFlow<()> {
+    if continues { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+}
+
+pub(crate) fn encode(value: &impl Serialize) -> Result<Vec<u8>, Error> {
+    bincode::serde::encode_to_vec(value, bincode::config::standard())
+        .map_err(|error| Error::Inconsistent(format!("cannot write a derived row: {error}")))
+}
+
+pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
+    let config = bincode::config::standard().with_limit::<{ 64 << 20 }>();
+    Ok(bincode::serde::decode_from_slice(bytes, config).map_err(damaged)?.0)
+}
+
+pub(crate) fn damaged(error: impl ToString) -> Error {
+    let (path, message) = (FOLDER.into(), error.to_string());
+    acquaint_storage::Error::Derived { path, is_damaged: true, message }.into()
+}
+
+pub(crate) fn is_damage(error: &Error) -> bool {
+    matches!(error, Error::Storage(acquaint_storage::Error::Derived { is_damaged: true, .. }))
+}

@@ -1,0 +1,30 @@
+//! The scrub of the local results.
+
+use acquaint_api::Position;
+use acquaint_error::Error;
+use acquaint_storage::{FileScrub, ScrubStep};
+
+use crate::Segments;
+use crate::rows::FOLDER;
+
+impl Segments {
+    /// Does a step of the scrub, which removes what was erased up to a position. It blocks.
+    pub fn scrub(&self, scrub: &mut FileScrub, position: &Position) -> Result<ScrubStep, Error> {
+        if !self.local.config().experience.enabled {
+            self.local.store().remove_folder(FOLDER)?;
+            return Ok(ScrubStep::Done);
+        }
+        let is_current = {
+            let done = self.results.evaluated.borrow();
+            // There are no workspaces while the store is opened again.
+            done.cursor.covers(&position.groups)
+                && !done.workspaces.is_empty()
+                && done.workspaces.values().all(|progress| !progress.is_stale)
+        };
+        let store = self.results.store.lock().clone();
+        match store.filter(|_| is_current) {
+            Some(store) => Ok(store.scrub(scrub)?),
+            None => Ok(ScrubStep::Waits("segments and measures".to_owned())),
+        }
+    }
+}

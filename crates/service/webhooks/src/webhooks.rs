@@ -1,0 +1,48 @@
+//! The state of the webhooks on a node.
+
+use std::sync::Arc;
+
+use acquaint_api::ErrorCode;
+use acquaint_audit::Audit;
+use acquaint_error::{Cause, Error};
+use acquaint_query::Query;
+use acquaint_replica::LocalReplica;
+use acquaint_segments::Segments;
+
+use crate::client::{self, Sender};
+use crate::metrics::Metrics;
+
+/// The webhooks of all workspaces.
+pub struct Webhooks {
+    pub(crate) local: Arc<LocalReplica>,
+    pub(crate) audit: Arc<Audit>,
+    pub(crate) query: Arc<Query>,
+    pub(crate) segments: Arc<Segments>,
+    pub(crate) sender: Sender,
+    pub(crate) metrics: Metrics,
+}
+
+impl Webhooks {
+    /// Creates the HTTP client.
+    pub fn new(
+        local: &Arc<LocalReplica>,
+        audit: &Arc<Audit>,
+        query: &Arc<Query>,
+        segments: &Arc<Segments>,
+    ) -> Result<Self, Error> {
+        Ok(Self {
+            local: Arc::clone(local),
+            audit: Arc::clone(audit),
+            query: Arc::clone(query),
+            segments: Arc::clone(segments),
+            sender: Sender::new(local.config().changes.private_webhooks)?,
+            metrics: Metrics::new(local.counters().registry())?,
+        })
+    }
+}
+
+impl Cause for client::Error {
+    fn code(&self) -> ErrorCode {
+        ErrorCode::Internal
+    }
+}
