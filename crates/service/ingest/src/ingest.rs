@@ -31,7 +31,7 @@ use crate::statements::Refusal;
 const STEP_BYTES: usize = 32 << 10;
 
 /// The messages of a request, with the rejections of those that cannot be parsed.
-pub(crate) type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
+pub type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
 
 /// A request before its proposal.
 pub(crate) struct NormalizedRequest {
@@ -109,7 +109,8 @@ impl Ingest {
         self.ingest_all(caller, Box::new(messages.into_iter()), options).await
     }
 
-    async fn ingest_all(
+    /// The same for an iterator of any type.
+    pub async fn ingest_all(
         &self,
         caller: &Caller,
         messages: Messages,

@@ -30,6 +30,6 @@ mod server_orders;
 mod statements;
 
 pub use batcher::gather::ingest;
-pub use ingest::{Ingest, stored_source};
+pub use ingest::{Ingest, Messages, stored_source};
 pub use legacy::SourceTrust;
 pub use options::{Ack, IngestOptions};

@@ -3,10 +3,11 @@
 //!
 //! | member of [`Node`] | content |
 //! |---|---|
-//! | `local` | the replicated state, the configuration in force and the audit log |
+//! | `local` | the replicated state, and the configuration in force |
+//! | `audit`, `usage` | the audit log; quotas, and the counts of sources |
 //! | `ingest` | the write path |
 //! | `query` | the reads |
-//! | `derived` | the search index and the webhooks |
+//! | `search`, `duplicates`, `segments`, `webhooks` | the readers of the local feed |
 //! | `backup` | the continuous backup |
 //! | `lifecycle` | erasure and retention |
 //!
@@ -14,24 +15,22 @@
 //! - [`Node::open`] starts a node. [`Node::failed`] returns when it can no longer serve.
 //! - Everything nondeterministic (clock, configuration, random numbers) is determined before a
 //!   command is proposed. The state machines read only their rows.
-//! - Use cases take a [`Caller`], and never access another workspace. They fail with an [`Error`]
-//!   that has a stable code.
+//! - Use cases are methods of an [`Authorized`] caller, and never access another workspace. They
+//!   fail with an [`Error`] that has a stable code.
 //! - Every queue, body, page and wait has a limit. A request beyond a limit fails with an error
 //!   that names it.
 
 mod admin;
 mod authentication;
-mod batch_lookup;
-mod derived_calls;
 mod health;
 mod node;
 mod open_files;
 mod scrape;
-mod service;
 mod startup;
+mod use_cases;
 mod worker;
 
-pub use acquaint_access::{Action, Caller, Error as AccessError, Operation};
+pub use acquaint_access::{Caller, Error as AccessError};
 pub use acquaint_config as config;
 pub use acquaint_config::Config;
 pub use acquaint_consensus::NodeId;
@@ -44,9 +43,11 @@ pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_ma
 pub use admin::admission::AdmittedNode;
 pub use node::Node;
 pub use open_files::OpenFiles;
-pub use service::NodeService;
 pub use startup::bootstrap::UnjoinedNode;
 pub use startup::error::StartupError;
+pub use use_cases::{
+    Authorized, Chunks, ClusterAccess, NOT_READY, NodeService, Reached, Read, scopes,
+};
 
 #[cfg(test)]
 mod tests;

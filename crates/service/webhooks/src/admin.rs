@@ -3,7 +3,7 @@
 use acquaint_access::{Action, Caller, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::changes::{
-    DeadLetterBody, DeadLettersBody, NewWebhookBody, WebhookBody, WebhookSecretBody, WebhooksBody,
+    DeadLetterBody, DeadLettersBody, WebhookBody, WebhookSecretBody, WebhooksBody,
 };
 use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::RotateKeyBody;
@@ -41,17 +41,7 @@ impl Webhooks {
         self.audit.audited_read(caller, Action::ListWebhooks, webhooks).await
     }
 
-    /// Creates a webhook. It receives the changes from now on.
-    pub async fn create_webhook(
-        &self,
-        caller: &Caller,
-        request: &NewWebhookBody,
-    ) -> Result<WebhookSecretBody, Error> {
-        let request = SubscriptionRequest { url: request.url.clone(), segments: Vec::new() };
-        self.subscribe_webhook(caller, &request).await
-    }
-
-    /// The same for a webhook that can receive the triggers of segments instead.
+    /// Creates a webhook. It receives the changes from now on, or the triggers of its segments.
     pub async fn subscribe_webhook(
         &self,
         caller: &Caller,

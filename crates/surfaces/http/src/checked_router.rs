@@ -27,6 +27,7 @@ use std::time::Instant;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
+use acquaint_node::NOT_READY;
 use acquaint_telemetry::spans::Served;
 use axum::Router;
 use axum::body::HttpBody;
@@ -36,16 +37,15 @@ use axum::response::{IntoResponse, Response};
 use prometheus::IntGauge;
 use tower::{Service, service_fn};
 
-use crate::access::{NOT_READY, read_cors, rebinding_guard};
+use crate::access::{read_cors, rebinding_guard};
 use crate::app::App;
 use crate::arrival::{self, Arrived};
 use crate::clients::{Client, Rank, Work};
-use crate::compression;
 use crate::failure::{Failure, TrackingFailure};
 use crate::request::traces;
 use crate::route_table::{Class, RouteTable};
-use crate::router;
 use crate::routes::{console, tracking};
+use crate::{compression, router};
 
 /// The router of a node, with the checks and metrics around it.
 pub(crate) struct CheckedRouter {

@@ -1,23 +1,26 @@
 //! The arguments of handlers that need the state of the server: callers and bodies.
 
 use acquaint_api::limits::BODY_BYTES_MAX;
+use acquaint_node::scopes::ScopeMarker;
+use acquaint_node::{Authorized, ClusterAccess};
 use axum::extract::{FromRequest, FromRequestParts, Request};
 use axum::http::request::Parts;
 use serde::de::DeserializeOwned;
 
-use crate::access::{Caller, ClusterAccess, ScopeMarker};
 use crate::app::App;
 use crate::failure::Failure;
 use crate::request::{JsonBody, PURPOSE, body, extract};
 
-impl<S: ScopeMarker> FromRequestParts<App> for Caller<S> {
+/// A handler with this parameter runs only for callers with the scope `S`. Put it first, so that a
+/// request without a credential learns nothing about its other errors.
+impl<S: ScopeMarker> FromRequestParts<App> for Authorized<S> {
     type Rejection = Failure;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
         let caller = app.access.caller::<S>(&parts.headers)?;
         // Here, so that no route can ignore the purpose of its caller.
         let purpose = extract::parameter(parts.uri.query().unwrap_or_default(), PURPOSE);
-        caller.for_purpose(purpose.as_deref())
+        Ok(caller.for_purpose(purpose.as_deref())?)
     }
 }
 

@@ -1,6 +1,6 @@
 //! The HTTP server of a node: the tracking API, the profile API, health, metrics and documentation.
 //!
-//! This crate translates between HTTP and the use cases of [`acquaint_node::Node`]:
+//! This crate translates between HTTP and the use cases of [`acquaint_node::Authorized`]:
 //!
 //! - `server` accepts connections, also while the node is starting;
 //! - `checked_router` applies the checks around every request, by the classes in `route_table`;

@@ -50,7 +50,7 @@ impl UnjoinedNode {
         }
         can_listen(config)?;
         // A wrong certificate must not appear only when the node joins.
-        config.check_certificates()?;
+        config.check_certificates().map_err(StartupError::from)?;
         Ok(Some(Self { store, cluster: config.cluster.clone(), first: first(config) }))
     }
 

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use acquaint_api::ErrorCode;
 use acquaint_console::{Login, Session, Viewer};
 use acquaint_node::config::Scope;
-use acquaint_node::{Caller, NodeService};
+use acquaint_node::{Caller, NOT_READY, NodeService};
 use axum::http::HeaderMap;
 
-use super::{NOT_READY, NodeAccess, reason};
+use super::{NodeAccess, reason};
 use crate::clients::Rank;
 use crate::failure::Failure;
 

@@ -4,20 +4,20 @@ use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::HealthBody;
-use acquaint_node::{AccessError, Node, OAuthError};
+use acquaint_node::scopes::{ClusterAdmin, Ingest, ProfilesRead, ScopeMarker};
+use acquaint_node::{AccessError, Authorized, Caller, ClusterAccess, Config, Node, OAuthError};
 use axum::http::HeaderMap;
 use prometheus::Registry;
 
-use super::caller::{Caller, ClusterAdmin, Ingest, ProfilesRead, ScopeMarker};
 use super::credentials::{Credential, credential};
-use super::{BootstrapAuth, ClusterAccess, reason};
+use super::{BootstrapAuth, reason};
 use crate::clients::Rank;
 use crate::failure::Failure;
 
 /// The node behind its authentication.
 ///
-/// The node itself is private to this room. A route handler can only reach it through a [`Caller`]
-/// or a [`ClusterAccess`], and both exist only for a request with a valid credential.
+/// The node itself is private to this room. A route handler can only reach its use cases, through an
+/// [`Authorized`] caller or a [`ClusterAccess`]. Both exist only for a request with a valid credential.
 #[derive(Clone)]
 pub(crate) struct NodeAccess {
     pub(super) node: Arc<Node>,
@@ -37,6 +37,11 @@ impl NodeAccess {
     /// Whether the node has no access keys, so that requests need no credential.
     pub(crate) fn is_open(&self) -> bool {
         self.node.anonymous().is_some()
+    }
+
+    /// The configuration in force.
+    pub(crate) fn config(&self) -> Arc<Config> {
+        self.node.local.config()
     }
 
     /// The health of the node, which is public.
@@ -78,7 +83,7 @@ impl NodeAccess {
         &self,
         headers: &HeaderMap,
         body_key: Option<&str>,
-    ) -> Result<Caller<Ingest>, Failure> {
+    ) -> Result<Authorized<Ingest>, Failure> {
         let credential = credential(headers);
         let basic_key = match &credential {
             Some(Credential::Basic(key)) => Some(key.as_str()),
@@ -86,7 +91,7 @@ impl NodeAccess {
         };
         for key in [basic_key, body_key].into_iter().flatten() {
             if let Some(caller) = self.node.authenticate_write(key) {
-                return Ok(Caller::new(&self.node, caller));
+                return Ok(Authorized::new(&self.node, caller)?);
             }
         }
         if let Some(Credential::Bearer(token)) = credential {
@@ -109,7 +114,10 @@ impl NodeAccess {
     }
 
     /// Authenticates the caller by a token with the scope `S`.
-    pub(crate) fn caller<S: ScopeMarker>(&self, headers: &HeaderMap) -> Result<Caller<S>, Failure> {
+    pub(crate) fn caller<S: ScopeMarker>(
+        &self,
+        headers: &HeaderMap,
+    ) -> Result<Authorized<S>, Failure> {
         match credential(headers) {
             Some(Credential::Bearer(token)) => {
                 if let Some(caller) = self.node.authenticate_token(token) {
@@ -133,7 +141,7 @@ impl NodeAccess {
     pub(crate) fn basic_reader(
         &self,
         headers: &HeaderMap,
-    ) -> Result<Caller<ProfilesRead>, Failure> {
+    ) -> Result<Authorized<ProfilesRead>, Failure> {
         let holder = match credential(headers) {
             Some(Credential::Bearer(_)) => return self.caller(headers),
             Some(Credential::Basic(token)) => self.node.authenticate_token(&token),
@@ -149,25 +157,22 @@ impl NodeAccess {
     /// Authenticates an administrator of the cluster. The registry has the valid tokens. Until the
     /// node can read it, the configuration decides.
     pub(crate) fn cluster_admin(&self, headers: &HeaderMap) -> Result<ClusterAccess, Failure> {
-        let caller = if self.node.is_ready() {
-            Some(self.caller::<ClusterAdmin>(headers)?.clone())
-        } else {
-            self.bootstrap_auth.require(headers)?;
-            None
-        };
-        Ok(ClusterAccess::new(&self.node, caller))
+        if self.node.is_ready() {
+            return Ok(self.caller::<ClusterAdmin>(headers)?.into());
+        }
+        self.bootstrap_auth.require(headers)?;
+        Ok(ClusterAccess::before_ready(&self.node))
     }
 
     fn with_scope<S: ScopeMarker>(
         &self,
-        mut caller: acquaint_node::Caller,
+        caller: Caller,
         headers: &HeaderMap,
-    ) -> Result<Caller<S>, Failure> {
+    ) -> Result<Authorized<S>, Failure> {
         let lacking =
             |error: AccessError| Failure { missing_scope: Some(S::SCOPE), ..error.into() };
-        caller.require(S::SCOPE).map_err(lacking)?;
-        caller.reason = reason::of(headers)?;
-        Ok(Caller::new(&self.node, caller))
+        let authorized = Authorized::new(&self.node, caller).map_err(lacking)?;
+        Ok(authorized.with_reason(reason::of(headers)?))
     }
 
     /// The caller of an open node, which has every scope.
@@ -175,7 +180,7 @@ impl NodeAccess {
         &self,
         headers: &HeaderMap,
         refusal: &'static str,
-    ) -> Result<Caller<S>, Failure> {
+    ) -> Result<Authorized<S>, Failure> {
         let caller = self.node.anonymous();
         let caller = caller.ok_or_else(|| Failure::new(ErrorCode::Unauthorized, refusal))?;
         self.with_scope(caller, headers)

@@ -9,11 +9,10 @@
 //! Without parameters, a read is local. With `after` alone, it is a session read.
 
 use std::borrow::Cow;
-use std::sync::Arc;
 
 use acquaint_api::cluster::Consistency;
 use acquaint_api::{ErrorCode, TokenError};
-use acquaint_node::{Node, ReadGuarantee};
+use acquaint_node::{Reached, Read, ReadGuarantee};
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue};
@@ -127,40 +126,35 @@ fn split(query: &str) -> (Cow<'_, str>, Cow<'_, str>) {
 }
 
 /// The guarantees that a response keeps, for its headers.
-pub(crate) struct Freshness {
-    node: Arc<Node>,
-    of_read: acquaint_node::Freshness,
+pub(crate) struct Guarantees(pub(crate) Reached);
+
+/// The response to a read, with the headers of its guarantees. An error such as `profile_not_found`
+/// has them too.
+pub(crate) fn respond<T, E: Into<Failure>, R: IntoResponse>(
+    read: Read<T, E>,
+    render: impl FnOnce(T) -> R,
+) -> Response {
+    let response = match read.outcome {
+        Ok(answer) => render(answer).into_response(),
+        Err(error) => error.into().into_response(),
+    };
+    (Guarantees(read.reached), response).into_response()
 }
 
-impl Freshness {
-    pub(crate) fn new(node: Arc<Node>, of_read: acquaint_node::Freshness) -> Self {
-        Self { node, of_read }
-    }
-
-    /// Adds the headers to a response, after the read. An error such as `profile_not_found` has
-    /// them too.
-    pub(crate) fn with(self, response: Result<impl IntoResponse, impl Into<Failure>>) -> Response {
-        match response {
-            Ok(response) => (self, response).into_response(),
-            Err(error) => (self, error.into()).into_response(),
-        }
-    }
-}
-
-impl IntoResponseParts for Freshness {
+impl IntoResponseParts for Guarantees {
     type Error = Failure;
 
     fn into_response_parts(self, mut parts: ResponseParts) -> Result<ResponseParts, Failure> {
+        let Reached { freshness, position } = self.0;
         let headers = parts.headers_mut();
-        let consistency = HeaderValue::from_static(self.of_read.consistency.as_str());
+        let consistency = HeaderValue::from_static(freshness.consistency.as_str());
         headers.insert(CONSISTENCY, consistency);
-        let position =
-            HeaderValue::try_from(self.node.local.position().text()).map_err(|error| {
-                tracing::error!(%error, "cannot write a position as a header");
-                Failure::new(ErrorCode::Internal, "cannot write the position of the response")
-            })?;
+        let position = HeaderValue::try_from(position.text()).map_err(|error| {
+            tracing::error!(%error, "cannot write a position as a header");
+            Failure::new(ErrorCode::Internal, "cannot write the position of the response")
+        })?;
         headers.insert(POSITION, position);
-        if let Some(age_ms) = self.of_read.age_ms {
+        if let Some(age_ms) = freshness.age_ms {
             headers.insert(AGE_MS, HeaderValue::from(age_ms));
         }
         Ok(parts)

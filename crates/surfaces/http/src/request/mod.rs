@@ -9,5 +9,7 @@ pub(crate) mod origin;
 pub(crate) mod permits;
 pub(crate) mod traces;
 
-pub(crate) use consistency::{Freshness, NoParameters, PURPOSE, ReadParameters, ReadQuery};
+pub(crate) use consistency::{
+    Guarantees, NoParameters, PURPOSE, ReadParameters, ReadQuery, respond,
+};
 pub(crate) use extract::{JsonBody, Parameters, Segment};

@@ -4,7 +4,9 @@
 
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
+use acquaint_node::Authorized;
 use acquaint_node::config::Scope;
+use acquaint_node::scopes::ProfilesRead;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -14,14 +16,14 @@ use axum::http::{Response, StatusCode};
 use axum::response::IntoResponse;
 use serde_json::Value;
 
-use crate::access::{Caller, ProfilesRead, is_loopback_origin, read_cors};
+use crate::access::{is_loopback_origin, read_cors};
 use crate::app::App;
 use crate::failure::{Failure, insufficient_scope};
 use crate::request::body;
 
 /// Answers a request of the protocol.
 pub(crate) async fn respond(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     State(app): State<App>,
     request: Request,
 ) -> Result<Response<Body>, Failure> {
@@ -32,7 +34,7 @@ pub(crate) async fn respond(
         let message = "the origin of the page is not in `http.cors_origins`";
         return Err(Failure::new(ErrorCode::Forbidden, message));
     }
-    check_host(&caller.node().local.config().http.mcp_hosts, &request)?;
+    check_host(&app.access.config().http.mcp_hosts, &request)?;
     let (head, body) = request.into_parts();
     let body = body::read(&head.headers, body, BODY_BYTES_MAX, app.options.body_time_max).await?;
     body::check_parsed_size(&body)?;

@@ -2,16 +2,16 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::audit::{AuditLine, AuditQuery};
-use acquaint_node::AuditFilters;
+use acquaint_node::scopes::AuditRead;
+use acquaint_node::{AuditFilters, Authorized};
 use axum::extract::State;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{AuditRead, Caller};
 use crate::app::App;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery};
+use crate::request::{ReadParameters, ReadQuery, respond};
 use crate::routes::export;
 
 const AUDIT_FILE: &str = "attachment; filename=\"audit.ndjson\"";
@@ -48,7 +48,7 @@ pub(crate) struct AuditParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Caller<AuditRead>,
+    caller: Authorized<AuditRead>,
     State(app): State<App>,
     ReadQuery { parameters, at }: ReadQuery<AuditParameters>,
 ) -> Result<Response, Failure> {
@@ -56,7 +56,6 @@ pub(crate) async fn read(
     let query = AuditQuery { customer, key, action, from, to, ..AuditQuery::default() };
     let filters = AuditFilters::try_from(&query)?;
     let place = app.begin_export(caller.workspace.0)?;
-    let freshness = caller.wait_for(&at).await?;
-    let chunks = caller.node().query.audit_log(&caller, filters).await;
-    Ok(freshness.with(chunks.map(|chunks| export::lines(chunks, place, AUDIT_FILE))))
+    let chunks = caller.audit(filters, &at).await?;
+    Ok(respond(chunks, |chunks| export::lines(chunks, place, AUDIT_FILE)))
 }

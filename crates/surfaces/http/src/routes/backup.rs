@@ -2,10 +2,9 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::cluster::BackupBody;
-use acquaint_node::Action;
+use acquaint_node::ClusterAccess;
 use axum::Json;
 
-use crate::access::ClusterAccess;
 use crate::failure::Failure;
 
 /// Get the last restore point, the last base, and the progress of a base of this node.
@@ -17,7 +16,7 @@ use crate::failure::Failure;
     responses((status = 200, description = "The state of the backup.", body = BackupBody)),
 )]
 pub(crate) async fn read(cluster: ClusterAccess) -> Result<Json<BackupBody>, Failure> {
-    Ok(Json(cluster.read(Action::ReadCluster, |node| async { Ok(node.backup.status()) }).await?))
+    Ok(Json(cluster.backup().await?))
 }
 
 /// Let this node write a base in the background. This also continues a paused backup.
@@ -32,6 +31,5 @@ pub(crate) async fn read(cluster: ClusterAccess) -> Result<Json<BackupBody>, Fai
     ),
 )]
 pub(crate) async fn create(cluster: ClusterAccess) -> Result<Json<BackupBody>, Failure> {
-    let requested = cluster.change(Action::CreateBackup, |node| async { node.backup.request() });
-    Ok(Json(requested.await?))
+    Ok(Json(cluster.create_backup().await?))
 }

@@ -11,6 +11,8 @@ use std::time::Duration;
 
 use acquaint_api::changes::{ChangeCursor, ChangesBody, ChangesQuery};
 use acquaint_api::{ErrorBody, ErrorCode, TokenError};
+use acquaint_node::scopes::Export;
+use acquaint_node::{Authorized, ReadGuarantee};
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
@@ -21,11 +23,10 @@ use serde::Deserialize;
 use tokio::time::Instant;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, Export};
 use crate::app::App;
 use crate::failure::Failure;
 use crate::request::exports::Place;
-use crate::request::{ReadParameters, ReadQuery};
+use crate::request::{Guarantees, ReadParameters, ReadQuery, respond};
 
 /// The longest time without an event.
 const SILENCE_SECONDS_MAX: u64 = 15;
@@ -63,7 +64,7 @@ pub(crate) struct ChangesParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     State(app): State<App>,
     headers: HeaderMap,
     ReadQuery { parameters, at }: ReadQuery<ChangesParameters>,
@@ -83,21 +84,19 @@ pub(crate) async fn read(
     let ChangesParameters { limit, wait, .. } = parameters;
     let query = ChangesQuery { cursor, limit, wait_seconds: wait, purpose: None };
     let place = (is_stream || wait > 0).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
-    let freshness = caller.wait_for(&at).await?;
     if !is_stream {
-        let page = caller.node().query.changes(&caller, &query).await;
-        return Ok(freshness.with(page.map(Json)));
+        return Ok(respond(caller.changes(&query, &at).await?, Json));
     }
     // The first page at once: its errors still have a status.
     let query = ChangesQuery { wait_seconds: 0, ..query };
-    let page = caller.node().query.changes(&caller, &query).await?;
-    let events = events(caller, query, page, place);
-    Ok((freshness, Sse::new(events)).into_response())
+    let first = caller.changes(&query, &at).await?;
+    let events = events(caller, query, first.outcome?, place);
+    Ok((Guarantees(first.reached), Sse::new(events)).into_response())
 }
 
 /// The events of a stream, from its first page on.
 fn events(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     query: ChangesQuery,
     first: ChangesBody,
     place: Option<Place>,
@@ -108,9 +107,9 @@ fn events(
     futures::stream::unfold(state, move |(caller, mut query, first, place)| async move {
         let page = match first {
             Some(first) => first,
-            None if caller.node().local.is_stopping() || Instant::now() > end => return None,
+            None if caller.is_stopping() || Instant::now() > end => return None,
             // The client connects again and receives the error with its status.
-            None => caller.node().query.changes(&caller, &query).await.ok()?,
+            None => caller.changes(&query, &ReadGuarantee::default()).await.ok()?.outcome.ok()?,
         };
         let event = Event::default().id(page.cursor.to_string());
         let event = if page.changes.is_empty() { event } else { event.json_data(&page).ok()? };

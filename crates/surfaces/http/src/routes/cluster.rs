@@ -8,11 +8,10 @@ use acquaint_api::cluster::{
     WorkersBody, WorkspacesBody,
 };
 use acquaint_api::{ErrorBody, ErrorCode};
-use acquaint_node::{Action, Node, NodeId};
+use acquaint_node::{ClusterAccess, NodeId};
 use axum::Json;
 use axum::http::StatusCode;
 
-use crate::access::ClusterAccess;
 use crate::failure::Failure;
 use crate::request::{JsonBody, Segment};
 
@@ -26,7 +25,7 @@ use crate::request::{JsonBody, Segment};
     responses((status = 200, description = "The cluster, as this node sees it.", body = ClusterBody)),
 )]
 pub(crate) async fn see(cluster: ClusterAccess) -> Result<Json<ClusterBody>, Failure> {
-    Ok(Json(cluster.read(Action::ReadCluster, Node::cluster).await?))
+    Ok(Json(cluster.cluster().await?))
 }
 
 /// Get the background work of this node: each worker with its state and its last error.
@@ -38,7 +37,7 @@ pub(crate) async fn see(cluster: ClusterAccess) -> Result<Json<ClusterBody>, Fai
     responses((status = 200, description = "The workers of this node.", body = WorkersBody)),
 )]
 pub(crate) async fn workers(cluster: ClusterAccess) -> Result<Json<WorkersBody>, Failure> {
-    Ok(Json(cluster.read(Action::ListWorkers, |node| async { Ok(node.workers()) }).await?))
+    Ok(Json(cluster.workers().await?))
 }
 
 /// Form a cluster with this node as its only member. The node is ready shortly after the response.
@@ -74,7 +73,7 @@ pub(crate) async fn join(cluster: ClusterAccess) -> Result<StatusCode, Failure> 
 }
 
 async fn already_formed(cluster: &ClusterAccess) -> Result<Failure, Failure> {
-    let body = cluster.read(Action::ReadCluster, Node::cluster).await?;
+    let body = cluster.cluster().await?;
     let message = format!(
         "this node is already node {} of cluster {}: use a node with an empty data directory",
         body.node.unwrap_or_default(),
@@ -100,8 +99,7 @@ pub(crate) async fn admit(
     cluster: ClusterAccess,
     JsonBody(request): JsonBody<AdmitBody>,
 ) -> Result<(StatusCode, Json<AdmissionBody>), Failure> {
-    let operation = Action::AdmitNode.on(&request.peer_address);
-    let admission = cluster.change(operation, |node| node.admit_node(request)).await?;
+    let admission = cluster.admit_node(request).await?;
     Ok((StatusCode::CREATED, Json(admission)))
 }
 
@@ -122,7 +120,7 @@ pub(crate) async fn add_learner(
     Segment(node): Segment,
 ) -> Result<StatusCode, Failure> {
     let id = number(&node)?;
-    cluster.change(Action::AddLearner.on(&node), |node| node.add_learner(id)).await?;
+    cluster.add_learner(id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -143,7 +141,7 @@ pub(crate) async fn add_read_replica(
     Segment(node): Segment,
 ) -> Result<StatusCode, Failure> {
     let id = number(&node)?;
-    cluster.change(Action::AddReadReplica.on(&node), |node| node.add_read_replica(id)).await?;
+    cluster.add_read_replica(id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -165,7 +163,7 @@ pub(crate) async fn promote(
     Segment(node): Segment,
 ) -> Result<StatusCode, Failure> {
     let id = number(&node)?;
-    cluster.change(Action::PromoteNode.on(&node), |node| node.promote_node(id)).await?;
+    cluster.promote_node(id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -190,7 +188,7 @@ pub(crate) async fn drain(
 ) -> Result<StatusCode, Failure> {
     let id = number(&node)?;
     let draining = request.draining;
-    cluster.change(Action::DrainNode.on(&node), |node| node.drain_node(id, draining)).await?;
+    cluster.drain_node(id, draining).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -212,7 +210,7 @@ pub(crate) async fn remove(
     Segment(node): Segment,
 ) -> Result<StatusCode, Failure> {
     let id = number(&node)?;
-    cluster.change(Action::RemoveNode.on(&node), |node| node.remove_node(id)).await?;
+    cluster.remove_node(id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -235,8 +233,7 @@ pub(crate) async fn transfer_leader(
     JsonBody(request): JsonBody<TransferBody>,
 ) -> Result<StatusCode, Failure> {
     let to = NodeId(request.to);
-    let operation = Action::TransferLeader.on(&group);
-    cluster.change(operation, |node| node.transfer_leader(&group, to)).await?;
+    cluster.transfer_leader(&group, to).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -249,7 +246,7 @@ pub(crate) async fn transfer_leader(
     responses((status = 200, description = "The digests of the replicas.", body = ComparisonsBody)),
 )]
 pub(crate) async fn compare(cluster: ClusterAccess) -> Result<Json<ComparisonsBody>, Failure> {
-    Ok(Json(cluster.change(Action::CompareStates, Node::compare_states).await?))
+    Ok(Json(cluster.compare_states().await?))
 }
 
 /// Get all workspaces with their quotas and sizes.
@@ -261,8 +258,7 @@ pub(crate) async fn compare(cluster: ClusterAccess) -> Result<Json<ComparisonsBo
     responses((status = 200, description = "The workspaces.", body = WorkspacesBody)),
 )]
 pub(crate) async fn workspaces(cluster: ClusterAccess) -> Result<Json<WorkspacesBody>, Failure> {
-    let workspaces = cluster.read(Action::ListWorkspaces, |node| async { node.list_workspaces() });
-    Ok(Json(workspaces.await?))
+    Ok(Json(cluster.workspaces().await?))
 }
 
 /// Replace the quotas of a workspace. They hold at once, for all nodes together.
@@ -282,8 +278,7 @@ pub(crate) async fn set_quotas(
     Segment(workspace): Segment,
     JsonBody(quotas): JsonBody<QuotasBody>,
 ) -> Result<StatusCode, Failure> {
-    let operation = Action::SetQuotas.on(&workspace);
-    cluster.change(operation, |node| node.set_quotas(&workspace, &quotas)).await?;
+    cluster.set_quotas(&workspace, &quotas).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

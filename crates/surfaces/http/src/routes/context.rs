@@ -2,14 +2,15 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::context::{ContextBody, ContextFormat, ContextQuery};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::ProfilesRead;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, ProfilesRead};
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract};
+use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 
 /// The parameters of a context.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -48,7 +49,7 @@ pub(crate) struct ContextParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<ContextParameters>,
     known: IfNoneMatch,
@@ -56,8 +57,5 @@ pub(crate) async fn read(
     extract::key(&key)?;
     let ContextParameters { budget, topic, since, format } = parameters;
     let query = ContextQuery { budget, topic, since, format, ..ContextQuery::default() };
-    let freshness = caller.wait_for(&at).await?;
-    let now = jiff::Timestamp::now();
-    let context = acquaint_context::context(&caller.service(), &key, &query, now).await;
-    Ok(freshness.with(context.map(|body| known.json(&body))))
+    Ok(respond(caller.context(&key, &query, &at).await?, |body| known.json(&body)))
 }

@@ -5,12 +5,13 @@ use acquaint_api::review::duplicates::{
     BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MatchRequest, MatchesBody,
     MergeRunBody, MergeRunsBody,
 };
+use acquaint_node::Authorized;
+use acquaint_node::scopes::{FactsRead, FactsWrite, ProfilesRead};
 use axum::Json;
 use axum::response::Response;
 
-use crate::access::{Caller, FactsRead, FactsWrite, ProfilesRead};
 use crate::failure::Failure;
-use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment};
+use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment, respond};
 
 /// Find the customers who may be a person, by name, birth date and address.
 #[utoipa::path(
@@ -26,13 +27,12 @@ use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment}
     ),
 )]
 pub(crate) async fn match_person(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     JsonBody(request): JsonBody<MatchRequest>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let matches = caller.node().duplicates.match_person(&caller, &request, &at).await;
-    Ok(freshness.with(matches.map(Json)))
+    let matches = caller.match_person(&request, &at).await?;
+    Ok(respond(matches, Json))
 }
 
 /// List the profiles that are probably one person, the most likely first.
@@ -47,12 +47,11 @@ pub(crate) async fn match_person(
     ),
 )]
 pub(crate) async fn list_duplicates(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { parameters, at }: ReadQuery<DuplicatesQuery>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let pairs = caller.node().duplicates.duplicates(&caller, &parameters, &at).await;
-    Ok(freshness.with(pairs.map(Json)))
+    let pairs = caller.duplicates(&parameters, &at).await?;
+    Ok(respond(pairs, Json))
 }
 
 /// Compute a step of a bulk merge without doing it.
@@ -68,13 +67,12 @@ pub(crate) async fn list_duplicates(
     ),
 )]
 pub(crate) async fn preview_duplicates(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     JsonBody(request): JsonBody<BulkMergeRequest>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let step = caller.node().preview_duplicates(&caller, &request).await;
-    Ok(freshness.with(step.map(Json)))
+    let step = caller.preview_duplicates(&request, &at).await?;
+    Ok(respond(step, Json))
 }
 
 /// Do a step of a bulk merge.
@@ -89,10 +87,10 @@ pub(crate) async fn preview_duplicates(
     ),
 )]
 pub(crate) async fn merge_duplicates(
-    caller: Caller<FactsWrite>,
+    caller: Authorized<FactsWrite>,
     JsonBody(request): JsonBody<BulkMergeRequest>,
 ) -> Result<Json<BulkMergeBody>, Failure> {
-    Ok(Json(caller.node().merge_duplicates(&caller, &request).await?))
+    Ok(Json(caller.merge_duplicates(&request).await?))
 }
 
 /// List the bulk merges, latest first.
@@ -104,12 +102,11 @@ pub(crate) async fn merge_duplicates(
     responses((status = 200, description = "The runs.", body = MergeRunsBody)),
 )]
 pub(crate) async fn list_merge_runs(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let runs = caller.node().merge_runs(&caller).await;
-    Ok(freshness.with(runs.map(Json)))
+    let runs = caller.merge_runs(&at).await?;
+    Ok(respond(runs, Json))
 }
 
 /// Undo a bulk merge.
@@ -124,8 +121,8 @@ pub(crate) async fn list_merge_runs(
     ),
 )]
 pub(crate) async fn undo_merge_run(
-    caller: Caller<FactsWrite>,
+    caller: Authorized<FactsWrite>,
     Segment(id): Segment,
 ) -> Result<Json<MergeRunBody>, Failure> {
-    Ok(Json(caller.node().undo_merge_run(&caller, &id).await?))
+    Ok(Json(caller.undo_merge_run(&id).await?))
 }

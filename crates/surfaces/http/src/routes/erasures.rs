@@ -4,10 +4,11 @@ use acquaint_api::ErrorBody;
 use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
 };
+use acquaint_node::Authorized;
+use acquaint_node::scopes::Erase;
 use axum::Json;
 use axum::http::StatusCode;
 
-use crate::access::{Caller, Erase};
 use crate::failure::Failure;
 use crate::request::{JsonBody, Parameters, Segment};
 
@@ -26,10 +27,10 @@ use crate::request::{JsonBody, Parameters, Segment};
     ),
 )]
 pub(crate) async fn preview_erasure(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     JsonBody(request): JsonBody<ErasureRequest>,
 ) -> Result<Json<ErasurePreviewBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.preview_erasure(&caller, &request).await?))
+    Ok(Json(caller.preview_erasure(&request).await?))
 }
 
 /// Erase a person. This cannot be undone. A repeated request returns the receipt.
@@ -48,11 +49,11 @@ pub(crate) async fn preview_erasure(
     ),
 )]
 pub(crate) async fn erase(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     Segment(id): Segment,
     JsonBody(request): JsonBody<ErasureRequest>,
 ) -> Result<(StatusCode, Json<ErasureBody>), Failure> {
-    Ok((StatusCode::ACCEPTED, Json(caller.node().lifecycle.erase(&caller, &id, &request).await?)))
+    Ok((StatusCode::ACCEPTED, Json(caller.erase(&id, &request).await?)))
 }
 
 /// Get the signed receipt of an erasure.
@@ -68,10 +69,10 @@ pub(crate) async fn erase(
     ),
 )]
 pub(crate) async fn erasure(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     Segment(id): Segment,
 ) -> Result<Json<ErasureBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.erasure(&caller, &id).await?))
+    Ok(Json(caller.erasure(&id).await?))
 }
 
 /// Get the receipts, newest first, with the key that verifies them.
@@ -86,10 +87,10 @@ pub(crate) async fn erasure(
     ),
 )]
 pub(crate) async fn list_erasures(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     Parameters(query): Parameters<ErasuresQuery>,
 ) -> Result<Json<ErasuresBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.erasures(&caller, &query).await?))
+    Ok(Json(caller.erasures(&query).await?))
 }
 
 /// Lift a suppression. New messages of the person then begin a new profile.
@@ -106,8 +107,8 @@ pub(crate) async fn list_erasures(
     ),
 )]
 pub(crate) async fn lift_suppression(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     Segment(id): Segment,
 ) -> Result<Json<ErasureBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.lift_suppression(&caller, &id).await?))
+    Ok(Json(caller.lift_suppression(&id).await?))
 }

@@ -2,14 +2,15 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::ExplanationBody;
+use acquaint_node::Authorized;
+use acquaint_node::scopes::ProfilesRead;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, ProfilesRead};
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, extract};
+use crate::request::{ReadParameters, ReadQuery, extract, respond};
 
 /// The two keys to compare.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -35,13 +36,12 @@ pub(crate) struct ExplainParameters {
     ),
 )]
 pub(crate) async fn explain(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { parameters, at }: ReadQuery<ExplainParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let a = extract::key_of_query(&parameters.a)?;
     let b = extract::key_of_query(&parameters.b)?;
-    let freshness = caller.wait_for(&at).await?;
-    let explanation = caller.node().query.explain(&caller, a, b).await;
-    Ok(freshness.with(explanation.map(|body| known.json(&body))))
+    let explanation = caller.explain(a, b, &at).await?;
+    Ok(respond(explanation, |body| known.json(&body)))
 }

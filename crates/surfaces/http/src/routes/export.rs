@@ -8,19 +8,18 @@
 use std::time::Duration;
 
 use acquaint_api::ErrorBody;
-use acquaint_node::Error;
+use acquaint_node::scopes::Export;
+use acquaint_node::{Authorized, Chunks, Error};
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use tokio::sync::mpsc::Receiver;
 
-use crate::access::{Caller, Export};
 use crate::app::App;
 use crate::failure::Failure;
 use crate::request::exports::Place;
-use crate::request::{NoParameters, ReadParameters, ReadQuery};
+use crate::request::{NoParameters, ReadParameters, ReadQuery, respond};
 
 /// The time between the error line and the end of the connection, in which the client receives the
 /// line.
@@ -41,22 +40,17 @@ const EXPORT_FILE: &str = "attachment; filename=\"export.ndjson\"";
     ),
 )]
 pub(crate) async fn export(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     State(app): State<App>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
-    let freshness = caller.wait_for(&at).await?;
-    let chunks = caller.node().query.export(&caller).await;
-    Ok(freshness.with(chunks.map(|chunks| lines(chunks, place, EXPORT_FILE))))
+    let chunks = caller.export(&at).await?;
+    Ok(respond(chunks, |chunks| lines(chunks, place, EXPORT_FILE)))
 }
 
 /// A streaming response of lines. Browsers save it as a file instead of showing it.
-pub(super) fn lines(
-    chunks: Receiver<Result<Bytes, Error>>,
-    place: Place,
-    file: &'static str,
-) -> Response {
+pub(super) fn lines(chunks: Chunks, place: Place, file: &'static str) -> Response {
     // The stream owns the place until it ends or the client disconnects.
     let state = (chunks, place, None);
     let stream = futures::stream::unfold(state, |(mut chunks, place, failed)| async move {

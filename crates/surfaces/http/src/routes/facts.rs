@@ -2,13 +2,14 @@
 
 use acquaint_api::profiles::{FactBody, FactRequest, FactsBody};
 use acquaint_api::{ErrorBody, ErrorCode};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::{FactsRead, FactsWrite, Restore};
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::Response;
 
-use crate::access::{Caller, FactsRead, FactsWrite, Restore};
 use crate::failure::Failure;
-use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment};
+use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment, respond};
 
 /// List the facts in force, in the order in which they were stated.
 #[utoipa::path(
@@ -19,12 +20,11 @@ use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment}
     responses((status = 200, description = "The facts.", body = FactsBody)),
 )]
 pub(crate) async fn list(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let facts = caller.node().query.list_facts(&caller).await;
-    Ok(freshness.with(facts.map(Json)))
+    let facts = caller.facts(&at).await?;
+    Ok(respond(facts, Json))
 }
 
 /// State a fact. Lookups after the response follow it.
@@ -39,10 +39,10 @@ pub(crate) async fn list(
     ),
 )]
 pub(crate) async fn state(
-    caller: Caller<FactsWrite>,
+    caller: Authorized<FactsWrite>,
     JsonBody(request): JsonBody<FactRequest>,
 ) -> Result<(StatusCode, Json<FactBody>), Failure> {
-    let fact = caller.node().put_fact(&caller, &request).await?;
+    let fact = caller.state_fact(&request).await?;
     Ok((StatusCode::CREATED, Json(fact)))
 }
 
@@ -59,7 +59,7 @@ pub(crate) async fn state(
     ),
 )]
 pub(crate) async fn restore(
-    caller: Caller<Restore>,
+    caller: Authorized<Restore>,
     Segment(id): Segment,
     JsonBody(fact): JsonBody<FactBody>,
 ) -> Result<Json<FactBody>, Failure> {
@@ -67,7 +67,7 @@ pub(crate) async fn restore(
         let message = "invalid `id`: expected that of the path";
         return Err(Failure::new(ErrorCode::InvalidRequest, message));
     }
-    Ok(Json(caller.node().restore_fact(&caller, &fact).await?))
+    Ok(Json(caller.restore_fact(&fact).await?))
 }
 
 /// Undo a fact. The profiles are then the same as if it had never been stated.
@@ -82,9 +82,9 @@ pub(crate) async fn restore(
     ),
 )]
 pub(crate) async fn undo(
-    caller: Caller<FactsWrite>,
+    caller: Authorized<FactsWrite>,
     Segment(id): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().undo_fact(&caller, &id).await?;
+    caller.undo_fact(&id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -2,15 +2,16 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::GraphBody;
+use acquaint_node::Authorized;
+use acquaint_node::scopes::ProfilesRead;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
-use crate::access::{Caller, ProfilesRead};
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract};
+use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 
 const SVG: &str = "image/svg+xml";
 
@@ -54,20 +55,19 @@ enum Format {
     ),
 )]
 pub(crate) async fn graph(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     headers: HeaderMap,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<GraphParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
-    let freshness = caller.wait_for(&at).await?;
     let is_svg = wants_svg(parameters.format, &headers);
-    let graph = caller.node().query.graph(&caller, key).await;
-    Ok(freshness.with(graph.map(|graph| respond(&graph, is_svg, &known))))
+    let graph = caller.graph(key, &at).await?;
+    Ok(respond(graph, |graph| render(&graph, is_svg, &known)))
 }
 
-fn respond(graph: &GraphBody, is_svg: bool, known: &IfNoneMatch) -> Response {
+fn render(graph: &GraphBody, is_svg: bool, known: &IfNoneMatch) -> Response {
     let vary = [(header::VARY, "accept")];
     if !is_svg {
         return (vary, known.json(graph)).into_response();

@@ -2,16 +2,17 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::{DoctorBody, ProfileChangesBody, RebuildBody, RebuildRequest};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::{Admin, Export, FactsRead};
 use axum::Json;
 use axum::extract::State;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Admin, Caller, Export, FactsRead};
 use crate::app::App;
 use crate::failure::Failure;
-use crate::request::{JsonBody, ReadParameters, ReadQuery};
+use crate::request::{JsonBody, ReadParameters, ReadQuery, respond};
 use crate::routes::export;
 
 const EVIDENCE_FILE: &str = "attachment; filename=\"evidence.ndjson\"";
@@ -28,10 +29,10 @@ const EVIDENCE_FILE: &str = "attachment; filename=\"evidence.ndjson\"";
     ),
 )]
 pub(crate) async fn rebuild(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     JsonBody(request): JsonBody<RebuildRequest>,
 ) -> Result<Json<RebuildBody>, Failure> {
-    Ok(Json(caller.node().rebuild_identity(&caller, &request).await?))
+    Ok(Json(caller.rebuild_identity(&request).await?))
 }
 
 /// Export the input of identity resolution: rules, facts and evidence, one JSON object per line.
@@ -46,11 +47,11 @@ pub(crate) async fn rebuild(
     ),
 )]
 pub(crate) async fn evidence(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     State(app): State<App>,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
-    let chunks = caller.node().query.evidence(&caller).await?;
+    let chunks = caller.evidence().await?;
     Ok(export::lines(chunks, place, EVIDENCE_FILE))
 }
 
@@ -65,12 +66,12 @@ pub(crate) async fn evidence(
     ),
 )]
 pub(crate) async fn doctor(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     State(app): State<App>,
 ) -> Result<Json<DoctorBody>, Failure> {
     // It reads as many rows as an export.
     let _place = app.begin_export(caller.workspace.0)?;
-    Ok(Json(caller.node().query.examine_identity(&caller).await?))
+    Ok(Json(caller.doctor().await?))
 }
 
 /// The page of changes of profile ids to return.
@@ -98,11 +99,10 @@ pub(crate) struct ProfileChangesParameters {
     ),
 )]
 pub(crate) async fn changes(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     ReadQuery { parameters, at }: ReadQuery<ProfileChangesParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
     let ProfileChangesParameters { cursor, limit } = parameters;
-    let page = caller.node().query.profile_changes(&caller, cursor.as_deref(), limit).await;
-    Ok(freshness.with(page.map(Json)))
+    let page = caller.profile_changes(cursor.as_deref(), limit, &at).await?;
+    Ok(respond(page, Json))
 }

@@ -2,10 +2,11 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::KeysAdmin;
 use axum::Json;
 use axum::http::StatusCode;
 
-use crate::access::{Caller, KeysAdmin};
 use crate::failure::Failure;
 use crate::request::{JsonBody, Segment};
 
@@ -17,8 +18,8 @@ use crate::request::{JsonBody, Segment};
     tag = "keys",
     responses((status = 200, description = "The keys, also the revoked ones.", body = KeysBody)),
 )]
-pub(crate) async fn list(caller: Caller<KeysAdmin>) -> Result<Json<KeysBody>, Failure> {
-    Ok(Json(caller.node().list_keys(&caller).await?))
+pub(crate) async fn list(caller: Authorized<KeysAdmin>) -> Result<Json<KeysBody>, Failure> {
+    Ok(Json(caller.keys().await?))
 }
 
 /// Create an access key. The response is the only one that has its secret. Every node accepts it
@@ -36,10 +37,10 @@ pub(crate) async fn list(caller: Caller<KeysAdmin>) -> Result<Json<KeysBody>, Fa
     ),
 )]
 pub(crate) async fn create(
-    caller: Caller<KeysAdmin>,
+    caller: Authorized<KeysAdmin>,
     JsonBody(key): JsonBody<NewKeyBody>,
 ) -> Result<(StatusCode, Json<KeySecretBody>), Failure> {
-    let created = caller.node().create_key(&caller, &key).await?;
+    let created = caller.create_key(&key).await?;
     Ok((StatusCode::CREATED, Json(created)))
 }
 
@@ -59,11 +60,11 @@ pub(crate) async fn create(
     ),
 )]
 pub(crate) async fn rotate(
-    caller: Caller<KeysAdmin>,
+    caller: Authorized<KeysAdmin>,
     Segment(id): Segment,
     JsonBody(rotation): JsonBody<RotateKeyBody>,
 ) -> Result<Json<KeySecretBody>, Failure> {
-    Ok(Json(caller.node().rotate_key(&caller, &id, &rotation).await?))
+    Ok(Json(caller.rotate_key(&id, &rotation).await?))
 }
 
 /// Revoke an access key. Every node refuses it within a second.
@@ -80,9 +81,9 @@ pub(crate) async fn rotate(
     ),
 )]
 pub(crate) async fn revoke(
-    caller: Caller<KeysAdmin>,
+    caller: Authorized<KeysAdmin>,
     Segment(id): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().revoke_key(&caller, &id).await?;
+    caller.revoke_key(&id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -2,11 +2,10 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::cluster::{ApplyLayoutBody, LayoutBody, LayoutsBody, PlanLayoutBody};
-use acquaint_node::{Action, Node};
+use acquaint_node::ClusterAccess;
 use axum::Json;
 use axum::http::StatusCode;
 
-use crate::access::ClusterAccess;
 use crate::failure::Failure;
 use crate::request::JsonBody;
 
@@ -18,7 +17,7 @@ use crate::request::JsonBody;
     responses((status = 200, description = "The layout and the plan.", body = LayoutsBody)),
 )]
 pub(crate) async fn read_layout(cluster: ClusterAccess) -> Result<Json<LayoutsBody>, Failure> {
-    Ok(Json(cluster.read(Action::ReadCluster, Node::layout).await?))
+    Ok(Json(cluster.layout().await?))
 }
 
 /// Compute a layout, and store it as the plan. Nothing moves yet.
@@ -37,7 +36,7 @@ pub(crate) async fn plan_layout(
     cluster: ClusterAccess,
     JsonBody(request): JsonBody<PlanLayoutBody>,
 ) -> Result<Json<LayoutBody>, Failure> {
-    Ok(Json(cluster.change(Action::PlanLayout, |node| node.plan_layout(request)).await?))
+    Ok(Json(cluster.plan_layout(request).await?))
 }
 
 /// Make the plan the layout. The groups move in the background.
@@ -56,6 +55,6 @@ pub(crate) async fn apply_layout(
     cluster: ClusterAccess,
     JsonBody(request): JsonBody<ApplyLayoutBody>,
 ) -> Result<StatusCode, Failure> {
-    cluster.change(Action::ApplyLayout, |node| node.apply_layout(request)).await?;
+    cluster.apply_layout(request).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -2,14 +2,14 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::{LookupBody, LookupRequest};
-use acquaint_node::LookupOptions;
+use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::{Authorized, LookupOptions, Read};
 use axum::Json;
 use axum::response::Response;
 
-use crate::access::{Caller, ProfilesRead};
 use crate::failure::Failure;
 use crate::json_text::JsonText;
-use crate::request::{JsonBody, Parameters, ReadParameters};
+use crate::request::{JsonBody, Parameters, ReadParameters, respond};
 
 /// Get up to 1,000 profiles. An error for one key does not affect the others.
 #[utoipa::path(
@@ -25,18 +25,18 @@ use crate::request::{JsonBody, Parameters, ReadParameters};
     ),
 )]
 pub(crate) async fn lookup(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Parameters(read): Parameters<ReadParameters>,
     JsonBody(mut request): JsonBody<LookupRequest>,
 ) -> Result<Response, Failure> {
     let caller = caller.for_purpose(request.purpose.as_deref())?;
     let options = LookupOptions::of_many(&request)?;
-    let freshness = caller.wait_for(&read.or_after(request.after.take())?.read_at()?).await?;
-    let (node, keys) = (caller.node(), std::mem::take(&mut request.keys));
-    let profiles = node.query.lookup_many(&caller, keys, options).await;
-    let selection = node.selection(&caller, &request);
+    let at = read.or_after(request.after.take())?.read_at()?;
+    let profiles = caller.profiles(std::mem::take(&mut request.keys), options, &at).await?;
+    let selection = caller.selection(&request);
     if selection.is_plain() {
-        return Ok(freshness.with(profiles.map(JsonText)));
+        return Ok(respond(profiles, JsonText));
     }
-    Ok(freshness.with(profiles.and_then(|json| node.selected(&json, &selection)).map(Json)))
+    let selected = profiles.outcome.and_then(|json| caller.selected(&json, &selection));
+    Ok(respond(Read { reached: profiles.reached, outcome: selected }, Json))
 }

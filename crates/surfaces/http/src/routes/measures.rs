@@ -5,14 +5,15 @@ use acquaint_api::experience::{
     CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
     MeasureQuery, MeasuresBody, MembersBody, PopulationQuery,
 };
+use acquaint_node::Authorized;
+use acquaint_node::scopes::{Admin, ProfilesRead};
 use axum::Json;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use crate::access::{Admin, Caller, ProfilesRead};
 use crate::failure::Failure;
-use crate::request::{JsonBody, ReadParameters, ReadQuery, Segment};
+use crate::request::{JsonBody, ReadParameters, ReadQuery, Segment, respond};
 
 /// The stages, touchpoints, points and thresholds. A missing member has its default.
 #[derive(Deserialize, ToSchema)]
@@ -32,12 +33,11 @@ pub(crate) struct ExperienceSettings(serde_json::Value);
     ),
 )]
 pub(crate) async fn measures(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { parameters, at }: ReadQuery<PopulationQuery>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.measures(&caller, &parameters).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.measures(&parameters, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get a measure of a population, whole and by groups.
@@ -57,13 +57,12 @@ pub(crate) async fn measures(
     ),
 )]
 pub(crate) async fn measure(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(name): Segment,
     ReadQuery { parameters, at }: ReadQuery<MeasureQuery>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.measure(&caller, &name, &parameters).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.measure(&name, &parameters, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get a page of the customers behind a measure.
@@ -83,13 +82,12 @@ pub(crate) async fn measure(
     ),
 )]
 pub(crate) async fn measure_customers(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(name): Segment,
     ReadQuery { parameters, at }: ReadQuery<MeasureQuery>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.measure_customers(&caller, &name, &parameters).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.measure_customers(&name, &parameters, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get the stages and the touchpoints of a population.
@@ -105,12 +103,11 @@ pub(crate) async fn measure_customers(
     ),
 )]
 pub(crate) async fn journey(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { parameters, at }: ReadQuery<PopulationQuery>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.journey(&caller, &parameters).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.journey(&parameters, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get the recent comments of dissatisfied customers.
@@ -126,12 +123,11 @@ pub(crate) async fn journey(
     ),
 )]
 pub(crate) async fn comments(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { parameters, at }: ReadQuery<PopulationQuery>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.comments(&caller, &parameters).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.comments(&parameters, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get the settings of journeys and measures, and the forecast.
@@ -144,9 +140,9 @@ pub(crate) async fn comments(
     ),
 )]
 pub(crate) async fn experience(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
 ) -> Result<Json<ExperienceBody>, Failure> {
-    Ok(Json(caller.node().segments.experience(&caller).await?))
+    Ok(Json(caller.experience().await?))
 }
 
 /// Replace the settings of journeys and measures.
@@ -162,10 +158,10 @@ pub(crate) async fn experience(
     ),
 )]
 pub(crate) async fn set_experience(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     JsonBody(request): JsonBody<ExperienceSettings>,
 ) -> Result<Json<ExperienceBody>, Failure> {
-    Ok(Json(caller.node().segments.set_experience(&caller, &request.0).await?))
+    Ok(Json(caller.set_experience(&request.0).await?))
 }
 
 /// Fit the forecast of orders to the stored ones.
@@ -181,8 +177,8 @@ pub(crate) async fn set_experience(
     ),
 )]
 pub(crate) async fn fit_forecast(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     JsonBody(request): JsonBody<ForecastRequest>,
 ) -> Result<Json<ForecastBody>, Failure> {
-    Ok(Json(caller.node().segments.fit_forecast(&caller, &request).await?))
+    Ok(Json(caller.fit_forecast(&request).await?))
 }

@@ -2,10 +2,9 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::cluster::{ProcessBody, ReloadBody};
-use acquaint_node::Action;
+use acquaint_node::ClusterAccess;
 use axum::Json;
 
-use crate::access::ClusterAccess;
 use crate::failure::Failure;
 
 /// Get the version, the settings in force and the latest problems of this node.
@@ -17,7 +16,7 @@ use crate::failure::Failure;
     responses((status = 200, description = "The process of this node, without secrets.", body = ProcessBody)),
 )]
 pub(crate) async fn report(cluster: ClusterAccess) -> Result<Json<ProcessBody>, Failure> {
-    Ok(Json(cluster.read(Action::ReadNode, |node| async { Ok(node.process()) }).await?))
+    Ok(Json(cluster.process().await?))
 }
 
 /// Read the configuration file of this node again, and apply the changes that need no restart.
@@ -32,5 +31,5 @@ pub(crate) async fn report(cluster: ClusterAccess) -> Result<Json<ProcessBody>, 
     ),
 )]
 pub(crate) async fn reload(cluster: ClusterAccess) -> Result<Json<ReloadBody>, Failure> {
-    Ok(Json(cluster.change(Action::ReloadConfiguration, |node| async { node.reload() }).await?))
+    Ok(Json(cluster.reload().await?))
 }

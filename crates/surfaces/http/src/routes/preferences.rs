@@ -3,9 +3,10 @@
 use acquaint_api::profiles::{
     ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
 };
-use acquaint_api::{ErrorBody, ErrorCode, Service};
+use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_context::{Selection, consent_statement, preference_statement, removal_statement};
-use acquaint_node::LookupOptions;
+use acquaint_node::scopes::{Ingest, ProfilesRead};
+use acquaint_node::{Authorized, LookupOptions, Read};
 use axum::Json;
 use axum::extract::{FromRequestParts, Path};
 use axum::http::HeaderMap;
@@ -15,12 +16,11 @@ use bytes::Bytes;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, Ingest, ProfilesRead};
 use crate::app::App;
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
 use crate::request::{
-    JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment, extract,
+    JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment, extract, respond,
 };
 
 /// The sections of a profile that are preferences.
@@ -30,7 +30,7 @@ const USER: &str = "acquaint-user";
 const IDENTITY_HASH: &str = "acquaint-identity-hash";
 
 /// The caller of a statement. A statement is a message, so a write key is enough.
-pub(crate) struct Sender(Caller<Ingest>);
+pub(crate) struct Sender(Authorized<Ingest>);
 
 impl FromRequestParts<App> for Sender {
     type Rejection = Failure;
@@ -46,8 +46,7 @@ impl Sender {
         key: &str,
         statement: &StatementRequest,
     ) -> Result<Json<StatedBody>, Failure> {
-        extract::key(key)?;
-        Ok(Json(self.0.service().state(key, statement).await?))
+        Ok(Json(self.0.state(extract::key(key)?, statement).await?))
     }
 }
 
@@ -85,7 +84,7 @@ pub(crate) struct PreferencesParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<PreferencesParameters>,
     known: IfNoneMatch,
@@ -93,10 +92,9 @@ pub(crate) async fn read(
     let key = extract::key(&key)?;
     let fields = FIELDS.into_iter().chain(parameters.segments.then_some("segments"));
     let options = LookupOptions::new(Some(fields), false, 0)?;
-    let freshness = caller.wait_for(&at).await?;
-    let found = caller.node().query.lookup(&caller, &key, &options).await;
-    let defaults = caller.node().query.default_preferences(caller.workspace);
-    let found = match found {
+    let Read { reached, outcome } = caller.profile(&key, &options, &at).await?;
+    let defaults = caller.default_preferences();
+    let found = match outcome {
         Err(error) if error.code() == ErrorCode::ProfileNotFound && !defaults.is_empty() => {
             let unknown = PreferencesBody {
                 segments: parameters.segments.then(Vec::new),
@@ -104,7 +102,7 @@ pub(crate) async fn read(
             };
             Ok(serde_json::to_vec(&unknown).map(Bytes::from).unwrap_or_default())
         }
-        found => found.map_err(Failure::from),
+        found => found,
     };
     let selection =
         Selection::new(parameters.topic.as_deref(), parameters.scope.as_deref(), defaults);
@@ -112,15 +110,11 @@ pub(crate) async fn read(
         if selection.is_plain() {
             return Ok(known.json_text(json));
         }
-        let json = caller.node().query.reduce_for_parsing(json)?;
-        let mut body: PreferencesBody = serde_json::from_slice(&json).map_err(|error| {
-            tracing::error!(%error, "cannot read a written profile");
-            Failure::new(ErrorCode::Internal, "cannot read the preferences")
-        })?;
+        let mut body: PreferencesBody = caller.parsed(json)?;
         body.defaults = selection.apply(&mut body.preferences);
         Ok(known.json(&body))
     });
-    Ok(freshness.with(response))
+    Ok(respond(Read { reached, outcome: response }, |response| response))
 }
 
 /// State a preference of a customer.
@@ -251,6 +245,6 @@ pub(crate) async fn center(
         Failure::new(ErrorCode::Forbidden, message)
     })?;
     let options = LookupOptions::new(Some(FIELDS), false, 0)?;
-    let own = caller.node().query.lookup_own(&caller, user, hash, &options).await?;
+    let own = caller.own_profile(user, hash, &options).await?;
     Ok(known.json_text(own).into_response())
 }

@@ -2,9 +2,10 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::Admin;
 use axum::Json;
 
-use crate::access::{Admin, Caller};
 use crate::failure::Failure;
 use crate::request::JsonBody;
 
@@ -16,8 +17,8 @@ use crate::request::JsonBody;
     tag = "privacy",
     responses((status = 200, description = "The text of the file.", body = PolicyBody)),
 )]
-pub(crate) async fn policy(caller: Caller<Admin>) -> Result<Json<PolicyBody>, Failure> {
-    Ok(Json(caller.node().privacy_policy(&caller).await?))
+pub(crate) async fn policy(caller: Authorized<Admin>) -> Result<Json<PolicyBody>, Failure> {
+    Ok(Json(caller.privacy_policy().await?))
 }
 
 /// Replace the privacy policy of the workspace. Every node follows it within a second.
@@ -33,8 +34,8 @@ pub(crate) async fn policy(caller: Caller<Admin>) -> Result<Json<PolicyBody>, Fa
     ),
 )]
 pub(crate) async fn replace(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     JsonBody(request): JsonBody<PolicyRequest>,
 ) -> Result<Json<PolicyBody>, Failure> {
-    Ok(Json(caller.node().set_privacy_policy(&caller, &request).await?))
+    Ok(Json(caller.set_privacy_policy(&request).await?))
 }

@@ -15,7 +15,7 @@ use serde_json::json;
 
 use crate::app::App;
 use crate::failure::Failure;
-use crate::request::{PURPOSE, ReadQuery, extract, origin};
+use crate::request::{Guarantees, PURPOSE, ReadQuery, extract, origin};
 
 /// The path of all resources.
 pub(crate) const PATH: &str =
@@ -44,12 +44,12 @@ async fn answer(app: &App, head: &mut Parts) -> Result<Response, Failure> {
     }
     let ReadQuery::<Parameters> { parameters, at } =
         ReadQuery::from_request_parts(head, app).await?;
-    let freshness = caller.wait_for(&at).await?;
-    let mut answer = caller.node().query.profile_api(&caller, &id, &resource, parameters).await?;
+    let read = caller.profile_api(&id, &resource, parameters, &at).await?;
+    let mut answer = read.outcome?;
     if let Some(cursor) = &mut answer.cursor {
         cursor.url = address(app, head, &cursor.next);
     }
-    Ok((freshness, Json(answer)).into_response())
+    Ok((Guarantees(read.reached), Json(answer)).into_response())
 }
 
 /// The address of the request with another `next`.

@@ -2,15 +2,15 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::{IdentifiersBody, ProfileBody};
-use acquaint_node::LookupOptions;
+use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::{Authorized, LookupOptions};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, ProfilesRead};
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{NoParameters, ReadParameters, ReadQuery, Segment, extract};
+use crate::request::{NoParameters, ReadParameters, ReadQuery, Segment, extract, respond};
 
 /// The parameters of a profile lookup.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -46,7 +46,7 @@ pub(crate) struct ProfileParameters {
     ),
 )]
 pub(crate) async fn profile(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<ProfileParameters>,
     known: IfNoneMatch,
@@ -54,9 +54,7 @@ pub(crate) async fn profile(
     let key = extract::key(&key)?;
     let fields = parameters.fields.as_deref().map(|text| text.split(','));
     let options = LookupOptions::new(fields, parameters.verbose, parameters.interactions)?;
-    let freshness = caller.wait_for(&at).await?;
-    let profile = caller.node().query.lookup(&caller, &key, &options).await;
-    Ok(freshness.with(profile.map(|body| known.json_text(body))))
+    Ok(respond(caller.profile(&key, &options, &at).await?, |body| known.json_text(body)))
 }
 
 /// Get all identifiers of a customer.
@@ -76,13 +74,12 @@ pub(crate) async fn profile(
     ),
 )]
 pub(crate) async fn identifiers(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
-    let freshness = caller.wait_for(&at).await?;
-    let identifiers = caller.node().query.identifiers(&caller, key).await;
-    Ok(freshness.with(identifiers.map(|body| known.json(&body))))
+    let identifiers = caller.identifiers(key, &at).await?;
+    Ok(respond(identifiers, |body| known.json(&body)))
 }

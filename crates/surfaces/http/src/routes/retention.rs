@@ -2,9 +2,10 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::retention::{RetentionBody, RetentionPolicy, RetentionPreviewBody};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::Erase;
 use axum::Json;
 
-use crate::access::{Caller, Erase};
 use crate::failure::Failure;
 use crate::request::JsonBody;
 
@@ -18,8 +19,8 @@ use crate::request::JsonBody;
         (status = 200, description = "The retention.", body = RetentionBody),
     ),
 )]
-pub(crate) async fn retention(caller: Caller<Erase>) -> Result<Json<RetentionBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.retention(&caller).await?))
+pub(crate) async fn retention(caller: Authorized<Erase>) -> Result<Json<RetentionBody>, Failure> {
+    Ok(Json(caller.retention().await?))
 }
 
 /// Replace all periods, and begin a sweep. Its removals cannot be undone.
@@ -35,10 +36,10 @@ pub(crate) async fn retention(caller: Caller<Erase>) -> Result<Json<RetentionBod
     ),
 )]
 pub(crate) async fn set_retention(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     JsonBody(policy): JsonBody<RetentionPolicy>,
 ) -> Result<Json<RetentionBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.set_retention(&caller, policy).await?))
+    Ok(Json(caller.set_retention(policy).await?))
 }
 
 /// Count what periods would remove now.
@@ -53,8 +54,8 @@ pub(crate) async fn set_retention(
     ),
 )]
 pub(crate) async fn preview_retention(
-    caller: Caller<Erase>,
+    caller: Authorized<Erase>,
     JsonBody(policy): JsonBody<RetentionPolicy>,
 ) -> Result<Json<RetentionPreviewBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.preview_retention(&caller, policy).await?))
+    Ok(Json(caller.preview_retention(policy).await?))
 }

@@ -3,14 +3,15 @@
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::FactStatement;
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::FactsRead;
 use axum::Json;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, FactsRead};
 use crate::failure::Failure;
-use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery};
+use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, respond};
 
 /// The page to return.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -35,12 +36,11 @@ pub(crate) struct PageParameters {
     ),
 )]
 pub(crate) async fn list_candidates(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let candidates = caller.node().query.list_candidates(&caller, page.as_deref(), limit).await;
-    Ok(freshness.with(candidates.map(Json)))
+    let candidates = caller.merge_candidates(page.as_deref(), limit, &at).await?;
+    Ok(respond(candidates, Json))
 }
 
 /// List the identifiers that occur with too many others to link them.
@@ -55,12 +55,11 @@ pub(crate) async fn list_candidates(
     ),
 )]
 pub(crate) async fn list_hubs(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let hubs = caller.node().query.list_hubs(&caller, page.as_deref(), limit).await;
-    Ok(freshness.with(hubs.map(Json)))
+    let hubs = caller.hubs(page.as_deref(), limit, &at).await?;
+    Ok(respond(hubs, Json))
 }
 
 /// List the recent merges and splits, latest first.
@@ -75,12 +74,11 @@ pub(crate) async fn list_hubs(
     ),
 )]
 pub(crate) async fn list_merges(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { parameters: PageParameters { limit, page }, at }: ReadQuery<PageParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let merges = caller.node().query.list_merges(&caller, page.as_deref(), limit).await;
-    Ok(freshness.with(merges.map(Json)))
+    let merges = caller.merges(page.as_deref(), limit, &at).await?;
+    Ok(respond(merges, Json))
 }
 
 /// Compute the effect of a fact without stating it.
@@ -96,11 +94,10 @@ pub(crate) async fn list_merges(
     ),
 )]
 pub(crate) async fn preview_fact(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     JsonBody(statement): JsonBody<FactStatement>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let preview = caller.node().preview_fact(&caller, &statement).await;
-    Ok(freshness.with(preview.map(Json)))
+    let preview = caller.preview_fact(&statement, &at).await?;
+    Ok(respond(preview, Json))
 }

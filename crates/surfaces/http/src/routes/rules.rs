@@ -2,10 +2,11 @@
 
 use acquaint_api::profiles::{EpochBody, RulesBody, RulesRequest, RulesTextBody};
 use acquaint_api::{ErrorBody, ErrorCode};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::{Admin, FactsRead};
 use axum::Json;
 use axum::http::StatusCode;
 
-use crate::access::{Admin, Caller, FactsRead};
 use crate::failure::Failure;
 use crate::request::{JsonBody, Segment};
 
@@ -17,8 +18,8 @@ use crate::request::{JsonBody, Segment};
     tag = "identity",
     responses((status = 200, description = "The epochs.", body = RulesBody)),
 )]
-pub(crate) async fn list(caller: Caller<FactsRead>) -> Result<Json<RulesBody>, Failure> {
-    Ok(Json(caller.node().rules(&caller).await?))
+pub(crate) async fn list(caller: Authorized<FactsRead>) -> Result<Json<RulesBody>, Failure> {
+    Ok(Json(caller.rules().await?))
 }
 
 /// Get the rules file of an epoch.
@@ -33,10 +34,10 @@ pub(crate) async fn list(caller: Caller<FactsRead>) -> Result<Json<RulesBody>, F
     ),
 )]
 pub(crate) async fn text(
-    caller: Caller<FactsRead>,
+    caller: Authorized<FactsRead>,
     Segment(epoch): Segment,
 ) -> Result<Json<RulesTextBody>, Failure> {
-    Ok(Json(caller.node().rules_text(&caller, number(&epoch)?).await?))
+    Ok(Json(caller.rules_text(number(&epoch)?).await?))
 }
 
 /// Build a new epoch from other rules, beside the serving one.
@@ -52,10 +53,10 @@ pub(crate) async fn text(
     ),
 )]
 pub(crate) async fn build(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     JsonBody(request): JsonBody<RulesRequest>,
 ) -> Result<(StatusCode, Json<EpochBody>), Failure> {
-    let epoch = caller.node().build_rules(&caller, &request).await?;
+    let epoch = caller.build_rules(&request).await?;
     Ok((StatusCode::ACCEPTED, Json(epoch)))
 }
 
@@ -71,11 +72,10 @@ pub(crate) async fn build(
     ),
 )]
 pub(crate) async fn switch(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(epoch): Segment,
 ) -> Result<Json<RulesBody>, Failure> {
-    caller.node().switch_rules(&caller, number(&epoch)?).await?;
-    Ok(Json(caller.node().rules(&caller).await?))
+    Ok(Json(caller.switch_rules(number(&epoch)?).await?))
 }
 
 /// Cancel the build of an epoch.
@@ -90,10 +90,10 @@ pub(crate) async fn switch(
     ),
 )]
 pub(crate) async fn cancel(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(epoch): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().cancel_rules(&caller, number(&epoch)?).await?;
+    caller.cancel_rules(number(&epoch)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

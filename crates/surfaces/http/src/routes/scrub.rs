@@ -2,9 +2,10 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::scrub::ScrubBody;
+use acquaint_node::Authorized;
+use acquaint_node::scopes::Erase;
 use axum::Json;
 
-use crate::access::{Caller, Erase};
 use crate::failure::Failure;
 
 /// Get the latest round of the scrub, with the progress of each node.
@@ -14,8 +15,8 @@ use crate::failure::Failure;
     tag = "erasure",
     responses((status = 200, description = "The round.", body = ScrubBody)),
 )]
-pub(crate) async fn read_scrub(caller: Caller<Erase>) -> Result<Json<ScrubBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.scrub(&caller).await?))
+pub(crate) async fn read_scrub(caller: Authorized<Erase>) -> Result<Json<ScrubBody>, Failure> {
+    Ok(Json(caller.scrub().await?))
 }
 
 /// Let all nodes remove the bytes of erased and expired data from their files, in the background.
@@ -29,6 +30,6 @@ pub(crate) async fn read_scrub(caller: Caller<Erase>) -> Result<Json<ScrubBody>,
         (status = 503, description = "An erasure is still removing rows.", body = ErrorBody),
     ),
 )]
-pub(crate) async fn begin_scrub(caller: Caller<Erase>) -> Result<Json<ScrubBody>, Failure> {
-    Ok(Json(caller.node().lifecycle.begin_scrub(&caller).await?))
+pub(crate) async fn begin_scrub(caller: Authorized<Erase>) -> Result<Json<ScrubBody>, Failure> {
+    Ok(Json(caller.begin_scrub().await?))
 }

@@ -2,15 +2,15 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::search::{SearchBody, SearchRequest};
-use acquaint_node::ReadGuarantee;
+use acquaint_node::Authorized;
+use acquaint_node::scopes::ProfilesRead;
 use axum::Json;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, ProfilesRead};
 use crate::failure::Failure;
-use crate::request::{JsonBody, Parameters, ReadParameters, ReadQuery, extract};
+use crate::request::{JsonBody, Parameters, ReadParameters, ReadQuery, extract, respond};
 
 /// The parameters of a search.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -52,7 +52,7 @@ pub(crate) struct SearchParameters {
     ),
 )]
 pub(crate) async fn find(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { parameters, at }: ReadQuery<SearchParameters>,
 ) -> Result<Response, Failure> {
     let SearchParameters { q, limit, page, sort, facets, complete, explain } = parameters;
@@ -60,7 +60,7 @@ pub(crate) async fn find(
     let facets = facets.filter(|name| !name.is_empty()).map(str::to_owned).collect();
     let request =
         SearchRequest { query: q, limit, page, sort, facets, complete, explain, after: None };
-    search(&caller, request, &at).await
+    Ok(respond(caller.search(request, &at).await?, Json))
 }
 
 /// The same, with the parameters in the body.
@@ -78,21 +78,10 @@ pub(crate) async fn find(
     ),
 )]
 pub(crate) async fn find_with_body(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Parameters(read): Parameters<ReadParameters>,
     JsonBody(request): JsonBody<SearchRequest>,
 ) -> Result<Response, Failure> {
     let at = read.or_after(request.after.clone())?.read_at()?;
-    search(&caller, request, &at).await
-}
-
-async fn search(
-    caller: &Caller<ProfilesRead>,
-    request: SearchRequest,
-    at: &ReadGuarantee,
-) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(at).await?;
-    caller.node().search.ensure_indexed(at).await?;
-    let found = caller.node().search.search(caller, request).await;
-    Ok(freshness.with(found.map(Json)))
+    Ok(respond(caller.search(request, &at).await?, Json))
 }

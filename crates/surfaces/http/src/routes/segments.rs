@@ -6,7 +6,8 @@ use acquaint_api::experience::{
 };
 use acquaint_api::limits::MEMBERS_PAGE_MAX;
 use acquaint_api::{ErrorBody, ErrorCode};
-use acquaint_node::Error;
+use acquaint_node::scopes::{Admin, Export, ProfilesRead};
+use acquaint_node::{Authorized, Error, Read, ReadGuarantee};
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Path, State};
@@ -16,11 +17,11 @@ use futures::{StreamExt, stream};
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
-use crate::access::{Admin, Caller, Export, ProfilesRead};
 use crate::app::App;
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment};
+use crate::request::exports::Place;
+use crate::request::{JsonBody, NoParameters, ReadParameters, ReadQuery, Segment, respond};
 
 /// The page of members to return.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -54,12 +55,11 @@ enum Format {
     ),
 )]
 pub(crate) async fn segments(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.segments(&caller).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.segments(&at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get a segment with the number of its members.
@@ -75,13 +75,12 @@ pub(crate) async fn segments(
     ),
 )]
 pub(crate) async fn segment(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(name): Segment,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.segment(&caller, &name).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.segment(&name, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Create or replace a segment, which then covers all stored history.
@@ -98,11 +97,11 @@ pub(crate) async fn segment(
     ),
 )]
 pub(crate) async fn put_segment(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(name): Segment,
     JsonBody(request): JsonBody<SegmentRequest>,
 ) -> Result<Json<SegmentBody>, Failure> {
-    Ok(Json(caller.node().segments.put_segment(&caller, &name, &request).await?))
+    Ok(Json(caller.put_segment(&name, &request).await?))
 }
 
 /// Delete a segment.
@@ -119,10 +118,10 @@ pub(crate) async fn put_segment(
     ),
 )]
 pub(crate) async fn delete_segment(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(name): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().segments.delete_segment(&caller, &name).await?;
+    caller.delete_segment(&name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -139,13 +138,12 @@ pub(crate) async fn delete_segment(
     ),
 )]
 pub(crate) async fn preview_segment(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     JsonBody(request): JsonBody<SegmentRequest>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.preview_segment(&caller, &request).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.preview_segment(&request, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get a page of the members of a segment, or all of them as CSV.
@@ -165,7 +163,7 @@ pub(crate) async fn preview_segment(
     ),
 )]
 pub(crate) async fn members(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     State(app): State<App>,
     headers: HeaderMap,
     Segment(name): Segment,
@@ -175,23 +173,38 @@ pub(crate) async fn members(
     let accept = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
     let is_csv = format
         .map_or(accept.is_some_and(|kind| kind.starts_with("text/csv")), |own| own == Format::Csv);
-    let (query, freshness) = (MembersQuery { limit, page }, caller.wait_for(&at).await?);
     if is_csv {
-        return Ok(freshness.with(csv(caller, &app, name, query.page).await));
+        return csv(caller, &app, name, page, &at).await;
     }
-    Ok(freshness.with(caller.node().segments.members(&caller, &name, &query).await.map(Json)))
+    Ok(respond(caller.members(&name, &MembersQuery { limit, page }, &at).await?, Json))
 }
 
 /// Streams the members, page by page. An error after the first page breaks the connection.
 async fn csv(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     app: &App,
     name: String,
     page: Option<String>,
+    at: &ReadGuarantee,
 ) -> Result<Response, Failure> {
     let place = app.begin_export(caller.workspace.0)?;
-    let query = |page| MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page };
-    let first = caller.node().segments.members(&caller, &name, &query(page)).await?;
+    let Read { reached, outcome } = caller.members(&name, &largest(page), at).await?;
+    let file = outcome.map_err(Failure::from).and_then(|first| file(caller, name, place, first));
+    Ok(respond(Read { reached, outcome: file }, |file| file))
+}
+
+/// The query for a page of the largest size.
+fn largest(page: Option<String>) -> MembersQuery {
+    MembersQuery { limit: Some(MEMBERS_PAGE_MAX), page }
+}
+
+/// The file that begins with the page `first`. It owns the place until it ends.
+fn file(
+    caller: Authorized<ProfilesRead>,
+    name: String,
+    place: Place,
+    first: MembersBody,
+) -> Result<Response, Failure> {
     // A file has no place for the mark.
     if first.building.is_some() {
         let message = "this node has not evaluated all customers yet: repeat the request later";
@@ -208,7 +221,8 @@ async fn csv(
             if next.is_none() {
                 return Ok(None);
             }
-            let page = caller.node().segments.members(&caller, &name, &query(next)).await?;
+            let (query, at) = (largest(next), ReadGuarantee::default());
+            let page = caller.members(&name, &query, &at).await?.outcome?;
             if page.building.is_some() && page.position.is_some() {
                 return Err(Error::conflict("the segment has changed during its export"));
             }
@@ -233,13 +247,12 @@ async fn csv(
     ),
 )]
 pub(crate) async fn persona(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(name): Segment,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.persona(&caller, &name).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.persona(&name, &at).await?;
+    Ok(respond(body, Json))
 }
 
 /// Get the conditions that decide whether a customer is in a segment.
@@ -261,14 +274,13 @@ pub(crate) async fn persona(
     ),
 )]
 pub(crate) async fn explain_membership(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Path((key, name)): Path<(String, String)>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.explain_membership(&caller, &key, &name).await;
-    Ok(freshness.with(body.map(|body| known.json(&body))))
+    let body = caller.explain_membership(&key, &name, &at).await?;
+    Ok(respond(body, |body| known.json(&body)))
 }
 
 /// Get a page of the entries into segments and the exits from them.
@@ -285,13 +297,12 @@ pub(crate) async fn explain_membership(
     ),
 )]
 pub(crate) async fn transitions(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     State(app): State<App>,
     ReadQuery { parameters, at }: ReadQuery<TransitionsQuery>,
 ) -> Result<Response, Failure> {
     let _place =
         (parameters.wait > Some(0)).then(|| app.begin_wait(caller.workspace.0)).transpose()?;
-    let freshness = caller.wait_for(&at).await?;
-    let body = caller.node().segments.transitions(&caller, &parameters).await;
-    Ok(freshness.with(body.map(Json)))
+    let body = caller.transitions(&parameters, &at).await?;
+    Ok(respond(body, Json))
 }

@@ -1,9 +1,10 @@
 //! The sources of a workspace.
 
 use acquaint_api::tracking::SourcesBody;
+use acquaint_node::Authorized;
+use acquaint_node::scopes::FactsRead;
 use axum::Json;
 
-use crate::access::{Caller, FactsRead};
 use crate::failure::Failure;
 
 /// List the write keys and imports with their messages by verdict, reason and note.
@@ -14,6 +15,6 @@ use crate::failure::Failure;
     tag = "tracking",
     responses((status = 200, description = "The sources, by name.", body = SourcesBody)),
 )]
-pub(crate) async fn list(caller: Caller<FactsRead>) -> Result<Json<SourcesBody>, Failure> {
-    Ok(Json(caller.node().query.list_sources(&caller).await?))
+pub(crate) async fn list(caller: Authorized<FactsRead>) -> Result<Json<SourcesBody>, Failure> {
+    Ok(Json(caller.sources().await?))
 }

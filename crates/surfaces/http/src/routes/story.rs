@@ -2,16 +2,16 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-use acquaint_node::StoryPart;
+use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::{Authorized, StoryPart};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::timeline::page_token;
-use crate::access::{Caller, ProfilesRead};
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract};
+use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 
 /// The parameters of a page of a story.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -48,7 +48,7 @@ pub(crate) struct StoryParameters {
     ),
 )]
 pub(crate) async fn orders(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     query: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -75,7 +75,7 @@ pub(crate) async fn orders(
     ),
 )]
 pub(crate) async fn matters(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     query: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -102,7 +102,7 @@ pub(crate) async fn matters(
     ),
 )]
 pub(crate) async fn conversations(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     query: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -112,7 +112,7 @@ pub(crate) async fn conversations(
 
 async fn page(
     part: StoryPart,
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     key: &str,
     ReadQuery { parameters, at }: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -120,7 +120,6 @@ async fn page(
     let key = extract::key(key)?;
     let StoryParameters { id, state, limit, page } = parameters;
     let query = StoryQuery { id, state, limit, page: page_token(page)?, ..StoryQuery::default() };
-    let freshness = caller.wait_for(&at).await?;
-    let page = caller.node().query.story_page(&caller, key, part, query).await;
-    Ok(freshness.with(page.map(|json| known.json_text(json))))
+    let page = caller.story_page(key, part, query, &at).await?;
+    Ok(respond(page, |json| known.json_text(json)))
 }

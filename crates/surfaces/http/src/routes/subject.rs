@@ -2,13 +2,14 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::{SubjectBody, SubjectFormat, SubjectQuery};
+use acquaint_node::Authorized;
+use acquaint_node::scopes::Export;
 use axum::extract::State;
 use axum::http::{HeaderValue, header};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, Export};
 use crate::app::App;
 use crate::failure::Failure;
 use crate::request::{Parameters, Segment, extract};
@@ -46,7 +47,7 @@ pub(crate) struct SubjectParameters {
     ),
 )]
 pub(crate) async fn export_subject(
-    caller: Caller<Export>,
+    caller: Authorized<Export>,
     State(app): State<App>,
     Segment(key): Segment,
     Parameters(parameters): Parameters<SubjectParameters>,
@@ -58,7 +59,7 @@ pub(crate) async fn export_subject(
         SubjectFormat::Html => ("text/html; charset=utf-8", "attachment; filename=\"data.html\""),
     };
     let place = app.begin_export(caller.workspace.0)?;
-    let chunks = caller.node().query.export_subject(&caller, key, query).await?;
+    let chunks = caller.export_subject(key, query).await?;
     let mut response = export::lines(chunks, place, file);
     for (name, value) in [(header::CONTENT_TYPE, media_type), (header::CACHE_CONTROL, "no-store")] {
         response.headers_mut().insert(name, HeaderValue::from_static(value));

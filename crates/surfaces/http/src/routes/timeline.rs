@@ -2,15 +2,15 @@
 
 use acquaint_api::profiles::{TimelinePage, TimelineQuery};
 use acquaint_api::{ErrorBody, ErrorCode, PageToken, TokenError};
-use acquaint_node::TimelineOptions;
+use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::{Authorized, TimelineOptions};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use crate::access::{Caller, ProfilesRead};
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract};
+use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 
 /// The parameters of a timeline page.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -50,7 +50,7 @@ pub(crate) struct TimelineParameters {
     ),
 )]
 pub(crate) async fn timeline(
-    caller: Caller<ProfilesRead>,
+    caller: Authorized<ProfilesRead>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<TimelineParameters>,
     known: IfNoneMatch,
@@ -60,9 +60,8 @@ pub(crate) async fn timeline(
     let page = page_token(page)?;
     let query = TimelineQuery { channel, event, from, to, limit, page, ..TimelineQuery::default() };
     let options = TimelineOptions::try_from(&query)?;
-    let freshness = caller.wait_for(&at).await?;
-    let page = caller.node().query.timeline_json(&caller, key, options).await;
-    Ok(freshness.with(page.map(|json| known.json_text(json))))
+    let page = caller.timeline_json(key, options, &at).await?;
+    Ok(respond(page, |json| known.json_text(json)))
 }
 
 /// Parses the parameter `page`.

@@ -4,10 +4,11 @@ use acquaint_api::ErrorBody;
 use acquaint_api::changes::{DeadLettersBody, WebhookSecretBody, WebhooksBody};
 use acquaint_api::experience::SubscriptionRequest;
 use acquaint_api::keys::RotateKeyBody;
+use acquaint_node::Authorized;
+use acquaint_node::scopes::Admin;
 use axum::Json;
 use axum::http::StatusCode;
 
-use crate::access::{Admin, Caller};
 use crate::failure::Failure;
 use crate::request::{JsonBody, Segment};
 
@@ -19,8 +20,8 @@ use crate::request::{JsonBody, Segment};
     tag = "changes",
     responses((status = 200, description = "The webhooks with their last failures.", body = WebhooksBody)),
 )]
-pub(crate) async fn list(caller: Caller<Admin>) -> Result<Json<WebhooksBody>, Failure> {
-    Ok(Json(caller.node().webhooks.list_webhooks(&caller).await?))
+pub(crate) async fn list(caller: Authorized<Admin>) -> Result<Json<WebhooksBody>, Failure> {
+    Ok(Json(caller.webhooks().await?))
 }
 
 /// Create a webhook, which receives the changes from now on. The response is the only one that has
@@ -39,10 +40,10 @@ pub(crate) async fn list(caller: Caller<Admin>) -> Result<Json<WebhooksBody>, Fa
     ),
 )]
 pub(crate) async fn create(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     JsonBody(webhook): JsonBody<SubscriptionRequest>,
 ) -> Result<(StatusCode, Json<WebhookSecretBody>), Failure> {
-    let created = caller.node().webhooks.subscribe_webhook(&caller, &webhook).await?;
+    let created = caller.subscribe_webhook(&webhook).await?;
     Ok((StatusCode::CREATED, Json(created)))
 }
 
@@ -62,11 +63,11 @@ pub(crate) async fn create(
     ),
 )]
 pub(crate) async fn rotate(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(id): Segment,
     JsonBody(rotation): JsonBody<RotateKeyBody>,
 ) -> Result<Json<WebhookSecretBody>, Failure> {
-    Ok(Json(caller.node().webhooks.rotate_webhook(&caller, &id, &rotation).await?))
+    Ok(Json(caller.rotate_webhook(&id, &rotation).await?))
 }
 
 /// Delete a webhook with its dead letters.
@@ -82,10 +83,10 @@ pub(crate) async fn rotate(
     ),
 )]
 pub(crate) async fn delete(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(id): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().webhooks.delete_webhook(&caller, &id).await?;
+    caller.delete_webhook(&id).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -102,10 +103,10 @@ pub(crate) async fn delete(
     ),
 )]
 pub(crate) async fn dead_letters(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(id): Segment,
 ) -> Result<Json<DeadLettersBody>, Failure> {
-    Ok(Json(caller.node().webhooks.dead_letters(&caller, &id).await?))
+    Ok(Json(caller.dead_letters(&id).await?))
 }
 
 /// Send the dead letters of a webhook again, and enable a disabled one. After a failure, the rest
@@ -122,9 +123,9 @@ pub(crate) async fn dead_letters(
     ),
 )]
 pub(crate) async fn replay(
-    caller: Caller<Admin>,
+    caller: Authorized<Admin>,
     Segment(id): Segment,
 ) -> Result<StatusCode, Failure> {
-    caller.node().webhooks.replay_webhook(&caller, &id).await?;
+    caller.replay_webhook(&id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

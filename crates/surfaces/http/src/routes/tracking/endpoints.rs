@@ -191,7 +191,7 @@ where
         idempotency_key: idempotency_key(&head.headers)?,
         text_bytes: parsed.text_bytes,
     };
-    let mut report = caller.node().ingest.ingest(&caller, parsed.messages, &options).await?;
+    let mut report = caller.ingest(Box::new(parsed.messages.into_iter()), &options).await?;
     if let Some(mut position) = earlier {
         position.merge(&report.position);
         report.position = position;

@@ -1,0 +1,78 @@
+//! A caller whose scope is checked.
+
+use std::marker::PhantomData;
+use std::ops::Deref;
+use std::sync::Arc;
+
+use acquaint_access::{Caller, Error as AccessError};
+use acquaint_error::Error;
+use acquaint_replica::{Freshness, ReadGuarantee};
+use futures::future::BoxFuture;
+
+use super::scopes::ScopeMarker;
+use super::{NodeService, Reached, Read};
+use crate::Node;
+
+/// A use case in progress.
+pub(super) type Running<'a, T> = BoxFuture<'a, Result<T, Error>>;
+/// A read in progress. It fails if the node cannot give its guarantee.
+pub(super) type Reading<'a, T> = Running<'a, Read<T>>;
+
+/// A caller who has the scope `S`, with the use cases of this scope.
+pub struct Authorized<S> {
+    pub(super) node: Arc<Node>,
+    pub(super) caller: Caller,
+    scope: PhantomData<fn() -> S>,
+}
+
+impl<S: ScopeMarker> Authorized<S> {
+    /// Checks the scope of a caller.
+    pub fn new(node: &Arc<Node>, caller: Caller) -> Result<Self, AccessError> {
+        caller.require(S::SCOPE)?;
+        Ok(Self { node: Arc::clone(node), caller, scope: PhantomData })
+    }
+}
+
+impl<S> Authorized<S> {
+    /// The same caller for one purpose, if the request has one.
+    pub fn for_purpose(self, purpose: Option<&str>) -> Result<Self, AccessError> {
+        Ok(Self { caller: self.caller.for_purpose(purpose)?, ..self })
+    }
+
+    /// The same caller with the reason of the request, for the audit log.
+    #[must_use]
+    pub fn with_reason(mut self, reason: String) -> Self {
+        self.caller.reason = reason;
+        self
+    }
+
+    /// The use cases of all scopes for this caller. Each checks its own.
+    pub fn service(&self) -> NodeService {
+        NodeService::new(Arc::clone(&self.node), self.caller.clone())
+    }
+
+    /// Runs a read as soon as the node can give the guarantee.
+    pub(super) fn read<'a, T: Send + 'a, E: Send + 'a>(
+        &'a self,
+        at: &'a ReadGuarantee,
+        read: impl Future<Output = Result<T, E>> + Send + 'a,
+    ) -> Running<'a, Read<T, E>> {
+        Box::pin(async move {
+            let freshness = self.node.local.ensure_fresh(at).await?;
+            Ok(self.finish(freshness, read.await))
+        })
+    }
+
+    /// The result of a read that has just ended.
+    pub(super) fn finish<T, E>(&self, freshness: Freshness, outcome: Result<T, E>) -> Read<T, E> {
+        Read { reached: Reached { freshness, position: self.node.local.position() }, outcome }
+    }
+}
+
+impl<S> Deref for Authorized<S> {
+    type Target = Caller;
+
+    fn deref(&self) -> &Caller {
+        &self.caller
+    }
+}

@@ -1,0 +1,186 @@
+//! The use cases that read and find customers.
+
+use std::collections::BTreeMap;
+
+use acquaint_api::context::{ContextBody, ContextQuery};
+use acquaint_api::profiles::{
+    ExplanationBody, GraphBody, IdentifiersBody, LookupBody, LookupRequest, TimelinePage,
+};
+use acquaint_api::review::duplicates::{MatchRequest, MatchesBody};
+use acquaint_api::search::{SearchBody, SearchRequest};
+use acquaint_api::story::StoryQuery;
+use acquaint_api::{ErrorCode, ProfileKey, ServiceError};
+use acquaint_context::Selection;
+use acquaint_error::Error;
+use acquaint_query::{LookupOptions, StoryPart, TimelineOptions, parsed, profile_api};
+use acquaint_replica::ReadGuarantee;
+use bytes::Bytes;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+use super::authorized::{Reading, Running};
+use super::scopes::ProfilesRead;
+use super::{Authorized, Read};
+
+impl Authorized<ProfilesRead> {
+    /// The customer with this key, as JSON.
+    pub async fn profile(
+        &self,
+        key: &ProfileKey,
+        options: &LookupOptions,
+        at: &ReadGuarantee,
+    ) -> Result<Read<Bytes>, Error> {
+        let freshness = self.node.local.ensure_fresh(at).await?;
+        Ok(self.finish(freshness, self.node.query.lookup(&self.caller, key, options).await))
+    }
+
+    /// The context of a customer for an agent.
+    pub fn context<'a>(
+        &'a self,
+        key: &'a str,
+        query: &'a ContextQuery,
+        at: &'a ReadGuarantee,
+    ) -> Running<'a, Read<ContextBody, ServiceError>> {
+        self.read(at, async move {
+            acquaint_context::context(&self.service(), key, query, jiff::Timestamp::now()).await
+        })
+    }
+
+    /// Finds customers. The index gives the guarantee, too.
+    pub fn search<'a>(
+        &'a self,
+        request: SearchRequest,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, SearchBody> {
+        Box::pin(async move {
+            let freshness = self.node.local.ensure_fresh(at).await?;
+            self.node.search.ensure_indexed(at).await?;
+            Ok(self.finish(freshness, self.node.search.search(&self.caller, request).await))
+        })
+    }
+
+    /// The customers with these keys, as JSON.
+    pub fn profiles<'a>(
+        &'a self,
+        keys: Vec<String>,
+        options: LookupOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read(at, self.node.query.lookup_many(&self.caller, keys, options))
+    }
+
+    /// A page of a customer's interactions.
+    pub fn timeline<'a>(
+        &'a self,
+        key: ProfileKey,
+        options: TimelineOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, TimelinePage> {
+        self.read(at, self.node.query.timeline(&self.caller, key, options))
+    }
+
+    /// The same as JSON, of which a page can have more.
+    pub fn timeline_json<'a>(
+        &'a self,
+        key: ProfileKey,
+        options: TimelineOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read(at, self.node.query.timeline_json(&self.caller, key, options))
+    }
+
+    /// A page of orders, matters or conversations, as JSON.
+    pub fn story_page<'a>(
+        &'a self,
+        key: ProfileKey,
+        part: StoryPart,
+        query: StoryQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read(at, self.node.query.story_page(&self.caller, key, part, query))
+    }
+
+    /// All identifiers of a customer.
+    pub fn identifiers<'a>(
+        &'a self,
+        key: ProfileKey,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, IdentifiersBody> {
+        self.read(at, self.node.query.identifiers(&self.caller, key))
+    }
+
+    /// The identity graph of a customer.
+    pub fn graph<'a>(&'a self, key: ProfileKey, at: &'a ReadGuarantee) -> Reading<'a, GraphBody> {
+        self.read(at, self.node.query.graph(&self.caller, key))
+    }
+
+    /// The reason why two identifiers do, or do not, belong to one customer.
+    pub fn explain<'a>(
+        &'a self,
+        a: ProfileKey,
+        b: ProfileKey,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, ExplanationBody> {
+        self.read(at, self.node.query.explain(&self.caller, a, b))
+    }
+
+    /// A resource of Segment's Profile API.
+    pub fn profile_api<'a>(
+        &'a self,
+        id: &'a str,
+        resource: &'a str,
+        asked: profile_api::Parameters,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, profile_api::Answer> {
+        self.read(at, self.node.query.profile_api(&self.caller, id, resource, asked))
+    }
+
+    /// The customers who match a person.
+    pub fn match_person<'a>(
+        &'a self,
+        request: &'a MatchRequest,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MatchesBody> {
+        self.read(at, self.node.duplicates.match_person(&self.caller, request, at))
+    }
+}
+
+impl Authorized<ProfilesRead> {
+    /// The preferences of customers who have none.
+    pub fn default_preferences(&self) -> BTreeMap<String, Value> {
+        self.node.query.default_preferences(self.caller.workspace)
+    }
+
+    /// Parses the JSON of a profile, within the budget of a read.
+    pub fn parsed<T: DeserializeOwned>(&self, profile: Bytes) -> Result<T, Error> {
+        parsed::body(&self.node.query.reduce_for_parsing(profile)?)
+    }
+
+    /// The preferences that a request selects. It has defaults only if it names preferences.
+    pub fn selection<'a>(&self, request: &'a LookupRequest) -> Selection<'a> {
+        let (topics, scopes) = (request.topic.as_deref(), request.scope.as_deref());
+        let names_preferences = match &request.fields {
+            Some(fields) => fields.iter().any(|field| field.trim() == "preferences"),
+            None => topics.or(scopes).is_some(),
+        };
+        let defaults = match names_preferences {
+            true => self.default_preferences(),
+            false => BTreeMap::new(),
+        };
+        Selection::new(topics, scopes, defaults)
+    }
+
+    /// Parses the JSON of a batch lookup, and applies a selection to each answer.
+    pub fn selected(&self, json: &[u8], selection: &Selection<'_>) -> Result<LookupBody, Error> {
+        let mut body = parsed::profiles(json, self.node.local.config().read.bytes_max)?;
+        for answer in &mut body.answers {
+            let code = answer.error.as_ref().map(|error| error.code);
+            let mut of_unknown = (code == Some(ErrorCode::ProfileNotFound)).then(Vec::new);
+            let own = answer.profile.as_mut().and_then(|profile| profile.preferences.as_mut());
+            if let Some(preferences) = own.or(of_unknown.as_mut()) {
+                answer.defaults = selection.apply(preferences);
+            }
+        }
+        Ok(body)
+    }
+}

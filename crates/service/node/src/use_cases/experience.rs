@@ -1,0 +1,137 @@
+//! The use cases of segments and measures.
+
+use acquaint_api::experience::{
+    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
+    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
+    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody,
+};
+use acquaint_replica::ReadGuarantee;
+use serde_json::Value;
+
+use super::Authorized;
+use super::authorized::{Reading, Running};
+use super::scopes::{Admin, ProfilesRead};
+
+impl Authorized<ProfilesRead> {
+    /// All segments, with their sizes.
+    pub fn segments<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, SegmentsBody> {
+        self.read(at, self.node.segments.segments(&self.caller))
+    }
+
+    /// One segment.
+    pub fn segment<'a>(&'a self, name: &'a str, at: &'a ReadGuarantee) -> Reading<'a, SegmentBody> {
+        self.read(at, self.node.segments.segment(&self.caller, name))
+    }
+
+    /// The members that a segment would have.
+    pub fn preview_segment<'a>(
+        &'a self,
+        request: &'a SegmentRequest,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MembersBody> {
+        self.read(at, self.node.segments.preview_segment(&self.caller, request))
+    }
+
+    /// A page of the members of a segment.
+    pub fn members<'a>(
+        &'a self,
+        name: &'a str,
+        query: &'a MembersQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MembersBody> {
+        self.read(at, self.node.segments.members(&self.caller, name, query))
+    }
+
+    /// The typical member of a segment.
+    pub fn persona<'a>(&'a self, name: &'a str, at: &'a ReadGuarantee) -> Reading<'a, PersonaBody> {
+        self.read(at, self.node.segments.persona(&self.caller, name))
+    }
+
+    /// The reason why a customer is, or is not, a member.
+    pub fn explain_membership<'a>(
+        &'a self,
+        key: &'a str,
+        name: &'a str,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MembershipBody> {
+        self.read(at, self.node.segments.explain_membership(&self.caller, key, name))
+    }
+
+    /// All measures of a population.
+    pub fn measures<'a>(
+        &'a self,
+        query: &'a PopulationQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MeasuresBody> {
+        self.read(at, self.node.segments.measures(&self.caller, query))
+    }
+
+    /// One measure, with its parts.
+    pub fn measure<'a>(
+        &'a self,
+        name: &'a str,
+        query: &'a MeasureQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MeasureBody> {
+        self.read(at, self.node.segments.measure(&self.caller, name, query))
+    }
+
+    /// The customers behind a measure.
+    pub fn measure_customers<'a>(
+        &'a self,
+        name: &'a str,
+        query: &'a MeasureQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MembersBody> {
+        self.read(at, self.node.segments.measure_customers(&self.caller, name, query))
+    }
+
+    /// The journey of a population.
+    pub fn journey<'a>(
+        &'a self,
+        query: &'a PopulationQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, JourneyBody> {
+        self.read(at, self.node.segments.journey(&self.caller, query))
+    }
+
+    /// The comments of a population.
+    pub fn comments<'a>(
+        &'a self,
+        query: &'a PopulationQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, CommentsBody> {
+        self.read(at, self.node.segments.comments(&self.caller, query))
+    }
+
+    /// The settings of the measures.
+    pub fn experience(&self) -> Running<'_, ExperienceBody> {
+        Box::pin(self.node.segments.experience(&self.caller))
+    }
+}
+
+impl Authorized<Admin> {
+    /// Stores a segment.
+    pub fn put_segment<'a>(
+        &'a self,
+        name: &'a str,
+        request: &'a SegmentRequest,
+    ) -> Running<'a, SegmentBody> {
+        Box::pin(self.node.segments.put_segment(&self.caller, name, request))
+    }
+
+    /// Deletes a segment.
+    pub fn delete_segment<'a>(&'a self, name: &'a str) -> Running<'a, ()> {
+        Box::pin(self.node.segments.delete_segment(&self.caller, name))
+    }
+
+    /// Replaces the settings of the measures.
+    pub fn set_experience<'a>(&'a self, request: &'a Value) -> Running<'a, ExperienceBody> {
+        Box::pin(self.node.segments.set_experience(&self.caller, request))
+    }
+
+    /// Fits the forecast to the orders.
+    pub fn fit_forecast<'a>(&'a self, request: &'a ForecastRequest) -> Running<'a, ForecastBody> {
+        Box::pin(self.node.segments.fit_forecast(&self.caller, request))
+    }
+}

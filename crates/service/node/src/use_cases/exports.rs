@@ -1,0 +1,79 @@
+//! The use cases that read a whole workspace, or follow its changes.
+
+use acquaint_api::ProfileKey;
+use acquaint_api::changes::{ChangesBody, ChangesQuery};
+use acquaint_api::experience::{TransitionsBody, TransitionsQuery};
+use acquaint_api::profiles::{ProfileChangesBody, SubjectQuery};
+use acquaint_error::Error;
+use acquaint_query::AuditFilters;
+use acquaint_replica::ReadGuarantee;
+use bytes::Bytes;
+use tokio::sync::mpsc::Receiver;
+
+use super::Authorized;
+use super::authorized::{Reading, Running};
+use super::scopes::{AuditRead, Export};
+
+/// The parts of an export. An early end sends an error last.
+pub type Chunks = Receiver<Result<Bytes, Error>>;
+
+impl Authorized<Export> {
+    /// Whether the node is about to stop. Streams of changes end then.
+    pub fn is_stopping(&self) -> bool {
+        self.node.local.is_stopping()
+    }
+
+    /// A page of the changes of customers.
+    pub fn changes<'a>(
+        &'a self,
+        query: &'a ChangesQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, ChangesBody> {
+        self.read(at, self.node.query.changes(&self.caller, query))
+    }
+
+    /// A page of the changes of profile ids.
+    pub fn profile_changes<'a>(
+        &'a self,
+        cursor: Option<&'a str>,
+        limit: Option<usize>,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, ProfileChangesBody> {
+        self.read(at, self.node.query.profile_changes(&self.caller, cursor, limit))
+    }
+
+    /// A page of the transitions of segments.
+    pub fn transitions<'a>(
+        &'a self,
+        query: &'a TransitionsQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, TransitionsBody> {
+        self.read(at, self.node.segments.transitions(&self.caller, query))
+    }
+
+    /// All data of the workspace.
+    pub fn export<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, Chunks> {
+        self.read(at, self.node.query.export(&self.caller))
+    }
+
+    /// All data of one person.
+    pub fn export_subject(&self, key: ProfileKey, query: SubjectQuery) -> Running<'_, Chunks> {
+        Box::pin(self.node.query.export_subject(&self.caller, key, query))
+    }
+
+    /// The inputs of the partition.
+    pub fn evidence(&self) -> Running<'_, Chunks> {
+        Box::pin(self.node.query.evidence(&self.caller))
+    }
+}
+
+impl Authorized<AuditRead> {
+    /// The records of the audit log that pass the filters.
+    pub fn audit<'a>(
+        &'a self,
+        filters: AuditFilters,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Chunks> {
+        self.read(at, self.node.query.audit_log(&self.caller, filters))
+    }
+}

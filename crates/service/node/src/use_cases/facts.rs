@@ -1,0 +1,136 @@
+//! The use cases that review and correct identity.
+
+use acquaint_api::profiles::{
+    DoctorBody, FactBody, FactRequest, FactStatement, FactsBody, RulesBody, RulesTextBody,
+};
+use acquaint_api::review::duplicates::{
+    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
+};
+use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_api::tracking::SourcesBody;
+use acquaint_replica::ReadGuarantee;
+
+use super::Authorized;
+use super::authorized::{Reading, Running};
+use super::scopes::{FactsRead, FactsWrite, Restore};
+
+impl Authorized<FactsRead> {
+    /// The sources, with their messages by verdict.
+    pub fn sources(&self) -> Running<'_, SourcesBody> {
+        Box::pin(self.node.query.list_sources(&self.caller))
+    }
+
+    /// The facts of the workspace.
+    pub fn facts<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, FactsBody> {
+        self.read(at, self.node.query.list_facts(&self.caller))
+    }
+
+    /// The effect that a fact would have.
+    pub fn preview_fact<'a>(
+        &'a self,
+        statement: &'a FactStatement,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, PreviewBody> {
+        self.read(at, self.node.preview_fact(&self.caller, statement))
+    }
+
+    /// A page of the refused links.
+    pub fn merge_candidates<'a>(
+        &'a self,
+        page: Option<&'a str>,
+        limit: Option<usize>,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MergeCandidatesBody> {
+        self.read(at, self.node.query.list_candidates(&self.caller, page, limit))
+    }
+
+    /// A page of the identifiers that many share.
+    pub fn hubs<'a>(
+        &'a self,
+        page: Option<&'a str>,
+        limit: Option<usize>,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, HubsBody> {
+        self.read(at, self.node.query.list_hubs(&self.caller, page, limit))
+    }
+
+    /// A page of the latest merges.
+    pub fn merges<'a>(
+        &'a self,
+        page: Option<&'a str>,
+        limit: Option<usize>,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, MergesBody> {
+        self.read(at, self.node.query.list_merges(&self.caller, page, limit))
+    }
+
+    /// A page of the probable duplicates.
+    pub fn duplicates<'a>(
+        &'a self,
+        query: &'a DuplicatesQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, DuplicatesBody> {
+        self.read(at, self.node.duplicates.duplicates(&self.caller, query, at))
+    }
+
+    /// The pairs that a step of a bulk merge would link.
+    pub fn preview_duplicates<'a>(
+        &'a self,
+        request: &'a BulkMergeRequest,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, BulkMergeBody> {
+        self.read(at, self.node.preview_duplicates(&self.caller, request))
+    }
+
+    /// The bulk merges.
+    pub fn merge_runs<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, MergeRunsBody> {
+        self.read(at, self.node.merge_runs(&self.caller))
+    }
+
+    /// The problems that keep customers apart.
+    pub fn doctor(&self) -> Running<'_, DoctorBody> {
+        Box::pin(self.node.query.examine_identity(&self.caller))
+    }
+
+    /// The epochs of the identity rules.
+    pub fn rules(&self) -> Running<'_, RulesBody> {
+        Box::pin(self.node.rules(&self.caller))
+    }
+
+    /// The rules of one epoch.
+    pub fn rules_text(&self, epoch: u32) -> Running<'_, RulesTextBody> {
+        Box::pin(self.node.rules_text(&self.caller, epoch))
+    }
+}
+
+impl Authorized<FactsWrite> {
+    /// Stores a fact.
+    pub fn state_fact<'a>(&'a self, fact: &'a FactRequest) -> Running<'a, FactBody> {
+        Box::pin(self.node.put_fact(&self.caller, fact))
+    }
+
+    /// Undoes a fact.
+    pub fn undo_fact<'a>(&'a self, id: &'a str) -> Running<'a, ()> {
+        Box::pin(self.node.undo_fact(&self.caller, id))
+    }
+
+    /// Does a step of a bulk merge.
+    pub fn merge_duplicates<'a>(
+        &'a self,
+        request: &'a BulkMergeRequest,
+    ) -> Running<'a, BulkMergeBody> {
+        Box::pin(self.node.merge_duplicates(&self.caller, request))
+    }
+
+    /// Undoes a bulk merge.
+    pub fn undo_merge_run<'a>(&'a self, id: &'a str) -> Running<'a, MergeRunBody> {
+        Box::pin(self.node.undo_merge_run(&self.caller, id))
+    }
+}
+
+impl Authorized<Restore> {
+    /// Stores a fact of an export.
+    pub fn restore_fact<'a>(&'a self, fact: &'a FactBody) -> Running<'a, FactBody> {
+        Box::pin(self.node.restore_fact(&self.caller, fact))
+    }
+}

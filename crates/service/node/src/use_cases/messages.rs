@@ -1,0 +1,42 @@
+//! The use cases of senders.
+
+use acquaint_api::ProfileKey;
+use acquaint_api::profiles::{StatedBody, StatementRequest};
+use acquaint_api::tracking::Report;
+use acquaint_ingest::{IngestOptions, Messages};
+use acquaint_query::LookupOptions;
+use bytes::Bytes;
+
+use super::Authorized;
+use super::authorized::Running;
+use super::scopes::Ingest;
+
+impl Authorized<Ingest> {
+    /// Ingests messages, and returns a verdict for each.
+    pub fn ingest<'a>(
+        &'a self,
+        messages: Messages,
+        options: &'a IngestOptions,
+    ) -> Running<'a, Report> {
+        Box::pin(self.node.ingest.ingest_all(&self.caller, messages, options))
+    }
+
+    /// Stores a statement about a customer.
+    pub fn state<'a>(
+        &'a self,
+        key: ProfileKey,
+        statement: &'a StatementRequest,
+    ) -> Running<'a, StatedBody> {
+        Box::pin(self.node.ingest.state(&self.caller, key, statement))
+    }
+
+    /// The customer who proves a login, as JSON.
+    pub fn own_profile<'a>(
+        &'a self,
+        user_id: &'a str,
+        identity_hash: &'a str,
+        options: &'a LookupOptions,
+    ) -> Running<'a, Bytes> {
+        Box::pin(self.node.query.lookup_own(&self.caller, user_id, identity_hash, options))
+    }
+}

@@ -1,0 +1,31 @@
+//! The use cases of a node. Routes, console and tools reach each through the same function.
+//!
+//! ```text
+//! route ───────────────────────┐
+//! console, tool ─► NodeService ┴─► Authorized<scope> ─► waits for the guarantee ─► a part
+//! ```
+//!
+//! - A use case is a method of [`Authorized`] with its scope, so no caller reaches it without the
+//!   scope. Those of the cluster are methods of [`ClusterAccess`], which records them.
+//! - A read takes its guarantee, waits for it, and reports its freshness with the outcome.
+//! - Futures are boxed, because the compiler copies the body of an `async fn` into each crate that
+//!   awaits it. The lookup of one key is the exception: a cached response needs no allocation.
+
+mod administration;
+mod authorized;
+mod cluster;
+mod customers;
+mod erasure;
+mod experience;
+mod exports;
+mod facts;
+mod messages;
+mod read;
+pub mod scopes;
+mod service;
+
+pub use authorized::Authorized;
+pub use cluster::{ClusterAccess, NOT_READY};
+pub use exports::Chunks;
+pub use read::{Reached, Read};
+pub use service::NodeService;
