@@ -4,7 +4,7 @@ import json
 import re
 from collections.abc import Iterator
 
-from node import ADMIN, Json, Node
+from node import ADMIN, Json, Node, until
 
 # The clock of a node that answers. All data of a sample is older.
 CLOCK = "2026-06-02T12:00:00Z"
@@ -19,7 +19,10 @@ ABSENT = "<absent>"
 def ask(node: Node, question: Json) -> Json:
     route = question["route"]
     key = question.get("key", ADMIN)
-    status, body = node.request(route, question.get("body"), key, question.get("headers"))
+    request = (route, question.get("body"), key, question.get("headers"))
+    if question.get("derived"):
+        until(f"a complete answer to {route}", lambda: is_complete(*node.request(*request)))
+    status, body = node.request(*request)
     answer = {"status": status}
     if "mentions" in question:
         answer["mentions"] = {word: word in json.dumps(body) for word in question["mentions"]}
@@ -28,6 +31,15 @@ def ask(node: Node, question: Json) -> Json:
     if not route.startswith("GET"):
         node.settle()
     return {**answer, "body": stable(body, OPAQUE | WORDING | set(question.get("ignored", [])))}
+
+
+def is_complete(status: int, body: Json) -> bool:
+    """Whether the background work behind a read has ended."""
+    if status == 503 or '"building"' in json.dumps(body):
+        return False
+    # Without a scrub, the step `files` of a receipt stays open.
+    steps = [one[step] for one in body.get("erasures", []) for step in ["answers", "backups"]]
+    return all("done" in step for step in steps)
 
 
 def by_name(export: list[Json]) -> Json:

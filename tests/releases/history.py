@@ -1,10 +1,13 @@
 """The writes that make the data of a sample, in three runs of a node."""
 
 import hmac
+import shutil
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
+import backup
+from answers import is_complete
 from node import Json, Node, free_address, rpc, until
 
 PROOF_OF_ADA = hmac.new(b"identity-secret-of-the-sample-0001", b"ada", "sha256").hexdigest()
@@ -227,6 +230,100 @@ def new_rules(node: Node) -> None:
     node.ok("POST /v1/identity/rules/2/switch")
 
 
+def story(node: Node) -> None:
+    """Orders, matters and conversations, which are also the input of measures."""
+    kettle = {"name": "Kettle", "category": "kitchen", "price": 40, "quantity": 2}
+    late = {"survey": "nps", "score": 3, "touchpoint": "delivery", "text": "A week late"}
+    events: list[tuple[str, Json]] = [
+        ("Order Completed", {"order_id": "A-17", "revenue": 80, "products": [kettle]}),
+        ("Order Shipped", {"order_id": "A-17", "tracking_number": "JD0146", "carrier": "DHL"}),
+        ("Booking Confirmed", {"order_id": "B-1", "fare": 120}),
+        ("Order Cancelled", {"order_id": "B-1"}),
+        ("Ticket Opened", {"ticket_id": "T-1", "topic": "delivery"}),
+        ("Promise Made", {"what": "send a new lid", "due_at": "2026-05-20"}),
+        ("Live Chat Message Sent", {"conversation_id": "c-1", "message_body": "Where is it?"}),
+        ("Survey Answered", late),
+    ]
+    messages = [
+        track(f"tess-{day}", day, "tess", event, currency="EUR", **properties)
+        for day, (event, properties) in enumerate(events, 2)
+    ]
+    send(node, "key-of-backend", login("tess"), *messages)
+
+
+def tier(node: Node, user: str, value: str) -> None:
+    """A message of the present, whose transitions fire."""
+    change = {"type": "identify", "userId": user, "traits": {"tier": value}}
+    send(node, "key-of-backend", {**change, "messageId": f"{user}-{value}"})
+
+
+def wait_for_transitions(node: Node, segment: str, count: int) -> Json:
+    route = f"GET /v1/segments/changes?cursor=start&segment={segment}"
+    until(f"{count} transitions of {segment}", lambda: len(node.ok(route)["changes"]) >= count)
+    return node.ok(route)["cursor"]
+
+
+def segments(node: Node, receiver: str) -> Json:
+    """Members of a trait, of a window and of a stock segment, with entries and an exit."""
+    gold = {"when": {"trait": "tier", "is": "gold"}, "trigger": {"once": True}}
+    node.ok("PUT /v1/segments/gold", {**gold, "says": "Gold customers"})
+    node.ok("PUT /v1/segments/buyers", {"when": {"did": "Order Completed", "within": "90d"}})
+    node.ok("PUT /v1/segments/promise_overdue", {"enabled": True})
+    stages = [{"name": "visitor", "when": {"seen": True}}]
+    stages += [{"name": "buyer", "when": {"did": "Order Completed"}}]
+    node.ok("PUT /v1/experience/settings", {"stage": stages})
+    node.ok("POST /v1/webhooks", {"url": receiver, "segments": ["gold"]})
+    until("built segments", lambda: is_complete(*node.request("GET /v1/segments")))
+    for count, user in enumerate(["tess", "cleo", "ulla", "zoe"], 1):
+        tier(node, user, "gold")
+        cursor = wait_for_transitions(node, "gold", count)
+    tier(node, "cleo", "silver")
+    wait_for_transitions(node, "gold", 5)
+    return cursor
+
+
+def merge_run(node: Node) -> str:
+    """Two people with two logins each, and no common identifier."""
+    holt = {"lastName": "Holt", "birthday": "1961-02-23", "street": "12 Elm Street"}
+    lind = {"lastName": "Lindqvist", "birthday": "1978-11-05", "street": "7 Birch Road"}
+    people = {
+        "robert": {"firstName": "Robert", "city": "Ithaca", **holt},
+        "bob": {"rufname": "Bob", "city": "Ithaca", **holt},
+        "margaret": {"firstName": "Margaret", "city": "Duluth", **lind},
+        "peggy": {"firstName": "Margaret", "city": "Duluth", **lind},
+    }
+    for user, traits in people.items():
+        known = message("identify", user, 1, userId=user, traits=traits)
+        send(node, "key-of-backend", known, order(f"{user}-1", 2, user))
+    route = "GET /v1/duplicates?consistency=strong"
+    until("two pairs", lambda: len(node.request(route)[1].get("pairs", [])) >= 2)
+    return node.ok("POST /v1/duplicates/runs", {"above": 0.9})["run"]
+
+
+def to_erase(user: str) -> list[Json]:
+    return [login(user), order(f"{user}-1", 2, user)]
+
+
+def erase(node: Node, user: str, number: int, mode: str) -> None:
+    route = f"/v1/erasures/ticket-{number}"
+    node.ok(f"PUT {route}", {"keys": [f"user_id:{user}"], "mode": mode})
+    until(f"the erasure of {user}", lambda: node.ok(f"GET {route}")["status"] != "pending")
+
+
+def retention(node: Node) -> None:
+    """The sweep removes an old page, and reduces an old refusal."""
+    old = {"timestamp": "2024-01-01T10:00:00Z"}
+    page = message("page", "market-page", 1, userId="ada", **old)
+    send(node, "key-of-market", page, {**consent("market-3", 1, "ada", "ads", False), **old})
+    node.ok("PUT /v1/retention", {"interactionsDays": 365}, "token-of-market")
+
+    def is_swept() -> bool:
+        state = node.ok("GET /v1/retention", key="token-of-market")
+        return state["counts"]["removed"] and not state["sweeping"]
+
+    until("a sweep", is_swept)
+
+
 class Receiver(BaseHTTPRequestHandler):
     """The address of the webhook."""
 
@@ -244,8 +341,8 @@ def write(node: Node) -> Json:
     threading.Thread(target=receiver.serve_forever, daemon=True).start()
     issued = {}
     with node.running("2026-06-01T08:00:00Z", *WEBHOOKS):
-        hook = node.ok("POST /v1/webhooks", {"url": f"http://127.0.0.1:{receiver.server_port}/"})
-        issued["webhook"] = hook["webhook"]["id"]
+        url = f"http://127.0.0.1:{receiver.server_port}/"
+        issued["webhook"] = node.ok("POST /v1/webhooks", {"url": url})["webhook"]["id"]
         every_section(node)
         new_rules(node)
         consents(node, "cleo")
@@ -254,6 +351,13 @@ def write(node: Node) -> Json:
         devices(node)
         imported(node)
         other_workspaces(node)
+        story(node)
+        send(node, "key-of-backend", *to_erase("ulla"), *to_erase("zoe"))
+        issued["transitions"] = segments(node, url)
+        issued["run"] = merge_run(node)
+        retention(node)
+        erase(node, "ulla", 1, "forget")
+        node.command("erasures", "scrub", "--wait")
         issued["tokens"] = tokens(node, "desk")
         issued["cursor"] = node.ok("GET /v1/changes")["cursor"]
         issued["facts"] = facts(node)
@@ -263,14 +367,19 @@ def write(node: Node) -> Json:
         wait_for_workers()
     # After twelve hours of failures, a message becomes a dead letter. With a peer address, the node
     # stores its row as a member.
+    node.command("backup", "key", backup.KEY)
     member = ["--set", f"cluster.peer_listen={free_address()}"]
-    with node.running("2026-06-01T21:00:00Z", *WEBHOOKS, *member):
+    with node.running("2026-06-01T21:00:00Z", *WEBHOOKS, *member, *backup.FLAGS):
         letters = f"GET /v1/webhooks/{issued['webhook']}/dead-letters"
         until("a dead letter", lambda: node.ok(letters)["deadLetters"])
         wait_for_workers()
+        backup.wait_for_point(node)
     Receiver.status = 204
-    # The search index must not be ahead of the state, which stays behind in this run.
-    with node.running("2026-06-02T08:00:00Z", *WEBHOOKS, "--set", "search.enabled=false"):
+    # Derived data must not be ahead of the state, which stays behind in this run.
+    results = node.folder / "data/experience"
+    earlier_results = shutil.copytree(results, node.folder / "experience")
+    flags = [*WEBHOOKS, *backup.FLAGS, "--set", "search.enabled=false"]
+    with node.running("2026-06-02T08:00:00Z", *flags):
         # More work than one command may do. No later entry is applied in the sample.
         visits = [
             message("page", f"uma-{n}", 3, userId="uma", anonymousId=f"tab-{n}") for n in range(60)
@@ -279,6 +388,9 @@ def write(node: Node) -> Json:
         consents(node, "vera")
         preferences(node, "will")
         notes(node, "xena")
+        send(node, "key-of-outlet", login("carl"))
+        erase(node, "zoe", 2, "suppress")
+        tier(node, "vera", "gold")
         issued["position"] = send(
             node, "key-of-backend", login("yuri"), order("emil-1", 30, "emil")
         )
@@ -292,6 +404,9 @@ def write(node: Node) -> Json:
         node.settle()
         issued["export"] = node.command("export")
         wait_for_workers()
+        backup.wait_for_point(node)
+    shutil.rmtree(results)
+    shutil.move(earlier_results, results)
     return issued
 
 

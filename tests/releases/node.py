@@ -34,6 +34,16 @@ def free_address() -> str:
         return f"127.0.0.1:{free.getsockname()[1]}"
 
 
+def archive(folder: Path, names: list[str], path: Path) -> None:
+    """Packs files without the messages of RocksDB, which describe the machine."""
+    tar = ["tar", "-czf", path, "--exclude=LOG*", "--owner=0", "--group=0"]
+    subprocess.run([*tar, *names], cwd=folder, check=True)
+
+
+def extract(path: Path, folder: Path) -> None:
+    subprocess.run(["tar", "-xzf", path, "-C", folder], check=True)
+
+
 class Node:
     """A program with a folder, which holds `acquaint.toml` and the data directory `data`."""
 
@@ -50,11 +60,14 @@ class Node:
             "ACQUAINT_TOKEN": ADMIN,
         }
 
-    @contextmanager
-    def running(self, clock: str, *flags: str) -> Iterator[None]:
-        """Runs the node, and ends it with SIGKILL."""
+    def set_clock(self, clock: str) -> None:
         start = datetime.strptime(clock, "%Y-%m-%dT%H:%M:%S%z").timestamp()
         self.environment["ACQUAINT_TEST_CLOCK_OFFSET_S"] = str(int(start) - int(time.time()))
+
+    @contextmanager
+    def running(self, clock: str, *flags: str, health: str = "ready") -> Iterator[None]:
+        """Runs the node from when it is `ready` or `live`, and ends it with SIGKILL."""
+        self.set_clock(clock)
         serve = [self.program, "serve", "--config", "acquaint.toml", "--listen", self.address]
         log = self.folder / "node.log"
         with log.open("w") as output:
@@ -66,7 +79,7 @@ class Node:
                 stderr=output,
             )
         try:
-            until("a ready node", lambda: process.poll() is not None or self.is_ready())
+            until(f"a {health} node", lambda: process.poll() is not None or self.is_ready(health))
             if process.poll() is not None:
                 raise RuntimeError(f"the node exited with {process.returncode}")
             yield
@@ -77,9 +90,9 @@ class Node:
             process.kill()
             process.wait()
 
-    def is_ready(self) -> bool:
+    def is_ready(self, health: str = "ready") -> bool:
         try:
-            return self.request("GET /health/ready")[0] == 200
+            return self.request(f"GET /health/{health}")[0] == 200
         except OSError:
             return False
 

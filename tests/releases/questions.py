@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from answers import CLOCK
-from history import PROOF_OF_ADA, consent, login, order
+from history import PROOF_OF_ADA, consent, login, order, to_erase, track
 from node import Json, rpc
 
 ADA = "GET /v1/profiles/user_id:ada"
@@ -51,6 +51,25 @@ READS = [
     f"audit?action=state_fact&to={CLOCK}",
     f"audit?customer=user_id:olga&to={CLOCK}",
 ]
+STORIES = [
+    "profiles/user_id:tess/orders",
+    "profiles/user_id:tess/matters",
+    "profiles/user_id:tess/conversations",
+    "profiles/user_id:tess?fields=story,segments,measures,stage,emotion",
+    "profiles/user_id:tess/segments/gold/explain",
+    "experience",
+]
+DERIVED = [
+    "segments",
+    "segments/buyers/members",
+    "segments/promise_overdue/members",
+    "segments/buyers/persona",
+    "measures",
+    "measures/nps?by=touchpoint",
+    "measures/nps/customers?class=detractor",
+    "journey",
+    "comments",
+]
 CALLS = [
     ("customer_context", {"customer": "user_id:emil"}, "lamp"),
     ("find_customer", {"query": "greta"}, "Greta"),
@@ -60,7 +79,10 @@ CALLS = [
 
 
 def question(route: str, name: str = "", **more: Json) -> Json:
-    """`ignored` names members with any value, and `mentions` words that the body must contain."""
+    """`ignored` names members with any value, and `mentions` words that the body must contain.
+
+    A read with `derived` waits for the background work behind it.
+    """
     return {"name": name or route, "route": route, **more}
 
 
@@ -68,7 +90,66 @@ def questions(issued: Json) -> Iterator[Json]:
     yield from reads(issued)
     yield from callers(issued)
     yield from agents(issued)
+    yield from experience(issued)
+    yield from erasures()
+    yield from merges(issued)
     yield from writes(issued)
+
+
+def derived(path: str, name: str = "", **more: Json) -> Json:
+    route = f"GET /v1/{path}{'&' if '?' in path else '?'}consistency=strong"
+    return question(route, name, derived=True, **more)
+
+
+def gone(user: str, name: str = "") -> Json:
+    route = f"GET /v1/profiles/email:{user}@example.com"
+    return question(route, name, mentions=["profile_not_found"])
+
+
+def experience(issued: Json) -> Iterator[Json]:
+    yield from (question(f"GET /v1/{path}") for path in STORIES)
+    yield from map(derived, DERIVED)
+    yield derived("segments/gold/members", mentions=["tess", "vera"])
+    changes = "segments/changes?segment=gold&cursor="
+    yield derived(f"{changes}start", "transitions", mentions=["entered", "exited", "ended"])
+    yield derived(f"{changes}{issued['transitions']}", "issued cursor of transitions")
+
+
+def erasures() -> Iterator[Json]:
+    """Erased people stay gone when their messages arrive again, also under other ids."""
+    # A receipt may gain members, which changes its signature.
+    receipts = {"ignored": ["signature"], "mentions": ["completed", "suppress"]}
+    yield question("GET /v1/erasures", derived=True, **receipts)
+    for user in ["ulla", "zoe"]:
+        yield gone(user)
+        again = [*to_erase(user), order(f"{user}-2", 3, user)]
+        sent = {"body": {"batch": again}, "key": "key-of-backend", "mentions": ["erased"]}
+        yield question("POST /v1/batch", f"messages of {user}", **sent)
+        yield gone(user, f"{user} after these messages")
+    later = [{"type": "page", "messageId": f"{u}-back", "userId": u} for u in ["ulla", "zoe"]]
+    sent = {"body": {"batch": later}, "key": "key-of-backend", "mentions": ["accepted", "erased"]}
+    yield question("POST /v1/batch", "forgotten and suppressed people return", **sent)
+    yield question("DELETE /v1/erasures/ticket-2/suppression", ignored=["signature"])
+    yield question("GET /v1/retention", key="token-of-market")
+    old = {**track("market-4", 1, "ada", "Called"), "timestamp": "2024-01-01T10:00:00Z"}
+    sent = {"body": {"batch": [old]}, "key": "key-of-market", "mentions": ["expired"]}
+    yield question("POST /v1/batch", "an expired message", **sent)
+
+
+def merges(issued: Json) -> Iterator[Json]:
+    robert = "GET /v1/profiles/user_id:robert?fields=identifiers,orders"
+    yield question("GET /v1/duplicates/runs", mentions=[issued["run"]])
+    yield question(robert, "merged by the run", mentions=["bob"])
+    yield question(f"DELETE /v1/duplicates/runs/{issued['run']}", "undo the run")
+    yield question(robert, "robert after the undo")
+    yield question(robert.replace("robert", "bob"), "bob after the undo")
+    yield derived("duplicates", "pairs after the undo", ignored=["score", "weight"])
+
+
+def earlier_point() -> Iterator[Json]:
+    """A restore to the time between the last two runs has the later erasure, and no later data."""
+    yield question("GET /v1/profiles/user_id:tess", "tess at the earlier point", mentions=["gold"])
+    yield from (gone(user, f"{user} at the earlier point") for user in ["ulla", "zoe", "vera"])
 
 
 def reads(issued: Json) -> Iterator[Json]:

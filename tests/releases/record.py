@@ -6,16 +6,18 @@ Usage: record.py PROGRAM NAME
 import json
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 
+import backup
 import history
+import layout
 import surface
 from answers import CLOCK, ask
-from node import HERE, Json, Node
-from questions import questions
+from node import HERE, Json, Node, archive
+from questions import earlier_point, questions
 from replay import replay, unpacked
 from unapplied import hold_back_state
 
@@ -23,12 +25,14 @@ from unapplied import hold_back_state
 # fmt: off
 GROUPS = [
     r"\d interaction", "seen ", "rollup .*whole$", "rollup .*day=", "overflow$", "strand workspace",
-    "strand interaction", "outbox", "watermark", "slots$", "stored bytes",
+    "strand interaction", "outbox", "watermark", "slots$", "stored bytes", " notable ", " aliases ",
+    " fence$",
 ]
 FEED = ["(anchors|identity|registry)", "workspace", "at"]
 REGISTRY = [
     r"workspace \S+$", "workspace name", "access key", "setting", "node", "source", "quotas",
-    "audit record", "audited customer", "audit extent", "webhook", "dead letter",
+    "audit record", "audited customer", "audit extent", "webhook", "dead letter", "erasure",
+    "transitions", "standings", "subscription",
 ]
 GRAPH = [
     "Evidence", "SourceStrand", "VertexEvidence", "Vertex", "Link", "Trait", "Identifier",
@@ -42,7 +46,7 @@ KINDS = [
     *(f"^registry {kind}" for kind in REGISTRY),
     *(rf"epoch=\d+ {table}\b" for table in GRAPH),
 ]
-# Kinds that a sample may lack: they are newer than the first release, and some exist only briefly.
+# Kinds that a sample may lack: they exist only briefly.
 OPTIONAL = ["refolds$", "refold sums$", "^registry delivery"]
 
 
@@ -62,8 +66,18 @@ def census(rows: list[Json]) -> dict[str, int]:
 
 def pack(folder: Path, files: list[str], sample: Path) -> None:
     sample.mkdir()
-    tar = ["tar", "-czf", sample / "node.tar.gz", "--exclude=LOG*", "--owner=0", "--group=0"]
-    subprocess.run([*tar, "data", *files], cwd=folder, check=True)
+    archive(folder, ["data", *files], sample / "node.tar.gz")
+
+
+def answered(node: Node, question: Json) -> Json:
+    answer = ask(node, question)
+    if not all(answer.get("mentions", {}).values()):
+        sys.exit(f"cannot record: `{question['name']}` lacks a word: {json.dumps(answer)}")
+    return {**question, "answer": answer}
+
+
+def write_lines(path: Path, lines: Iterable[Json]) -> None:
+    path.write_text("".join(f"{json.dumps(line)}\n" for line in lines))
 
 
 def record(program: Path, folder: Path, sample: Path) -> None:
@@ -77,6 +91,7 @@ def record(program: Path, folder: Path, sample: Path) -> None:
     if missing := [kind for kind, count in counts.items() if count == 0]:
         sys.exit(f"cannot record: history.py leaves no {missing}")
     pack(folder, files, sample)
+    archive(folder, [backup.FOLDER, backup.KEY], sample / "backup.tar.gz")
 
     with unpacked(program, sample) as node, node.running(CLOCK):
         node.settle()
@@ -85,9 +100,22 @@ def record(program: Path, folder: Path, sample: Path) -> None:
         if export != issued["export"]:
             sys.exit("cannot record: the unapplied entries do not restore the state")
         (sample / "export.ndjson").write_text(export)
-        with (sample / "answers.ndjson").open("w") as answers:
-            for question in questions(issued):
-                print(json.dumps({**question, "answer": ask(node, question)}), file=answers)
+        answers = [answered(node, question) for question in questions(issued)]
+    with unpacked(program, sample) as node:
+        with backup.restored(node, sample):
+            for question in answers:
+                if (restored := ask(node, question)) != question["answer"]:
+                    print(f"another answer after a restore: {question['name']}")
+                    question["restored"] = restored
+        with backup.restored(node, sample, *backup.EARLIER_POINT):
+            earlier = [answered(node, question) for question in earlier_point()]
+    write_lines(sample / "answers.ndjson", answers)
+    write_lines(sample / "earlier_point.ndjson", earlier)
+
+    layout.record(program, sample)
+    with layout.unpacked(program, sample) as nodes:
+        answers = [answered(nodes[question["node"]], question) for question in layout.questions()]
+    write_lines(sample / "cluster.ndjson", answers)
     (sample / "corrections.ndjson").touch()
     if problems := replay(program, sample):
         sys.exit("\n".join(["cannot record: the release does not repeat its answers", *problems]))

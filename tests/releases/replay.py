@@ -6,16 +6,17 @@ Usage: replay.py PROGRAM
 import json
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import backup
+import layout
 import surface
 from answers import CLOCK, ask, by_name, differences, unexplained
-from node import HERE, Json, Node
+from node import HERE, Json, Node, extract
 
 # Its data is converted at the start.
 FIRST_RELEASE = "25b63bb"
@@ -33,7 +34,7 @@ def read_lines(path: Path) -> list[Json]:
 @contextmanager
 def unpacked(program: Path, sample: Path) -> Iterator[Node]:
     with tempfile.TemporaryDirectory() as folder:
-        subprocess.run(["tar", "-xzf", sample / "node.tar.gz", "-C", folder], check=True)
+        extract(sample / "node.tar.gz", Path(folder))
         yield Node(program, Path(folder))
 
 
@@ -54,10 +55,21 @@ def replay(program: Path, sample: Path) -> list[str]:
             node.settle()
             names = (sample / "surface.txt").read_text().splitlines()
             gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
-            problems += [f"removed or renamed: {name}" for name in sorted(gone)]
             compare("export", export, by_name(node.ok("GET /v1/export")))
             for question in read_lines(sample / "answers.ndjson"):
                 compare(question["name"], question["answer"], ask(node, question))
+            # A worker reports its metrics only after its first step.
+            gone -= set(surface.metrics(node))
+            problems += [f"removed or renamed: {name}" for name in sorted(gone)]
+        if (sample / "backup.tar.gz").exists():
+            with backup.restored(node, sample):
+                compare("restored export", export, by_name(node.ok("GET /v1/export")))
+                for question in read_lines(sample / "answers.ndjson"):
+                    was = question.get("restored", question["answer"])
+                    compare(f"restored: {question['name']}", was, ask(node, question))
+            with backup.restored(node, sample, *backup.EARLIER_POINT):
+                for question in read_lines(sample / "earlier_point.ndjson"):
+                    compare(question["name"], question["answer"], ask(node, question))
         shutil.rmtree(node.folder / "data")
         file = Path(shutil.copy(sample / "export.ndjson", node.folder))
         if sample.name == FIRST_RELEASE:
@@ -66,6 +78,12 @@ def replay(program: Path, sample: Path) -> list[str]:
             node.command("import", str(file))
             node.settle()
             compare("imported export", export, by_name(node.ok("GET /v1/export")))
+    if (sample / "cluster.tar.gz").exists():
+        with layout.unpacked(program, sample) as nodes:
+            for question in read_lines(sample / "cluster.ndjson"):
+                now = ask(nodes[question["node"]], question)
+                compare(question["name"], question["answer"], now)
+            problems += layout.change(nodes)
     return [*problems, *unexplained(found, read_lines(sample / "corrections.ndjson"))]
 
 

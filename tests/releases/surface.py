@@ -1,4 +1,4 @@
-"""The names that programs rely on: routes, fields, flags, configuration keys and tools."""
+"""The names that programs rely on: routes, fields, flags, configuration keys, tools and metrics."""
 
 import re
 from collections.abc import Iterator
@@ -10,7 +10,12 @@ def names(node: Node) -> list[str]:
     settings = [
         f"setting {line.split()[0]}" for line in node.command("config", "show").splitlines()
     ]
-    return sorted({*routes(node), *flags(node), *settings, *tools(node)})
+    return sorted({*routes(node), *flags(node), *settings, *tools(node), *metrics(node)})
+
+
+def metrics(node: Node) -> Iterator[str]:
+    for name in re.findall(r"^# TYPE (acquaint_\w+)", node.ok("GET /metrics"), re.MULTILINE):
+        yield f"metric {name}"
 
 
 def routes(node: Node) -> Iterator[str]:

@@ -16,7 +16,7 @@ FRAGMENT = struct.Struct("<IHB")  # checksum, length, kind
 FULL, FIRST, MIDDLE, LAST = 1, 2, 3, 4
 BATCH = struct.Struct("<QI")  # sequence number, operations
 DELETE, PUT, DELETE_RANGE = 0x4, 0x5, 0xE
-DATA, LOG = 1, 2  # column families
+LOG, ROWS = 2, 6  # column families
 PENDING_KEY = re.compile(rb"\x10\x00g.{8}l", re.DOTALL)
 
 
@@ -29,7 +29,7 @@ def hold_back_state(data_dir: Path, *, is_behind: bool = False) -> None:
     for batch in written:
         parts = list(operations(batch))
         kept += [whole for kind, _, whole in parts if not is_behind or kind == (PUT, LOG)]
-        is_behind |= any(kind == (PUT, DATA) and PENDING_KEY.match(key) for kind, key, _ in parts)
+        is_behind |= any(kind == (PUT, ROWS) and PENDING_KEY.match(key) for kind, key, _ in parts)
     path.write_bytes(b"".join(fragments(BATCH.pack(first, len(kept)) + b"".join(kept))))
     last = struct.pack(">Q", first + len(kept) - 1)
     (data_dir / "synced").write_bytes(last + struct.pack(">I", zlib.crc32(last)))
