@@ -223,9 +223,17 @@ async fn overflow_logs(node: &Server, user: &str) {
     tokio::time::sleep(Duration::from_secs(15)).await;
 }
 
+fn has_format_1(node: &Server) -> bool {
+    let mut inspect = node.command();
+    inspect.args(["inspect", "--family", "meta", "--contains", "store", "--data-dir"]);
+    let output = inspect.arg(node.data_dir()).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8(output.stdout).unwrap().contains("format: 1 }")
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a released program: make upgrade"]
-async fn an_old_snapshot_is_converted_and_a_new_one_waits_for_the_upgrade() {
+async fn snapshots_pass_between_the_programs_unless_the_receiver_has_format_1() {
     let mut nodes = [(); 3].map(|()| Server::prepare_at(Host::loopback_with_peers(), &OPTIONS));
     nodes.iter_mut().for_each(|node| node.set_program(released()));
     form_cluster(&mut nodes.each_mut()).await.unwrap();
@@ -247,8 +255,14 @@ async fn an_old_snapshot_is_converted_and_a_new_one_waits_for_the_upgrade() {
     second.restart().await;
     third.stop().await;
     overflow_logs(first, "late").await;
-    third.spawn();
-    logged([first, second], "needs a snapshot of format 2, and waits until it is upgraded").await;
+    if has_format_1(third) {
+        third.spawn();
+        let waiting = "needs a snapshot of format 2, and waits until it is upgraded";
+        logged([first, second], waiting).await;
+    } else {
+        third.restart().await;
+        assert_eq!(profile(third, "late").await["events"]["Large"], 1);
+    }
     third.stop().await;
     third.set_program(binary());
     third.restart().await;
