@@ -11,7 +11,6 @@
 #   sh deploy/install-tools.sh observe  Prometheus, not started as a service
 #   sh deploy/install-tools.sh deploy   the same, python3, node, systemd-analyze, strace, ip
 #   sh deploy/install-tools.sh bench    PostgreSQL, Redis and etcd, not started as services
-#   sh deploy/install-tools.sh tune     python3, and Clang and LLVM in the version of rustc's LLVM
 set -eu
 
 purpose="${1:-build}"
@@ -113,14 +112,8 @@ bench)
     have redis-server || want redis-server
     have etcd || want etcd-server
     ;;
-tune)
-    llvm="$(rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p')"
-    have python3 || want python3
-    have "clang++-$llvm" || want "clang-$llvm"
-    have "llvm-profdata-$llvm" || want "llvm-$llvm"
-    ;;
 *)
-    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, pictures, observe, deploy, faults, bench, tune)" >&2
+    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, pictures, observe, deploy, faults, bench)" >&2
     exit 2
     ;;
 esac

@@ -4,8 +4,7 @@
 #   sh deploy/release/build.sh DIRECTORY
 #
 # RocksDB is compiled into the program, whichever library .cargo/config.toml names. The result
-# contains no path of the builder and no time of the build. PGO_FLAG is one more flag of both
-# compilers, without its prefix: see tune.sh.
+# contains no path of the builder and no time of the build.
 set -eu
 
 mkdir -p "${1:?the target directory}"
@@ -26,6 +25,5 @@ checksums="$(sh deploy/release/checksum-flags.sh)"
 # 64 KiB.
 if [ "$(uname -m)" = aarch64 ]; then export JEMALLOC_SYS_WITH_LG_PAGE=16; fi
 
-ROCKSDB_COMPILE=1 RUSTFLAGS="$rust${PGO_FLAG:+ -C$PGO_FLAG}" \
-    CFLAGS="$c" CXXFLAGS="$c $checksums${PGO_FLAG:+ -f$PGO_FLAG}" \
+ROCKSDB_COMPILE=1 RUSTFLAGS="$rust" CFLAGS="$c" CXXFLAGS="$c $checksums" \
     "${CARGO:-cargo}" build --release --locked --bin acquaint --target-dir "$target"

@@ -9,7 +9,7 @@ import yaml
 from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
 
-from support import CHART, DEPLOY, MONITORING, PROGRAM, render, run, temporary
+from support import CHART, DEPLOY, MONITORING, render, run, temporary
 
 VERSION = yaml.safe_load((CHART / "Chart.yaml").read_text())["version"]
 
@@ -74,19 +74,3 @@ class Release(unittest.TestCase):
     def test_a_program_without_symbols_is_refused(self):
         self.compile("-s")
         self.assertRaisesRegex(AssertionError, "cannot find the symbols", self.package)
-
-
-class Training(unittest.TestCase):
-    """Runs the training of `PGO=1` briefly, with a program that is not instrumented."""
-
-    def train(self, program):
-        run(sys.executable, DEPLOY / "release/train.py", program, temporary(self), "--scale=0.02")
-
-    def test_the_program_accepts_all_its_requests(self):
-        self.train(PROGRAM)
-
-    def test_a_failed_workload_ends_it(self):
-        program = temporary(self) / "acquaint"
-        program.write_text(f'#!/bin/sh\n[ "$1 $2" != "bench run" ] && exec "{PROGRAM}" "$@"\n')
-        program.chmod(0o755)
-        self.assertRaisesRegex(AssertionError, "`bench run .* failed", self.train, program)
