@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
-"""Figures and rules of the style of this repository; `make style` runs it.
+"""Checks the layout of the Rust sources, and prints each place that breaks a rule.
 
-    python3 tests/style.py                     the figures, one line for each crate
-    python3 tests/style.py --list RULE [PATH]  the places that break a rule, as file:line
-    python3 tests/style.py --check             reports prose; imports, flat and circle can fail
+    python3 tests/style.py --check
 
-- Rules with a place: openers, wide, words, imports, functions, unwraps, flat, circle.
-- A small lexer tells comments, strings and code apart, not the compiler: the figures are for people
-  and for bounds, and a rare mistake does not matter.
+- The rules: imports stand in three blocks, `src` has few files, and circles of imports are small.
+- A small lexer tells comments, strings and code apart, not the compiler: a rare mistake does not
+  matter.
 - It needs nothing but the standard library, and builds nothing.
 """
 
@@ -21,17 +19,9 @@ ROOT = Path(__file__).resolve().parent.parent
 SKIPPED_FOLDERS = {"target", "data", "node_modules"}
 # The folder of a crate, with its name as the group.
 CRATE = r"(?:crates/(?:(?:model|base|cluster|service|surfaces|tools|dev)/)?)?([\w-]+)"
-# Pages that a program writes.
-GENERATED = {"docs/benchmarks.md"}
 
-COLUMNS_MAX = 100
-FUNCTION_LINES_MAX = 70
-OPENERS_SHARE_MAX = 0.03
 FLAT_FILES_MAX = 15
 CIRCLE_FILES_MAX = 6
-
-OPENERS = {"what", "who", "whose", "how", "where"}
-WORDS = re.compile(r"\b(nought|whoever|nobody(?!@)|of before|hears?|heard|hearing|things?)\b", re.I)
 
 # Comments, strings and characters of Rust; the rest is code. A lifetime is no character.
 TOKENS = re.compile(
@@ -55,8 +45,6 @@ class Source:
     path: str
     text: str
     code: str = ""
-    comments: list = field(default_factory=list)  # (line, text), one for each line
-    strings: list = field(default_factory=list)  # (line, text)
     test_modules: list = field(default_factory=list)  # paths of `#[cfg(test)] mod x;`
     is_test: bool = False
 
@@ -98,17 +86,7 @@ def end_of_block(code, start):
 
 def read_source(path):
     source = Source(path, (ROOT / path).read_text())
-
-    def take_out(token):
-        line = line_at(source.text, token.start())
-        if token["comment"]:
-            for number, text in enumerate(token.group().split("\n")):
-                source.comments.append((line + number, text))
-        elif token["string"]:
-            source.strings.append((line, token.group()))
-        return blank(token.group())
-
-    source.code = TOKENS.sub(take_out, source.text)
+    source.code = TOKENS.sub(lambda token: blank(token.group()), source.text)
     folder, name = path.rsplit("/", 1)
     if name not in ("lib.rs", "main.rs", "mod.rs"):
         folder = path.removesuffix(".rs")
@@ -117,8 +95,6 @@ def read_source(path):
             source.test_modules.append(f"{folder}/{module[1]}")
         else:
             end = end_of_block(source.code, module.start())
-            inner = range(line_at(source.code, module.start()), line_at(source.code, end) + 1)
-            source.strings = [string for string in source.strings if string[0] not in inner]
             tests = blank(source.code[module.start() : end])
             source.code = source.code[: module.start()] + tests + source.code[end:]
     return source
@@ -134,71 +110,7 @@ def read_sources():
     return sources
 
 
-def prose():
-    """Lines of the documents, and comments of scripts and configurations: path, line, text."""
-    for path in files(".md", ".toml", ".sh", ".yaml", ".yml", "Makefile"):
-        fenced = path in GENERATED
-        for line, text in enumerate((ROOT / path).read_text().split("\n"), 1):
-            if path.endswith(".md"):
-                if text.lstrip().startswith("```") and path not in GENERATED:
-                    fenced = not fenced
-                elif not fenced:
-                    yield path, line, text
-            elif text.lstrip().startswith("#"):
-                yield path, line, text
-
-
-# --- rules: each gives the places that break it, as (line, text) ------------------------------
-
-
-def comment_blocks(source):
-    """The first line of every run of comment lines of one kind."""
-    previous = None
-    for line, comment in source.comments:
-        kind = re.match(r"//[/!]?|", comment).group()
-        if previous != (line - 1, kind):
-            yield line, comment.lstrip("/!* ")
-        previous = (line, kind)
-
-
-def openers(source):
-    for line, text in comment_blocks(source):
-        if re.match(r"\w*", text).group().lower() in OPENERS:
-            yield line, text
-
-
-def is_wide(text):
-    """Whether a line is too wide. Tables may be, and a line that only a link makes so."""
-    if text.lstrip(" /!#").startswith("|"):
-        return False
-    return len(re.sub(r"https?://\S+|\]\([^)]*\)", "", text)) > COLUMNS_MAX
-
-
-def wide(source):
-    """Comment lines that are too wide; drawings between fences aside."""
-    if "/tests/frozen" in source.path:
-        return  # Tests of frozen bytes are never edited.
-    lines, fenced, previous = source.text.split("\n"), False, 0
-    for line, comment in source.comments:
-        is_fence = comment.lstrip("/! ").startswith("```")
-        fenced = (fenced and line == previous + 1) != is_fence
-        previous = line
-        text = lines[line - 1]
-        if not fenced and text.lstrip().startswith("//") and is_wide(text):
-            yield line, text
-
-
-def words_in(line, text):
-    for match in WORDS.finditer(text):
-        yield line + text.count("\n", 0, match.start()), f"{match.group()}: {text.strip()[:90]}"
-
-
-def words(source):
-    """Words that are not used, in comments and in the messages of the program."""
-    # The strings of the sample are the words of invented customers.
-    has_messages = not source.is_test and source.crate != "sample"
-    for line, text in source.comments + (source.strings if has_messages else []):
-        yield from words_in(line, text)
+# --- blocks of imports ------------------------------------------------------------------------
 
 
 def imports(source):
@@ -216,44 +128,6 @@ def imports(source):
                 yield line_at(source.code, use.start()), use.group().split("\n")[0]
             last_kind = kind
         last_end = use.end()
-
-
-def functions(source):
-    """Line, name and length in lines of every function that has a body."""
-    for function in re.finditer(r"\bfn\s+(\w+)", source.code):
-        depth = 0
-        for sign in re.compile(r"[()\[\]{;]").finditer(source.code, function.end()):
-            depth += {"(": 1, "[": 1, ")": -1, "]": -1}.get(sign.group(), 0)
-            if depth == 0 and sign.group() in "{;":
-                break
-        else:
-            continue
-        if sign.group() == "{":
-            end = end_of_block(source.code, sign.start())
-            lines = source.code.count("\n", function.start(), end) + 1
-            yield line_at(source.code, function.start()), function[1], lines
-
-
-def long_functions(source):
-    for line, name, lines in functions(source):
-        if lines > FUNCTION_LINES_MAX:
-            yield line, f"{name}: {lines} lines"
-
-
-def unwraps(source):
-    for match in re.finditer(r"\.unwrap\(\)", "" if source.is_test else source.code):
-        line = line_at(source.code, match.start())
-        yield line, source.text.split("\n")[line - 1]
-
-
-RULES = {
-    "openers": openers,
-    "wide": wide,
-    "words": words,
-    "imports": imports,
-    "functions": long_functions,
-    "unwraps": unwraps,
-}
 
 
 # --- imports between the files of a crate -----------------------------------------------------
@@ -387,108 +261,24 @@ def flat_files(sources):
 # --- output -----------------------------------------------------------------------------------
 
 
-def places(rule, sources):
-    """Every place that breaks a rule: path, line, text."""
-    if rule == "flat":
-        for crate, count in flat_files(sources).items():
-            if count > FLAT_FILES_MAX:
-                yield crate, 0, f"{count} files in src/"
-    elif rule == "circle":
-        for circle in circles(sources).values():
-            for path in circle if len(circle) > CIRCLE_FILES_MAX else []:
-                yield path, 0, f"in a circle of {len(circle)} files"
-    else:
-        for source in sources:
-            for line, text in RULES[rule](source):
-                yield source.path, line, text
-        for path, line, text in prose() if rule in ("wide", "words") else []:
-            if rule == "wide" and is_wide(text):
-                yield path, line, text
-            for line, found in words_in(line, text) if rule == "words" else []:
-                yield path, line, found
-
-
-def figures(sources):
-    program = [source for source in sources if not source.is_test]
-    lengths = sorted(len(re.findall(r"\S[^\n]*", source.code)) for source in program) or [0]
-    blocks = sum(1 for source in sources for _ in comment_blocks(source)) or 1
-    comments = sum(len(source.comments) for source in sources) or 1
-    count = {name: sum(1 for s in sources for _ in rule(s)) for name, rule in RULES.items()}
-    tests = sum(len(re.findall(r"#\[(?:tokio::)?test\b", source.text)) for source in sources)
-    return [
-        len(program),
-        f"{lengths[len(lengths) // 2]}/{lengths[len(lengths) * 95 // 100]}/{lengths[-1]}",
-        sum(1 for source in program for _ in long_functions(source)),
-        f"{100 * count['openers'] / blocks:.1f} %",
-        f"{100 * count['wide'] / comments:.1f} %",
-        count["words"],
-        count["imports"],
-        count["unwraps"],
-        f"{1000 * tests / sum(lengths):.1f}" if sum(lengths) else "-",
-    ]
-
-
-def print_figures(sources):
-    circle = {crate: len(files) for crate, files in circles(sources).items()}
-    flat = flat_files(sources)
-    heads = "crate files lines functions openers wide words imports unwraps tests flat circle"
-    rows = [heads.split()]
-    for crate in sorted({source.crate for source in sources}):
-        members = [source for source in sources if source.crate == crate]
-        rows.append([crate, *figures(members), flat[crate], circle.get(crate, 0)])
-    rows.append(["all", *figures(sources), max(flat.values()), max(circle.values())])
-    widths = [max(len(str(cell)) for cell in column) for column in zip(*rows)]
-    for name, *cells in rows:
-        cells = [str(cell).rjust(width) for cell, width in zip(cells, widths[1:])]
-        print("  ".join([name.ljust(widths[0]), *cells]))
-    counts = [sum(1 for place in places(rule, []) if place) for rule in ("wide", "words")]
-    print(f"documents, scripts, configuration: {counts[0]} wide lines, {counts[1]} words")
-    print(
-        f"""
-lines      of code in a file without its tests: median/95th percentile/longest
-functions  longer than {FUNCTION_LINES_MAX} lines
-openers    comment blocks that open with What, Who, Whose, How or Where
-wide       comment lines over {COLUMNS_MAX} columns; tables, links and drawings aside
-words      that are not used in comments and messages
-imports    that stand in the wrong block
-tests      per thousand lines of code
-flat       files in `src` itself
-circle     files in the largest circle of imports
-
-make style LIST=words [IN=crates/api]   names the places, of each rule by its column"""
-    )
-
-
-def check(sources):
-    """Prints the broken rules. Those of prose only report."""
-    blocks = sum(1 for source in sources for _ in comment_blocks(source))
-    allowed = {"openers": int(OPENERS_SHARE_MAX * blocks)}
-    is_kept = True
-    for rule in ("openers", "wide", "words", "imports", "flat", "circle"):
-        found = list(places(rule, sources))
-        if len(found) > allowed.get(rule, 0):
-            is_prose = rule in ("openers", "wide", "words")
-            is_kept = is_kept and is_prose
-            verdict = "only reported" if is_prose else "FAILED"
-            print(f"{rule}: {len(found)} places, {verdict}")
-            for path, line, text in found[:30]:
-                print(f"  {path}:{line}: {text.strip()}")
-    return is_kept
+def problems(sources):
+    """Every place that breaks a rule."""
+    for source in sources:
+        for line, text in imports(source):
+            yield f"{source.path}:{line}: import in the wrong block: {text}"
+    for crate, count in flat_files(sources).items():
+        if count > FLAT_FILES_MAX:
+            yield f"{crate}: number of files in src/ {count} exceeds limit {FLAT_FILES_MAX}"
+    for circle in circles(sources).values():
+        for path in circle if len(circle) > CIRCLE_FILES_MAX else []:
+            yield f"{path}: circle of {len(circle)} files exceeds limit {CIRCLE_FILES_MAX}"
 
 
 def main(arguments):
-    sources = read_sources()
-    match arguments:
-        case []:
-            print_figures(sources)
-        case ["--check"]:
-            sys.exit(0 if check(sources) else 1)
-        case ["--list", rule, *below] if rule in (*RULES, "flat", "circle") and len(below) < 2:
-            for path, line, text in places(rule, sources):
-                if path.startswith(tuple(below) or ""):
-                    print(f"{path}:{line}: {text.strip()}")
-        case _:
-            sys.exit(__doc__)
+    if arguments != ["--check"]:
+        sys.exit(__doc__)
+    if found := list(problems(read_sources())):
+        sys.exit("\n".join(found))
 
 
 if __name__ == "__main__":
