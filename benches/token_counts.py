@@ -2,7 +2,7 @@
 """Compares the tokens of contexts with the counts of other tokenizers.
 
     pip install "tokenizers<1"
-    python3 benches/token_counts.py http://127.0.0.1:8080 MODEL...
+    make bench ONE="tokens http://127.0.0.1:8080 MODEL..."
 
 The node is that of `make demo`. Each MODEL is a name on the Hugging Face hub.
 """

@@ -19,15 +19,15 @@ const ARGUMENT: &str = "floor-server";
 
 /// An axum server with constant bytes, as a child process. Dropping it kills the process.
 #[derive(Debug)]
-pub struct FloorServer {
+pub(crate) struct FloorServer {
     child: Child,
     /// The address.
-    pub address: SocketAddr,
+    pub(crate) address: SocketAddr,
 }
 
 impl FloorServer {
     /// Starts this program again as a floor server with responses of `bytes` bytes.
-    pub fn start(bytes: usize) -> Self {
+    pub(crate) fn start(bytes: usize) -> Self {
         let program = std::env::current_exe().expect("a program knows its own path");
         let mut child = Command::new(program)
             .args([ARGUMENT, &bytes.to_string()])
@@ -51,7 +51,7 @@ impl Drop for FloorServer {
 }
 
 /// Call this first in `main`: if this process is a floor server, it serves and never returns.
-pub async fn floor_server_if_asked() {
+pub(crate) async fn floor_server_if_asked() {
     let mut arguments = std::env::args().skip(1);
     if arguments.next().as_deref() != Some(ARGUMENT) {
         return;
@@ -71,7 +71,7 @@ pub async fn floor_server_if_asked() {
 }
 
 /// The number of appends of `bytes` per second, each with fdatasync, on the disk of `dir`.
-pub fn sync_rate(dir: &Path, bytes: usize, time: Duration) -> f64 {
+pub(crate) fn sync_rate(dir: &Path, bytes: usize, time: Duration) -> f64 {
     let path = dir.join("sync-rate");
     let file = OpenOptions::new().create(true).append(true).open(&path);
     let mut file = file.expect("a file can be made beside the store");

@@ -6,35 +6,35 @@ use acquaint_api::cluster::ClusterBody;
 use acquaint_testing::{Host, Server, ServerOptions, form_cluster, run_command};
 
 /// The number of anchors groups, as in `config/cluster`.
-pub const ANCHORS_GROUPS: u16 = 4;
+pub(crate) const ANCHORS_GROUPS: u16 = 4;
 /// The number of all groups.
-pub const GROUPS: u16 = ANCHORS_GROUPS + 2;
+pub(crate) const GROUPS: u16 = ANCHORS_GROUPS + 2;
 /// The size of the block cache of each node.
-pub const CACHE_BYTES: u64 = 128 << 20;
+pub(crate) const CACHE_BYTES: u64 = 128 << 20;
 const SETTLED_WITHIN: Duration = Duration::from_secs(60);
 
 /// The options of a node with a block cache of this size.
-pub fn options(cache_bytes: u64) -> ServerOptions {
+pub(crate) fn options(cache_bytes: u64) -> ServerOptions {
     ServerOptions { anchors_groups: ANCHORS_GROUPS, cache_bytes, ..ServerOptions::default() }
 }
 
 /// A single running node.
-pub async fn alone() -> Server {
+pub(crate) async fn alone() -> Server {
     Server::start(&options(CACHE_BYTES)).await
 }
 
 /// A node with an empty disk, not started yet.
-pub fn another() -> Server {
+pub(crate) fn another() -> Server {
     Server::prepare_at(Host::loopback_with_peers(), &options(CACHE_BYTES))
 }
 
 /// A cluster of three nodes, each of which leads its share of the groups.
-pub async fn three() -> [Server; 3] {
+pub(crate) async fn three() -> [Server; 3] {
     three_with(|_| {}).await
 }
 
 /// The same, with a call of `adjust` before the start of each node.
-pub async fn three_with(adjust: impl Fn(&mut Server)) -> [Server; 3] {
+pub(crate) async fn three_with(adjust: impl Fn(&mut Server)) -> [Server; 3] {
     let [mut first, mut second, mut third] = [another(), another(), another()];
     for server in [&mut first, &mut second, &mut third] {
         adjust(server);
@@ -46,33 +46,33 @@ pub async fn three_with(adjust: impl Fn(&mut Server)) -> [Server; 3] {
 }
 
 /// The HTTP addresses.
-pub fn urls(servers: &[Server]) -> Vec<String> {
+pub(crate) fn urls(servers: &[Server]) -> Vec<String> {
     servers.iter().map(|server| server.url("")).collect()
 }
 
 /// Runs a command of the command line, which must succeed.
-pub fn said(server: &Server, arguments: &[&str]) {
+pub(crate) fn said(server: &Server, arguments: &[&str]) {
     if let Err(reason) = run_command(server, arguments) {
         panic!("{reason}");
     }
 }
 
 /// The status of the cluster, according to a node.
-pub async fn cluster(server: &Server) -> ClusterBody {
+pub(crate) async fn cluster(server: &Server) -> ClusterBody {
     let (status, body) = server.get("/v1/cluster").await;
     assert_eq!(status, 200, "{body}");
     serde_json::from_value(body).expect("the cluster in the form that clients read")
 }
 
 /// The id of a node.
-pub async fn number(server: &Server) -> u64 {
+pub(crate) async fn number(server: &Server) -> u64 {
     let number = cluster(server).await.node;
     number.expect("a node of a cluster has a number")
 }
 
 /// Waits until all nodes have caught up, every group has a leader, and leaderships are balanced.
 /// Returns this status.
-pub async fn settled(server: &Server) -> ClusterBody {
+pub(crate) async fn settled(server: &Server) -> ClusterBody {
     let begun = Instant::now();
     loop {
         let status = cluster(server).await;

@@ -45,7 +45,7 @@ fn the_earlier_program_runs_on_one_side_and_has_the_first_column() {
 fn wrong_arguments_are_named() {
     let program = env!("CARGO_BIN_EXE_bench");
     for (arguments, only, expected) in [
-        (&[][..], "", "BEFORE=FILE"),
+        (&[][..], "", "--before FILE"),
         (&["--before", "missing-program"], "", "cannot find missing-program"),
         (&["--before", program], "cold", "unknown load `cold`: expected hot-lookup,"),
     ] {

@@ -42,6 +42,7 @@ fn a_quick_run_records_six_ratios_and_shows_delayed_lookups() {
     let is_shared =
         option_env!("ROCKSDB_LIB_DIR").is_some() && option_env!("ROCKSDB_STATIC").is_none();
     assert_eq!(entry["rocksdb"], if is_shared { "shared" } else { "static" });
+    assert_eq!(entry["cargo_profile"], "dev");
     let switch = json!([LOOKUP_DELAY, DELAY_MS.to_string()]);
     assert!(entry["switches"].as_array().unwrap().contains(&switch), "{entry}");
     let rate_max = CONNECTIONS * 1_000.0 / DELAY_MS;
@@ -62,8 +63,8 @@ fn the_published_report_has_the_recorded_results() {
     let mut command = bench("report", out.path());
     let published = fs::read_to_string(repository().join("docs/benchmarks.md")).unwrap();
     if published.contains("\n| before |") {
-        let (_, before) = results["command"].as_str().unwrap().split_once("BEFORE=").unwrap();
-        command.args(["--before", before]);
+        let (_, before) = results["command"].as_str().unwrap().split_once("--before ").unwrap();
+        command.args(["--before", before.trim_end_matches('"')]);
     }
     let output = command.output().unwrap();
     assert!(output.status.success(), "{output:?}");

@@ -1,4 +1,5 @@
 // Prints the time from the request to the last byte of each page, one request after the other.
+// `make bench ONE=console` runs it.
 // Pages about a customer take another one each time, so that no cache has their answer.
 import {
   CONSOLE, EMAIL, PAGES, api, browser, customer, indexed, segmented, signedIn,

@@ -121,9 +121,3 @@ async fn pictures() {
     let browser = Browser::find("pictures").unwrap();
     browser.run("screenshots.mjs", &cluster_with_a_node_down(&[]).await);
 }
-
-#[tokio::test]
-#[ignore = "a measurement: make bench-console"]
-async fn times() {
-    Browser::find("times").unwrap().run("times.mjs", &demo(&[]).await);
-}

@@ -9,6 +9,10 @@
 //!   store are not included.
 //! - [`resolve`] returns numbers and prints nothing.
 
+mod group;
+mod median;
+mod memory;
+pub(crate) mod repair;
 mod resolve;
 #[allow(
     dead_code,
@@ -17,7 +21,9 @@ mod resolve;
 )]
 #[path = "../../../crates/model/identity/examples/omnichannel/sample.rs"]
 mod sample;
+pub(crate) mod scale;
 mod stream;
+pub(crate) mod unmerge;
 
 pub use resolve::{COMMAND_MESSAGES, Resolved, Shares, Strands, finish, resolve, shares};
 pub use stream::{Message, Stream, evidence, identifier};

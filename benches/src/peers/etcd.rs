@@ -26,7 +26,7 @@ use super::PeerError;
 use super::process::{Process, find_program, free_addresses, version_of};
 
 const PEER: &str = "etcd";
-const MEMBERS: usize = 3;
+pub const MEMBERS: usize = 3;
 const PUT_PATH: &str = "/etcdserverpb.KV/Put";
 /// A compression flag and the length of the message.
 const GRPC_PREFIX_BYTES: usize = 5;
@@ -188,7 +188,7 @@ fn check_status(trailers: &HeaderMap) -> Result<(), PeerError> {
 }
 
 /// `PutRequest { key = 1, value = 2 }` with gRPC's prefix.
-fn put_request(key: &[u8], value: &[u8]) -> Bytes {
+pub fn put_request(key: &[u8], value: &[u8]) -> Bytes {
     let mut bytes = BytesMut::with_capacity(GRPC_PREFIX_BYTES + key.len() + value.len() + 16);
     bytes.put_bytes(0, GRPC_PREFIX_BYTES);
     put_field(&mut bytes, 1, key);
@@ -209,41 +209,4 @@ fn put_field(bytes: &mut BytesMut, number: u8, content: &[u8]) {
     }
     bytes.put_u8(rest as u8);
     bytes.put_slice(content);
-}
-
-#[cfg(test)]
-mod tests {
-    use acquaint_testing::skip;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn etcd_takes_puts_and_refusals_are_seen() {
-        let etcd = match Etcd::start(&std::env::temp_dir()).await {
-            Err(error @ PeerError::Missing { .. }) => {
-                return skip("etcd_takes_puts_and_refusals_are_seen", &error.to_string());
-            }
-            started => started.expect("the members start"),
-        };
-        for _ in 0..MEMBERS {
-            let mut session = etcd.session().await.expect("a member accepts connections");
-            let put = session.put(b"key", &[7; 300]).await;
-            put.expect("the value is stored");
-            let refused = session.put(b"", b"a key must not be empty").await;
-            let refused = refused.expect_err("the key is empty").to_string();
-            assert!(refused.contains("grpc-status 3"), "{refused}");
-        }
-    }
-
-    #[test]
-    fn a_put_is_two_fields_behind_a_prefix() {
-        let bytes = put_request(b"k", b"vv");
-        assert_eq!(&bytes[..], b"\0\0\0\0\x07\x0a\x01k\x12\x02vv");
-    }
-
-    #[test]
-    fn lengths_from_128_take_two_bytes() {
-        let bytes = put_request(b"", &[7; 300]);
-        assert_eq!(&bytes[..10], b"\0\0\0\x01\x31\x0a\0\x12\xac\x02");
-    }
 }

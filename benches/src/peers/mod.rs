@@ -7,10 +7,10 @@
 //! - A session is one connection with one request at a time. The caller generates the load.
 //! - Nothing here panics: [`PeerError::Missing`] means that the program is not installed.
 
-mod etcd;
-mod postgres;
+pub mod etcd;
+pub mod postgres;
 mod process;
-mod redis;
+pub mod redis;
 mod rocks;
 
 pub use etcd::{Etcd, EtcdSession};

@@ -136,7 +136,7 @@ fn encode(words: &[&[u8]], request: &mut Vec<u8>) {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum Parsed {
+pub enum Parsed {
     Incomplete,
     Value { from: usize, to: usize },
     Null,
@@ -144,7 +144,7 @@ enum Parsed {
 }
 
 /// A reply: a simple string, a bulk string or an error.
-fn parse(reply: &[u8]) -> Parsed {
+pub fn parse(reply: &[u8]) -> Parsed {
     let Some(end) = reply.windows(2).position(|pair| pair == b"\r\n") else {
         return Parsed::Incomplete;
     };
@@ -159,43 +159,5 @@ fn parse(reply: &[u8]) -> Parsed {
         },
         b'-' => Parsed::Refused(line.into_owned()),
         kind => Parsed::Refused(format!("unknown reply type {:?}", char::from(kind))),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use acquaint_testing::skip;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn redis_gets_what_was_set() {
-        let redis = match Redis::start(&std::env::temp_dir()).await {
-            Err(error @ PeerError::Missing { .. }) => {
-                return skip("redis_gets_what_was_set", &error.to_string());
-            }
-            started => started.expect("the server starts"),
-        };
-        let mut session = redis.session().await.expect("it accepts connections");
-        // The reply is longer than one read of the socket.
-        let value = vec![b'\n'; 1 << 20];
-        session.set(b"key", &value).await.expect("it is stored");
-        let found = session.get(b"key").await.expect("it answers");
-        assert_eq!(found, Some(value.as_slice()));
-        let missing = session.get(b"other").await.expect("it answers");
-        assert_eq!(missing, None);
-    }
-
-    #[test]
-    fn replies_are_parsed_as_they_arrive() {
-        let reply = b"$5\r\nhello\r\n";
-        for end in 0..reply.len() {
-            assert_eq!(parse(&reply[..end]), Parsed::Incomplete, "{end} bytes");
-        }
-        assert_eq!(parse(reply), Parsed::Value { from: 4, to: 9 });
-        assert_eq!(parse(b"$-1\r\n"), Parsed::Null);
-        assert_eq!(parse(b"+OK\r\n"), Parsed::Value { from: 1, to: 3 });
-        let refused = Parsed::Refused("ERR no".to_owned());
-        assert_eq!(parse(b"-ERR no\r\n"), refused);
     }
 }

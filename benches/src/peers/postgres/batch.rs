@@ -41,7 +41,7 @@ impl<'a> Columns<'a> {
 }
 
 /// Traits and properties as one JSON object, if there are any.
-fn body(message: &PeerMessage) -> String {
+pub fn body(message: &PeerMessage) -> String {
     match (message.traits.as_str(), message.properties.as_str()) {
         ("", "") => "{}".to_owned(),
         ("", properties) => format!(r#"{{"properties":{properties}}}"#),
@@ -57,17 +57,17 @@ pub(super) fn name(namespace: &str, value: &str) -> String {
 
 /// Groups of messages that share identifiers within a batch, numbered from 1.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct People {
+pub struct People {
     /// The group of each of `names`.
-    pub(super) groups: Vec<i32>,
+    pub groups: Vec<i32>,
     /// All distinct identifiers.
-    pub(super) names: Vec<String>,
+    pub names: Vec<String>,
     /// The group of each message.
-    pub(super) message_groups: Vec<i32>,
+    pub message_groups: Vec<i32>,
 }
 
 impl People {
-    pub(super) fn of(batch: &[PeerMessage]) -> Self {
+    pub fn of(batch: &[PeerMessage]) -> Self {
         let mut places: HashMap<String, usize> = HashMap::new();
         let mut parents: Vec<usize> = Vec::new();
         let mut place_of = |name: String, parents: &mut Vec<usize>| {
@@ -116,51 +116,4 @@ fn root(parents: &mut [usize], mut place: usize) -> usize {
 fn unite(parents: &mut [usize], a: usize, b: usize) {
     let (a, b) = (root(parents, a), root(parents, b));
     parents[a.max(b)] = a.min(b);
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn message(id: &str, identifiers: &[(&str, &str)]) -> PeerMessage {
-        let owned = |(a, b): &(&str, &str)| ((*a).to_owned(), (*b).to_owned());
-        PeerMessage {
-            message_id: id.to_owned(),
-            identifiers: identifiers.iter().map(owned).collect(),
-            ..PeerMessage::default()
-        }
-    }
-
-    #[test]
-    fn messages_that_share_an_identifier_are_one_group() {
-        let batch = [
-            message("1", &[("user_id", "a")]),
-            message("2", &[("user_id", "b"), ("email", "b@x")]),
-            message("3", &[("email", "b@x"), ("user_id", "a")]),
-            message("4", &[("user_id", "c")]),
-            message("5", &[]),
-        ];
-        let people = People::of(&batch);
-        assert_eq!(people.message_groups, [1, 1, 1, 2, 3]);
-        let mut pairs: Vec<_> = people.groups.iter().zip(&people.names).collect();
-        pairs.sort();
-        let expected = [
-            (1, "email:b@x"),
-            (1, "user_id:a"),
-            (1, "user_id:b"),
-            (2, "user_id:c"),
-            (3, "message:5"),
-        ];
-        assert!(pairs.iter().map(|(group, name)| (**group, name.as_str())).eq(expected));
-    }
-
-    #[test]
-    fn bodies_hold_what_is_there() {
-        let mut message = message("1", &[]);
-        assert_eq!(body(&message), "{}");
-        message.traits = r#"{"a":1}"#.to_owned();
-        assert_eq!(body(&message), r#"{"traits":{"a":1}}"#);
-        message.properties = "{}".to_owned();
-        assert_eq!(body(&message), r#"{"traits":{"a":1},"properties":{}}"#);
-    }
 }

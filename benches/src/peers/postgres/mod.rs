@@ -12,11 +12,9 @@
 //! - Row locks serialize clients that write to the same person. A transaction that fails to
 //!   serialize is sent again, and [`Written::retries`] counts that.
 
-mod batch;
+pub mod batch;
 mod search;
 mod session;
-#[cfg(test)]
-mod tests;
 
 use std::net::SocketAddr;
 use std::os::unix::fs::{MetadataExt, chown};
@@ -179,13 +177,13 @@ impl Postgres {
 
 /// A client with the task that drives it.
 #[derive(Debug)]
-struct Connection {
-    client: Client,
+pub struct Connection {
+    pub client: Client,
     driver: JoinHandle<()>,
 }
 
 impl Connection {
-    async fn open(address: SocketAddr) -> Result<Self, PeerError> {
+    pub async fn open(address: SocketAddr) -> Result<Self, PeerError> {
         let mut config = Config::new();
         config.host(address.ip().to_string()).port(address.port()).user(ROLE).dbname("postgres");
         let connected = config.connect(NoTls).await;

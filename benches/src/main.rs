@@ -1,0 +1,7 @@
+//! The entry point of the `bench` program; the library has everything else.
+
+use std::process::ExitCode;
+
+fn main() -> ExitCode {
+    acquaint_benches::main()
+}

@@ -1,0 +1,159 @@
+//! Results that take long: sustained ingest, and the effects of ten times the profiles and of huge
+//! customers.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use acquaint_bench::{Kind, Latencies, Settings, Workload};
+use acquaint_testing::{ImportOptions, Server, binary, import};
+use serde_json::{Value, json};
+
+use super::contender::{Contender, Heading, Runs, Sample, measure, measure_once, peer_reason};
+use super::ingests::BATCHES_CONNECTIONS;
+use super::lookups::{CONNECTIONS, settings};
+use super::node::{self, Node};
+use super::options::{CACHE_BYTES, Options};
+use super::peers::{self, POSTGRES_MERGE, Write};
+use super::results::{Part, Row};
+
+/// The length of sustained ingest, in turns of the other rows.
+const SUSTAINED_TURNS: u32 = 120;
+const BATCH: usize = 100;
+/// The profiles of the large node, as a multiple of the population.
+const GROWTH: usize = 10;
+/// The interactions of each side of a small merge. Those of a large one are as many as the profiles.
+const FEW_INTERACTIONS: usize = 10;
+/// The merges of one turn.
+const MERGES: usize = 50;
+
+pub(crate) async fn run(options: &Options) -> Result<(), String> {
+    let (dir, mut sizes) = (tempfile::tempdir().map_err(|error| error.to_string())?, Vec::new());
+    let rows = rows(options, dir.path(), &mut sizes, &mut Runs::new()).await?;
+    println!("{}", json!({"sizes": sizes, "rows": rows}));
+    Ok(())
+}
+
+/// Measures on nodes of its own, and adds their sizes.
+pub(crate) async fn rows(
+    options: &Options,
+    dir: &Path,
+    sizes: &mut Vec<(String, String)>,
+    runs: &mut Runs,
+) -> Result<Vec<Row>, String> {
+    let grown = Options { profiles: options.profiles * GROWTH, ..options.clone() };
+    let (small, large) = (loaded(options, sizes).await?, loaded(&grown, sizes).await?);
+    let uniform = |options| settings(options, Workload::LookupUniform, CONNECTIONS);
+    let of_small = node::runs("a tenth of the profiles", &small.target, uniform(options));
+    let title = format!("uniform lookups among {} profiles", grown.profiles);
+    let lookups = heading("growth-lookup", &title, "lookups/s", CONNECTIONS);
+    let contenders = vec![large.runs(uniform(&grown)), of_small];
+    let mut rows = vec![measure(lookups, contenders, options.rounds, runs).await?];
+    drop(large);
+    rows.push(sustained(options, dir, &small, runs).await?);
+    rows.push(merges(options, &small, runs).await?);
+    Ok(rows)
+}
+
+fn heading<'a>(id: &'a str, title: &'a str, unit: &'a str, connections: usize) -> Heading<'a> {
+    Heading { id, part: Part::Growth, title, unit, connections }
+}
+
+/// A node with a population and warm caches.
+async fn loaded(options: &Options, sizes: &mut Vec<(String, String)>) -> Result<Node, String> {
+    let mut node = Node::start(&binary(), CACHE_BYTES).await?;
+    node.load(options).await?;
+    node.caught_up().await?;
+    let peak = node.memory_bytes("VmHWM");
+    node.restart(CACHE_BYTES).await?;
+    let lookups = settings(options, Workload::LookupUniform, CONNECTIONS);
+    node::turn(&node.target, &Settings { time: options.time * 10, ..lookups }).await?;
+    let measured = [
+        ("bytes on disk at rest", Some(node.bytes_on_disk())),
+        ("most resident bytes while loading", peak),
+        ("resident bytes under lookups", node.memory_bytes("VmRSS")),
+    ];
+    for (name, bytes) in measured {
+        let bytes = bytes.map_or("unknown".to_owned(), |bytes| bytes.to_string());
+        sizes.push((format!("{} profiles: {name}", options.profiles), bytes));
+    }
+    Ok(node)
+}
+
+/// Ingest without a pause. Its time ends when the background work has caught up.
+async fn sustained(
+    options: &Options,
+    dir: &Path,
+    node: &Node,
+    runs: &mut Runs,
+) -> Result<Row, String> {
+    let (workload, time) = (Workload::IngestNewAndKnown, options.time * SUSTAINED_TURNS);
+    let long = &Options { time, warm_up: Duration::ZERO, ..options.clone() };
+    let since = move |begun: Instant, sample: Sample| Sample {
+        per_second: sample.per_second * time.div_duration_f64(begun.elapsed()),
+        ..sample
+    };
+    let postgres = peers::postgres(dir, options).await?;
+    let of_node = Contender::new("node", move |run| async move {
+        let (begun, usual) = (Instant::now(), settings(long, workload, BATCHES_CONNECTIONS));
+        let sample = node::turn(&node.target, &Settings { run, batch: BATCH, ..usual }).await?;
+        node.caught_up().await?;
+        Ok(since(begun, sample))
+    });
+    let of_peer = match &postgres {
+        Err(reason) => Contender::missing(POSTGRES_MERGE, reason.clone()),
+        Ok(postgres) => Contender::new(POSTGRES_MERGE, move |run| async move {
+            let (begun, kind) = (Instant::now(), Kind::of(workload, long.profiles));
+            let clients = BATCHES_CONNECTIONS;
+            let turn = peers::write_once(postgres, long, Write::Merge, kind, BATCH, clients, run);
+            let sample = turn.await?;
+            postgres.settle().await.map_err(peer_reason)?;
+            Ok(since(begun, sample))
+        }),
+    };
+    let title = format!("new and known people, batches of {BATCH}, for {} s", time.as_secs());
+    let heading = heading("sustained-ingest", &title, "messages/s", BATCHES_CONNECTIONS);
+    measure_once(heading, vec![of_node, of_peer], runs).await
+}
+
+/// A merge of two huge profiles beside one of two small ones.
+async fn merges(options: &Options, node: &Node, runs: &mut Runs) -> Result<Row, String> {
+    let few = format!("{FEW_INTERACTIONS} interactions a side");
+    let mut contenders = Vec::new();
+    for (name, interactions) in [("node", options.profiles), (&few, FEW_INTERACTIONS)] {
+        let sides = ["first", "second"].map(|side| format!("{side}-of-{interactions}"));
+        for side in &sides {
+            let message = |number| {
+                json!({"type": "track", "userId": side, "event": "Product Viewed",
+                    "messageId": format!("{side}-{number}")})
+            };
+            let messages: Vec<Value> = (0..interactions).map(message).collect();
+            let how = ImportOptions { batch_messages: 1_000, in_flight: 2 };
+            import(&node.server, &messages, how).await;
+        }
+        let keys = sides.map(|side| format!("user_id:{side}"));
+        contenders
+            .push(Contender::new(name, move |_| merge(&node.server, keys.clone(), interactions)));
+    }
+    let title = format!("a merge of {} interactions a side, and its lookup", options.profiles);
+    measure(heading("growth-merge", &title, "merges/s", 1), contenders, options.rounds, runs).await
+}
+
+/// Joins two profiles by a fact and reads the result. Undoing the fact is not timed.
+async fn merge(server: &Server, keys: [String; 2], interactions: usize) -> Result<Sample, String> {
+    let mut took = Vec::new();
+    for _ in 0..MERGES {
+        let begun = Instant::now();
+        let body = json!({"kind": "must_link", "a": keys[0], "b": keys[1], "author": "bench",
+            "reason": "benchmark"});
+        let stated = node::send(server, "POST", "/v1/facts", &body).await?;
+        let (_, profile) = server.get(&format!("/v1/profiles/{}", keys[0])).await;
+        took.push(begun.elapsed());
+        if profile["events"]["Product Viewed"] != 2 * interactions {
+            return Err(format!("the profiles were not joined: {profile}"));
+        }
+        let path = format!("/v1/facts/{}", stated["id"].as_str().unwrap_or_default());
+        node::send(server, "DELETE", &path, &Value::Null).await?;
+    }
+    let per_second = MERGES as f64 / took.iter().sum::<Duration>().as_secs_f64();
+    Ok(Sample { per_second, errors: Vec::new(), latency: (&Latencies::from_iter(took)).into() })
+}

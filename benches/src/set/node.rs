@@ -1,0 +1,252 @@
+//! The measured node and its HTTP floor.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use acquaint_bench::{
+    BenchError, Customer, HttpSession, Keys, Loaded, Population, Settings, Talker, Target, load,
+    run, run_with,
+};
+use acquaint_testing::{Server, ServerOptions, TOKEN, WRITE_KEY_SERVER};
+use serde_json::Value;
+
+use super::contender::{Contender, Sample, reason, until_idle};
+use super::options::Options;
+use crate::nodes::options;
+use crate::{FloorServer, bytes_below};
+
+/// Environment variables that are passed on to the node.
+const TEST_VARIABLES: &str = "ACQUAINT_TEST_";
+/// The number of responses whose mean length sets the size of a floor's response.
+const ANSWERS: usize = 32;
+/// The longest wait for the search index, and the pause between two requests.
+const INDEXED_WITHIN: Duration = Duration::from_secs(1_800);
+const INDEXED_PAUSE: Duration = Duration::from_millis(100);
+/// The same for the evaluator of segments, and the line of the metrics with its lag.
+const EVALUATED_WITHIN: Duration = Duration::from_secs(7_200);
+const EVALUATED_PAUSE: Duration = Duration::from_millis(500);
+const UNEVALUATED: &str = "acquaint_segments_oldest_unevaluated_seconds ";
+
+const SECOND_WORKSPACE: &str = r#"
+[[workspace]]
+name = "idle"
+secret = "ffeeddccbbaa99887766554433221100ffeeddccbbaa99887766554433221100"
+"#;
+
+/// A node with a process and a directory of its own.
+pub(crate) struct Node {
+    pub(crate) server: Server,
+    pub(crate) target: Target,
+}
+
+impl Node {
+    pub(crate) async fn start(program: &Path, cache_bytes: u64) -> Result<Self, String> {
+        Self::start_with(program, &options(cache_bytes)).await
+    }
+
+    /// A node with a second workspace, which receives no requests.
+    pub(crate) async fn start_shared(program: &Path, cache_bytes: u64) -> Result<Self, String> {
+        let options = ServerOptions { sections: SECOND_WORKSPACE, ..options(cache_bytes) };
+        Self::start_with(program, &options).await
+    }
+
+    async fn start_with(program: &Path, options: &ServerOptions) -> Result<Self, String> {
+        let mut server = Server::prepare(options);
+        use_program(&mut server, program);
+        server.try_restart().await?;
+        let target = target_of(&[&server]);
+        Ok(Self { server, target })
+    }
+
+    /// Restarts the node on the same store.
+    pub(crate) async fn restart(&mut self, cache_bytes: u64) -> Result<(), String> {
+        let ended = self.server.stop().await;
+        if !ended.success() {
+            return Err(format!("the node ended with {ended}:\n{}", self.server.log()));
+        }
+        self.server.configure(&options(cache_bytes));
+        self.server.try_restart().await
+    }
+
+    /// Loads the population into the store.
+    pub(crate) async fn load(&self, options: &Options) -> Result<Loaded, String> {
+        let population =
+            Population { profiles: options.profiles, talkers: options.talkers, seed: 1 };
+        let loaded = load(&self.target, population).await.map_err(reason)?;
+        indexed(&self.target).await?;
+        Ok(loaded)
+    }
+
+    /// A contender that runs a workload against this node.
+    pub(crate) fn runs(&self, settings: Settings) -> Contender<'_> {
+        runs("node", &self.target, settings)
+    }
+
+    pub(crate) fn bytes_on_disk(&self) -> u64 {
+        bytes_below(&self.server.data_dir())
+    }
+
+    /// Waits until search and segments have caught up, and compactions take no more processor time.
+    pub(crate) async fn caught_up(&self) -> Result<(), String> {
+        let begun = Instant::now();
+        indexed(&self.target).await?;
+        // The evaluator pauses between its steps, so an idle process proves nothing.
+        while begun.elapsed() < self.unevaluated_for().await? {
+            if begun.elapsed() > EVALUATED_WITHIN {
+                return Err(format!("the segments have not caught up in {EVALUATED_WITHIN:?}"));
+            }
+            tokio::time::sleep(EVALUATED_PAUSE).await;
+        }
+        until_idle().await
+    }
+
+    /// The time since the evaluator last had no work left. An earlier program has no evaluator.
+    async fn unevaluated_for(&self) -> Result<Duration, String> {
+        let mut session = HttpSession::new(self.target.node_of(0));
+        let page = session.send(&self.target.get("/metrics")).await.map_err(reason)?;
+        let page = String::from_utf8_lossy(&page);
+        let seconds = page.lines().find_map(|line| line.strip_prefix(UNEVALUATED)?.parse().ok());
+        Ok(seconds.map_or(Duration::ZERO, Duration::from_secs_f64))
+    }
+
+    /// A size in the status of the process, such as `VmRSS`. `None` without `/proc`.
+    pub(crate) fn memory_bytes(&self, name: &str) -> Option<u64> {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.server.pid())).ok()?;
+        let line = status.lines().find(|line| line.starts_with(name))?;
+        Some(line.split_whitespace().nth(1)?.parse::<u64>().ok()? << 10)
+    }
+
+    /// The linkage of RocksDB in the process: `static`, `shared`, or `unknown` without `/proc`.
+    pub(crate) fn rocksdb_linkage(&self) -> &'static str {
+        // The program can be a script, so its file does not show the libraries.
+        match std::fs::read_to_string(format!("/proc/{}/maps", self.server.pid())) {
+            Ok(mappings) if mappings.contains("/librocksdb.so") => "shared",
+            Ok(_) => "static",
+            Err(_) => "unknown",
+        }
+    }
+
+    /// The mean length of responses.
+    pub(crate) async fn answer_bytes(&self, requests: &[Vec<u8>]) -> Result<usize, String> {
+        let mut session = HttpSession::new(self.target.node_of(0));
+        let mut bytes = 0;
+        for request in requests {
+            bytes += session.send(request).await.map_err(reason)?.len();
+        }
+        Ok(bytes / requests.len().max(1))
+    }
+
+    /// Lookups of the first customers.
+    pub(crate) fn customer_lookups(&self, rest: &str) -> Vec<Vec<u8>> {
+        let one = |number| format!("/v1/profiles/{}{rest}", Customer { number }.key());
+        (0..ANSWERS).map(|number| self.target.get(&one(number))).collect()
+    }
+
+    /// Lookups of the first customers with nine anchors.
+    pub(crate) fn talker_lookups(&self) -> Vec<Vec<u8>> {
+        let one = |number| format!("/v1/profiles/{}", Talker { number }.key());
+        (0..ANSWERS).map(|number| self.target.get(&one(number))).collect()
+    }
+}
+
+/// The test switches of this process, for the node.
+pub(crate) fn test_environment() -> Vec<(String, String)> {
+    std::env::vars().filter(|(name, _)| name.starts_with(TEST_VARIABLES)).collect()
+}
+
+/// Makes a server run this program, with the test switches of this process.
+pub(crate) fn use_program(server: &mut Server, program: &Path) {
+    server.set_program(program.to_owned());
+    server.set_environment(test_environment());
+}
+
+pub(crate) fn target_of(servers: &[&Server]) -> Target {
+    let nodes = servers.iter().map(|server| server.address()).collect();
+    Target::new(nodes, Some(TOKEN.into()), Some(WRITE_KEY_SERVER.into()))
+}
+
+/// Waits until the search indexes have all changes. Their backlog would slow the next contender.
+pub(crate) async fn indexed(target: &Target) -> Result<(), String> {
+    let search = target.get("/v1/search?q=missing&consistency=strong");
+    let begun = Instant::now();
+    for node in target.nodes() {
+        let mut session = HttpSession::new(node.clone());
+        loop {
+            match session.send(&search).await {
+                // An earlier program has no search.
+                Ok(_) | Err(BenchError::Refused { status: 404, .. }) => break,
+                Err(BenchError::Refused { status: 503, .. })
+                    if begun.elapsed() < INDEXED_WITHIN =>
+                {
+                    tokio::time::sleep(INDEXED_PAUSE).await;
+                }
+                Err(error) => return Err(reason(error)),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// A contender that runs a workload.
+pub(crate) fn runs<'a>(name: &str, target: &'a Target, settings: Settings) -> Contender<'a> {
+    Contender::new(name, move |number| {
+        let settings = Settings { run: number, ..settings.clone() };
+        async move { turn(target, &settings).await }
+    })
+}
+
+/// Runs a workload, and waits for the search index.
+pub(crate) async fn turn(target: &Target, settings: &Settings) -> Result<Sample, String> {
+    let report = run(target, settings).await.map_err(reason)?;
+    indexed(target).await?;
+    Ok(Sample::from(report))
+}
+
+/// The response to a request that must succeed. An empty one is `null`.
+pub(crate) async fn send(
+    server: &Server,
+    method: &str,
+    path: &str,
+    body: &Value,
+) -> Result<Value, String> {
+    let failed = |reason: &dyn std::fmt::Display| format!("{method} {path}: {reason}");
+    let verb = method.parse().map_err(|_| failed(&"unknown method"))?;
+    let request = server.http().request(verb, server.url(path)).bearer_auth(TOKEN).json(body);
+    let response = request.send().await.map_err(|error| failed(&error))?;
+    let is_success = response.status().is_success();
+    let answer: Value = response.json().await.unwrap_or_default();
+    if is_success { Ok(answer) } else { Err(failed(&answer)) }
+}
+
+/// An axum server that returns constant bytes of the same length for the same requests.
+pub(crate) struct Floor {
+    _server: FloorServer,
+    target: Target,
+    profiles: usize,
+}
+
+impl Floor {
+    pub(crate) fn start(bytes: usize, profiles: usize) -> Self {
+        let server = FloorServer::start(bytes);
+        Self {
+            target: Target::new(vec![server.address], Some(TOKEN.into()), None),
+            _server: server,
+            profiles,
+        }
+    }
+
+    pub(crate) fn runs(&self, settings: Settings) -> Contender<'_> {
+        Contender::new("constant bytes", move |number| {
+            let settings = Settings { run: number, ..settings.clone() };
+            let keys = Keys {
+                customers: self.profiles,
+                talkers: settings.connections,
+                profile_ids: std::sync::Arc::new(vec!["pf_aaaaaaaaaaaaaaaaaaaaaaaaaa".into()]),
+            };
+            async move {
+                let report = run_with(&self.target, &settings, keys).await.map_err(reason)?;
+                Ok(Sample::from(report))
+            }
+        })
+    }
+}
