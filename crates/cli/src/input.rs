@@ -1,15 +1,12 @@
 //! An input file or standard input, decompressed where it is gzip.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read};
+use std::io::{self, BufRead, Read};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use flate2::bufread::MultiGzDecoder;
-
-const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
-const BUFFER_BYTES: usize = 256 * 1024;
+use acquaint_import::decompressed;
 
 /// An open input.
 pub(crate) struct Input {
@@ -36,17 +33,10 @@ impl Input {
         Self::new(Box::new(file), bytes_total)
     }
 
-    /// Detects gzip by its magic bytes, not by the file name.
     fn new(source: Box<dyn Read + Send>, bytes_total: Option<u64>) -> io::Result<Self> {
         let bytes_read = Arc::new(AtomicU64::new(0));
         let counted = Counted { inner: source, bytes: Arc::clone(&bytes_read) };
-        let mut reader = BufReader::with_capacity(BUFFER_BYTES, counted);
-        let compressed = reader.fill_buf()?.starts_with(&GZIP_MAGIC);
-        let reader: Box<dyn BufRead + Send> = match compressed {
-            true => Box::new(BufReader::with_capacity(BUFFER_BYTES, MultiGzDecoder::new(reader))),
-            false => Box::new(reader),
-        };
-        Ok(Self { reader, bytes_total, bytes_read })
+        Ok(Self { reader: decompressed(counted)?, bytes_total, bytes_read })
     }
 }
 

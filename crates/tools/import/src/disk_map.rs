@@ -15,17 +15,17 @@ const SLOT_BYTES: usize = HASH_BYTES + 8;
 const BUCKET_BYTES: usize = 42 * SLOT_BYTES;
 
 /// A temporary file without a name.
-pub(super) fn spool() -> SpooledTempFile {
+pub(crate) fn spool() -> SpooledTempFile {
     SpooledTempFile::new(MEMORY_BYTES_MAX)
 }
 
 /// Names the cause of an error of a temporary file.
-pub(super) fn of_spool(error: io::Error) -> io::Error {
+pub(crate) fn of_spool(error: io::Error) -> io::Error {
     io::Error::other(format!("cannot use a temporary file: {error}; TMPDIR selects its directory"))
 }
 
 /// The map. Every text has the value 0 at first.
-pub(super) struct DiskMap {
+pub(crate) struct DiskMap {
     file: SpooledTempFile,
     /// The number of buckets is 2 to this power. With 0 the file is still empty.
     bits: u32,
@@ -40,7 +40,7 @@ impl Default for DiskMap {
 
 impl DiskMap {
     /// Changes the value of a text, and returns the previous one.
-    pub(super) fn update(&mut self, text: &str, change: impl Fn(u64) -> u64) -> io::Result<u64> {
+    pub(crate) fn update(&mut self, text: &str, change: impl Fn(u64) -> u64) -> io::Result<u64> {
         let [high, low] = [0_u8, 1].map(|half| u128::from(self.key.hash_one((half, text))));
         // A hash of 0 marks a free slot.
         self.update_hash(high << 64 | low | 1, change).map_err(of_spool)

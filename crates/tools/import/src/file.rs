@@ -1,37 +1,38 @@
-//! The way from the bytes of a file and the flags to its messages.
+//! The way from the bytes of a file and the settings to its messages.
 
 use std::io::{BufRead, Cursor, Read};
 use std::path::Path;
 
-use anyhow::{Context, bail};
-
-use super::encoding::{Encoding, Source, to_utf8};
-use super::lines::Lines;
-use super::proposal::{Proposal, SAMPLE_BYTES, Sample};
-use super::table::{Shape, Table};
-use super::warnings::Warnings;
-use super::workbook::{Unpack, is_packed};
-use super::{Arguments, Format, format_of, has_ending};
-use crate::exit::InvalidArguments;
+use crate::error::Error;
+use crate::messages::Lines;
+use crate::proposal::{Proposal, SAMPLE_BYTES, Sample};
+use crate::settings::{Format, Settings, format_of, has_ending};
+use crate::tables::{Shape, Table, Unpack, is_packed};
+use crate::text::{Encoding, Source, to_utf8};
+use crate::warnings::Warnings;
 
 /// A file whose messages can be read.
-pub(super) struct File {
-    pub(super) lines: Lines,
-    /// The mapping of a table, with `--auto` or `--dry-run`.
-    pub(super) proposal: Option<Proposal>,
-    /// The flags that the content has completed.
-    pub(super) format: Option<Format>,
-    pub(super) encoding: Option<Encoding>,
-    pub(super) shape: Shape,
-    pub(super) warnings: Warnings,
+pub struct File {
+    /// The messages.
+    pub lines: Lines,
+    /// The mapping of a table, if the settings ask for a proposal.
+    pub proposal: Option<Proposal>,
+    pub(crate) sheet: Option<String>,
+    /// The settings that the content has completed.
+    pub(crate) format: Option<Format>,
+    pub(crate) encoding: Option<Encoding>,
+    pub(crate) shape: Shape,
+    /// The warnings so far. Reading the lines adds more.
+    pub warnings: Warnings,
 }
 
 impl File {
-    pub(super) fn open(arguments: &Arguments, mut source: Source) -> anyhow::Result<Self> {
-        let Arguments { mut format, mut encoding, delimiter, header_line, .. } = *arguments;
-        let (mapping, warnings) = (arguments.mapping(), Warnings::default());
-        let proposes = arguments.auto || arguments.dry_run;
-        let mut path = arguments.file.clone();
+    /// Reads the start of a file. An invalid mapping is an error before anything is sent.
+    pub fn open(settings: &Settings, mut source: Source) -> Result<Self, Error> {
+        let Settings { proposes, mut format, mut encoding, delimiter, header_line, .. } = *settings;
+        let (mapping, warnings) = (settings.mapping(), Warnings::default());
+        let sheet = settings.sheet.clone();
+        let mut path = settings.name.clone();
         let is_tsv = has_ending(&path, ".tsv") || has_ending(&path, ".tsv.gz");
         let mut shape = Shape { delimiter, header_line, is_sheet: false };
         if is_tsv && format.is_none() {
@@ -39,10 +40,10 @@ impl File {
         }
         let is_packed = is_packed(source.fill_buf()?);
         if is_packed {
-            let sheet = arguments.sheet.as_deref();
+            let sheet = sheet.as_deref();
             let unpack = Unpack { sheet, delimiter, mapping: &mapping, warnings: &warnings };
             let (text, name) = unpack.read(source).map_err(|error| {
-                InvalidArguments(format!("cannot read the workbook or archive: {error}"))
+                Error::Invalid(format!("cannot read the workbook or archive: {error}"))
             })?;
             (source, shape.is_sheet) = (text, name.is_none());
             path = name.map_or(path, Into::into);
@@ -56,10 +57,10 @@ impl File {
             if !mapping.is_empty() {
                 let message = "--map, --constant and the flags for cells apply to tables only; is \
                                --format csv missing?";
-                bail!(InvalidArguments(message.to_owned()));
+                return Err(Error::Invalid(message.to_owned()));
             }
             let lines = Lines::json(source)?;
-            return Ok(Self { lines, proposal: None, format, encoding, shape, warnings });
+            return Ok(Self { lines, proposal: None, sheet, format, encoding, shape, warnings });
         }
         let mut proposal = None;
         if proposes {
@@ -77,7 +78,12 @@ impl File {
         let mapping = proposal.as_ref().map_or(mapping, Proposal::mapping);
         let lines =
             Lines::table(Table::open(source, shape, &mapping, warnings.clone())?, &mapping)?;
-        Ok(Self { lines, proposal, format, encoding, shape, warnings })
+        Ok(Self { lines, proposal, sheet, format, encoding, shape, warnings })
+    }
+
+    /// Whether the whole input is read before the first message.
+    pub fn reads_ahead(&self) -> bool {
+        self.shape.is_sheet || self.lines.reads_ahead()
     }
 }
 
@@ -87,9 +93,9 @@ fn may_be_table(path: &Path, start: &[u8]) -> bool {
 }
 
 /// The start of a source, which stays to be read.
-fn peek(source: &mut Source) -> anyhow::Result<Vec<u8>> {
+fn peek(source: &mut Source) -> Result<Vec<u8>, Error> {
     let mut head = Vec::new();
-    source.take(SAMPLE_BYTES as u64).read_to_end(&mut head).context("cannot read the input")?;
+    source.take(SAMPLE_BYTES as u64).read_to_end(&mut head).map_err(Error::Sample)?;
     let rest = std::mem::replace(source, Box::new(std::io::empty()));
     *source = Box::new(Cursor::new(head.clone()).chain(rest));
     Ok(head)

@@ -1,4 +1,4 @@
-//! Whole files with their flags, up to the messages.
+//! Whole files with their settings, up to the messages.
 
 #![allow(clippy::unwrap_used)]
 
@@ -6,30 +6,28 @@ use std::io::{Cursor, Write};
 
 use acquaint_api::experience::MEMBERS_CSV_HEADER;
 use acquaint_api::experience::spreadsheet::escaped;
-use clap::Parser;
 use serde_json::{Value, json};
 use zip::write::SimpleFileOptions;
 
-use super::file::File;
-use super::{Arguments, preview};
+use crate::error::Error;
+use crate::file::File;
+use crate::settings::{Format, Settings};
 
-#[derive(Parser)]
-struct Command {
-    #[command(flatten)]
-    arguments: Arguments,
+fn plain() -> Settings {
+    Settings { name: "list.csv".into(), ..Settings::default() }
 }
 
-pub(super) fn arguments(flags: &[&str]) -> Arguments {
-    Command::parse_from([&["import", "list.csv"], flags].concat()).arguments
+pub(crate) fn proposing() -> Settings {
+    Settings { proposes: true, ..plain() }
 }
 
-fn open(content: impl AsRef<[u8]>, flags: &[&str]) -> anyhow::Result<File> {
-    File::open(&arguments(flags), Box::new(Cursor::new(content.as_ref().to_vec())))
+fn open(content: impl AsRef<[u8]>, settings: Settings) -> Result<File, Error> {
+    File::open(&settings, Box::new(Cursor::new(content.as_ref().to_vec())))
 }
 
 /// The messages, and the details of rejects.
-fn read(content: impl AsRef<[u8]>, flags: &[&str]) -> Vec<Value> {
-    let items = open(content, flags).unwrap().lines.map(|item| match item.unwrap() {
+fn read(content: impl AsRef<[u8]>, settings: Settings) -> Vec<Value> {
+    let items = open(content, settings).unwrap().lines.map(|item| match item.unwrap() {
         Ok(entry) => serde_json::from_str(&entry.json).unwrap(),
         Err(reject) => reject.detail.into(),
     });
@@ -37,13 +35,13 @@ fn read(content: impl AsRef<[u8]>, flags: &[&str]) -> Vec<Value> {
 }
 
 fn auto(content: impl AsRef<[u8]>) -> Vec<Value> {
-    read(content, &["--auto"])
+    read(content, proposing())
 }
 
 /// The flags, what is missing, and the warnings.
 fn proposal(content: &str) -> [String; 3] {
-    let file = open(content, &["--auto"]).unwrap();
-    let flags = preview::words(&arguments(&[]), &file).join(" ").replace("--map ", "");
+    let file = open(content, proposing()).unwrap();
+    let flags = file.words().join(" ").replace("--map ", "");
     [flags, file.proposal.unwrap().missing.join("\n"), file.warnings.all().join("\n")]
 }
 
@@ -125,7 +123,7 @@ fn a_consent_has_its_polarity_or_a_warning() {
     for text in ["id,Newsletter\n1,weekly\n", "id,Not unsubscribed\n1,yes\n"] {
         assert!(proposal(text)[2].contains("looks like a consent"), "{text}");
     }
-    let inverted = read("userId,consent.ads:inverted\n1,no\n", &[]);
+    let inverted = read("userId,consent.ads:inverted\n1,no\n", plain());
     assert_eq!(inverted[0]["context"]["consent"]["categoryPreferences"]["ads"], true);
 }
 
@@ -148,8 +146,9 @@ fn what_surrounds_a_table_changes_no_message() {
 
 #[test]
 fn equal_events_count_and_the_first_keeps_its_released_id() {
-    let lines = read("{}\n{\"a\":NaN}\n{}\n{}", &["--format", "ndjson"]);
-    let rows = read("userId,event\nu,Bought\nv,Bought\nu,Bought\nu,Bought\n", &[]);
+    let lines =
+        read("{}\n{\"a\":NaN}\n{}\n{}", Settings { format: Some(Format::Ndjson), ..plain() });
+    let rows = read("userId,event\nu,Bought\nv,Bought\nu,Bought\nu,Bought\n", plain());
     assert_eq!(lines[0]["messageId"], "line-44136fa355b3678a1146ad16f7e8649e");
     for messages in [lines, rows] {
         let ids = messages.iter().map(|one| one["messageId"].as_str().unwrap());
@@ -179,12 +178,13 @@ fn an_order_has_its_total_once() {
 #[test]
 fn text_in_our_files_is_no_formula_and_returns_unchanged() {
     for text in ["=1+2", "'=1", "''@a", "-x", "+1 202", "007", "1E5", "'t Hooft", "a;=b", "NULL"] {
-        let mut lines =
-            open(format!("userId,traits.a,traits.n:number\nu,{text},many\n"), &[]).unwrap().lines;
+        let mut lines = open(format!("userId,traits.a,traits.n:number\nu,{text},many\n"), plain())
+            .unwrap()
+            .lines;
         let kept = lines.keep_rows().unwrap();
         let rejects = kept.header() + &kept.row(&lines.next().unwrap().unwrap().unwrap_err());
         assert!(!rejects.split(',').any(|cell| cell.starts_with(['=', '+', '-', '@', '0'])));
-        assert_eq!(read(rejects.replace("many", "7"), &[])[0]["traits"]["a"], text);
+        assert_eq!(read(rejects.replace("many", "7"), plain())[0]["traits"]["a"], text);
         let members = format!("{MEMBERS_CSV_HEADER}pf_a,u,,\"{}\",\r\n", escaped(text));
         assert_eq!(auto(members)[0]["traits"], json!({"name": text}));
     }
@@ -201,21 +201,28 @@ fn archive(parts: &[(&str, &str)]) -> Vec<u8> {
 
 #[test]
 fn a_workbook_gives_the_messages_of_its_table() {
-    let book = include_bytes!("../../../../../tests/imports/workbook.xlsx");
+    let book = include_bytes!("../../../../tests/imports/workbook.xlsx");
     let table = "Customer ID,Note,Birthday,Spent,Newsletter\n4711,\"two\nlines\",1984-05-16,0.3,no\n4712,,,7,\n";
     assert_eq!(auto(book), auto(table));
-    let lines = open(book, &["--auto"]).unwrap().lines.map(|item| item.unwrap().unwrap().line);
+    let lines = open(book, proposing()).unwrap().lines.map(|item| item.unwrap().unwrap().line);
     assert_eq!(lines.collect::<Vec<_>>(), [5, 6]);
     let two = archive(&[("a.csv", "id\n1"), ("b.csv", table)]);
-    assert_eq!(read(&two, &["--auto", "--sheet", "b.csv"]), auto(table));
+    assert_eq!(
+        read(&two, Settings { sheet: Some("b.csv".to_owned()), ..proposing() }),
+        auto(table)
+    );
     let large = archive(&[("xl/sharedStrings.xml", &" ".repeat(257 << 20))]);
-    for (content, flags, expected) in [
-        (&book[..], ["--sheet", "x"].as_slice(), "expected Cover, Customers"),
-        (&book[..900], &[], "cannot read the workbook"),
-        (&two, &[], "choose with --sheet from a.csv, b.csv"),
-        (&large, &[], "exceeds limit 256 MiB"),
+    for (content, settings, expected) in [
+        (
+            &book[..],
+            Settings { sheet: Some("x".to_owned()), ..plain() },
+            "expected Cover, Customers",
+        ),
+        (&book[..900], plain(), "cannot read the workbook"),
+        (&two, plain(), "choose with --sheet from a.csv, b.csv"),
+        (&large, plain(), "exceeds limit 256 MiB"),
     ] {
-        let error = open(content, flags).err().unwrap().to_string();
+        let error = open(content, settings).err().unwrap().to_string();
         assert!(error.contains(expected), "{error}");
     }
 }

@@ -4,13 +4,14 @@ use std::io::Cursor;
 
 use acquaint_fuzz::Target;
 
-use super::csv_mapping::Mapping;
-use super::encoding::{Source, to_utf8};
-use super::file::File;
-use super::lines::Lines;
+use crate::error::Error;
+use crate::file::File;
+use crate::mapping::Mapping;
+use crate::messages::Lines;
+use crate::text::{Source, to_utf8};
 
 /// Reads a file to its end. Returns whether it has a message.
-fn has_message(file: &[u8], open: impl FnOnce(Source) -> anyhow::Result<Lines>) -> bool {
+fn has_message(file: &[u8], open: impl FnOnce(Source) -> Result<Lines, Error>) -> bool {
     let source = to_utf8(Box::new(Cursor::new(file.to_vec())), None);
     let Ok(lines) = source.and_then(open) else { return false };
     let entries = lines.map(|item| item.expect("memory is readable"));
@@ -48,7 +49,7 @@ fn proposed_mappings() {
         "sep=;\nTitle\nOrder;Date;Mail;Item;Qty;Price\n1;31 Oct 25 2:05 pm +01;a@b.c;x;2;(1.234,5 €)\n;;;y;1;n/a\nSum;;;;3;\n",
         "id,dob,Phone,Newsletter,Unsubscribed at,Tags\n'07,30818,+1202555 ::: 2025550,x,20250131140500,\"[\"\"a\"\"]\"\n",
     ];
-    let arguments = super::file_tests::arguments(&["--auto"]);
+    let settings = crate::file_tests::proposing();
     Target::new("proposed mappings", corpus, 300)
-        .test(|input| has_message(input, |source| Ok(File::open(&arguments, source)?.lines)));
+        .test(|input| has_message(input, |source| Ok(File::open(&settings, source)?.lines)));
 }

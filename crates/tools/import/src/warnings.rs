@@ -2,17 +2,15 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use crate::terminal::printable;
-
 /// The warnings that are listed. Further ones are counted.
 const WARNINGS_MAX: usize = 100;
 
 /// The warnings of a file. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct Warnings(Arc<Mutex<(Vec<String>, u64)>>);
+pub struct Warnings(Arc<Mutex<(Vec<String>, u64)>>);
 
 impl Warnings {
-    pub(super) fn add(&self, text: &str) {
+    pub(crate) fn add(&self, text: &str) {
         let (listed, more) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let text = printable(text);
         if listed.len() == WARNINGS_MAX {
@@ -22,21 +20,42 @@ impl Warnings {
         }
     }
 
-    pub(super) fn all(&self) -> Vec<String> {
+    /// The warnings in their order, without control characters.
+    pub fn all(&self) -> Vec<String> {
         let (mut listed, more) = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
         listed.extend((more > 0).then(|| format!("{more} more warnings")));
         listed
     }
-
-    /// Prints those from the given one on, and returns all.
-    pub(super) fn print_from(&self, first: usize) -> Vec<String> {
-        let all = self.all();
-        all.iter().skip(first).for_each(|text| eprintln!("warning: {text}"));
-        all
-    }
 }
 
 /// The start of a cell or line, for a message.
-pub(super) fn excerpt(text: &str) -> String {
+pub(crate) fn excerpt(text: &str) -> String {
     text.chars().take(60).collect()
+}
+
+/// The text without characters that move a cursor or change the writing direction.
+fn printable(text: &str) -> String {
+    text.chars()
+        .map(|character| match character {
+            '\n' | '\t' => ' ',
+            '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
+                '\u{fffd}'
+            }
+            _ if character.is_control() => '\u{fffd}',
+            _ => character,
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_warning_is_printable_and_listed_once() {
+        let warnings = Warnings::default();
+        warnings.add("a\u{1b}[2Jb\u{202e}c\nd");
+        warnings.add("a\u{1b}[2Jb\u{202e}c\td");
+        assert_eq!(warnings.all(), ["a\u{fffd}[2Jb\u{fffd}c d"]);
+    }
 }

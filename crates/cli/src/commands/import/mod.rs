@@ -1,82 +1,31 @@
 //! `acquaint import`: interactions from a file; safe to repeat.
 //!
-//! ```text
-//! file ─► gunzip ─► UTF-8 ─► lines ─► batches ─┬─► POST /v1/batch ─┐
-//!                              │               ├─► POST /v1/batch ─┼─► verdicts ─► summary, notes
-//!                              │               └─► …               │
-//!                              └───────────── rejects ─────────────┴─► rejects file
-//! ```
-//!
-//! - A message without an id gets one derived from its line, so a repeated import adds nothing.
-//! - A message with an email, a phone or an external id, but no user or anonymous id, gets an
-//!   anonymous id derived from these.
-//! - Several batches are in flight, since their order does not matter.
-//! - Every line is accepted, duplicate or rejected. A batch with an unknown outcome is sent again.
-//! - Memory is bounded by the batches in flight, and by the facts of an export. What must be known
-//!   of earlier lines is in temporary files: see [`disk_map`].
-//! - An export is restored as it was: see [`exported`].
+//! [`acquaint_import`] reads and sends the file. This command has the flags, the output and the
+//! exit code.
 
-mod cells;
-mod column_names;
-mod consents;
-mod contact_id;
-mod csv_mapping;
-mod csv_rows;
-mod csv_target;
-mod date_spellings;
-mod dates;
-mod disk_map;
-mod draft;
-mod encoding;
-mod entries;
-mod entry;
-mod exported;
-mod file;
-#[cfg(test)]
-mod file_tests;
-#[cfg(test)]
-mod fuzz;
-mod json_values;
-mod kept_rows;
-mod layouts;
-mod lines;
-mod message_id;
-mod numbers;
-mod order_rows;
-mod orders;
+mod choices;
+mod failure;
 mod preview;
-mod proposal;
-mod rejects;
-mod sender;
 mod summary;
-mod table;
-mod table_lines;
-mod text_lines;
-mod warnings;
-mod words;
-mod workbook;
 
 use std::path::PathBuf;
 
-use acquaint_client::ClientError;
+use acquaint_client::{Client, ClientError};
+use acquaint_import::{
+    Assignment, Dates, Decimal, File, Formats, Item, Settings, Summary, Warnings, time_zone,
+};
 use anyhow::Context;
-use clap::{Args, ValueEnum};
+use clap::Args;
 use jiff::tz::TimeZone;
 
-use self::csv_mapping::{Assignment, Mapping};
-use self::csv_target::Formats;
-use self::dates::{DateOrder, Dates};
-use self::encoding::Encoding;
-use self::file::File;
-use self::numbers::Decimal;
+use self::choices::{DateOrder, Encoding, Format};
+use self::failure::reported;
 use crate::connect::Connection;
 use crate::exit::{Exit, InvalidArguments};
 use crate::input::Input;
 use crate::terminal::{self, Progress, printable};
 
-pub(crate) use entry::Entry;
-pub(crate) use rejects::Rejects;
-pub(crate) use sender::{Options, load};
+pub(crate) use acquaint_import::{Entry, Options, Rejects};
 
 /// The arguments of an import.
 #[derive(Debug, Args)]
@@ -110,7 +59,7 @@ pub(crate) struct Arguments {
     decimal: Option<Decimal>,
     /// CSV: time zone of times without an offset, such as 31.10.2025 14:05; for example
     /// Europe/Berlin
-    #[arg(long, value_name = "ZONE", value_parser = dates::time_zone)]
+    #[arg(long, value_name = "ZONE", value_parser = time_zone)]
     timezone: Option<TimeZone>,
     /// CSV: order of day and month in dates such as 05/10/2025
     #[arg(long, value_enum)]
@@ -165,15 +114,6 @@ pub(crate) struct Arguments {
     json: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Format {
-    /// JSON objects in the format of the tracking API, one per line or in an array
-    #[value(alias = "json")]
-    Ndjson,
-    /// A header and one row per message
-    Csv,
-}
-
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     if arguments.dry_run {
         preview::run(&arguments)?;
@@ -185,11 +125,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         return Err(error.into());
     }
     let input = arguments.open()?;
-    let file = File::open(&arguments, input.reader)?;
+    let file = File::open(&arguments.settings(), input.reader).map_err(reported)?;
     let warned = announce(&arguments, &file)?;
-    let applied = preview::words(&arguments, &file);
-    let File { mut lines, warnings, shape, .. } = file;
-    let bytes_total = input.bytes_total.filter(|_| !shape.is_sheet && !lines.reads_ahead());
+    let applied = file.words();
+    let bytes_total = input.bytes_total.filter(|_| !file.reads_ahead());
+    let File { mut lines, warnings, .. } = file;
     let progress = Progress::of_bytes(bytes_total, input.bytes_read);
     let path = |given: &Option<PathBuf>, ending| {
         given.clone().unwrap_or_else(|| output_of(&arguments.file, ending))
@@ -202,7 +142,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
             return Err(InvalidArguments(format!("{flag}: the file is the input")).into());
         }
     }
-    let is_csv = has_ending(&rejects_path, ".csv");
+    let is_csv = rejects_path.to_string_lossy().to_lowercase().ends_with(".csv");
     let mut rejects = Rejects::new(rejects_path).with_notes(notes_path);
     if is_csv {
         let rows = lines.keep_rows().ok_or_else(|| {
@@ -217,13 +157,28 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     };
     let exported = lines.exported();
     let mut summary = load(&client, lines, &options, progress, rejects).await?;
-    summary.restored = exported.restore(&client, arguments.retries).await?;
-    (summary.warnings, summary.arguments) = (warnings.print_from(warned), applied);
+    summary.restored = exported.restore(&client, arguments.retries).await.map_err(reported)?;
+    (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
     summary::print(&summary, arguments.json)?;
     Ok(match summary.rejected {
         0 => Exit::Success,
         _ => Exit::Rejected,
     })
+}
+
+/// Sends all messages of the source, and shows the progress.
+pub(crate) async fn load(
+    client: &Client,
+    source: impl Iterator<Item = Item> + Send + 'static,
+    options: &Options,
+    mut progress: Progress,
+    rejects: Rejects,
+) -> anyhow::Result<Summary> {
+    let advance = |lines| progress.advance(lines);
+    let summary =
+        acquaint_import::load(client, source, options, rejects, advance).await.map_err(reported)?;
+    progress.finish();
+    Ok(summary)
 }
 
 /// Prints the mapping of `--auto` and the warnings so far, whose number it returns.
@@ -232,7 +187,7 @@ fn announce(arguments: &Arguments, file: &File) -> anyhow::Result<usize> {
         // A closed pipe would end the program with success, and without the import.
         let _ = terminal::print(&preview::mapping(arguments, file));
     }
-    let warned = file.warnings.print_from(0).len();
+    let warned = print_warnings(&file.warnings, 0).len();
     match file.proposal.as_ref().filter(|proposal| !proposal.missing.is_empty()) {
         None => Ok(warned),
         Some(proposal) => {
@@ -242,17 +197,31 @@ fn announce(arguments: &Arguments, file: &File) -> anyhow::Result<usize> {
     }
 }
 
+/// Prints the warnings from the given one on, and returns all.
+fn print_warnings(warnings: &Warnings, first: usize) -> Vec<String> {
+    let all = warnings.all();
+    all.iter().skip(first).for_each(|text| eprintln!("warning: {text}"));
+    all
+}
+
 impl Arguments {
     fn open(&self) -> anyhow::Result<Input> {
         Input::open(&self.file).with_context(|| format!("cannot read {}", self.file.display()))
     }
 
-    fn mapping(&self) -> Mapping<'_> {
-        let dates = Dates { zone: self.timezone.clone(), order: self.date_order };
+    fn settings(&self) -> Settings {
+        let dates = Dates { zone: self.timezone.clone(), order: self.date_order.map(Into::into) };
         let is = |flag: &Option<String>, word| flag.as_ref().map(|given| given == word);
-        Mapping {
-            map: &self.map,
-            constants: &self.constants,
+        Settings {
+            name: self.file.clone(),
+            proposes: self.auto || self.dry_run,
+            format: self.format.map(Into::into),
+            encoding: self.encoding.map(Into::into),
+            sheet: self.sheet.clone(),
+            header_line: self.header_line,
+            delimiter: self.delimiter,
+            map: self.map.clone(),
+            constants: self.constants.clone(),
             formats: Formats {
                 decimal: self.decimal,
                 dates,
@@ -262,17 +231,6 @@ impl Arguments {
                 keeps_short_rows: is(&self.short_rows, "keep"),
             },
         }
-    }
-}
-
-fn has_ending(path: &std::path::Path, ending: &str) -> bool {
-    path.to_string_lossy().to_lowercase().ends_with(ending)
-}
-
-fn format_of(path: &std::path::Path) -> Format {
-    match [".csv", ".csv.gz", ".tsv", ".tsv.gz"].iter().any(|ending| has_ending(path, ending)) {
-        true => Format::Csv,
-        false => Format::Ndjson,
     }
 }
 
@@ -300,18 +258,6 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-
-    #[test]
-    fn the_name_selects_the_format() {
-        for (name, format) in [
-            ("a.csv", Format::Csv),
-            ("a.CSV.gz", Format::Csv),
-            ("a.ndjson.gz", Format::Ndjson),
-            ("-", Format::Ndjson),
-        ] {
-            assert_eq!(format_of(Path::new(name)), format, "{name}");
-        }
-    }
 
     #[test]
     fn rejects_are_written_to_the_current_directory() {

@@ -1,9 +1,8 @@
 //! The printed outcome of an import.
 
 use acquaint_api::tracking::Note;
+use acquaint_import::{Restored, Summary};
 
-use super::exported::Restored;
-use super::sender::Summary;
 use crate::terminal::{self, counted, grouped};
 
 /// Prints the outcome of all lines.

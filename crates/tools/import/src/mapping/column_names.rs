@@ -22,7 +22,7 @@ const CODES: [&str; 13] = [
 const CODE_WORDS: [&str; 3] = ["id", "ids", "no"];
 
 /// ASCII letters in lower case and digits, without the ending of a custom field of Salesforce.
-pub(super) fn comparable(name: &str) -> String {
+pub(crate) fn comparable(name: &str) -> String {
     let mut text = any_ascii::any_ascii(name.trim_end_matches("__c"));
     text.retain(|character| character.is_ascii_alphanumeric());
     text.make_ascii_lowercase();
@@ -30,7 +30,7 @@ pub(super) fn comparable(name: &str) -> String {
 }
 
 /// The names by which `--map` tells equal columns apart: `Note`, `Note#2`.
-pub(super) fn numbered(names: &[&str]) -> Vec<String> {
+pub(crate) fn numbered(names: &[&str]) -> Vec<String> {
     let mut counts = HashMap::new();
     let numbered = names.iter().map(|name| {
         match *counts.entry(name).and_modify(|count| *count += 1).or_insert(1) {
@@ -42,7 +42,7 @@ pub(super) fn numbered(names: &[&str]) -> Vec<String> {
 }
 
 /// Whether the column has codes, such as postal codes.
-pub(super) fn is_code(name: &str) -> bool {
+pub(crate) fn is_code(name: &str) -> bool {
     let (compared, words) = (comparable(name), member(name));
     let compared = compared.trim_end_matches(char::is_numeric);
     let last = words.rsplit('_').next().unwrap_or_default();
@@ -52,7 +52,7 @@ pub(super) fn is_code(name: &str) -> bool {
 }
 
 /// The name of a trait for the column.
-pub(super) fn member(name: &str) -> String {
+pub(crate) fn member(name: &str) -> String {
     let lower = name.to_lowercase();
     let words = lower.split(|character: char| !character.is_alphanumeric());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();

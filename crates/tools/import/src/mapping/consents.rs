@@ -16,7 +16,7 @@ const OPT_OUTS: &str = "optout_time";
 
 /// The meaning of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Answer {
+pub(crate) enum Answer {
     /// Yes or no to the name of the column.
     Plain(bool),
     /// A grant or a refusal, whatever the name of the column.
@@ -25,7 +25,7 @@ pub(super) enum Answer {
 }
 
 impl Answer {
-    pub(super) fn of(text: &str) -> Result<Self, String> {
+    pub(crate) fn of(text: &str) -> Result<Self, String> {
         let is_tick = ["x", "X", "✓", "✔"].contains(&text);
         match boolean(text) {
             Some(yes) => Ok(Self::Plain(yes)),
@@ -45,13 +45,13 @@ fn decisions(message: &mut Members) -> Result<&mut Members, String> {
     object(object(object(message, "context")?, "consent")?, "categoryPreferences")
 }
 
-pub(super) fn put(message: &mut Members, purpose: &str, granted: bool) -> Result<(), String> {
+pub(crate) fn put(message: &mut Members, purpose: &str, granted: bool) -> Result<(), String> {
     let held = decisions(message)?.entry(purpose).or_insert(true.into());
     *held = (granted && *held == true).into();
     Ok(())
 }
 
-pub(super) fn opt_out(message: &mut Members, purpose: &str, time: Value) -> Result<(), String> {
+pub(crate) fn opt_out(message: &mut Members, purpose: &str, time: Value) -> Result<(), String> {
     let held = object(message, OPT_OUTS)?.entry(purpose).or_insert(Value::Null);
     if held.is_null() {
         *held = time;
@@ -60,7 +60,7 @@ pub(super) fn opt_out(message: &mut Members, purpose: &str, time: Value) -> Resu
 }
 
 /// Moves the decisions with a time of their own to events.
-pub(super) fn date(draft: &mut Draft) -> Result<(), String> {
+pub(crate) fn date(draft: &mut Draft) -> Result<(), String> {
     let times = ["consent_time", "optin_time", OPT_OUTS].map(|name| draft.message.remove(name));
     let has_any = draft.message.get("context").is_some_and(|all| all.get("consent").is_some());
     if !has_any || times.iter().all(Option::is_none) {

@@ -9,47 +9,46 @@
 //! - Two columns with one target are both read if a customer can have several such values.
 //!   Otherwise the mapping is an error.
 
-use anyhow::bail;
 use csv::StringRecord;
 
-use super::cells::is_missing;
 use super::column_names::numbered;
 use super::csv_target::{EXPECTED, Formats, Target};
-use super::dates::Dates;
 use super::draft::{Draft, object};
-use super::kept_rows;
-use crate::exit::InvalidArguments;
-use crate::terminal::counted;
+use crate::error::Error;
+use crate::tables::kept_rows;
+use crate::values::Dates;
+use crate::values::cells::is_missing;
 
 /// The value `left=right` of a flag.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Assignment {
+pub struct Assignment {
     left: String,
     right: String,
 }
 
 impl Assignment {
     /// `COLUMN=TARGET`, split at the last `=`: the name of a column may contain one.
-    pub(super) fn of_column(text: &str) -> Result<Self, String> {
+    pub fn of_column(text: &str) -> Result<Self, String> {
         Self::of(text.rsplit_once('='), text)
     }
 
     /// `TARGET=VALUE`, split at the first `=`.
-    pub(super) fn of_constant(text: &str) -> Result<Self, String> {
+    pub fn of_constant(text: &str) -> Result<Self, String> {
         Self::of(text.split_once('='), text)
     }
 
-    pub(super) fn new(column: &str, target: &str) -> Self {
+    /// A column with its target, or the target of a constant with its value.
+    pub fn new(column: &str, target: &str) -> Self {
         Self { left: column.to_owned(), right: target.to_owned() }
     }
 
     /// The name of the column.
-    pub(super) fn column(&self) -> &str {
+    pub fn column(&self) -> &str {
         &self.left
     }
 
     /// The target of the column.
-    pub(super) fn target(&self) -> &str {
+    pub fn target(&self) -> &str {
         &self.right
     }
 
@@ -62,15 +61,15 @@ impl Assignment {
 
 /// The mapping that the flags define.
 #[derive(Default)]
-pub(super) struct Mapping<'a> {
-    pub(super) map: &'a [Assignment],
-    pub(super) constants: &'a [Assignment],
-    pub(super) formats: Formats,
+pub(crate) struct Mapping<'a> {
+    pub(crate) map: &'a [Assignment],
+    pub(crate) constants: &'a [Assignment],
+    pub(crate) formats: Formats,
 }
 
 /// The target of each column of one file.
 #[derive(Debug)]
-pub(super) struct Columns {
+pub(crate) struct Columns {
     /// By the index of the column; `None` for a column that is left out.
     targets: Vec<Option<Target>>,
     constants: Vec<(Target, String)>,
@@ -78,24 +77,24 @@ pub(super) struct Columns {
     names: Vec<String>,
     is_events: bool,
     /// Whether rows are the items of orders.
-    pub(super) is_orders: bool,
+    pub(crate) is_orders: bool,
     /// Whether the spaces around a text belong to it.
-    pub(super) keeps_spaces: bool,
+    pub(crate) keeps_spaces: bool,
 }
 
 impl Mapping<'_> {
     /// The target that `--map` gives to a column.
-    pub(super) fn target_of(&self, name: &str) -> Option<&str> {
+    pub(crate) fn target_of(&self, name: &str) -> Option<&str> {
         self.map.iter().find(|assignment| assignment.left == name).map(Assignment::target)
     }
 
     /// Whether no flag has a mapping.
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.map.is_empty() && self.constants.is_empty() && self.formats == Formats::default()
     }
 
     /// Applies the mapping to a header.
-    pub(super) fn columns(&self, header: &StringRecord) -> anyhow::Result<Columns> {
+    pub(crate) fn columns(&self, header: &StringRecord) -> Result<Columns, Error> {
         let mut names: Vec<&str> = header.iter().map(str::trim).collect();
         // Spreadsheets add empty columns at the end.
         while names.last().is_some_and(|name| name.is_empty()) {
@@ -118,7 +117,7 @@ impl Mapping<'_> {
             });
         }
         if !unmapped.is_empty() {
-            bail!(InvalidArguments(format!(
+            return Err(Error::Invalid(format!(
                 "no --map for {}: expected {EXPECTED}; --auto proposes targets",
                 unmapped.join(", ")
             )));
@@ -127,7 +126,7 @@ impl Mapping<'_> {
             let target = parse(&format!("--constant {}", assignment.left), &assignment.left)?;
             Ok((target, assignment.right.clone()))
         });
-        let constants: Vec<(Target, String)> = constants.collect::<anyhow::Result<_>>()?;
+        let constants: Vec<(Target, String)> = constants.collect::<Result<_, Error>>()?;
         self.check_targets(&names, &targets, &constants)?;
         let has = |root| {
             let mut all = targets.iter().flatten().chain(constants.iter().map(|one| &one.0));
@@ -137,7 +136,7 @@ impl Mapping<'_> {
         if is_orders && !is_events {
             let message = "item.<name> and order.<name> need an event: is --constant \
                            'event=Order Completed' missing?";
-            bail!(InvalidArguments(message.to_owned()));
+            return Err(Error::Invalid(message.to_owned()));
         }
         let formats = self.formats.clone();
         Ok(Columns {
@@ -151,16 +150,16 @@ impl Mapping<'_> {
         })
     }
 
-    fn check_names(&self, names: &[String]) -> Result<(), InvalidArguments> {
+    fn check_names(&self, names: &[String]) -> Result<(), Error> {
         for (index, assignment) in self.map.iter().enumerate() {
             let column = &assignment.left;
             if !names.contains(column) {
                 let names = names.join(", ");
                 let message = format!("--map: unknown column `{column}`: expected {names}");
-                return Err(InvalidArguments(message));
+                return Err(Error::Invalid(message));
             }
             if self.map[..index].iter().any(|other| other.left == *column) {
-                return Err(InvalidArguments(format!("--map: column `{column}` has two targets")));
+                return Err(Error::Invalid(format!("--map: column `{column}` has two targets")));
             }
         }
         Ok(())
@@ -172,7 +171,7 @@ impl Mapping<'_> {
         names: &[&str],
         targets: &[Option<Target>],
         constants: &[(Target, String)],
-    ) -> Result<(), InvalidArguments> {
+    ) -> Result<(), Error> {
         let columns = (1..).zip(names).zip(targets).filter_map(|((number, name), target)| {
             Some((format!("column {number} `{name}`"), target.as_ref()?, false))
         });
@@ -191,7 +190,7 @@ impl Mapping<'_> {
                     true => "map the second as NAME#2, or rename one of the columns in the file",
                     false => "map one of them to another target, or to - to leave it out",
                 };
-                return Err(InvalidArguments(format!(
+                return Err(Error::Invalid(format!(
                     "{name} and {other} have the same target, and a message has one value there: \
                      {advice}"
                 )));
@@ -201,20 +200,20 @@ impl Mapping<'_> {
         if self.formats.decimal.is_some() && !has_number {
             let message = "--decimal applies to targets with :number, for example \
                            \"Total=properties.revenue:number\"";
-            return Err(InvalidArguments(message.to_owned()));
+            return Err(Error::Invalid(message.to_owned()));
         }
         let has_date = all.iter().any(|(_, target, _)| target.is_date());
         if self.formats.dates != Dates::default() && !has_date {
             let message = "--timezone and --date-order apply to `timestamp` and to targets with \
                            :date or :time, for example \"Born=traits.birthday:date\"";
-            return Err(InvalidArguments(message.to_owned()));
+            return Err(Error::Invalid(message.to_owned()));
         }
         Ok(())
     }
 }
 
-fn parse(origin: &str, text: &str) -> Result<Target, InvalidArguments> {
-    text.parse().map_err(|message| InvalidArguments(format!("{origin}: {message}")))
+fn parse(origin: &str, text: &str) -> Result<Target, Error> {
+    text.parse().map_err(|message| Error::Invalid(format!("{origin}: {message}")))
 }
 
 impl Columns {
@@ -229,7 +228,7 @@ impl Columns {
         })
     }
 
-    pub(super) fn order_id<'a>(&'a self, record: &'a StringRecord) -> Option<&'a str> {
+    pub(crate) fn order_id<'a>(&'a self, record: &'a StringRecord) -> Option<&'a str> {
         let is_id = |target: &Target| {
             ["order_id", "order_number"].iter().any(|name| target.is_at(&["properties", name]))
         };
@@ -237,18 +236,18 @@ impl Columns {
     }
 
     /// Whether a row has a named item and nothing else, and so continues the order above it.
-    pub(super) fn is_only_item(&self, record: &StringRecord) -> bool {
+    pub(crate) fn is_only_item(&self, record: &StringRecord) -> bool {
         self.targets.iter().flatten().any(|target| target.is_at(&["properties", "order_id"]))
             && self.cells(record).all(|cell| cell.1.is_at(&["item"]))
             && self.cells(record).any(|cell| !cell.1.is_typed())
     }
 
     /// The message of a row, or the error of a cell.
-    pub(super) fn draft(&self, record: &StringRecord) -> Result<Draft, String> {
+    pub(crate) fn draft(&self, record: &StringRecord) -> Result<Draft, String> {
         let columns = self.targets.len();
         let surplus = record.iter().skip(columns).any(|cell| !cell.trim().is_empty());
         if record.len() < columns && self.formats.keeps_short_rows != Some(true) || surplus {
-            let cells = counted(record.len() as u64, "cell");
+            let cells = counted_cells(record.len());
             return Err(format!("row has {cells}: expected {columns}"));
         }
         let mut draft = Draft { is_event: self.is_events, ..Draft::default() };
@@ -276,6 +275,16 @@ impl Columns {
         }
         Ok(draft)
     }
+}
+
+/// `1 cell`, `2,000 cells`.
+fn counted_cells(count: usize) -> String {
+    let mut digits = count.to_string();
+    for place in (1..=digits.len().saturating_sub(3)).rev().step_by(3) {
+        digits.insert(place, ',');
+    }
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{digits} cell{plural}")
 }
 
 #[cfg(test)]
@@ -425,6 +434,15 @@ mod tests {
         assert!(columns(&["traits.city", "traits.city2"], &[], &[]).is_ok());
         let equal = columns(&["Town", "Town"], &["Town=traits.city"], &[]).unwrap_err();
         assert!(equal.ends_with("rename one of the columns in the file"), "{equal}");
+    }
+
+    #[test]
+    fn cells_are_counted_in_groups_of_three() {
+        let texts = [1, 999, 1_000, 262_144, 1_234_567].map(counted_cells);
+        assert_eq!(
+            texts,
+            ["1 cell", "999 cells", "1,000 cells", "262,144 cells", "1,234,567 cells"]
+        );
     }
 
     #[test]

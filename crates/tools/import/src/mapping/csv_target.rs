@@ -9,11 +9,10 @@ use acquaint_api::tracking::quote_long_numbers;
 use acquaint_profile::Value as Data;
 use serde_json::{Map, Value, json};
 
-use super::cells;
 use super::consents::{self, Answer};
-use super::dates::Dates;
 use super::draft::{Draft, object};
-use super::numbers::{self, Decimal};
+use crate::values::numbers::{self, Decimal};
+use crate::values::{Dates, cells};
 
 const MEMBERS: [&str; 10] = [
     "type",
@@ -27,7 +26,7 @@ const MEMBERS: [&str; 10] = [
     "groupId",
     "channel",
 ];
-pub(super) const EXPECTED: &str = "type, event, name, messageId, timestamp, userId, anonymousId, previousId, \
+pub(crate) const EXPECTED: &str = "type, event, name, messageId, timestamp, userId, anonymousId, previousId, \
     groupId, channel, traits.<name>, properties.<name>, context.<name>, consent.<purpose>, \
     optout.<purpose>, item.<name> or id.<namespace>, with :number, :bool, :date, :time, :list or \
     :json for values other than text, or - to leave the column out";
@@ -37,19 +36,24 @@ const AMOUNTS: [&str; 6] = ["revenue", "total", "value", "amount", "price", "qua
 
 /// The forms of the values in a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Formats {
-    pub(super) decimal: Option<Decimal>,
-    pub(super) dates: Dates,
+pub struct Formats {
+    /// The character before the fraction of numbers.
+    pub decimal: Option<Decimal>,
+    /// The forms of dates and times.
+    pub dates: Dates,
     /// The values that mean an empty cell.
-    pub(super) empty: Vec<String>,
-    pub(super) strips_apostrophes: Option<bool>,
-    pub(super) keeps_odd_cells: Option<bool>,
-    pub(super) keeps_short_rows: Option<bool>,
+    pub empty: Vec<String>,
+    /// Whether cells such as `'00123` lose their apostrophe.
+    pub strips_apostrophes: Option<bool>,
+    /// Whether a trait or property that lacks its type stays as text.
+    pub keeps_odd_cells: Option<bool>,
+    /// Whether a row that lacks its last cells is read.
+    pub keeps_short_rows: Option<bool>,
 }
 
 impl Formats {
     /// The text of a cell, which is empty if it has no value.
-    pub(super) fn text<'a>(&self, cell: &'a str) -> &'a str {
+    pub(crate) fn text<'a>(&self, cell: &'a str) -> &'a str {
         match cell.trim() {
             text if self.empty.iter().any(|mark| mark == text) => "",
             text if self.strips_apostrophes == Some(true) => cells::unguarded(text),
@@ -60,7 +64,7 @@ impl Formats {
 
 /// The target of a column or a constant.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Target {
+pub(crate) struct Target {
     destination: Destination,
     kind: Kind,
 }
@@ -152,7 +156,7 @@ impl FromStr for Target {
 
 impl Target {
     /// Whether a message cannot have the values of both targets.
-    pub(super) fn excludes(&self, other: &Self) -> bool {
+    pub(crate) fn excludes(&self, other: &Self) -> bool {
         match (&self.destination, &other.destination) {
             (Destination::Path(one), Destination::Path(two)) => {
                 let contains = one.starts_with(two) || two.starts_with(one);
@@ -172,32 +176,32 @@ impl Target {
     }
 
     /// Whether both have the same place in a message.
-    pub(super) fn equals(&self, other: &Self) -> bool {
+    pub(crate) fn equals(&self, other: &Self) -> bool {
         self.destination == other.destination
     }
 
-    pub(super) fn is_number(&self) -> bool {
+    pub(crate) fn is_number(&self) -> bool {
         self.kind == Kind::Number
     }
 
-    pub(super) fn is_date(&self) -> bool {
+    pub(crate) fn is_date(&self) -> bool {
         matches!(self.kind, Kind::Date | Kind::Time)
     }
 
-    pub(super) fn is_time(&self) -> bool {
+    pub(crate) fn is_time(&self) -> bool {
         self.kind == Kind::Time
     }
 
-    pub(super) fn is_typed(&self) -> bool {
+    pub(crate) fn is_typed(&self) -> bool {
         !matches!(self.kind, Kind::Text | Kind::List | Kind::Json)
     }
 
     /// Whether the path begins with these members.
-    pub(super) fn is_at(&self, start: &[&str]) -> bool {
+    pub(crate) fn is_at(&self, start: &[&str]) -> bool {
         matches!(&self.destination, Destination::Path(path) if path.iter().take(start.len()).eq(start))
     }
 
-    pub(super) fn is_identifier(&self) -> bool {
+    pub(crate) fn is_identifier(&self) -> bool {
         let is_of_context =
             ["email", "phone"].iter().any(|name| self.is_at(&["context", "traits", name]));
         self.namespace().is_some()
@@ -219,17 +223,17 @@ impl Target {
     }
 
     /// Whether no time, consent or total depends on the type of the value.
-    pub(super) fn is_free(&self) -> bool {
+    pub(crate) fn is_free(&self) -> bool {
         ["traits", "properties", "item"].iter().any(|root| self.is_at(&[root])) && !self.is_amount()
     }
 
     /// The currency that the cell of an amount names.
-    pub(super) fn currency(&self, text: &str) -> Option<&'static str> {
+    pub(crate) fn currency(&self, text: &str) -> Option<&'static str> {
         (self.is_number() && self.is_amount()).then(|| numbers::currency(text)).flatten()
     }
 
     /// Adds the value of a cell to a message.
-    pub(super) fn put(
+    pub(crate) fn put(
         &self,
         draft: &mut Draft,
         text: &str,
@@ -357,7 +361,7 @@ impl Kind {
 }
 
 /// The meaning of a word that has one in all of these languages.
-pub(super) fn boolean(text: &str) -> Option<bool> {
+pub(crate) fn boolean(text: &str) -> Option<bool> {
     match text.to_lowercase().as_str() {
         "true" | "yes" | "y" | "1" | "1.0" | "t" | "ja" | "j" | "wahr" | "oui" | "vrai" | "sí"
         | "si" => Some(true),

@@ -6,23 +6,23 @@ use serde_json::{Map, Value, json};
 const PERSON: [&str; 5] = ["email", "phone", "firstName", "lastName", "name"];
 
 /// The members of a message.
-pub(super) type Members = Map<String, Value>;
+pub(crate) type Members = Map<String, Value>;
 
 /// The content of a row or of an order.
 #[derive(Debug, Default)]
-pub(super) struct Draft {
-    pub(super) message: Members,
+pub(crate) struct Draft {
+    pub(crate) message: Members,
     /// Whether the table has events.
-    pub(super) is_event: bool,
+    pub(crate) is_event: bool,
     /// Dated consents, and later steps of an order.
-    pub(super) further: Vec<Members>,
+    pub(crate) further: Vec<Members>,
     /// The values that were left out or kept as text.
-    pub(super) remarks: Vec<String>,
+    pub(crate) remarks: Vec<String>,
 }
 
 impl Draft {
     /// Adds an event of the same customer.
-    pub(super) fn add_event(&mut self, event: &str, time: Option<&Value>, properties: Value) {
+    pub(crate) fn add_event(&mut self, event: &str, time: Option<&Value>, properties: Value) {
         let only = |members: &Members, names: &[&str]| -> Members {
             let found = names.iter().filter_map(|name| members.get_key_value(*name));
             found.map(|(name, value)| (name.clone(), value.clone())).collect()
@@ -43,7 +43,7 @@ impl Draft {
 }
 
 /// The object at a member, which is added if it is missing.
-pub(super) fn object<'a>(map: &'a mut Members, key: &str) -> Result<&'a mut Members, String> {
+pub(crate) fn object<'a>(map: &'a mut Members, key: &str) -> Result<&'a mut Members, String> {
     map.entry(key)
         .or_insert_with(|| Value::Object(Map::new()))
         .as_object_mut()

@@ -17,39 +17,39 @@ static LAYOUTS: LazyLock<Vec<Layout>> = LazyLock::new(|| {
 /// The columns of one kind of file.
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub(super) struct Layout {
-    pub(super) name: String,
+pub(crate) struct Layout {
+    pub(crate) name: String,
     when: Vec<Names>,
-    pub(super) is_system: bool,
-    pub(super) is_orders: bool,
-    pub(super) is_ragged: bool,
-    pub(super) apostrophes: bool,
-    pub(super) empty: Vec<String>,
-    pub(super) grant: Option<Grant>,
+    pub(crate) is_system: bool,
+    pub(crate) is_orders: bool,
+    pub(crate) is_ragged: bool,
+    pub(crate) apostrophes: bool,
+    pub(crate) empty: Vec<String>,
+    pub(crate) grant: Option<Grant>,
     columns: BTreeMap<String, Names>,
 }
 
 /// A consent that the name of a file shows.
 #[derive(Deserialize)]
-pub(super) struct Grant {
-    pub(super) purpose: String,
-    pub(super) file: String,
-    pub(super) unless: Names,
+pub(crate) struct Grant {
+    pub(crate) purpose: String,
+    pub(crate) file: String,
+    pub(crate) unless: Names,
 }
 
 /// The layouts that apply to a header, the most specific first. The last applies to every file.
-pub(super) struct Layouts(Vec<&'static Layout>);
+pub(crate) struct Layouts(Vec<&'static Layout>);
 
 /// The meaning of a column.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Known {
+pub(crate) struct Known {
     /// Of two columns with one target, the lower rank gets it.
     rank: (bool, usize, usize),
-    pub(super) target: &'static str,
+    pub(crate) target: &'static str,
 }
 
 impl Layouts {
-    pub(super) fn of<'a>(names: impl Iterator<Item = &'a str>, may_be_orders: bool) -> Self {
+    pub(crate) fn of<'a>(names: impl Iterator<Item = &'a str>, may_be_orders: bool) -> Self {
         let names: Vec<String> = names.map(comparable).collect();
         let has = |list: &Names| names.iter().any(|name| list.position(name).is_some());
         let all = LAYOUTS.iter().filter(|layout| may_be_orders || !layout.is_orders);
@@ -60,15 +60,15 @@ impl Layouts {
         Self(systems.into_iter().take(1).chain(general).collect())
     }
 
-    pub(super) fn first(&self) -> &'static Layout {
+    pub(crate) fn first(&self) -> &'static Layout {
         self.0[0]
     }
 
-    pub(super) fn is_orders(&self) -> bool {
+    pub(crate) fn is_orders(&self) -> bool {
         self.0.iter().any(|layout| layout.is_orders)
     }
 
-    pub(super) fn known(&self, name: &str) -> Option<Known> {
+    pub(crate) fn known(&self, name: &str) -> Option<Known> {
         // `Price (EUR)` is a price.
         let mut names = [name].into_iter().chain(name.split_once(" (").map(|(name, _)| name));
         names.find_map(|name| {
@@ -86,7 +86,7 @@ impl Layouts {
 /// Patterns for the names of columns.
 #[derive(Deserialize)]
 #[serde(from = "String")]
-pub(super) struct Names(Vec<Vec<u8>>);
+pub(crate) struct Names(Vec<Vec<u8>>);
 
 impl From<String> for Names {
     fn from(list: String) -> Self {
@@ -96,7 +96,7 @@ impl From<String> for Names {
 
 impl Names {
     /// The place of a compared name.
-    pub(super) fn position(&self, name: &str) -> Option<usize> {
+    pub(crate) fn position(&self, name: &str) -> Option<usize> {
         self.0.iter().position(|pattern| matches(pattern, name.as_bytes()))
     }
 }

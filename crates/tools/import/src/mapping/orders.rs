@@ -18,7 +18,7 @@ const AMOUNTS: [&str; 4] = ["revenue", "total", "value", "amount"];
 const DECISIVE: [&str; 6] = ["userId", "email", "revenue", "currency", "status", "refunded"];
 
 /// Joins the rows of one order.
-pub(super) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
+pub(crate) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
     let (mut order, mut products) = (Draft::default(), Vec::new());
     for mut row in rows {
         products.extend(row.message.remove("item"));

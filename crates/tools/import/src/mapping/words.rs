@@ -8,41 +8,41 @@ use serde::Deserialize;
 
 use super::column_names::comparable;
 
-pub(super) static WORDS: LazyLock<Words> = LazyLock::new(|| {
+pub(crate) static WORDS: LazyLock<Words> = LazyLock::new(|| {
     toml::from_str(include_str!("../../../../../config/import/words.toml"))
         .expect("the words are valid")
 });
 
 /// The content of the file, which explains the members.
 #[derive(Deserialize)]
-pub(super) struct Words {
-    pub(super) granted: List,
-    pub(super) refused: List,
-    pub(super) undecided: List,
-    pub(super) subscriptions: List,
-    pub(super) cancelled: List,
-    pub(super) refunded: List,
-    pub(super) patterns: Patterns,
-    pub(super) purposes: BTreeMap<String, List>,
+pub(crate) struct Words {
+    pub(crate) granted: List,
+    pub(crate) refused: List,
+    pub(crate) undecided: List,
+    pub(crate) subscriptions: List,
+    pub(crate) cancelled: List,
+    pub(crate) refunded: List,
+    pub(crate) patterns: Patterns,
+    pub(crate) purposes: BTreeMap<String, List>,
 }
 
 #[derive(Deserialize)]
-pub(super) struct Patterns {
-    pub(super) consent: Pattern,
-    pub(super) refusal: Pattern,
-    pub(super) negation: Pattern,
-    pub(super) detail: Pattern,
-    pub(super) filler: Pattern,
-    pub(super) total: Pattern,
-    pub(super) footer: Pattern,
+pub(crate) struct Patterns {
+    pub(crate) consent: Pattern,
+    pub(crate) refusal: Pattern,
+    pub(crate) negation: Pattern,
+    pub(crate) detail: Pattern,
+    pub(crate) filler: Pattern,
+    pub(crate) total: Pattern,
+    pub(crate) footer: Pattern,
 }
 
 /// Words with spaces between them.
 #[derive(Deserialize)]
-pub(super) struct List(String);
+pub(crate) struct List(String);
 
 impl List {
-    pub(super) fn has(&self, text: &str) -> bool {
+    pub(crate) fn has(&self, text: &str) -> bool {
         let text = comparable(text);
         self.0.split_ascii_whitespace().any(|word| word == text)
     }
@@ -51,7 +51,7 @@ impl List {
 /// A regular expression for the words of a text.
 #[derive(Deserialize)]
 #[serde(try_from = "String")]
-pub(super) struct Pattern(Regex);
+pub(crate) struct Pattern(Regex);
 
 impl TryFrom<String> for Pattern {
     type Error = regex::Error;
@@ -62,12 +62,12 @@ impl TryFrom<String> for Pattern {
 }
 
 impl Pattern {
-    pub(super) fn is_in(&self, text: &str) -> bool {
+    pub(crate) fn is_in(&self, text: &str) -> bool {
         self.0.is_match(&words(text))
     }
 
     /// The words of a text without the matches.
-    pub(super) fn removed(&self, text: &str) -> String {
+    pub(crate) fn removed(&self, text: &str) -> String {
         self.0.replace_all(&words(text), " ").trim().to_owned()
     }
 }

@@ -19,8 +19,8 @@ use acquaint_profile::{Form, Identifier, Namespace, NamespaceSpec, Namespaces, S
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
-use super::cells::{self, NAMESPACES};
-use super::disk_map::DiskMap;
+use crate::disk_map::DiskMap;
+use crate::values::cells::{self, NAMESPACES};
 
 /// Hexadecimal digits of a derived id.
 const DIGITS: usize = 24;
@@ -41,11 +41,11 @@ static MAILBOXES: LazyLock<Rules> = LazyLock::new(|| Rules::standard(&[("email",
 
 /// The derived ids of a file, each with the first name that came with it.
 #[derive(Default)]
-pub(super) struct ContactIds(DiskMap);
+pub(crate) struct ContactIds(DiskMap);
 
 impl ContactIds {
     /// Adds an anonymous id to a message that has identifiers, but no user or anonymous id.
-    pub(super) fn ensure(&mut self, message: &mut Map<String, Value>) -> io::Result<()> {
+    pub(crate) fn ensure(&mut self, message: &mut Map<String, Value>) -> io::Result<()> {
         let given = ["userId", "anonymousId"].iter().any(|member| match message.get(*member) {
             None | Some(Value::Null) => false,
             Some(Value::String(text)) => !text.is_empty(),

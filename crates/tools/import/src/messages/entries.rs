@@ -8,24 +8,24 @@ use acquaint_api::tracking::RejectReason;
 use serde_json::Value;
 
 use super::contact_id::ContactIds;
-use super::draft::{Draft, Members};
 use super::entry::{Entry, Reject};
 use super::message_id::MessageIds;
+use crate::mapping::{Draft, Members};
 
 /// The remarks on one line that are reported.
 const REMARKS_MAX: usize = 10;
 
 /// The finished messages of a file.
 #[derive(Default)]
-pub(super) struct Entries {
-    pub(super) ready: VecDeque<Result<Entry, Reject>>,
+pub(crate) struct Entries {
+    pub(crate) ready: VecDeque<Result<Entry, Reject>>,
     message_ids: MessageIds,
     contact_ids: ContactIds,
 }
 
 impl Entries {
     /// Finishes the messages of a line. `content` is the text that its id is derived from.
-    pub(super) fn add(&mut self, line: u64, draft: Draft, content: &str) -> io::Result<()> {
+    pub(crate) fn add(&mut self, line: u64, draft: Draft, content: &str) -> io::Result<()> {
         let Draft { mut message, further, mut remarks, .. } = draft;
         self.message_ids.ensure(&mut message, content)?;
         mark_undated_consent(&mut message);

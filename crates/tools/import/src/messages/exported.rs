@@ -9,15 +9,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use acquaint_api::profiles::{ExportedLine, FactBody};
 use acquaint_api::tracking::RejectReason;
 use acquaint_client::Client;
-use anyhow::Context;
 use serde::Serialize;
 
 use super::entry::{Entry, Reject};
-use super::sender::with_retries;
+use crate::error::Error;
+use crate::transfer::with_retries;
 
 /// The facts and the number of profiles of a file. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct Exported(Arc<Mutex<Found>>);
+pub struct Exported(Arc<Mutex<Found>>);
 
 #[derive(Default)]
 struct Found {
@@ -27,16 +27,16 @@ struct Found {
 
 /// The parts of an export that are no messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Restored {
+pub struct Restored {
     /// Profiles, which follow from the messages.
-    pub(crate) profiles: u64,
+    pub profiles: u64,
     /// Operator facts that were stated again.
-    pub(crate) facts: u64,
+    pub facts: u64,
 }
 
 /// The content of a line.
 #[derive(Debug)]
-pub(super) enum Line {
+pub(crate) enum Line {
     /// A message to send, or a fact that cannot be read.
     Item(Result<Entry, Reject>),
     /// A profile, or a fact for later.
@@ -45,7 +45,7 @@ pub(super) enum Line {
 
 impl Exported {
     /// Reads a line. `None` if it is not from an export.
-    pub(super) fn read(&self, number: u64, bytes: &[u8]) -> Option<Line> {
+    pub(crate) fn read(&self, number: u64, bytes: &[u8]) -> Option<Line> {
         let text = std::str::from_utf8(bytes).ok()?.trim();
         match ExportedLine::of(text.as_bytes())? {
             ExportedLine::Interaction(_) => {
@@ -65,16 +65,16 @@ impl Exported {
     }
 
     /// States the facts. `None` if the file was no export.
-    pub(super) async fn restore(
+    pub async fn restore(
         &self,
         client: &Client,
         retries_max: u32,
-    ) -> anyhow::Result<Option<Restored>> {
+    ) -> Result<Option<Restored>, Error> {
         let Found { profiles, facts } = std::mem::take(&mut *self.found());
         for fact in &facts {
             with_retries(retries_max, async || client.restore_fact(fact).await)
                 .await
-                .with_context(|| format!("cannot restore fact {}", fact.id))?;
+                .map_err(|source| Error::Fact { id: fact.id.clone(), source })?;
         }
         let restored = Restored { profiles, facts: facts.len() as u64 };
         Ok((restored != Restored { profiles: 0, facts: 0 }).then_some(restored))

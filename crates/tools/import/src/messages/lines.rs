@@ -8,22 +8,20 @@ use acquaint_api::tracking::RejectReason;
 use acquaint_api::tracking::json::read_json;
 use serde_json::Value;
 
-use super::csv_mapping::Mapping;
-use super::csv_rows::not_utf8;
-use super::draft::Draft;
-use super::encoding::Source;
 use super::entries::Entries;
 use super::entry::{Item, Reject};
 use super::exported::{Exported, Line};
-use super::json_values::{JsonValue, JsonValues, is_document};
-use super::kept_rows::KeptRows;
-use super::table::Table;
 use super::table_lines::TableLines;
-use super::text_lines::{LINE_BYTES_MAX, TextLines};
-use crate::exit::InvalidArguments;
+use crate::error::Error;
+use crate::mapping::{Draft, Mapping};
+use crate::tables::Table;
+use crate::tables::kept_rows::KeptRows;
+use crate::text::{
+    JsonValue, JsonValues, LINE_BYTES_MAX, Source, TextLines, is_document, not_utf8,
+};
 
 /// The messages of a file.
-pub(super) struct Lines {
+pub struct Lines {
     reader: Reader,
     entries: Entries,
 }
@@ -40,11 +38,11 @@ enum Reader {
 }
 
 impl Lines {
-    pub(super) fn json(mut source: Source) -> anyhow::Result<Self> {
+    pub(crate) fn json(mut source: Source) -> Result<Self, Error> {
         let start = source.fill_buf()?;
         if is_csv(start) {
             let message = "the file has no JSON in its first line; is --format csv missing?";
-            return Err(InvalidArguments(message.to_owned()).into());
+            return Err(Error::Invalid(message.to_owned()));
         }
         let reader = match is_document(start) {
             true => Reader::Document(JsonValues::new(source)),
@@ -55,18 +53,18 @@ impl Lines {
         Ok(Self { reader, entries: Entries::default() })
     }
 
-    pub(super) fn table(table: Table, mapping: &Mapping<'_>) -> anyhow::Result<Self> {
+    pub(crate) fn table(table: Table, mapping: &Mapping<'_>) -> Result<Self, Error> {
         let reader = Reader::Table(Box::new(TableLines::new(table, mapping)?));
         Ok(Self { reader, entries: Entries::default() })
     }
 
     /// Whether the whole input is read before the first message.
-    pub(super) fn reads_ahead(&self) -> bool {
+    pub(crate) fn reads_ahead(&self) -> bool {
         matches!(&self.reader, Reader::Table(table) if table.columns.is_orders)
     }
 
     /// Keeps rows until they are taken. `None` if the file is no table.
-    pub(super) fn keep_rows(&mut self) -> Option<KeptRows> {
+    pub fn keep_rows(&mut self) -> Option<KeptRows> {
         match &mut self.reader {
             Reader::Table(table) => Some(table.keep_rows()),
             Reader::Ndjson { .. } | Reader::Document(_) => None,
@@ -74,7 +72,7 @@ impl Lines {
     }
 
     /// The parts of an export that are no messages.
-    pub(super) fn exported(&self) -> Exported {
+    pub fn exported(&self) -> Exported {
         match &self.reader {
             Reader::Ndjson { exported, .. } => exported.clone(),
             Reader::Document(_) | Reader::Table(_) => Exported::default(),
@@ -175,18 +173,14 @@ mod tests {
 
     use acquaint_api::limits::MESSAGE_BYTES_MAX;
 
-    use super::super::csv_mapping::Assignment;
-    use super::super::encoding::to_utf8;
     use super::super::entry::{CONTENT_CHARS_MAX, Entry};
-    use super::super::table::Shape;
     use super::*;
+    use crate::mapping::Assignment;
+    use crate::tables::Shape;
+    use crate::text::to_utf8;
 
     impl Lines {
-        pub(in super::super) fn csv(
-            source: Source,
-            delimiter: u8,
-            mapping: Mapping,
-        ) -> anyhow::Result<Self> {
+        pub(crate) fn csv(source: Source, delimiter: u8, mapping: Mapping) -> Result<Self, Error> {
             let shape = Shape { delimiter: Some(delimiter), ..Shape::default() };
             Self::table(Table::open(source, shape, &mapping, Default::default())?, &mapping)
         }

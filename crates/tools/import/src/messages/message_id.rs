@@ -11,18 +11,18 @@ use acquaint_profile::MessageId;
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
-use super::disk_map::DiskMap;
+use crate::disk_map::DiskMap;
 
 /// Hexadecimal digits of a derived id: 128 bits.
 const DIGITS: usize = 32;
 
 /// The derived ids of a file, each with the number of its lines.
 #[derive(Default)]
-pub(super) struct MessageIds(DiskMap);
+pub(crate) struct MessageIds(DiskMap);
 
 impl MessageIds {
     /// Adds an id to a message without one. `content` is the line of the message.
-    pub(super) fn ensure(
+    pub(crate) fn ensure(
         &mut self,
         message: &mut Map<String, Value>,
         content: &str,

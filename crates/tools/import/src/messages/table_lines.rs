@@ -4,37 +4,34 @@ use std::io;
 
 use acquaint_api::tracking::RejectReason;
 
-use super::csv_mapping::{Columns, Mapping};
-use super::csv_rows::Row;
-use super::draft::Draft;
 use super::entries::Entries;
 use super::entry::Reject;
-use super::kept_rows::KeptRows;
-use super::order_rows::OrderRows;
-use super::table::Table;
-use super::{consents, orders};
-use crate::exit::InvalidArguments;
+use crate::error::Error;
+use crate::mapping::{Columns, Draft, Mapping, consents, orders};
+use crate::tables::kept_rows::KeptRows;
+use crate::tables::{OrderRows, Table};
+use crate::text::Row;
 
 /// A table with its mapping.
-pub(super) struct TableLines {
+pub(crate) struct TableLines {
     table: Table,
-    pub(super) columns: Columns,
+    pub(crate) columns: Columns,
     orders: Option<OrderRows>,
     kept: Option<KeptRows>,
 }
 
 impl TableLines {
     /// An invalid mapping is an error before anything is sent.
-    pub(super) fn new(table: Table, mapping: &Mapping<'_>) -> anyhow::Result<Self> {
+    pub(crate) fn new(table: Table, mapping: &Mapping<'_>) -> Result<Self, Error> {
         let header = &table.header;
         let mut columns = mapping.columns(header).map_err(|error| {
             match header.len() == 1 && header[0].contains([',', ';', '\t', '|']) {
-                true => InvalidArguments(format!(
+                true => Error::Invalid(format!(
                     "the header has one column, `{}`; is --delimiter missing?",
                     &header[0]
                 )),
                 false => {
-                    InvalidArguments(format!("{error} (the header is line {})", table.header_line))
+                    Error::Invalid(format!("{error} (the header is line {})", table.header_line))
                 }
             }
         })?;
@@ -42,12 +39,12 @@ impl TableLines {
         Ok(Self { table, columns, orders: None, kept: None })
     }
 
-    pub(super) fn keep_rows(&mut self) -> KeptRows {
+    pub(crate) fn keep_rows(&mut self) -> KeptRows {
         self.kept.insert(KeptRows::new(&self.table.header, self.table.delimiter())).clone()
     }
 
     /// Adds the messages of the next row or order, if there is one.
-    pub(super) fn read(&mut self, entries: &mut Entries) -> io::Result<()> {
+    pub(crate) fn read(&mut self, entries: &mut Entries) -> io::Result<()> {
         if self.orders.is_none() && self.columns.is_orders {
             self.orders = Some(OrderRows::new(&mut self.table, &self.columns)?);
         }

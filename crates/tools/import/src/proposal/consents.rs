@@ -2,12 +2,11 @@
 //!
 //! A column that looks like a consent and gets no such target has a warning.
 
-use super::super::column_names::{comparable, member};
-use super::super::consents::Answer;
-use super::super::warnings::excerpt;
-use super::super::words::WORDS;
 use super::Planner;
 use super::sample::{Column, is_date};
+use crate::mapping::consents::Answer;
+use crate::mapping::{WORDS, comparable, member};
+use crate::warnings::excerpt;
 
 /// The purpose of a subscription that names none.
 const MAILING: &str = "email_marketing";

@@ -4,15 +4,13 @@
 
 use jiff::tz::TimeZone;
 
-use super::super::cells::{NULLS, unguarded};
-use super::super::csv_target::{Formats, Target};
-use super::super::dates::{DateOrder, Dates};
-use super::super::draft::Draft;
-use super::super::layouts::Layout;
-use super::super::numbers::{self, Decimal};
-use super::super::warnings::excerpt;
 use super::Planner;
 use super::sample::{Column, Sample, is_date, number};
+use crate::mapping::{Draft, Formats, Layout, Target};
+use crate::values::cells::{NULLS, unguarded};
+use crate::values::numbers::{self, Decimal};
+use crate::values::{DateOrder, Dates};
+use crate::warnings::excerpt;
 
 /// Completes the flags that change the text of cells, and applies them to the sample.
 pub(super) fn clean(sample: &mut Sample, layout: &Layout, formats: &mut Formats) {

@@ -11,32 +11,29 @@ mod orders;
 mod sample;
 
 use self::sample::{Column, is_date};
-use super::cells;
-use super::column_names::member;
-use super::csv_mapping::{Assignment, Mapping};
-use super::csv_target::{Formats, Target, boolean};
-use super::dates::Dates;
-use super::kept_rows;
-use super::layouts::Layouts;
-use super::table::is_address;
-use super::warnings::Warnings;
+use crate::mapping::{Assignment, Formats, Layouts, Mapping, Target, boolean, member};
+use crate::tables::{is_address, kept_rows};
+use crate::values::{Dates, cells};
+use crate::warnings::Warnings;
 
-pub(super) use sample::{SAMPLE_BYTES, Sample};
+pub(crate) use sample::{SAMPLE_BYTES, Sample};
 
 const ORDER_EVENT: &str = "Order Completed";
 const MESSAGE_TYPES: [&str; 6] = ["identify", "track", "page", "screen", "group", "alias"];
 
 /// A complete mapping.
 #[derive(Debug)]
-pub(super) struct Proposal {
+pub struct Proposal {
     /// The kind of file.
-    pub(super) layout: &'static str,
+    pub layout: &'static str,
     /// The targets of all columns whose name is none.
-    pub(super) map: Vec<Assignment>,
-    pub(super) constants: Vec<Assignment>,
-    pub(super) formats: Formats,
+    pub map: Vec<Assignment>,
+    /// The members with the same value in every row.
+    pub constants: Vec<Assignment>,
+    /// The forms of the values in cells.
+    pub formats: Formats,
     /// The flags that only the user can choose, with the reason.
-    pub(super) missing: Vec<String>,
+    pub missing: Vec<String>,
 }
 
 /// A proposal in the making.
@@ -58,7 +55,7 @@ struct Planner<'a> {
 
 impl Proposal {
     /// Completes the given mapping.
-    pub(super) fn new(
+    pub(crate) fn new(
         mut sample: Sample,
         file: &str,
         given: &Mapping<'_>,
@@ -109,7 +106,7 @@ impl Proposal {
         planner.finish(given)
     }
 
-    pub(super) fn mapping(&self) -> Mapping<'_> {
+    pub(crate) fn mapping(&self) -> Mapping<'_> {
         Mapping { map: &self.map, constants: &self.constants, formats: self.formats.clone() }
     }
 }

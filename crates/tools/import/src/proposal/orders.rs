@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::super::numbers::currency;
 use super::Planner;
 use super::sample::{Column, number};
+use crate::values::numbers::currency;
 
 impl Planner<'_> {
     /// The lines of the further rows of orders, each with the line of the first row.

@@ -4,25 +4,23 @@ use std::io::Cursor;
 
 use jiff::tz::TimeZone;
 
-use super::super::cells::is_missing;
-use super::super::column_names::{is_code, numbered};
-use super::super::csv_mapping::Mapping;
-use super::super::csv_target::boolean;
-use super::super::dates::{DateOrder, Dates};
-use super::super::numbers::{self, Decimal};
-use super::super::table::{Shape, Table};
-use super::super::warnings::Warnings;
-use crate::exit::InvalidArguments;
+use crate::error::Error;
+use crate::mapping::{Mapping, boolean, is_code, numbered};
+use crate::tables::{Shape, Table};
+use crate::values::cells::is_missing;
+use crate::values::numbers::{self, Decimal};
+use crate::values::{DateOrder, Dates};
+use crate::warnings::Warnings;
 
 /// The part of a file that is read.
-pub(in super::super) const SAMPLE_BYTES: usize = 1 << 20;
+pub(crate) const SAMPLE_BYTES: usize = 1 << 20;
 /// Each target is compared with all others.
 const COLUMNS_MAX: usize = 2_000;
 /// The least likely first.
 const DELIMITERS: [u8; 4] = *b"|\t;,";
 
 /// The start of a table.
-pub(in super::super) struct Sample {
+pub(crate) struct Sample {
     pub(super) columns: Vec<Column>,
     pub(super) header_line: u64,
     pub(super) is_whole: bool,
@@ -41,12 +39,12 @@ pub(super) struct Column {
 
 impl Sample {
     /// Reads the start of a file, and sets the delimiter that gives the best header.
-    pub(in super::super) fn new(
+    pub(crate) fn new(
         mut head: Vec<u8>,
         shape: &mut Shape,
         mapping: &Mapping<'_>,
         warnings: &Warnings,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self, Error> {
         let is_whole = head.len() < SAMPLE_BYTES;
         if !is_whole && let Some(end) = head.iter().rposition(|byte| b"\r\n".contains(byte)) {
             head.truncate(end);
@@ -70,7 +68,7 @@ impl Sample {
         if names.len() > COLUMNS_MAX {
             let message =
                 format!("cannot propose a mapping: the header exceeds limit {COLUMNS_MAX} columns");
-            return Err(InvalidArguments(message).into());
+            return Err(Error::Invalid(message));
         }
         let column = |(name, key): (&&str, String)| Column {
             name: (*name).to_owned(),

@@ -11,15 +11,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use acquaint_api::experience::spreadsheet::escaped;
 use csv::StringRecord;
 
-use super::csv_rows::Row;
-use super::entry::Reject;
+use crate::messages::Reject;
+use crate::text::Row;
 
 /// The columns before those of the input.
-pub(super) const COLUMNS: [&str; 3] = ["reject.line", "reject.reason", "reject.detail"];
+pub(crate) const COLUMNS: [&str; 3] = ["reject.line", "reject.reason", "reject.detail"];
 
 /// The rows without a verdict, shared by the reader and the writer of rejects.
 #[derive(Clone)]
-pub(super) struct KeptRows {
+pub struct KeptRows {
     header: Arc<StringRecord>,
     delimiter: char,
     /// By the number of their first line. An order has several.
@@ -27,27 +27,27 @@ pub(super) struct KeptRows {
 }
 
 impl KeptRows {
-    pub(super) fn new(header: &StringRecord, delimiter: u8) -> Self {
+    pub(crate) fn new(header: &StringRecord, delimiter: u8) -> Self {
         Self { header: header.clone().into(), delimiter: delimiter.into(), rows: Arc::default() }
     }
 
-    pub(super) fn keep(&self, line: u64, rows: Vec<Row>) {
+    pub(crate) fn keep(&self, line: u64, rows: Vec<Row>) {
         self.rows().insert(line, rows);
     }
 
     /// Removes a row that has its verdict.
-    pub(super) fn take(&self, line: u64) -> Option<Vec<Row>> {
+    pub(crate) fn take(&self, line: u64) -> Option<Vec<Row>> {
         self.rows().remove(&line)
     }
 
     /// The first line of the output. The byte-order mark selects UTF-8 for spreadsheets and for the
     /// next import, also with `--encoding`.
-    pub(super) fn header(&self) -> String {
+    pub(crate) fn header(&self) -> String {
         format!("\u{feff}{}", self.line(COLUMNS, self.header.iter()))
     }
 
     /// The lines of a reject.
-    pub(super) fn row(&self, reject: &Reject) -> String {
+    pub(crate) fn row(&self, reject: &Reject) -> String {
         let (reason, detail) = (reject.reason.as_str(), reject.detail.as_str());
         let Some(rows) = self.take(reject.line) else {
             return self.line([&reject.line.to_string(), reason, detail], std::iter::empty());

@@ -9,10 +9,10 @@ use acquaint_api::tracking::RejectReason;
 use serde::{Deserialize, Serialize};
 use tempfile::SpooledTempFile;
 
-use super::csv_mapping::Columns;
-use super::csv_rows::Row;
-use super::disk_map::{DiskMap, of_spool, spool};
 use super::table::Table;
+use crate::disk_map::{DiskMap, of_spool, spool};
+use crate::mapping::Columns;
+use crate::text::Row;
 
 /// The limit of the rows of one order in the temporary file.
 const ORDER_BYTES_MAX: u64 = 16 << 20;
@@ -28,7 +28,7 @@ struct Stored {
 }
 
 /// The rows after the first pass.
-pub(super) struct OrderRows {
+pub(crate) struct OrderRows {
     file: BufReader<SpooledTempFile>,
     /// The place of the last row of each order.
     last: DiskMap,
@@ -41,7 +41,7 @@ pub(super) struct OrderRows {
 
 impl OrderRows {
     /// Reads the whole table.
-    pub(super) fn new(table: &mut Table, columns: &Columns) -> io::Result<Self> {
+    pub(crate) fn new(table: &mut Table, columns: &Columns) -> io::Result<Self> {
         let (mut file, mut last) = (BufWriter::new(spool()), DiskMap::default());
         let (mut order, mut end) = (String::new(), 1);
         while let Some(Row { line, content, cells }) = table.next()? {
@@ -68,7 +68,7 @@ impl OrderRows {
     }
 
     /// The rows of the next order; none at the end.
-    pub(super) fn next(&mut self) -> io::Result<Vec<Row>> {
+    pub(crate) fn next(&mut self) -> io::Result<Vec<Row>> {
         while self.next < self.end {
             let place = self.next;
             let stored = self.read(place)?;

@@ -12,15 +12,11 @@ use acquaint_api::experience::MEMBERS_CSV_HEADER;
 use acquaint_api::experience::spreadsheet::unescaped;
 use csv::StringRecord;
 
-use super::csv_mapping::Mapping;
-use super::csv_rows::{Row, Rows};
-use super::csv_target::Target;
-use super::encoding::Source;
 use super::kept_rows;
-use super::layouts::Layouts;
-use super::warnings::{Warnings, excerpt};
-use super::words::WORDS;
-use crate::exit::InvalidArguments;
+use crate::error::Error;
+use crate::mapping::{Layouts, Mapping, Target, WORDS};
+use crate::text::{Row, Rows, Source};
+use crate::warnings::{Warnings, excerpt};
 
 /// The rows in which the header is sought.
 const HEAD_ROWS_MAX: usize = 30;
@@ -30,24 +26,24 @@ const FOOTER_ROWS_MAX: usize = 10;
 
 /// The place of a table in its text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Shape {
+pub(crate) struct Shape {
     /// By default a comma.
-    pub(super) delimiter: Option<u8>,
-    pub(super) header_line: Option<u64>,
+    pub(crate) delimiter: Option<u8>,
+    pub(crate) header_line: Option<u64>,
     /// Whether the text is from a workbook, whose rows have one number each.
-    pub(super) is_sheet: bool,
+    pub(crate) is_sheet: bool,
 }
 
 /// A table that is being read.
-pub(super) struct Table {
+pub(crate) struct Table {
     rows: Rows,
     ahead: VecDeque<Row>,
-    pub(super) header: StringRecord,
-    pub(super) header_line: u64,
+    pub(crate) header: StringRecord,
+    pub(crate) header_line: u64,
     /// The number of known names in the header.
-    pub(super) known: usize,
+    pub(crate) known: usize,
     /// Whether the cells are exact texts of profiles.
-    pub(super) is_members: bool,
+    pub(crate) is_members: bool,
     is_rejects: bool,
     /// Whether a line of a footer has been read.
     is_below: bool,
@@ -58,12 +54,12 @@ pub(super) struct Table {
 
 impl Table {
     /// Reads up to the header.
-    pub(super) fn open(
+    pub(crate) fn open(
         source: Source,
         shape: Shape,
         mapping: &Mapping<'_>,
         warnings: Warnings,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self, Error> {
         let mut rows = Rows::new(source, shape.delimiter.unwrap_or(b','));
         rows.begin(shape.is_sheet)?;
         let mut first = rows.next()?;
@@ -73,7 +69,7 @@ impl Table {
             first = rows.next()?;
         }
         if wanted.is_some() && first.is_none() {
-            return Err(InvalidArguments("--header-line: the file ends before it".into()).into());
+            return Err(Error::Invalid("--header-line: the file ends before it".into()));
         }
         let mut ahead: VecDeque<Row> = first.into_iter().collect();
         while wanted.is_none() && !is_rejects && ahead.len() < HEAD_ROWS_MAX {
@@ -90,7 +86,7 @@ impl Table {
             Some(Row { line, cells: Ok(cells), .. }) => (line, cells),
             Some(Row { line, cells: Err((_, detail)), .. }) => {
                 let message = format!("cannot read the header in line {line}: {detail}");
-                return Err(InvalidArguments(message).into());
+                return Err(Error::Invalid(message));
             }
         };
         if is_rejects {
@@ -112,16 +108,16 @@ impl Table {
         })
     }
 
-    pub(super) fn has_identifier(&self) -> bool {
+    pub(crate) fn has_identifier(&self) -> bool {
         !self.identifiers.is_empty()
     }
 
-    pub(super) fn delimiter(&self) -> u8 {
+    pub(crate) fn delimiter(&self) -> u8 {
         self.rows.delimiter()
     }
 
     /// The next row with data, or `None` at the end.
-    pub(super) fn next(&mut self) -> io::Result<Option<Row>> {
+    pub(crate) fn next(&mut self) -> io::Result<Option<Row>> {
         loop {
             while self.ahead.len() <= FOOTER_ROWS_MAX {
                 let Some(row) = self.rows.next()? else { break };
@@ -185,7 +181,7 @@ fn filled(row: &Row) -> impl Iterator<Item = &str> {
 }
 
 /// Whether a cell looks like an email address.
-pub(super) fn is_address(cell: &str) -> bool {
+pub(crate) fn is_address(cell: &str) -> bool {
     let parts = cell.split_once('@').filter(|_| !cell.contains(' '));
     parts.is_some_and(|(mailbox, domain)| !mailbox.is_empty() && domain.contains('.'))
 }

@@ -5,17 +5,16 @@
 
 use std::io::{self, BufReader, Cursor, Read, Seek};
 
-use anyhow::{Context, anyhow, bail, ensure};
 use calamine::{Data, Reader, SheetType, SheetVisible, Sheets};
 use tempfile::SpooledTempFile;
 use zip::ZipArchive;
 
-use super::csv_mapping::Mapping;
-use super::disk_map::{of_spool, spool};
-use super::encoding::Source;
-use super::numbers::Decimal;
 use super::table::{Shape, Table};
-use super::warnings::Warnings;
+use crate::disk_map::{of_spool, spool};
+use crate::mapping::Mapping;
+use crate::text::Source;
+use crate::values::numbers::Decimal;
+use crate::warnings::Warnings;
 
 /// The limit of a file, of its unpacked parts together, and of the text of a sheet.
 const BYTES_MAX: u64 = 256 << 20;
@@ -25,22 +24,25 @@ const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// The start of an `.xls` file, and of a workbook with a password.
 const COMPOUND_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
 
+/// The reason for which a file cannot be read. Only its text is reported.
+type Reason = Box<dyn std::error::Error>;
+
 /// Whether a file with this start is a workbook or an archive.
-pub(super) fn is_packed(start: &[u8]) -> bool {
+pub(crate) fn is_packed(start: &[u8]) -> bool {
     start.starts_with(ZIP_MAGIC) || start.starts_with(COMPOUND_MAGIC)
 }
 
 /// The part of a file to read, and the form of its text.
-pub(super) struct Unpack<'a> {
-    pub(super) sheet: Option<&'a str>,
-    pub(super) delimiter: Option<u8>,
-    pub(super) mapping: &'a Mapping<'a>,
-    pub(super) warnings: &'a Warnings,
+pub(crate) struct Unpack<'a> {
+    pub(crate) sheet: Option<&'a str>,
+    pub(crate) delimiter: Option<u8>,
+    pub(crate) mapping: &'a Mapping<'a>,
+    pub(crate) warnings: &'a Warnings,
 }
 
 impl Unpack<'_> {
     /// The text, and the name of the file if it is from an archive.
-    pub(super) fn read(&self, source: Source) -> anyhow::Result<(Source, Option<String>)> {
+    pub(crate) fn read(&self, source: Source) -> Result<(Source, Option<String>), Reason> {
         let mut bytes = Vec::new();
         source.take(BYTES_MAX + 1).read_to_end(&mut bytes)?;
         check_size(bytes.len() as u64)?;
@@ -59,11 +61,12 @@ impl Unpack<'_> {
             }
             if !tables.is_empty() {
                 let names = self.chosen(tables.iter().map(|(name, _)| name.clone()).collect())?;
-                ensure!(
-                    names.len() == 1,
-                    "it has several files: choose with --sheet from {}",
-                    names.join(", ")
-                );
+                if names.len() != 1 {
+                    let names = names.join(", ");
+                    return Err(
+                        format!("it has several files: choose with --sheet from {names}").into()
+                    );
+                }
                 tables.retain(|(name, _)| *name == names[0]);
                 let (name, index) = tables.swap_remove(0);
                 let mut text = spool();
@@ -75,19 +78,20 @@ impl Unpack<'_> {
     }
 
     /// The name that `--sheet` selects, or all.
-    fn chosen(&self, names: Vec<String>) -> anyhow::Result<Vec<String>> {
+    fn chosen(&self, names: Vec<String>) -> Result<Vec<String>, Reason> {
         match self.sheet {
             None => Ok(names),
             Some(name) if names.iter().any(|one| one == name) => Ok(vec![name.to_owned()]),
-            Some(name) => bail!("unknown --sheet `{name}`: expected {}", names.join(", ")),
+            Some(name) => {
+                Err(format!("unknown --sheet `{name}`: expected {}", names.join(", ")).into())
+            }
         }
     }
 
     /// The first visible sheet with an identifier, otherwise the first with a value.
-    fn best_sheet(&self, bytes: &[u8]) -> anyhow::Result<SpooledTempFile> {
-        let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(|_| {
-            anyhow!("it is damaged, has a password, or is no xlsx, xlsb, xls or ods file")
-        })?;
+    fn best_sheet(&self, bytes: &[u8]) -> Result<SpooledTempFile, Reason> {
+        let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes))
+            .map_err(|_| "it is damaged, has a password, or is no xlsx, xlsb, xls or ods file")?;
         let sheets = book.sheets_metadata().iter().filter(|sheet| {
             sheet.typ == SheetType::WorkSheet
                 && (self.sheet.is_some() || sheet.visible == SheetVisible::Visible)
@@ -108,7 +112,7 @@ impl Unpack<'_> {
             }
             found = found.or((!table.header.is_empty()).then_some((name, text)));
         }
-        let (name, text) = found.context("no sheet has a value")?;
+        let (name, text) = found.ok_or("no sheet has a value")?;
         if names.len() > 1 {
             let names = names.join(", ");
             self.warnings
@@ -121,7 +125,7 @@ impl Unpack<'_> {
         &self,
         book: &mut Sheets<Cursor<&[u8]>>,
         name: &str,
-    ) -> anyhow::Result<SpooledTempFile> {
+    ) -> Result<SpooledTempFile, Reason> {
         let writer = csv::WriterBuilder::new()
             .delimiter(self.delimiter.unwrap_or(b','))
             .flexible(true)
@@ -149,12 +153,12 @@ impl Unpack<'_> {
     }
 }
 
-fn check_size(bytes: u64) -> anyhow::Result<()> {
+fn check_size(bytes: u64) -> Result<(), Reason> {
     let limit = BYTES_MAX >> 20;
-    ensure!(
-        bytes <= BYTES_MAX,
-        "its unpacked size exceeds limit {limit} MiB: save the table as CSV"
-    );
+    if bytes > BYTES_MAX {
+        let reason = format!("its unpacked size exceeds limit {limit} MiB: save the table as CSV");
+        return Err(reason.into());
+    }
     Ok(())
 }
 
@@ -172,11 +176,13 @@ struct SheetText {
 }
 
 impl SheetText {
-    fn put(&mut self, (row, column): (u32, u32), text: String) -> anyhow::Result<()> {
+    fn put(&mut self, (row, column): (u32, u32), text: String) -> Result<(), Reason> {
         if text.is_empty() {
             return Ok(());
         }
-        ensure!(row >= self.row, "row {} is out of order", row + 1);
+        if row < self.row {
+            return Err(format!("row {} is out of order", row + 1).into());
+        }
         while self.row < row {
             self.end_row()?;
         }
@@ -186,7 +192,7 @@ impl SheetText {
         check_size(self.bytes)
     }
 
-    fn end_row(&mut self) -> anyhow::Result<()> {
+    fn end_row(&mut self) -> Result<(), Reason> {
         self.writer.write_record(self.cells.iter_mut().map(std::mem::take))?;
         self.row += 1;
         self.bytes += self.cells.len() as u64 + 1;

@@ -12,16 +12,16 @@ use super::encoding::Source;
 use super::text_lines::{LINE_BYTES_MAX, TextLine, TextLines};
 
 /// A row, or the reason for which it cannot be read.
-pub(super) struct Row {
+pub(crate) struct Row {
     /// The number of the first line, from 1.
-    pub(super) line: u64,
+    pub(crate) line: u64,
     /// The text as it is in the file, without the last line break.
-    pub(super) content: String,
-    pub(super) cells: Result<StringRecord, (RejectReason, String)>,
+    pub(crate) content: String,
+    pub(crate) cells: Result<StringRecord, (RejectReason, String)>,
 }
 
 /// The rows of a source.
-pub(super) struct Rows {
+pub(crate) struct Rows {
     lines: TextLines,
     delimiter: u8,
     /// The number of the last row, if rows are numbered in place of lines.
@@ -29,12 +29,12 @@ pub(super) struct Rows {
 }
 
 impl Rows {
-    pub(super) fn new(source: Source, delimiter: u8) -> Self {
+    pub(crate) fn new(source: Source, delimiter: u8) -> Self {
         Self { lines: TextLines::new(source), delimiter, row: None }
     }
 
     /// Numbers the rows of a sheet as a spreadsheet does, or reads Excel's first line `sep=;`.
-    pub(super) fn begin(&mut self, is_sheet: bool) -> io::Result<()> {
+    pub(crate) fn begin(&mut self, is_sheet: bool) -> io::Result<()> {
         if is_sheet {
             self.row = Some(0);
         } else if let Some(line) = self.lines.next_filled()? {
@@ -50,13 +50,13 @@ impl Rows {
         Ok(())
     }
 
-    pub(super) fn delimiter(&self) -> u8 {
+    pub(crate) fn delimiter(&self) -> u8 {
         self.delimiter
     }
 
     /// The next row, or `None` at the end. Rows without a value are skipped: spreadsheets add them
     /// at the end.
-    pub(super) fn next(&mut self) -> io::Result<Option<Row>> {
+    pub(crate) fn next(&mut self) -> io::Result<Option<Row>> {
         loop {
             let mut row = self.read()?;
             if let (Some(row), Some(number)) = (&mut row, &mut self.row) {
@@ -104,7 +104,7 @@ impl Rows {
 }
 
 /// The detail of text in another encoding.
-pub(super) fn not_utf8() -> String {
+pub(crate) fn not_utf8() -> String {
     "invalid text: expected UTF-8; is --encoding missing, for example windows-1252?".to_owned()
 }
 

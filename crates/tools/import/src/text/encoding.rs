@@ -8,9 +8,7 @@
 
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 
-use clap::ValueEnum;
-
-use crate::exit::InvalidArguments;
+use crate::error::Error;
 
 /// The bytes that are read before the encoding is known.
 const HEAD_BYTES: u64 = 4_096;
@@ -23,28 +21,38 @@ const WINDOWS_1252: [char; 32] = [
 ];
 
 /// A readable input.
-pub(super) type Source = Box<dyn BufRead + Send>;
+pub type Source = Box<dyn BufRead + Send>;
 
 /// An encoding that can be read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Encoding {
-    #[value(name = "utf-8", alias = "utf8")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Encoding {
+    /// UTF-8.
     Utf8,
-    /// The byte order of the mark, otherwise little-endian
-    #[value(name = "utf-16", aliases = ["utf16", "utf-16le"])]
+    /// UTF-16 in the byte order of the mark, otherwise little-endian.
     Utf16,
-    #[value(name = "utf-16be")]
+    /// UTF-16 in the byte order of the mark, otherwise big-endian.
     Utf16BigEndian,
-    /// The code page of Windows in Western Europe and America; includes ISO-8859-1
-    #[value(name = "windows-1252", aliases = ["cp1252", "iso-8859-1", "latin1"])]
+    /// The code page of Windows in Western Europe and America; includes ISO-8859-1.
     Windows1252,
 }
 
+impl Encoding {
+    /// The value of `--encoding`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Utf8 => "utf-8",
+            Self::Utf16 => "utf-16",
+            Self::Utf16BigEndian => "utf-16be",
+            Self::Windows1252 => "windows-1252",
+        }
+    }
+}
+
 /// The input as UTF-8, without a byte-order mark.
-pub(super) fn to_utf8(mut source: Source, given: Option<Encoding>) -> anyhow::Result<Source> {
+pub(crate) fn to_utf8(mut source: Source, given: Option<Encoding>) -> Result<Source, Error> {
     let mut head = Vec::new();
     source.by_ref().take(HEAD_BYTES).read_to_end(&mut head)?;
-    let (encoding, mark_bytes) = detect(&head, given).map_err(InvalidArguments)?;
+    let (encoding, mark_bytes) = detect(&head, given).map_err(Error::Invalid)?;
     head.drain(..mark_bytes);
     let source = Cursor::new(head).chain(source);
     Ok(match encoding {

@@ -9,7 +9,7 @@ use super::encoding::Source;
 use super::text_lines::LINE_BYTES_MAX;
 
 /// Whether the text is a document, and not one message per line.
-pub(super) fn is_document(start: &[u8]) -> bool {
+pub(crate) fn is_document(start: &[u8]) -> bool {
     let start = start.trim_ascii_start();
     let mut lines = start.split(|byte| matches!(byte, b'\n' | b'\r'));
     let first = lines.next().unwrap_or_default();
@@ -18,26 +18,26 @@ pub(super) fn is_document(start: &[u8]) -> bool {
 
 /// A value, or the end of an array that is incomplete.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum JsonValue {
+pub(crate) enum JsonValue {
     /// The text, at most one byte more than [`LINE_BYTES_MAX`].
     Text(Vec<u8>),
     MissingEnd,
 }
 
 /// The values of a source, those of an array one by one.
-pub(super) struct JsonValues {
+pub(crate) struct JsonValues {
     source: Source,
     line: u64,
     in_array: bool,
 }
 
 impl JsonValues {
-    pub(super) fn new(source: Source) -> Self {
+    pub(crate) fn new(source: Source) -> Self {
         Self { source, line: 1, in_array: false }
     }
 
     /// The next value with the number of its first line, or `None` at the end.
-    pub(super) fn next(&mut self) -> io::Result<Option<(u64, JsonValue)>> {
+    pub(crate) fn next(&mut self) -> io::Result<Option<(u64, JsonValue)>> {
         loop {
             let Some(&byte) = self.source.fill_buf()?.first() else {
                 let missing = std::mem::take(&mut self.in_array);

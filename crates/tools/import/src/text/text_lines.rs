@@ -11,42 +11,42 @@ use acquaint_api::limits::MESSAGE_BYTES_MAX;
 use super::encoding::Source;
 
 /// Longer than a message, since a line may contain spaces and escapes.
-pub(super) const LINE_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;
+pub(crate) const LINE_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;
 
 /// One line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct TextLine {
+pub(crate) struct TextLine {
     /// The line number, from 1.
-    pub(super) number: u64,
+    pub(crate) number: u64,
     /// At most one byte more than [`LINE_BYTES_MAX`], and the line break.
-    pub(super) bytes: Vec<u8>,
+    pub(crate) bytes: Vec<u8>,
 }
 
 impl TextLine {
-    pub(super) fn is_blank(&self) -> bool {
+    pub(crate) fn is_blank(&self) -> bool {
         self.bytes.trim_ascii().is_empty()
     }
 
-    pub(super) fn exceeds_limit(&self) -> bool {
+    pub(crate) fn exceeds_limit(&self) -> bool {
         let line_break = self.bytes.iter().rev().take_while(|byte| matches!(byte, b'\n' | b'\r'));
         self.bytes.len() - line_break.count() > LINE_BYTES_MAX
     }
 }
 
 /// The lines of a source.
-pub(super) struct TextLines {
+pub(crate) struct TextLines {
     source: Source,
     number: u64,
     returned: VecDeque<TextLine>,
 }
 
 impl TextLines {
-    pub(super) fn new(source: Source) -> Self {
+    pub(crate) fn new(source: Source) -> Self {
         Self { source, number: 0, returned: VecDeque::new() }
     }
 
     /// The next line, or `None` at the end.
-    pub(super) fn next(&mut self) -> io::Result<Option<TextLine>> {
+    pub(crate) fn next(&mut self) -> io::Result<Option<TextLine>> {
         if let Some(line) = self.returned.pop_front() {
             return Ok(Some(line));
         }
@@ -59,7 +59,7 @@ impl TextLines {
     }
 
     /// The next line with a character other than a space.
-    pub(super) fn next_filled(&mut self) -> io::Result<Option<TextLine>> {
+    pub(crate) fn next_filled(&mut self) -> io::Result<Option<TextLine>> {
         loop {
             match self.next()? {
                 Some(line) if line.is_blank() => {}
@@ -69,7 +69,7 @@ impl TextLines {
     }
 
     /// Returns lines, in their order, to be read again.
-    pub(super) fn put_back(&mut self, lines: Vec<TextLine>) {
+    pub(crate) fn put_back(&mut self, lines: Vec<TextLine>) {
         for line in lines.into_iter().rev() {
             self.returned.push_front(line);
         }

@@ -11,11 +11,11 @@ use std::path::PathBuf;
 use acquaint_api::tracking::{Note, Verdict};
 use serde::Serialize;
 
-use super::entry::Reject;
-use super::kept_rows::KeptRows;
+use crate::messages::Reject;
+use crate::tables::kept_rows::KeptRows;
 
 /// The files of an import.
-pub(crate) struct Rejects {
+pub struct Rejects {
     rejects: LazyFile,
     /// The rows of the input, if rejects are written as CSV.
     rows: Option<KeptRows>,
@@ -37,21 +37,21 @@ struct NotedLine<'a> {
 
 impl Rejects {
     /// The file of rejects.
-    pub(crate) fn new(path: PathBuf) -> Self {
+    pub fn new(path: PathBuf) -> Self {
         Self { rejects: LazyFile { path, file: None }, rows: None, notes: None }
     }
 
     /// Adds the file of notes.
-    pub(super) fn with_notes(self, path: PathBuf) -> Self {
+    pub fn with_notes(self, path: PathBuf) -> Self {
         Self { notes: Some(LazyFile { path, file: None }), ..self }
     }
 
     /// Writes rejects as CSV.
-    pub(super) fn with_rows(self, rows: KeptRows) -> Self {
+    pub fn with_rows(self, rows: KeptRows) -> Self {
         Self { rows: Some(rows), ..self }
     }
 
-    pub(super) fn write(&mut self, reject: &Reject) -> io::Result<()> {
+    pub(crate) fn write(&mut self, reject: &Reject) -> io::Result<()> {
         match &self.rows {
             None => self.rejects.write(reject),
             Some(rows) => {
@@ -62,14 +62,14 @@ impl Rejects {
     }
 
     /// Releases the memory of a line that is not rejected.
-    pub(super) fn release(&self, line: u64) {
+    pub(crate) fn release(&self, line: u64) {
         if let Some(rows) = &self.rows {
             rows.take(line);
         }
     }
 
     /// Writes the notes of a verdict.
-    pub(super) fn write_notes(&mut self, line: u64, verdict: &Verdict) -> io::Result<()> {
+    pub(crate) fn write_notes(&mut self, line: u64, verdict: &Verdict) -> io::Result<()> {
         let Some(file) = &mut self.notes else {
             return Ok(());
         };
@@ -82,7 +82,7 @@ impl Rejects {
     }
 
     /// The paths of both files, if they were created.
-    pub(super) fn finish(self) -> io::Result<(Option<PathBuf>, Option<PathBuf>)> {
+    pub(crate) fn finish(self) -> io::Result<(Option<PathBuf>, Option<PathBuf>)> {
         let notes = self.notes.map(LazyFile::finish).transpose()?;
         Ok((self.rejects.finish()?, notes.flatten()))
     }

@@ -1,22 +1,19 @@
 //! The transfer of batches: several in flight, with retries while the outcome is unknown.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
 use acquaint_api::limits::BATCH_BYTES_MAX;
 use acquaint_api::tracking::{Note, RejectReason, Report, Verdict, VerdictKind};
 use acquaint_client::{Client, ClientError};
-use anyhow::{Context, bail};
 use futures::StreamExt;
 use tokio::sync::mpsc;
 
-use super::entry::{Entry, Item, Reject};
-use super::exported::Restored;
 use super::rejects::Rejects;
-use crate::terminal::Progress;
+use super::summary::Summary;
+use crate::error::Error;
+use crate::messages::{Entry, Item, Reject};
 
 /// An upper bound of the bytes that a batch adds to its messages.
 const ENVELOPE_BYTES: usize = 1_024;
@@ -33,54 +30,18 @@ const OF_IDENTIFIERS: [RejectReason; 3] = [
 ];
 
 /// The limits of a transfer.
-pub(crate) struct Options {
-    pub(crate) batch_messages_max: usize,
-    pub(crate) batches_in_flight_max: usize,
-    pub(crate) retries_max: u32,
+pub struct Options {
+    /// The messages of one batch.
+    pub batch_messages_max: usize,
+    /// The batches in flight at the same time; at least 1.
+    pub batches_in_flight_max: usize,
+    /// The retries of a batch while the node is busy or unavailable.
+    pub retries_max: u32,
 }
 
 impl Default for Options {
     fn default() -> Self {
         Self { batch_messages_max: 500, batches_in_flight_max: 8, retries_max: 10 }
-    }
-}
-
-/// The outcome of all lines.
-#[derive(Debug, Default, serde::Serialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Summary {
-    pub(crate) accepted: u64,
-    pub(crate) duplicate: u64,
-    pub(crate) rejected: u64,
-    /// Accepted messages beyond the one of each line: dated consents, and steps of orders.
-    pub(crate) further: u64,
-    pub(crate) retries: u64,
-    pub(crate) seconds: f64,
-    /// The other parts of the file, if it is an export.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) restored: Option<Restored>,
-    /// Lines by the notes on their verdicts.
-    pub(crate) notes: BTreeMap<Note, u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) rejects_file: Option<PathBuf>,
-    /// The file with the line numbers of the notes.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) notes_file: Option<PathBuf>,
-    /// The warnings about skipped lines and assumptions.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(crate) warnings: Vec<String>,
-    /// The flags that `--auto` has applied.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(crate) arguments: Vec<String>,
-}
-
-impl Summary {
-    pub(crate) fn lines(&self) -> u64 {
-        self.accepted + self.duplicate + self.rejected
-    }
-
-    pub(crate) fn per_second(&self) -> u64 {
-        (self.lines() as f64 / self.seconds.max(0.001)) as u64
     }
 }
 
@@ -112,14 +73,15 @@ struct Answered {
     retries: u64,
 }
 
-/// Sends all messages of the source and returns the outcome.
-pub(crate) async fn load(
+/// Sends all messages of the source and returns the outcome. After each batch, `advance` receives
+/// the number of its lines.
+pub async fn load(
     client: &Client,
     source: impl Iterator<Item = Item> + Send + 'static,
     options: &Options,
-    mut progress: Progress,
     mut rejects: Rejects,
-) -> anyhow::Result<Summary> {
+    mut advance: impl FnMut(u64),
+) -> Result<Summary, Error> {
     let begun = Instant::now();
     let (sender, receiver) = mpsc::channel(options.batches_in_flight_max);
     let limits = Options { ..*options };
@@ -133,15 +95,13 @@ pub(crate) async fn load(
     let mut answers = pin!(answers);
     let mut summary = Summary::default();
     while let Some(answered) = answers.next().await {
-        let answered = answered.with_context(|| {
-            format!("import stopped after {} messages; it is safe to repeat", summary.lines())
-        })?;
+        let answered =
+            answered.map_err(|source| Error::Stopped { lines: summary.lines(), source })?;
         let before = summary.lines();
         count(&answered, &mut summary, &mut rejects)?;
-        progress.advance(summary.lines() - before);
+        advance(summary.lines() - before);
     }
-    reading.await?.context("cannot read the input to its end")?;
-    progress.finish();
+    reading.await?.map_err(Error::Incomplete)?;
     summary.seconds = begun.elapsed().as_secs_f64();
     (summary.rejects_file, summary.notes_file) = rejects.finish()?;
     Ok(summary)
@@ -190,7 +150,7 @@ async fn send(client: &Client, batch: Batch, retries_max: u32) -> Result<Answere
 }
 
 /// Repeats a call while its outcome is unknown. Returns the number of retries, too.
-pub(super) async fn with_retries<T>(
+pub(crate) async fn with_retries<T>(
     retries_max: u32,
     call: impl AsyncFn() -> Result<T, ClientError>,
 ) -> Result<(T, u64), ClientError> {
@@ -228,7 +188,7 @@ fn with_remarks<'a>(verdict: &'a Verdict, entry: &Entry) -> Cow<'a, Verdict> {
     Cow::Owned(verdict)
 }
 
-fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> anyhow::Result<()> {
+fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> Result<(), Error> {
     for reject in &answered.batch.rejects {
         summary.rejected += 1;
         rejects.write(reject)?;
@@ -239,11 +199,7 @@ fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> a
     };
     let entries = &answered.batch.entries;
     if report.verdicts.len() != entries.len() {
-        bail!(
-            "the node returned {} verdicts on {} messages; is it of another version?",
-            report.verdicts.len(),
-            entries.len()
-        );
+        return Err(Error::Verdicts { verdicts: report.verdicts.len(), messages: entries.len() });
     }
     for (entry, verdict) in entries.iter().zip(&report.verdicts) {
         let verdict = &*with_remarks(verdict, entry);
@@ -274,7 +230,7 @@ fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> a
                 if let Some(rejection) = verdict.rejection() {
                     // The key allows none of the other messages, either.
                     if rejection.reason == RejectReason::NotAllowed {
-                        bail!("cannot import line {}: {rejection}", entry.line);
+                        return Err(Error::NotAllowed { line: entry.line, rejection });
                     }
                     let (reason, detail) = (rejection.reason, rejection.detail);
                     rejects.write(&Reject::new(entry.line, reason, detail, &entry.json))?;
@@ -295,10 +251,10 @@ mod tests {
     use acquaint_api::tracking::Rejection;
     use serde_json::{Value, json};
 
-    use super::super::csv_mapping::Mapping;
-    use super::super::encoding::{Encoding, to_utf8};
-    use super::super::lines::Lines;
     use super::*;
+    use crate::mapping::Mapping;
+    use crate::messages::Lines;
+    use crate::text::{Encoding, to_utf8};
 
     fn entry(line: u64, bytes: usize) -> Entry {
         Entry::new(line, "x".repeat(bytes))
@@ -362,6 +318,15 @@ mod tests {
             "{\"line\":9,\"reason\":\"invalid_json\",\"detail\":\"not JSON\",\"content\":\"{\"}\n\
              {\"line\":3,\"reason\":\"missing_event\",\"detail\":\"no event\",\"content\":\"x\"}\n"
         );
+    }
+
+    /// The handler of a request must be `Send`. This function only has to compile.
+    fn _an_import_can_be_spawned(client: Client, lines: Lines, rejects: Rejects) {
+        tokio::spawn(async move {
+            let exported = lines.exported();
+            load(&client, lines, &Options::default(), rejects, drop).await?;
+            exported.restore(&client, 0).await
+        });
     }
 
     #[test]

@@ -4,10 +4,10 @@ use std::sync::LazyLock;
 
 use acquaint_profile::{Identifier, Namespaces};
 
-pub(super) static NAMESPACES: LazyLock<Namespaces> = LazyLock::new(Namespaces::builtin);
+pub(crate) static NAMESPACES: LazyLock<Namespaces> = LazyLock::new(Namespaces::builtin);
 
 /// The texts that programs write for a missing value.
-pub(super) const NULLS: [&str; 8] = ["NaN", "nan", "NaT", "<NA>", "NULL", "null", "\\N", "#N/A"];
+pub(crate) const NULLS: [&str; 8] = ["NaN", "nan", "NaT", "<NA>", "NULL", "null", "\\N", "#N/A"];
 /// Further texts for a missing number, date or decision.
 const MISSING: [&str; 16] = [
     "n/a",
@@ -33,14 +33,14 @@ const COLONS: &str = ":::";
 const PHONE_DIGITS_MIN: usize = 7;
 
 /// Whether a cell of a typed column says that it has no value.
-pub(super) fn is_missing(text: &str) -> bool {
+pub(crate) fn is_missing(text: &str) -> bool {
     NULLS.iter().chain(&MISSING).any(|mark| mark.eq_ignore_ascii_case(text))
         || text.starts_with('#') && text.ends_with(['!', '?'])
         || text.starts_with("0000-00-00")
 }
 
 /// The text without the `'` or `="…"` by which an export keeps a spreadsheet from computing it.
-pub(super) fn unguarded(text: &str) -> &str {
+pub(crate) fn unguarded(text: &str) -> &str {
     let is_guarded = |rest: &&str| {
         rest.starts_with(['=', '+', '-', '@'])
             || rest.contains(char::is_numeric) && !rest.contains(char::is_alphabetic)
@@ -51,7 +51,7 @@ pub(super) fn unguarded(text: &str) -> &str {
 }
 
 /// The values of a list: JSON, texts in quotes, or texts with a separator.
-pub(super) fn list(text: &str) -> Vec<String> {
+pub(crate) fn list(text: &str) -> Vec<String> {
     let json = if text.starts_with('"') { format!("[{text}]") } else { text.to_owned() };
     serde_json::from_str(&json).unwrap_or_else(|_| {
         let separator = [COLONS, "\n", ";", "|"].into_iter().find(|one| text.contains(one));
@@ -61,7 +61,7 @@ pub(super) fn list(text: &str) -> Vec<String> {
 }
 
 /// The identifiers in a cell. `Hale, Ada <ada@example.com>` and a number with an extension are one.
-pub(super) fn identifiers(namespace: &str, text: &str) -> Vec<String> {
+pub(crate) fn identifiers(namespace: &str, text: &str) -> Vec<String> {
     let mut parts = list(text);
     let Some((_, spec)) = NAMESPACES.get(namespace) else { return parts };
     let is_whole = |part: &String| match namespace {

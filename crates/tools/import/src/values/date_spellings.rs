@@ -52,7 +52,7 @@ static SPELLING: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// The date and time in a plain spelling, and the offset if the text has one.
-pub(super) fn plain(text: &str) -> Option<(String, Option<Offset>)> {
+pub(crate) fn plain(text: &str) -> Option<(String, Option<Offset>)> {
     let text = any_ascii::any_ascii(text).to_lowercase();
     if let Some(found) = counted(&text) {
         return Some(found);
@@ -121,7 +121,7 @@ fn plain_date(text: &str) -> Option<String> {
 }
 
 /// A year of two digits is from 1930 to 2029, as in Excel.
-pub(super) fn full_year(year: &str) -> String {
+pub(crate) fn full_year(year: &str) -> String {
     match year.len() {
         2 if year < "30" => format!("20{year}"),
         2 => format!("19{year}"),

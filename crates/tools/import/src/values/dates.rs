@@ -10,7 +10,6 @@
 
 use std::path::Path;
 
-use clap::ValueEnum;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 
@@ -21,26 +20,36 @@ const ZONE_DIRECTORIES: [&str; 3] =
     ["/usr/share/zoneinfo", "/usr/lib/zoneinfo", "/usr/share/lib/zoneinfo"];
 
 /// The order of the numbers in dates with the year at the end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum DateOrder {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DateOrder {
     /// 31/10/2025
-    #[value(name = "dmy")]
     DayFirst,
     /// 10/31/2025
-    #[value(name = "mdy")]
     MonthFirst,
+}
+
+impl DateOrder {
+    /// The value of `--date-order`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::DayFirst => "dmy",
+            Self::MonthFirst => "mdy",
+        }
+    }
 }
 
 /// The forms of the dates in a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Dates {
-    pub(super) zone: Option<TimeZone>,
-    pub(super) order: Option<DateOrder>,
+pub struct Dates {
+    /// The zone of times without an offset.
+    pub zone: Option<TimeZone>,
+    /// The order of day and month in dates such as 05/10/2025.
+    pub order: Option<DateOrder>,
 }
 
 impl Dates {
     /// A moment in RFC 3339. Text with an offset stays as it is.
-    pub(super) fn time(&self, text: &str) -> Result<String, String> {
+    pub(crate) fn time(&self, text: &str) -> Result<String, String> {
         if text.parse::<jiff::Timestamp>().is_ok() {
             return Ok(text.to_owned());
         }
@@ -68,7 +77,7 @@ impl Dates {
     }
 
     /// A date as `2025-10-31`. The time after it is left out.
-    pub(super) fn date(&self, text: &str) -> Result<String, String> {
+    pub(crate) fn date(&self, text: &str) -> Result<String, String> {
         let read = |plain: &str| self.civil_date(parts(plain).0, text);
         Ok(read(text).or_else(|error| read(&plain(text).ok_or(error)?.0))?.to_string())
     }
@@ -157,7 +166,7 @@ fn number(text: &str, digits_max: usize) -> Option<i16> {
 }
 
 /// The value of `--timezone`.
-pub(super) fn time_zone(name: &str) -> Result<TimeZone, String> {
+pub fn time_zone(name: &str) -> Result<TimeZone, String> {
     if name == "UTC" {
         return Ok(TimeZone::UTC);
     }

@@ -26,14 +26,16 @@ const CODES: [&str; 17] = [
 
 /// The character before the fraction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Decimal {
+pub enum Decimal {
+    /// 1,234.5
     Point,
+    /// 1.234,5
     Comma,
 }
 
 impl Decimal {
     /// The value of `--decimal`.
-    pub(super) fn parse(text: &str) -> Result<Self, String> {
+    pub fn parse(text: &str) -> Result<Self, String> {
         match text {
             "." => Ok(Self::Point),
             "," => Ok(Self::Comma),
@@ -43,7 +45,7 @@ impl Decimal {
 }
 
 /// The number as JSON. A whole number beyond 64 bits is text, so that it keeps its digits.
-pub(super) fn number(text: &str, decimal: Option<Decimal>) -> Result<Value, String> {
+pub(crate) fn number(text: &str, decimal: Option<Decimal>) -> Result<Value, String> {
     let value = read(text, decimal).or_else(|| read(&bare(text), decimal));
     value.ok_or_else(|| {
         let expected = match decimal {
@@ -73,7 +75,7 @@ fn sign(text: &str) -> Option<(&'static str, Option<&'static str>)> {
 }
 
 /// The currency that a text names.
-pub(super) fn currency(text: &str) -> Option<&'static str> {
+pub(crate) fn currency(text: &str) -> Option<&'static str> {
     sign(text)?.1
 }
 

@@ -1,0 +1,84 @@
+//! The values of `--format`, `--encoding` and `--date-order`, with their aliases and help.
+
+use clap::ValueEnum;
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(super) enum Format {
+    /// JSON objects in the format of the tracking API, one per line or in an array
+    #[value(alias = "json")]
+    Ndjson,
+    /// A header and one row per message
+    Csv,
+}
+
+impl From<Format> for acquaint_import::Format {
+    fn from(format: Format) -> Self {
+        match format {
+            Format::Ndjson => Self::Ndjson,
+            Format::Csv => Self::Csv,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(super) enum Encoding {
+    #[value(name = "utf-8", alias = "utf8")]
+    Utf8,
+    /// The byte order of the mark, otherwise little-endian
+    #[value(name = "utf-16", aliases = ["utf16", "utf-16le"])]
+    Utf16,
+    #[value(name = "utf-16be")]
+    Utf16BigEndian,
+    /// The code page of Windows in Western Europe and America; includes ISO-8859-1
+    #[value(name = "windows-1252", aliases = ["cp1252", "iso-8859-1", "latin1"])]
+    Windows1252,
+}
+
+impl From<Encoding> for acquaint_import::Encoding {
+    fn from(encoding: Encoding) -> Self {
+        match encoding {
+            Encoding::Utf8 => Self::Utf8,
+            Encoding::Utf16 => Self::Utf16,
+            Encoding::Utf16BigEndian => Self::Utf16BigEndian,
+            Encoding::Windows1252 => Self::Windows1252,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(super) enum DateOrder {
+    /// 31/10/2025
+    #[value(name = "dmy")]
+    DayFirst,
+    /// 10/31/2025
+    #[value(name = "mdy")]
+    MonthFirst,
+}
+
+impl From<DateOrder> for acquaint_import::DateOrder {
+    fn from(order: DateOrder) -> Self {
+        match order {
+            DateOrder::DayFirst => Self::DayFirst,
+            DateOrder::MonthFirst => Self::MonthFirst,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check<Choice: ValueEnum + Into<Setting>, Setting>(name: fn(Setting) -> &'static str) {
+        for choice in Choice::value_variants() {
+            let value = choice.to_possible_value().expect("no choice is skipped");
+            assert_eq!(name(choice.clone().into()), value.get_name());
+        }
+    }
+
+    #[test]
+    fn a_proposal_names_each_choice_as_its_flag_does() {
+        check::<Format, _>(acquaint_import::Format::name);
+        check::<Encoding, _>(acquaint_import::Encoding::name);
+        check::<DateOrder, _>(acquaint_import::DateOrder::name);
+    }
+}

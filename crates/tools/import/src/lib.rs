@@ -1,0 +1,70 @@
+//! The import of interactions from a file; safe to repeat.
+//!
+//! ```text
+//! file ─► gunzip ─► UTF-8 ─► lines ─► batches ─┬─► POST /v1/batch ─┐
+//!                              │               ├─► POST /v1/batch ─┼─► verdicts ─► summary, notes
+//!                              │               └─► …               │
+//!                              └───────────── rejects ─────────────┴─► rejects file
+//! ```
+//!
+//! A caller takes these steps:
+//!
+//! 1. [`decompressed`] and [`File::open`] read the start of a file with the user's [`Settings`].
+//!    They block.
+//! 2. [`File::preview`] and [`File::flags`] show the first messages and the proposed mapping. A
+//!    [`Proposal`] with a `missing` decision must not be sent.
+//! 3. [`load`] sends the [`Lines`] of the file, writes [`Rejects`], and returns a [`Summary`].
+//! 4. [`Exported::restore`] states the facts, if the file is an export.
+//!
+//! The crate prints nothing. Its messages name a setting by its flag in `acquaint import`.
+//!
+//! - A message without an id gets one derived from its line, so a repeated import adds nothing.
+//! - A message with an email, a phone or an external id, but no user or anonymous id, gets an
+//!   anonymous id derived from these.
+//! - Several batches are in flight, since their order does not matter.
+//! - Every line is accepted, duplicate or rejected. A batch with an unknown outcome is sent again.
+//! - Memory is bounded by the batches in flight, and by the facts of an export. What must be known
+//!   of earlier lines is in temporary files.
+//! - An export is restored as it was.
+//!
+//! | folder | subject |
+//! |---|---|
+//! | `text` | bytes as lines, CSV rows and JSON values |
+//! | `tables` | the header and the data rows of a text or a workbook |
+//! | `values` | numbers, dates and lists in cells |
+//! | `mapping` | the targets of columns, and a row as a message |
+//! | `proposal` | a mapping from the names and the values of columns |
+//! | `messages` | the finished messages, with their derived ids |
+//! | `transfer` | batches, retries, rejects and the summary |
+
+mod disk_map;
+mod error;
+mod file;
+#[cfg(test)]
+mod file_tests;
+#[cfg(test)]
+mod fuzz;
+mod mapping;
+mod messages;
+mod preview;
+mod proposal;
+mod settings;
+mod tables;
+mod text;
+mod transfer;
+mod values;
+mod warnings;
+
+pub use error::Error;
+pub use file::File;
+pub use mapping::{Assignment, Formats};
+pub use messages::{Entry, Exported, Item, Lines, Reject, Restored};
+pub use preview::Flag;
+pub use proposal::Proposal;
+pub use settings::{Format, Settings};
+pub use tables::kept_rows::KeptRows;
+pub use text::{Encoding, Source, decompressed};
+pub use transfer::{Options, Rejects, Summary, load};
+pub use values::numbers::Decimal;
+pub use values::{DateOrder, Dates, time_zone};
+pub use warnings::Warnings;

@@ -1,0 +1,13 @@
+//! The messages of a file as they are sent, with their line numbers and derived ids.
+
+mod contact_id;
+mod entries;
+mod entry;
+mod exported;
+mod lines;
+mod message_id;
+mod table_lines;
+
+pub use entry::{Entry, Item, Reject};
+pub use exported::{Exported, Restored};
+pub use lines::Lines;

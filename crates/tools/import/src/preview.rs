@@ -1,0 +1,80 @@
+//! The preview of a file: its first messages as they would be sent, and the mapping of a table.
+
+use serde_json::{Value, json};
+
+use crate::error::Error;
+use crate::file::File;
+use crate::mapping::Assignment;
+use crate::values::numbers::Decimal;
+
+/// The messages of a preview.
+const LINES: usize = 5;
+
+/// A flag of `acquaint import` and its value.
+pub type Flag = (&'static str, String);
+
+impl File {
+    /// Takes the first messages and rejects from the lines, each with its line number.
+    pub fn preview(&mut self) -> Result<Vec<Value>, Error> {
+        let mut found = Vec::new();
+        for item in self.lines.by_ref().take(LINES) {
+            found.push(match item? {
+                Ok(entry) => {
+                    let message: Value =
+                        serde_json::from_str(&entry.json).map_err(Error::Preview)?;
+                    json!({ "line": entry.line, "message": message })
+                }
+                Err(reject) => serde_json::to_value(reject).map_err(Error::Preview)?,
+            });
+        }
+        Ok(found)
+    }
+
+    /// The proposed mapping as arguments.
+    pub fn words(&self) -> Vec<String> {
+        self.flags().into_iter().flat_map(|(name, value)| [name.to_owned(), value]).collect()
+    }
+
+    /// The flags that read the file with the proposed mapping; none without a proposal.
+    pub fn flags(&self) -> Vec<Flag> {
+        let Some(proposal) = &self.proposal else { return Vec::new() };
+        let mut flags = Vec::new();
+        let mut add = |name, value: Option<String>| flags.extend(value.map(|value| (name, value)));
+        let dates = &proposal.formats.dates;
+        add("--format", self.format.map(|format| format.name().to_owned()));
+        add("--encoding", self.encoding.map(|given| given.name().to_owned()));
+        add("--sheet", self.sheet.clone());
+        add("--header-line", self.shape.header_line.map(|line| line.to_string()));
+        let delimiter = match self.shape.delimiter.unwrap_or(b',') {
+            b'\t' => "tab".to_owned(),
+            other => char::from(other).to_string(),
+        };
+        add("--delimiter", Some(delimiter).filter(|delimiter| delimiter != ","));
+        let decimal = proposal.formats.decimal.map(|decimal| match decimal {
+            Decimal::Point => ".".to_owned(),
+            Decimal::Comma => ",".to_owned(),
+        });
+        add("--decimal", decimal);
+        add("--timezone", dates.zone.as_ref().and_then(|zone| zone.iana_name()).map(str::to_owned));
+        add("--date-order", dates.order.map(|order| order.name().to_owned()));
+        let formats = &proposal.formats;
+        for (name, choice, words) in [
+            ("--apostrophes", formats.strips_apostrophes, ["keep", "strip"]),
+            ("--odd-cells", formats.keeps_odd_cells, ["reject", "keep"]),
+            ("--short-rows", formats.keeps_short_rows, ["reject", "keep"]),
+        ] {
+            add(name, choice.map(|choice| words[usize::from(choice)].to_owned()));
+        }
+        for mark in &formats.empty {
+            add("--empty", Some(mark.clone()));
+        }
+        let text = |one: &Assignment| Some(format!("{}={}", one.column(), one.target()));
+        for assignment in &proposal.map {
+            add("--map", text(assignment));
+        }
+        for constant in &proposal.constants {
+            add("--constant", text(constant));
+        }
+        flags
+    }
+}

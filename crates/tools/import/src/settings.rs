@@ -1,0 +1,84 @@
+//! The user's choices for reading a file.
+
+use std::path::{Path, PathBuf};
+
+use crate::mapping::{Assignment, Formats, Mapping};
+use crate::text::Encoding;
+
+/// The user's choices for reading a file. The name or the content decides those that are `None`.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// The name of the file, which can select the format and a consent. It is not opened.
+    pub name: PathBuf,
+    /// Whether a [`Proposal`](crate::Proposal) completes the mapping of a table.
+    pub proposes: bool,
+    /// The format of the file.
+    pub format: Option<Format>,
+    /// The encoding of a file without a byte-order mark.
+    pub encoding: Option<Encoding>,
+    /// The sheet of a workbook, or the CSV file of a ZIP archive.
+    pub sheet: Option<String>,
+    /// The number of the line with the names of the columns.
+    pub header_line: Option<u64>,
+    /// The delimiter between cells.
+    pub delimiter: Option<u8>,
+    /// The targets of columns.
+    pub map: Vec<Assignment>,
+    /// The members with the same value in every row.
+    pub constants: Vec<Assignment>,
+    /// The forms of the values in cells.
+    pub formats: Formats,
+}
+
+impl Settings {
+    pub(crate) fn mapping(&self) -> Mapping<'_> {
+        Mapping { map: &self.map, constants: &self.constants, formats: self.formats.clone() }
+    }
+}
+
+/// The format of a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    /// JSON objects in the format of the tracking API, one per line or in an array.
+    Ndjson,
+    /// A header and one row per message.
+    Csv,
+}
+
+impl Format {
+    /// The value of `--format`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Ndjson => "ndjson",
+            Self::Csv => "csv",
+        }
+    }
+}
+
+pub(crate) fn has_ending(path: &Path, ending: &str) -> bool {
+    path.to_string_lossy().to_lowercase().ends_with(ending)
+}
+
+pub(crate) fn format_of(path: &Path) -> Format {
+    match [".csv", ".csv.gz", ".tsv", ".tsv.gz"].iter().any(|ending| has_ending(path, ending)) {
+        true => Format::Csv,
+        false => Format::Ndjson,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_name_selects_the_format() {
+        for (name, format) in [
+            ("a.csv", Format::Csv),
+            ("a.CSV.gz", Format::Csv),
+            ("a.ndjson.gz", Format::Ndjson),
+            ("-", Format::Ndjson),
+        ] {
+            assert_eq!(format_of(Path::new(name)), format, "{name}");
+        }
+    }
+}

@@ -1,0 +1,10 @@
+//! The tables of CSV files and workbooks: their header, and their rows alone or by order.
+
+pub(crate) mod kept_rows;
+mod order_rows;
+mod table;
+mod workbook;
+
+pub(crate) use order_rows::OrderRows;
+pub(crate) use table::{Shape, Table, is_address};
+pub(crate) use workbook::{Unpack, is_packed};

@@ -1,0 +1,55 @@
+//! The outcome of an import.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use acquaint_api::tracking::Note;
+
+use crate::messages::Restored;
+
+/// The outcome of all lines.
+#[derive(Debug, Default, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Summary {
+    /// Lines that the node has added.
+    pub accepted: u64,
+    /// Lines that the node already had.
+    pub duplicate: u64,
+    /// Lines that the import or the node has rejected.
+    pub rejected: u64,
+    /// Accepted messages beyond the one of each line: dated consents, and steps of orders.
+    pub further: u64,
+    /// Repeated requests.
+    pub retries: u64,
+    /// The duration of the transfer.
+    pub seconds: f64,
+    /// The other parts of the file, if it is an export.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restored: Option<Restored>,
+    /// Lines by the notes on their verdicts.
+    pub notes: BTreeMap<Note, u64>,
+    /// The file with the rejected lines.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rejects_file: Option<PathBuf>,
+    /// The file with the line numbers of the notes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub notes_file: Option<PathBuf>,
+    /// The warnings about skipped lines and assumptions.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// The flags that `--auto` has applied.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub arguments: Vec<String>,
+}
+
+impl Summary {
+    /// The number of lines with a verdict.
+    pub fn lines(&self) -> u64 {
+        self.accepted + self.duplicate + self.rejected
+    }
+
+    /// The rate of lines.
+    pub fn per_second(&self) -> u64 {
+        (self.lines() as f64 / self.seconds.max(0.001)) as u64
+    }
+}

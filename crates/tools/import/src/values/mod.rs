@@ -1,0 +1,8 @@
+//! The values in cells: numbers, dates, lists, and marks for a missing value.
+
+pub(crate) mod cells;
+mod date_spellings;
+mod dates;
+pub(crate) mod numbers;
+
+pub use dates::{DateOrder, Dates, time_zone};
