@@ -7,6 +7,9 @@
 //!   and not changed.
 
 use std::io::{self, BufRead, BufReader, Cursor, Read};
+use std::iter;
+
+use encoding_rs::{DecoderResult, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 use crate::error::Error;
 
@@ -14,11 +17,8 @@ use crate::error::Error;
 const HEAD_BYTES: u64 = 4_096;
 /// Never part of UTF-8.
 const INVALID: u8 = 0xff;
-/// The characters of the bytes 0x80 to 0x9f in Windows-1252; five have none.
-const WINDOWS_1252: [char; 32] = [
-    '€', '\0', '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', '\0', 'Ž', '\0', '\0', '‘',
-    '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\0', 'ž', 'Ÿ',
-];
+/// The bytes without a character in Windows-1252. `encoding_rs` reads them as control characters.
+const UNDEFINED_IN_WINDOWS_1252: [u8; 5] = [0x81, 0x8d, 0x8f, 0x90, 0x9d];
 
 /// A readable input.
 pub type Source = Box<dyn BufRead + Send>;
@@ -55,15 +55,14 @@ pub(crate) fn to_utf8(mut source: Source, given: Option<Encoding>) -> Result<Sou
     let (encoding, mark_bytes) = detect(&head, given).map_err(Error::Invalid)?;
     head.drain(..mark_bytes);
     let source = Cursor::new(head).chain(source);
-    Ok(match encoding {
-        Encoding::Utf8 => Box::new(source),
-        _ => Box::new(BufReader::new(Decoder {
-            source,
-            encoding,
-            input: Vec::new(),
-            text: Cursor::default(),
-        })),
-    })
+    let encoding = match encoding {
+        // The readers of lines validate it.
+        Encoding::Utf8 => return Ok(Box::new(source)),
+        Encoding::Utf16 => UTF_16LE,
+        Encoding::Utf16BigEndian => UTF_16BE,
+        Encoding::Windows1252 => WINDOWS_1252,
+    };
+    Ok(Box::new(BufReader::new(Decoded::new(source, encoding))))
 }
 
 /// The encoding and the length of its mark. The mark takes precedence over the given encoding.
@@ -83,76 +82,64 @@ fn detect(head: &[u8], given: Option<Encoding>) -> Result<(Encoding, usize), Str
     })
 }
 
-struct Decoder<R> {
+/// The text of a source as UTF-8, one buffer of the source at a time.
+struct Decoded<R> {
     source: R,
-    encoding: Encoding,
-    /// Bytes without their other half.
-    input: Vec<u8>,
+    decoder: encoding_rs::Decoder,
     text: Cursor<Vec<u8>>,
+    /// A decoder must not be used after the end of its input.
+    has_ended: bool,
 }
 
-impl<R: BufRead> Read for Decoder<R> {
+impl<R> Decoded<R> {
+    fn new(source: R, encoding: &'static encoding_rs::Encoding) -> Self {
+        let decoder = encoding.new_decoder_without_bom_handling();
+        Self { source, decoder, text: Cursor::default(), has_ended: false }
+    }
+}
+
+impl<R: BufRead> Read for Decoded<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         loop {
             let count = self.text.read(buffer)?;
-            if count > 0 || buffer.is_empty() {
+            if count > 0 || buffer.is_empty() || self.has_ended {
                 return Ok(count);
             }
             let bytes = self.source.fill_buf()?;
-            let (length, ended) = (bytes.len(), bytes.is_empty());
-            if ended && self.input.is_empty() {
-                return Ok(0);
-            }
-            self.input.extend_from_slice(bytes);
+            let length = bytes.len();
+            self.has_ended = bytes.is_empty();
+            self.text = Cursor::new(decode(&mut self.decoder, bytes, self.has_ended));
             self.source.consume(length);
-            self.text = Cursor::new(self.decode(ended));
         }
     }
 }
 
-impl<R> Decoder<R> {
-    fn decode(&mut self, ended: bool) -> Vec<u8> {
-        let mut text = Vec::with_capacity(self.input.len() * 3 / 2);
-        let mut push = |character: Option<char>| match character {
-            Some(character) => {
-                text.extend_from_slice(character.encode_utf8(&mut [0; 4]).as_bytes());
+/// The text of the next bytes. The decoder keeps the start of an incomplete character.
+fn decode(decoder: &mut encoding_rs::Decoder, bytes: &[u8], is_last: bool) -> Vec<u8> {
+    let is_windows = decoder.encoding() == WINDOWS_1252;
+    let parts = bytes.split(|byte| is_windows && UNDEFINED_IN_WINDOWS_1252.contains(byte));
+    let mut text = Vec::with_capacity(bytes.len());
+    let mut output = [0; 4_096];
+    for (index, mut part) in parts.enumerate() {
+        if index > 0 {
+            text.push(INVALID);
+        }
+        loop {
+            let (result, read, written) =
+                decoder.decode_to_utf8_without_replacement(part, &mut output, is_last);
+            text.extend_from_slice(&output[..written]);
+            part = &part[read..];
+            match result {
+                DecoderResult::InputEmpty => break,
+                DecoderResult::OutputFull => {}
+                // One for each unit of UTF-16, or half of one.
+                DecoderResult::Malformed(length, _) => {
+                    text.extend(iter::repeat_n(INVALID, length.div_ceil(2).into()));
+                }
             }
-            None => text.push(INVALID),
-        };
-        if self.encoding == Encoding::Windows1252 {
-            self.input.drain(..).for_each(|byte| push(of_windows_1252(byte)));
-            return text;
         }
-        let big_endian = self.encoding == Encoding::Utf16BigEndian;
-        let (pairs, _) = self.input.as_chunks::<2>();
-        let mut units: Vec<u16> = pairs
-            .iter()
-            .map(|pair| match big_endian {
-                true => u16::from_be_bytes(*pair),
-                false => u16::from_le_bytes(*pair),
-            })
-            .collect();
-        // The second half of a character may be in the next bytes.
-        if !ended && units.last().is_some_and(|unit| (0xd800..0xdc00).contains(unit)) {
-            units.pop();
-        }
-        self.input.drain(..units.len() * 2);
-        char::decode_utf16(units).for_each(|character| push(character.ok()));
-        if ended && !self.input.is_empty() {
-            self.input.clear();
-            push(None);
-        }
-        text
     }
-}
-
-fn of_windows_1252(byte: u8) -> Option<char> {
-    match byte {
-        0x80..=0x9f => {
-            Some(WINDOWS_1252[usize::from(byte - 0x80)]).filter(|character| *character != '\0')
-        }
-        _ => Some(char::from(byte)),
-    }
+    text
 }
 
 #[cfg(test)]
@@ -210,6 +197,44 @@ mod tests {
             assert_eq!(text[0], b'a');
             assert!(String::from_utf8(text).is_err(), "{bytes:?}");
         }
+    }
+
+    #[test]
+    fn five_bytes_of_windows_1252_have_no_character() {
+        let text = |byte| read(&[b'a', byte, b'b'], Some(Encoding::Windows1252)).unwrap();
+        let invalid: Vec<u8> = (0..=u8::MAX).filter(|byte| text(*byte) == b"a\xffb").collect();
+        assert_eq!(invalid, [0x81, 0x8d, 0x8f, 0x90, 0x9d]);
+    }
+
+    #[test]
+    fn broken_utf_16_loses_only_its_broken_units_wherever_buffers_end() {
+        const UNITS: [u16; 5] = [0, 0x0a, 0x20ac, 0xd83d, 0xde00];
+        for case in 0..UNITS.len().pow(4) {
+            let units = [1, 5, 25, 125].map(|place| UNITS[case / place % UNITS.len()]);
+            let text = char::decode_utf16(units).flat_map(|character| {
+                character.map_or(vec![INVALID], |character| character.to_string().into_bytes())
+            });
+            let text: Vec<u8> = text.collect();
+            for (half, end) in [([].as_slice(), [].as_slice()), (b"a", &[INVALID])] {
+                let bytes = [units.map(u16::to_le_bytes).as_flattened(), half].concat();
+                for capacity in 1..=bytes.len() {
+                    let source = BufReader::with_capacity(capacity, bytes.as_slice());
+                    let mut decoded = Decoded::new(source, UTF_16LE);
+                    let mut found = Vec::new();
+                    decoded.read_to_end(&mut found).unwrap();
+                    assert_eq!(found, [text.as_slice(), end].concat(), "{bytes:x?} by {capacity}");
+                    assert_eq!(decoded.read(&mut [0]).unwrap(), 0);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn an_endless_input_is_read_as_a_stream() {
+        let source = Box::new(BufReader::new(io::repeat(0x80)));
+        let mut text = vec![0; 3 * 100_000];
+        to_utf8(source, Some(Encoding::Windows1252)).unwrap().read_exact(&mut text).unwrap();
+        assert!(text == "€".repeat(100_000).as_bytes());
     }
 
     #[test]
