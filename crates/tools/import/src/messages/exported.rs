@@ -72,7 +72,7 @@ impl Exported {
     ) -> Result<Option<Restored>, Error> {
         let Found { profiles, facts } = std::mem::take(&mut *self.found());
         for fact in &facts {
-            with_retries(retries_max, async || client.restore_fact(fact).await)
+            with_retries(retries_max, || client.restore_fact(fact))
                 .await
                 .map_err(|source| Error::Fact { id: fact.id.clone(), source })?;
         }

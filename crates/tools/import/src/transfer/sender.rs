@@ -144,15 +144,16 @@ async fn send(client: &Client, batch: Batch, retries_max: u32) -> Result<Answere
     if batch.entries.is_empty() {
         return Ok(Answered { batch, report: None, retries: 0 });
     }
-    let send = async || client.send(batch.entries.iter().map(|entry| entry.json.as_str())).await;
-    let (report, retries) = with_retries(retries_max, send).await?;
+    let messages: Vec<&str> = batch.entries.iter().map(|entry| entry.json.as_str()).collect();
+    let (report, retries) = with_retries(retries_max, || client.send(messages.clone())).await?;
     Ok(Answered { batch, report: Some(report), retries })
 }
 
 /// Repeats a call while its outcome is unknown. Returns the number of retries, too.
-pub(crate) async fn with_retries<T>(
+pub(crate) async fn with_retries<T, Call: Future<Output = Result<T, ClientError>>>(
     retries_max: u32,
-    call: impl AsyncFn() -> Result<T, ClientError>,
+    // With `AsyncFn`, the compiler cannot prove that the future of an import is `Send`.
+    call: impl Fn() -> Call,
 ) -> Result<(T, u64), ClientError> {
     let mut retries = 0;
     loop {
