@@ -8,8 +8,7 @@
 
 use crate::intake::{evidence_counts, sources};
 use crate::model::{
-    Effects, KeyId, LAYER_MAX, PendingRow, Reader, RowKey, RowPrefix, RowValue, SourceId, Stage,
-    StrandId,
+    Effects, KeyId, LAYER_MAX, PendingRow, RowKey, RowPrefix, RowValue, SourceId, Stage, StrandId,
 };
 use crate::ownership::{attribution, owner};
 use crate::people::{co_occurrence, mailbox, repair, staff};
@@ -21,7 +20,7 @@ use crate::worklist::{self, Task, Worklist};
 const STEP_TASKS_MAX: usize = 1_024;
 
 /// Loads pending tasks into the worklist.
-pub(crate) fn resume<R: Reader>(graph: &Graph<'_, R>, work: &mut Worklist) -> Result<(), R::Error> {
+pub(crate) fn resume<E>(graph: &Graph<'_, E>, work: &mut Worklist) -> Result<(), E> {
     for (key, value) in graph.scan(&RowPrefix::Pending, None, STEP_TASKS_MAX)? {
         if let (RowKey::Pending { of, stage }, RowValue::Pending(row)) = (key, value) {
             work.resume((stage, KeyId(of)), *row);
@@ -31,10 +30,7 @@ pub(crate) fn resume<R: Reader>(graph: &Graph<'_, R>, work: &mut Worklist) -> Re
 }
 
 /// Runs tasks until none is left or the budget is used up, and stores the others as pending rows.
-pub(crate) fn drain<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    work: &mut Worklist,
-) -> Result<(), R::Error> {
+pub(crate) fn drain<E>(graph: &mut Graph<'_, E>, work: &mut Worklist) -> Result<(), E> {
     let was_pending = graph.pending_before()? > 0;
     let read_max = graph.read().saturating_add(graph.rules.work_max);
     while graph.read() < read_max {
@@ -64,12 +60,12 @@ fn pending_key((stage, of): Task) -> RowKey {
 }
 
 /// Runs a task. Returns the row from which it continues, if it is not finished.
-fn run<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn run<E>(
+    graph: &mut Graph<'_, E>,
     (stage, vertex): Task,
     row: PendingRow,
     work: &mut Worklist,
-) -> Result<Option<PendingRow>, R::Error> {
+) -> Result<Option<PendingRow>, E> {
     if let Some((layer, is_ownership)) = stage.layer() {
         debug_assert!(layer <= LAYER_MAX);
         if is_ownership {
@@ -98,12 +94,12 @@ fn run<R: Reader>(
 
 /// Repairs a region. One that is too large is postponed, and read with twice the limit the next
 /// time.
-fn repair_region<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn repair_region<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     row: PendingRow,
     work: &mut Worklist,
-) -> Result<Option<PendingRow>, R::Error> {
+) -> Result<Option<PendingRow>, E> {
     if repair::repair(graph, vertex, row.attempts, work)? {
         return Ok(None);
     }
@@ -111,10 +107,7 @@ fn repair_region<R: Reader>(
 }
 
 /// Runs the tasks of a command, and collects the rows to write and the profiles that changed.
-pub(crate) fn finish<R: Reader>(
-    mut graph: Graph<'_, R>,
-    mut work: Worklist,
-) -> Result<Effects, R::Error> {
+pub(crate) fn finish<E>(mut graph: Graph<'_, E>, mut work: Worklist) -> Result<Effects, E> {
     drain(&mut graph, &mut work)?;
     let changes = profile_changes::changes(&mut graph, &mut work)?;
     let members = extent::refresh(&mut graph)?;

@@ -143,7 +143,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
 
     fn read_inputs(
         &self,
-        graph: &mut Graph<'_, VisibleInputs<'a, R>>,
+        graph: &mut Graph<'_, R::Error>,
         work: &mut Worklist,
     ) -> Result<BuildCursor, R::Error> {
         match self.inputs.cursor {
@@ -156,7 +156,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
     fn read_evidence(
         &self,
         mut last: Option<(StrandId, SourceId)>,
-        graph: &mut Graph<'_, VisibleInputs<'a, R>>,
+        graph: &mut Graph<'_, R::Error>,
         work: &mut Worklist,
     ) -> Result<BuildCursor, R::Error> {
         let after = last.map(|(strand, source)| RowKey::Evidence { strand, source });
@@ -183,7 +183,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
     fn read_facts(
         &self,
         mut last: Option<FactId>,
-        graph: &mut Graph<'_, VisibleInputs<'a, R>>,
+        graph: &mut Graph<'_, R::Error>,
         work: &mut Worklist,
     ) -> Result<BuildCursor, R::Error> {
         let after = last.map(|fact| RowKey::Fact { fact });
@@ -201,11 +201,7 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
 
 /// Applies a fact in the state of its row: in force, or withdrawn. Facts about sources only move
 /// evidence, which the build sees by itself.
-fn apply_fact<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    row: &FactRow,
-    work: &mut Worklist,
-) -> Result<(), R::Error> {
+fn apply_fact<E>(graph: &mut Graph<'_, E>, row: &FactRow, work: &mut Worklist) -> Result<(), E> {
     if row.fact.statement.ends().is_empty() {
         return Ok(());
     }

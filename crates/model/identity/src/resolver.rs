@@ -69,7 +69,7 @@ impl<'a, R: Reader> Resolver<'a, R> {
         Self { reader, rules }
     }
 
-    fn graph(&self) -> Graph<'a, R> {
+    fn graph(&self) -> Graph<'a, R::Error> {
         Graph::new(self.reader, self.rules)
     }
 

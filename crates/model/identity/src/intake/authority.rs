@@ -21,7 +21,7 @@
 
 use smallvec::SmallVec;
 
-use crate::model::{Evidence, KeyId, Reader, Trust};
+use crate::model::{Evidence, KeyId, Trust};
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
 
@@ -44,8 +44,8 @@ pub(crate) struct Authority {
 
 impl Authority {
     /// Derives the authority from the vertices that the evidence describes.
-    fn new<R: Reader>(
-        graph: &Graph<'_, R>,
+    fn new<E>(
+        graph: &Graph<'_, E>,
         evidence: &Evidence,
         vertices: &[End],
         describes: Flags,
@@ -70,11 +70,11 @@ impl Authority {
     }
 
     /// The authority that the evidence has now.
-    pub(crate) fn now<R: Reader>(
-        graph: &mut Graph<'_, R>,
+    pub(crate) fn now<E>(
+        graph: &mut Graph<'_, E>,
         evidence: &Evidence,
         vertices: &[End],
-    ) -> Result<Self, R::Error> {
+    ) -> Result<Self, E> {
         // No vertex has more trust than a server, so its evidence needs no read.
         let is_stated = evidence.trust == Trust::Server;
         let mut describes = Flags::new();
@@ -86,12 +86,12 @@ impl Authority {
 
     /// The authority with which the evidence was counted. Without an open review of its vertices it
     /// is the present one.
-    pub(crate) fn counted<R: Reader>(
-        graph: &mut Graph<'_, R>,
+    pub(crate) fn counted<E>(
+        graph: &mut Graph<'_, E>,
         evidence: &Evidence,
         vertices: &[End],
         is_reviewed: bool,
-    ) -> Result<Self, R::Error> {
+    ) -> Result<Self, E> {
         if evidence.trust == Trust::Server || is_reviewed {
             return Self::now(graph, evidence, vertices);
         }
@@ -127,10 +127,10 @@ impl Authority {
     }
 }
 
-fn describes_now<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn describes_now<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     evidence: &Evidence,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     Ok(graph.vertex(vertex)?.is_none_or(|row| evidence.trust >= row.trust()))
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::intake::authority::Authority;
 use crate::intake::day_changes::DayChanges;
 use crate::intake::logins;
-use crate::model::{Evidence, LinkRow, Rank, Reader, RowValue, SortedMap, Stage, VertexRow};
+use crate::model::{Evidence, LinkRow, Rank, RowValue, SortedMap, Stage, VertexRow};
 use crate::ownership::kept_browsers;
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
@@ -42,13 +42,13 @@ impl BondChange {
 }
 
 /// Updates the links and claims between the vertices of evidence.
-pub(super) fn replace_bonds<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(super) fn replace_bonds<E>(
+    graph: &mut Graph<'_, E>,
     vertices: &[End],
     old: Counted<'_>,
     new: Counted<'_>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let mut change = BondChange::between(old.map(|(e, _)| e), new.map(|(e, _)| e));
     for (at, a) in vertices.iter().enumerate() {
         for (other, b) in vertices.iter().enumerate().skip(at + 1) {
@@ -87,13 +87,13 @@ pub(super) fn replace_bonds<R: Reader>(
     Ok(())
 }
 
-fn replace_bond<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn replace_bond<E>(
+    graph: &mut Graph<'_, E>,
     bonds: Bonds,
     (a, b): (End, End),
     by: &BondChange,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let (key, back) = bonds.keys(a, b);
     let mut link = graph.link_at(&key)?.map(Arc::unwrap_or_clone).unwrap_or_default();
     let state = |link: &LinkRow| (link.aliases > 0, link.vouched > 0, link.recurs());
@@ -150,13 +150,13 @@ fn replace_bond<R: Reader>(
 
 /// Updates the number of kiosks of a login after a link to an asset that is a kiosk already. (An
 /// asset that becomes a kiosk updates its logins itself.)
-fn count_kiosk<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn count_kiosk<E>(
+    graph: &mut Graph<'_, E>,
     (login, rank): End,
     (asset, _): End,
     by: i32,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     if rules.namespace(rank).exclusive
         && graph.vertex(asset)?.is_some_and(|row| rules.is_kiosk(row))
@@ -198,12 +198,12 @@ impl NeighbourChange {
 }
 
 /// Updates the numbers of neighbours at one end of a bond.
-fn count_neighbour<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn count_neighbour<E>(
+    graph: &mut Graph<'_, E>,
     ((vertex, _), (_, towards)): (End, End),
     by: NeighbourChange,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex_mut(vertex)? else {
         return Ok(());

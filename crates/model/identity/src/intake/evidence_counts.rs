@@ -13,8 +13,8 @@ use crate::intake::day_changes::DayChanges;
 use crate::intake::logins;
 use crate::intake::references::{add_reference, remove_reference};
 use crate::model::{
-    Day, Evidence, EvidenceIdentifier, KeyId, Reader, RowKey, RowPrefix, RowValue, SortedMap,
-    Stage, TraitKind, TraitRow, Trust, ValueId, VertexRow,
+    Day, Evidence, EvidenceIdentifier, KeyId, RowKey, RowPrefix, RowValue, SortedMap, Stage,
+    TraitKind, TraitRow, Trust, ValueId, VertexRow,
 };
 use crate::people::proxy;
 use crate::store::bonds::End;
@@ -25,12 +25,12 @@ use crate::worklist::{Worklist, invalidate};
 const REVIEWED_MAX: usize = 64;
 
 /// Replaces one state of a (strand, source) in the counts by another. `None` counts nothing.
-pub(crate) fn replace_evidence<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn replace_evidence<E>(
+    graph: &mut Graph<'_, E>,
     old: Option<&Arc<Evidence>>,
     new: Option<&Arc<Evidence>>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(any) = new.or(old) else {
         return Ok(());
     };
@@ -70,11 +70,11 @@ pub(crate) fn replace_evidence<R: Reader>(
 }
 
 /// Counts evidence again, after the trust of a vertex changed.
-pub(crate) fn recount<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn recount<E>(
+    graph: &mut Graph<'_, E>,
     evidence: &Evidence,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let vertices = graph.vertices_of(evidence);
     let before = Authority::counted(graph, evidence, &vertices, false)?;
     let after = Authority::now(graph, evidence, &vertices)?;
@@ -87,13 +87,13 @@ fn describing(counted: Counted<'_>, at: usize) -> Option<&Evidence> {
     counted.filter(|(_, authority)| authority.describes(at)).map(|(evidence, _)| evidence)
 }
 
-fn replace_counts<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn replace_counts<E>(
+    graph: &mut Graph<'_, E>,
     vertices: &[End],
     any: &Evidence,
     (old, new): (Counted<'_>, Counted<'_>),
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     index_evidence(graph, any, vertices, old, new);
     replace_bonds(graph, vertices, old, new, work)?;
     let rules = graph.rules;
@@ -128,13 +128,13 @@ fn replace_counts<R: Reader>(
 
 /// Updates the trust of a vertex after evidence with it appeared or disappeared. Less trusted
 /// evidence of the vertex is counted again if the trust changes.
-fn change_trust<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn change_trust<E>(
+    graph: &mut Graph<'_, E>,
     (vertex, _): End,
     evidence: &Evidence,
     by: i32,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     if evidence.trust == Trust::Public {
         return Ok(());
     }
@@ -173,8 +173,8 @@ fn count_of(row: &mut VertexRow, trust: Trust) -> &mut u32 {
 }
 
 /// Writes the index entries of evidence.
-fn index_evidence<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn index_evidence<E>(
+    graph: &mut Graph<'_, E>,
     evidence: &Evidence,
     vertices: &[End],
     old: Counted<'_>,
@@ -195,14 +195,14 @@ fn index_evidence<R: Reader>(
     }
 }
 
-fn replace_traits<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn replace_traits<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     kind: TraitKind,
     old: Option<&BTreeMap<String, BTreeSet<Day>>>,
     new: Option<&BTreeMap<String, BTreeSet<Day>>>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let none = BTreeMap::new();
     let (old, new) = (old.unwrap_or(&none), new.unwrap_or(&none));
     let mut values: Vec<&String> = old.keys().chain(new.keys()).collect();
@@ -216,13 +216,13 @@ fn replace_traits<R: Reader>(
 }
 
 /// Replaces the days of one value in its count.
-fn replace_trait<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn replace_trait<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     (kind, value): (TraitKind, &str),
     (old, new): (Option<&BTreeSet<Day>>, Option<&BTreeSet<Day>>),
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let days = DayChanges::between(old, new);
     if days.is_empty() {
         return Ok(());
@@ -253,12 +253,12 @@ fn replace_trait<R: Reader>(
 
 /// Counts evidence of a vertex again whose authority over it has changed. Returns the key from
 /// which to continue, if there is more.
-pub(crate) fn review<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn review<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     after: Option<RowKey>,
     work: &mut Worklist,
-) -> Result<Option<RowKey>, R::Error> {
+) -> Result<Option<RowKey>, E> {
     let Some(trust) = graph.vertex(vertex)?.map(|row| row.trust()) else {
         return Ok(None);
     };

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use crate::intake::references::{add_reference, remove_reference};
 use crate::model::{
-    EvidenceIdentifier, FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, KeyId, Placement, Reader,
-    Refusal, RevokedRow, RowKey, Source, Stage, Statement, Undo, VertexRow,
+    EvidenceIdentifier, FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, KeyId, Placement, Refusal,
+    RevokedRow, RowKey, Source, Stage, Statement, Undo, VertexRow,
 };
 use crate::ownership::exclusion;
 use crate::ownership::membership::set_placement;
@@ -19,11 +19,11 @@ use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
 
 /// Applies a fact, or refuses it with the reason.
-pub(crate) fn apply<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn apply<E>(
+    graph: &mut Graph<'_, E>,
     fact: &Fact,
     work: &mut Worklist,
-) -> Result<Result<(), Refusal>, R::Error> {
+) -> Result<Result<(), Refusal>, E> {
     if let Some(known) = graph.fact(fact.id)? {
         return Ok(if known.fact == *fact { Ok(()) } else { Err(Refusal::FactIdTaken) });
     }
@@ -43,10 +43,7 @@ pub(crate) fn apply<R: Reader>(
 /// The identifiers that a fact links, separates or blocks, with their vertices. There are none if
 /// two identifiers have one vertex. Such a fact is refused, but the rules of another epoch can make
 /// one vertex of two.
-fn ends<'f, R: Reader>(
-    graph: &Graph<'_, R>,
-    fact: &'f Fact,
-) -> Vec<(&'f EvidenceIdentifier, KeyId)> {
+fn ends<'f, E>(graph: &Graph<'_, E>, fact: &'f Fact) -> Vec<(&'f EvidenceIdentifier, KeyId)> {
     let ends = fact.statement.ends().into_iter();
     let ends: Vec<_> = ends.map(|end| (end, graph.key_of(end).vertex)).collect();
     match ends[..] {
@@ -56,11 +53,11 @@ fn ends<'f, R: Reader>(
 }
 
 /// Applies a new fact without a check of limits.
-pub(crate) fn include<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn include<E>(
+    graph: &mut Graph<'_, E>,
     fact: &Fact,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let row = FactRow { fact: fact.clone(), undone: None };
     graph.put(RowKey::Fact { fact: fact.id }, row);
     for (end, vertex) in ends(graph, fact) {
@@ -74,12 +71,12 @@ pub(crate) fn include<R: Reader>(
 }
 
 /// Withdraws a fact, or refuses the withdrawal with the reason.
-pub(crate) fn withdraw<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn withdraw<E>(
+    graph: &mut Graph<'_, E>,
     id: FactId,
     undo: &Undo,
     work: &mut Worklist,
-) -> Result<Result<(), Refusal>, R::Error> {
+) -> Result<Result<(), Refusal>, E> {
     let Some(row) = graph.fact(id)? else {
         return Ok(Err(Refusal::UnknownFact));
     };
@@ -99,13 +96,13 @@ pub(crate) fn withdraw<R: Reader>(
 }
 
 /// Adds a fact to a vertex that it names, or removes it.
-fn count_fact<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn count_fact<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     fact: &Fact,
     counts: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let by = if counts { 1 } else { -1 };
     let rules = graph.rules;
     let Some(row) = graph.vertex_mut(vertex)? else {
@@ -161,13 +158,13 @@ fn count_fact<R: Reader>(
 }
 
 /// Adds a fact that revokes a source, or removes it.
-fn set_revoked<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn set_revoked<E>(
+    graph: &mut Graph<'_, E>,
     source: &Source,
     fact: FactId,
     counts: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let key = RowKey::Revoked { source: source.id() };
     let known = graph.revoked(source.id())?.map(Arc::unwrap_or_clone);
     let mut row =

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::intake::day_changes::DayChanges;
-use crate::model::{KeyId, LoginRow, Reader, RowKey};
+use crate::model::{KeyId, LoginRow, RowKey};
 use crate::people::proxy;
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
@@ -18,12 +18,12 @@ use crate::worklist::{Worklist, invalidate};
 pub(crate) const OWN_MAILBOXES_MAX: u32 = 8;
 
 /// Adds days to a login and removes others.
-pub(super) fn change_days<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(super) fn change_days<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     days: &DayChanges,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     if days.is_empty() {
         return Ok(());
     }
@@ -47,12 +47,12 @@ pub(super) fn change_days<R: Reader>(
 
 /// Updates the marks after a link appeared or disappeared, if its ends are a login and a mailbox in
 /// this order. The numbers of neighbours must be up to date.
-pub(super) fn update_marks<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(super) fn update_marks<E>(
+    graph: &mut Graph<'_, E>,
     (login, mailbox): (End, End),
     appeared: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     if rules.namespace(login.1).exclusive && rules.is_contact(mailbox.1) {
         proxy::contacts_changed(graph, login.0, work)?;
@@ -79,7 +79,7 @@ pub(super) fn update_marks<R: Reader>(
     Ok(())
 }
 
-fn update_mark<R: Reader>(graph: &mut Graph<'_, R>, login: KeyId) -> Result<(), R::Error> {
+fn update_mark<E>(graph: &mut Graph<'_, E>, login: KeyId) -> Result<(), E> {
     let Some(row) = graph.login(login)? else {
         return Ok(());
     };
@@ -91,7 +91,7 @@ fn update_mark<R: Reader>(graph: &mut Graph<'_, R>, login: KeyId) -> Result<(), 
     Ok(())
 }
 
-fn shares_no_mailbox<R: Reader>(graph: &mut Graph<'_, R>, login: KeyId) -> Result<bool, R::Error> {
+fn shares_no_mailbox<E>(graph: &mut Graph<'_, E>, login: KeyId) -> Result<bool, E> {
     let rules = graph.rules;
     let Some(row) = graph.shared_vertex(login)? else {
         return Ok(false);

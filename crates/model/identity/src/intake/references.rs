@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::model::{
-    EvidenceIdentifier, IdentifierRow, KeyId, MatchingKey, ProfileRow, Reader, RowKey, Scope,
-    SortedMap, Stage, VertexRow,
+    EvidenceIdentifier, IdentifierRow, KeyId, MatchingKey, ProfileRow, RowKey, Scope, SortedMap,
+    Stage, VertexRow,
 };
 use crate::ownership::membership::{
     ALL_STRANDS, detach, member_key, next_identifier, put_full_member, release_owned,
@@ -17,12 +17,12 @@ use crate::store::graph::Graph;
 use crate::worklist::{Worklist, invalidate};
 
 /// Adds a reference to an identifier. The first one creates it, and its vertex if necessary.
-pub(crate) fn add_reference<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn add_reference<E>(
+    graph: &mut Graph<'_, E>,
     identifier: &EvidenceIdentifier,
     is_anchor: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let key = graph.key_of(identifier);
     // No identifier exists without its vertex.
     let known = if graph.vertex(key.vertex)?.is_some() {
@@ -64,12 +64,12 @@ pub(crate) fn add_reference<R: Reader>(
 }
 
 /// Creates a vertex, alone in its profile.
-fn create_vertex<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn create_vertex<E>(
+    graph: &mut Graph<'_, E>,
     identifier: &EvidenceIdentifier,
     key: &MatchingKey,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let vertex = key.vertex;
     let blocked_by_rule = graph.rules.is_blocked(identifier.rank, &key.value);
     let mut row = VertexRow::new(identifier, vertex, blocked_by_rule);
@@ -90,12 +90,12 @@ fn create_vertex<R: Reader>(
 
 /// Removes a reference to an identifier. The last one removes it, and its vertex with the last
 /// identifier.
-pub(crate) fn remove_reference<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn remove_reference<E>(
+    graph: &mut Graph<'_, E>,
     identifier: &EvidenceIdentifier,
     is_anchor: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.identifier(identifier.id)? else {
         return Ok(());
     };
@@ -137,11 +137,7 @@ pub(crate) fn remove_reference<R: Reader>(
 }
 
 /// Removes a vertex without references. Its links and traits disappeared with the evidence.
-fn remove_vertex<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-    work: &mut Worklist,
-) -> Result<(), R::Error> {
+fn remove_vertex<E>(graph: &mut Graph<'_, E>, vertex: KeyId, work: &mut Worklist) -> Result<(), E> {
     co_occurrence::set_pairs(graph, vertex, BTreeSet::new(), work)?;
     remove_candidates(graph, vertex)?;
     release_owned(graph, vertex, work)?;

@@ -14,7 +14,7 @@
 use std::sync::Arc;
 
 use crate::intake::evidence_counts::replace_evidence;
-use crate::model::{Evidence, KeyId, Reader, RowKey, RowPrefix, SourceId, Stage};
+use crate::model::{Evidence, KeyId, RowKey, RowPrefix, SourceId, Stage};
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -23,12 +23,12 @@ const STRANDS_MAX: usize = 64;
 
 /// Replaces the stored state of a (strand, source), and counts the new one if its source is not
 /// revoked. `None` is the absence of evidence.
-pub(crate) fn store<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn store<E>(
+    graph: &mut Graph<'_, E>,
     old: Option<&Arc<Evidence>>,
     new: Option<&Arc<Evidence>>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(any) = new.or(old) else {
         return Ok(());
     };
@@ -56,12 +56,12 @@ pub(crate) fn store<R: Reader>(
 }
 
 /// Counts a state of a (strand, source) instead of the old one.
-pub(crate) fn count<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn count<E>(
+    graph: &mut Graph<'_, E>,
     old: Option<&Arc<Evidence>>,
     new: Option<&Arc<Evidence>>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(any) = new.or(old) else {
         return Ok(());
     };
@@ -75,12 +75,12 @@ pub(crate) fn count<R: Reader>(
 
 /// Withholds or restores evidence of a source, after a fact about it changed. Returns the key from
 /// which to continue, if there is more.
-pub(crate) fn apply_revocation<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn apply_revocation<E>(
+    graph: &mut Graph<'_, E>,
     source: SourceId,
     after: Option<RowKey>,
     work: &mut Worklist,
-) -> Result<Option<RowKey>, R::Error> {
+) -> Result<Option<RowKey>, E> {
     let rows = graph.scan(&RowPrefix::SourceStrands(source), after.as_ref(), STRANDS_MAX)?;
     let last = (rows.len() == STRANDS_MAX).then(|| rows.last().map(|(key, _)| *key)).flatten();
     for (key, _) in rows {

@@ -8,8 +8,8 @@
 use std::collections::BTreeSet;
 
 use crate::model::{
-    AttributionRow, Class, KeyId, Placement, Rank, Reader, RowKey, RowPrefix, Scope, Sharing,
-    SortedMap, StrandId,
+    AttributionRow, Class, KeyId, Placement, Rank, RowKey, RowPrefix, Scope, Sharing, SortedMap,
+    StrandId,
 };
 use crate::ownership::membership::{
     attributes_per_strand, has_no_owner, member_key, member_row, scopes_by_owner,
@@ -23,12 +23,12 @@ const STRANDS_MAX: usize = 64;
 
 /// Attributes strands of a vertex after the key `after`. Returns the key from which to continue, if
 /// there are more.
-pub(crate) fn attribute_all<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn attribute_all<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     after: Option<RowKey>,
     work: &mut Worklist,
-) -> Result<Option<RowKey>, R::Error> {
+) -> Result<Option<RowKey>, E> {
     let rows = graph.scan(&RowPrefix::VertexEvidence(vertex), after.as_ref(), STRANDS_MAX)?;
     let last = (rows.len() == STRANDS_MAX).then(|| rows.last().map(|(key, _)| *key)).flatten();
     let strands: BTreeSet<StrandId> = rows
@@ -45,11 +45,11 @@ pub(crate) fn attribute_all<R: Reader>(
 }
 
 /// Attributes one strand.
-pub(crate) fn attribute<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn attribute<E>(
+    graph: &mut Graph<'_, E>,
     strand: StrandId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let old = graph.attribution(strand)?;
     let new = find_holders(graph, strand)?;
     if old.as_deref() == new.as_ref() {
@@ -74,11 +74,11 @@ pub(crate) fn attribute<R: Reader>(
 
 /// Removes the attribution of a strand at once. The vertices of its evidence may no longer exist
 /// when the strand is attributed again.
-pub(crate) fn remove<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn remove<E>(
+    graph: &mut Graph<'_, E>,
     strand: StrandId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(old) = graph.attribution(strand)? else {
         return Ok(());
     };
@@ -91,11 +91,7 @@ pub(crate) fn remove<R: Reader>(
 }
 
 /// Updates the number of separately attributed strands of each vertex.
-fn count_strands<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    row: &AttributionRow,
-    by: i32,
-) -> Result<(), R::Error> {
+fn count_strands<E>(graph: &mut Graph<'_, E>, row: &AttributionRow, by: i32) -> Result<(), E> {
     for vertex in &row.vertices {
         if let Some(row) = graph.vertex_mut(*vertex)? {
             row.attributed_strands = row.attributed_strands.saturating_add_signed(by);
@@ -105,10 +101,10 @@ fn count_strands<R: Reader>(
 }
 
 /// The holders of a strand, if its anchor is unowned.
-fn find_holders<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn find_holders<E>(
+    graph: &mut Graph<'_, E>,
     strand: StrandId,
-) -> Result<Option<AttributionRow>, R::Error> {
+) -> Result<Option<AttributionRow>, E> {
     let evidence = graph.counted_evidence(strand)?;
     let Some(first) = evidence.first() else {
         return Ok(None);
@@ -153,10 +149,10 @@ fn find_holders<R: Reader>(
 
 /// The strongest contact of a strand that several people share. A strand about one of them stays
 /// with it, since the login that served them would collect strangers.
-fn household_contact<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn household_contact<E>(
+    graph: &mut Graph<'_, E>,
     strand: &[(Rank, KeyId)],
-) -> Result<Option<KeyId>, R::Error> {
+) -> Result<Option<KeyId>, E> {
     let rules = graph.rules;
     if rules.algorithm.is_first() {
         return Ok(None);
@@ -170,11 +166,11 @@ fn household_contact<R: Reader>(
 }
 
 /// Whether a login serves customers, and the strand is about one of them.
-fn is_about_customer<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn is_about_customer<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     strand: &[(Rank, KeyId)],
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex(login)? else {
         return Ok(false);
@@ -190,12 +186,12 @@ fn is_about_customer<R: Reader>(
 }
 
 /// The holders of a strand according to one of its vertices.
-fn holders_by<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn holders_by<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     anchor: KeyId,
     names: &BTreeSet<&String>,
-) -> Result<Option<SortedMap<KeyId, Scope>>, R::Error> {
+) -> Result<Option<SortedMap<KeyId, Scope>>, E> {
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(None);
     };
@@ -227,11 +223,11 @@ fn holders_by<R: Reader>(
 }
 
 /// The only sharer of an asset with a first name of the strand.
-fn sharer_by_name<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn sharer_by_name<E>(
+    graph: &mut Graph<'_, E>,
     sharers: &BTreeSet<KeyId>,
     names: &BTreeSet<&String>,
-) -> Result<Option<SortedMap<KeyId, Scope>>, R::Error> {
+) -> Result<Option<SortedMap<KeyId, Scope>>, E> {
     if names.is_empty() {
         return Ok(None);
     }

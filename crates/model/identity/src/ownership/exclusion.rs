@@ -4,18 +4,18 @@
 //!   it stay with their people.
 //! - Any other fact between two identifiers lets an asset take part in the partition of people.
 
-use crate::model::{Class, FactId, KeyId, Reader, Stage, Statement, VertexRow};
+use crate::model::{Class, FactId, KeyId, Stage, Statement, VertexRow};
 use crate::ownership::membership::profile_root;
 use crate::store::bonds::End;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
 /// Computes the class of an asset whose facts changed.
-pub(crate) fn classify<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn classify<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let Some(row) = graph.shared_vertex(asset)? else { return Ok(()) };
     if rules.algorithm.is_first() || rules.names_people(row.rank) {
@@ -30,11 +30,11 @@ pub(crate) fn classify<R: Reader>(
 }
 
 /// The fact that keeps an asset out of the profile with this root.
-pub(crate) fn excluding<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn excluding<E>(
+    graph: &mut Graph<'_, E>,
     asset: &VertexRow,
     root: KeyId,
-) -> Result<Option<(FactId, KeyId)>, R::Error> {
+) -> Result<Option<(FactId, KeyId)>, E> {
     if asset.class == Class::Excluding {
         for (fact, (person, _)) in exclusions(graph, asset)? {
             if profile_root(graph, person)? == Some(root) {
@@ -46,11 +46,11 @@ pub(crate) fn excluding<R: Reader>(
 }
 
 /// Enqueues the assets that exclude a person whose profile may have changed.
-pub(crate) fn profile_changed<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn profile_changed<E>(
+    graph: &Graph<'_, E>,
     person: &VertexRow,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     if !rules.algorithm.is_first() && rules.names_people(person.rank) {
         for (_, (asset, rank)) in exclusions(graph, person)? {
@@ -61,10 +61,7 @@ pub(crate) fn profile_changed<R: Reader>(
 }
 
 /// The never-links of an asset with people, or of a person with assets, and their other ends.
-fn exclusions<R: Reader>(
-    graph: &Graph<'_, R>,
-    row: &VertexRow,
-) -> Result<Vec<(FactId, End)>, R::Error> {
+fn exclusions<E>(graph: &Graph<'_, E>, row: &VertexRow) -> Result<Vec<(FactId, End)>, E> {
     let rules = graph.rules;
     let mut found = Vec::new();
     for id in &row.facts {

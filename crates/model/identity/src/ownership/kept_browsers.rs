@@ -4,7 +4,7 @@
 //! - Links, mails and claims are counted apart, so a public key displaces no browser of a server.
 //! - Within the cap nothing is read. Beyond it, a command reads the kept ids once.
 
-use crate::model::{KeyId, Rank, Reader, VertexRow};
+use crate::model::{KeyId, Rank, VertexRow};
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
@@ -12,12 +12,12 @@ use crate::worklist::invalidate::{self, LinkChange};
 use crate::worklist::neighbours::kept_limit;
 
 /// Whether a neighbour of a vertex is a browser that the cap leaves out.
-pub(crate) fn is_left_out<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn is_left_out<E>(
+    graph: &mut Graph<'_, E>,
     bonds: Bonds,
     person: End,
     browser: End,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     let rules = graph.rules;
     let Some(kept) = rules.kept_max(person.1, browser.1) else { return Ok(false) };
     let count = graph.vertex(person.0)?.map_or(0, |row| count(row, bonds, browser.1));
@@ -29,13 +29,13 @@ pub(crate) fn is_left_out<R: Reader>(
 }
 
 /// Enqueues the browser that loses or gains its place, after a bond appeared or disappeared.
-pub(crate) fn bond_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn bond_changed<E>(
+    graph: &mut Graph<'_, E>,
     bonds: Bonds,
     (a, b): (End, End),
     appeared: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let (person, (browser, rank)) = if rules.names_people(a.1) { (a, b) } else { (b, a) };
     if !rules.reports_cap(person.1, rank) {
@@ -85,12 +85,12 @@ pub(crate) fn count(row: &VertexRow, bonds: Bonds, rank: Rank) -> u32 {
 }
 
 /// The kept browsers in order, and the first one that is left out.
-fn first_ids<'g, R: Reader>(
-    graph: &'g mut Graph<'_, R>,
+fn first_ids<'g, E>(
+    graph: &'g mut Graph<'_, E>,
     bonds: Bonds,
     person: End,
     rank: Rank,
-) -> Result<&'g [KeyId], R::Error> {
+) -> Result<&'g [KeyId], E> {
     let key = (bonds, person.0, rank);
     if !graph.first_browsers.contains_key(&key) {
         let limit = kept_limit(graph.rules, person.1, rank) + 1;

@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use crate::model::{
     Class, Day, DayRange, IdentifierId, IdentifierRow, KeyId, MemberRow, OwnershipPeriod,
-    Placement, ProfileRow, Rank, Reader, RowKey, RowPrefix, Rules, Scope, SortedMap, Stage,
-    StrandId, VertexRow,
+    Placement, ProfileRow, Rank, RowKey, RowPrefix, Rules, Scope, SortedMap, Stage, StrandId,
+    VertexRow,
 };
 use crate::people::candidates::remove_candidates;
 use crate::store::bonds::End;
@@ -70,12 +70,12 @@ pub(crate) fn scopes_by_owner(periods: &[OwnershipPeriod]) -> SortedMap<KeyId, S
 }
 
 /// Changes the owner of a vertex, and enqueues everything that depends on it.
-pub(crate) fn set_placement<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn set_placement<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     placement: Placement,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(());
     };
@@ -103,11 +103,11 @@ pub(crate) fn set_placement<R: Reader>(
 }
 
 /// Removes a vertex from its profile. The others stay together until their task runs.
-pub(crate) fn detach<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn detach<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(());
     };
@@ -144,11 +144,11 @@ pub(crate) fn detach<R: Reader>(
 
 /// Gives the assets of a vertex that disappears profiles of their own, until their tasks run. Tasks
 /// that run earlier must not find an owner that no longer exists.
-pub(crate) fn release_owned<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn release_owned<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let held = graph.scan(&RowPrefix::Members(vertex), None, usize::MAX)?;
     let assets: BTreeSet<KeyId> = held
         .into_iter()
@@ -170,12 +170,12 @@ pub(crate) fn release_owned<R: Reader>(
 
 /// Writes the profile that these vertices form, and returns its root: the vertex of the smallest
 /// identifier of the strongest namespace. The root therefore depends on the vertices alone.
-pub(crate) fn write_profile<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn write_profile<E>(
+    graph: &mut Graph<'_, E>,
     vertices: &BTreeSet<KeyId>,
     stable: bool,
     work: &mut Worklist,
-) -> Result<Option<KeyId>, R::Error> {
+) -> Result<Option<KeyId>, E> {
     let mut best: Option<(Rank, IdentifierId, KeyId)> = None;
     let mut contested = 0;
     for vertex in vertices {
@@ -212,11 +212,11 @@ pub(crate) fn write_profile<R: Reader>(
 
 /// Writes the member rows of a vertex according to its row, and the profile of an asset without an
 /// owner.
-pub(crate) fn sync_member_rows<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn sync_member_rows<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(());
     };
@@ -259,11 +259,7 @@ pub(crate) fn sync_member_rows<R: Reader>(
 
 /// Writes the profile of an asset that is unowned on some days or always, so that its interactions
 /// are found.
-fn keep_own_profile<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-    row: &VertexRow,
-) -> Result<(), R::Error> {
+fn keep_own_profile<E>(graph: &mut Graph<'_, E>, vertex: KeyId, row: &VertexRow) -> Result<(), E> {
     let alone = match row.placement {
         Placement::Profile { .. } => return Ok(()),
         Placement::Owned { .. } => None,
@@ -284,11 +280,11 @@ fn keep_own_profile<R: Reader>(
 }
 
 /// The identifiers of a vertex, read from its first holder.
-pub(crate) fn identifiers<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn identifiers<E>(
+    graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
-) -> Result<Vec<(IdentifierId, Arc<IdentifierRow>)>, R::Error> {
+) -> Result<Vec<(IdentifierId, Arc<IdentifierRow>)>, E> {
     let Some(home) = row.holders.keys().next() else {
         return Ok(Vec::new());
     };
@@ -314,12 +310,12 @@ pub(crate) fn identifiers<R: Reader>(
 
 /// The next identifier of a vertex at a holder. It skips the strands in between, of which there may
 /// be any number.
-pub(crate) fn next_identifier<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn next_identifier<E>(
+    graph: &Graph<'_, E>,
     holder: KeyId,
     vertex: KeyId,
     after: Option<IdentifierId>,
-) -> Result<Option<IdentifierId>, R::Error> {
+) -> Result<Option<IdentifierId>, E> {
     let mut last = after;
     loop {
         let after = last.map(|id| member_key(holder, vertex, id, StrandId([u8::MAX; 16])));
@@ -336,8 +332,8 @@ pub(crate) fn next_identifier<R: Reader>(
 
 /// Writes the member row of a whole identifier. The scope of a holder's own identifiers is in its
 /// vertex row instead.
-pub(crate) fn put_full_member<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn put_full_member<E>(
+    graph: &mut Graph<'_, E>,
     holder: KeyId,
     (vertex, rank): End,
     (id, identifier): (IdentifierId, &IdentifierRow),
@@ -380,10 +376,7 @@ pub(crate) fn day_ranges(days: impl IntoIterator<Item = Day>) -> Vec<DayRange> {
 }
 
 /// The root of the one profile that a vertex forms or belongs to.
-pub(crate) fn profile_root<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+pub(crate) fn profile_root<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Option<KeyId>, E> {
     let Some(holder) = graph.vertex(vertex)?.and_then(|row| row.placement.holder(vertex)) else {
         return Ok(None);
     };

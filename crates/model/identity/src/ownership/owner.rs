@@ -18,8 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::model::{
-    Class, Day, DayRange, KeyId, LinkRow, OwnershipPeriod, Placement, Rank, Reader, Reason,
-    RowValue, Rules, Sharing, Stage, Trust, VertexRow,
+    Class, Day, DayRange, KeyId, LinkRow, OwnershipPeriod, Placement, Rank, Reason, RowValue,
+    Rules, Sharing, Stage, Trust, VertexRow,
 };
 use crate::ownership::exclusion;
 use crate::ownership::kept_browsers::is_left_out;
@@ -46,11 +46,11 @@ struct CandidateOwner {
 }
 
 /// Decides who owns an asset.
-pub(crate) fn assign_owner<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn assign_owner<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.shared_vertex(asset)? else {
         return Ok(());
     };
@@ -104,11 +104,11 @@ pub(crate) fn assign_owner<R: Reader>(
 }
 
 /// Gives an asset a profile of its own.
-pub(crate) fn make_own_profile<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn make_own_profile<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.shared_vertex(asset)? else {
         return Ok(());
     };
@@ -165,11 +165,11 @@ pub(crate) struct Surroundings {
 }
 
 /// Reads the neighbours of an asset.
-pub(crate) fn owner_candidates<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn owner_candidates<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     row: &VertexRow,
-) -> Result<Surroundings, R::Error> {
+) -> Result<Surroundings, E> {
     let mut found = Surroundings::default();
     let own_layer = graph.rules.namespace(row.rank).layer;
     let names = first_names(graph, asset, row)?;
@@ -275,11 +275,11 @@ fn can_determine_owner(other: &VertexRow, asset: KeyId, row: &VertexRow, rules: 
 type Claim = (Option<(Rank, KeyId)>, BTreeSet<Day>);
 
 /// The people to whom the neighbours belong, those with most days first.
-fn owners<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn owners<E>(
+    graph: &mut Graph<'_, E>,
     (asset, asset_row): (KeyId, &VertexRow),
     neighbours: Vec<(KeyId, Arc<VertexRow>, Arc<LinkRow>)>,
-) -> Result<Vec<CandidateOwner>, R::Error> {
+) -> Result<Vec<CandidateOwner>, E> {
     let mut by_root: BTreeMap<KeyId, Claim> = BTreeMap::new();
     // A customer who books for another stays the owner of their own device.
     let is_booked = |contact: &KeyId, days: &LinkRow| {
@@ -322,11 +322,11 @@ fn owners<R: Reader>(
 }
 
 /// The neighbour that links an asset to its owner: the one with most days.
-pub(crate) fn linking_neighbour<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn linking_neighbour<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     owner: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+) -> Result<Option<KeyId>, E> {
     let Some(row) = graph.shared_vertex(asset)? else {
         return Ok(None);
     };
@@ -426,12 +426,12 @@ fn exclusive_days(owners: &[CandidateOwner]) -> Vec<OwnershipPeriod> {
 ///
 /// With `all` these are all assets that were seen with the vertex. Otherwise they are only those
 /// that were seen with others, too: for the rest the owner is the same vertex, in another profile.
-pub(crate) fn enqueue_dependents<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn enqueue_dependents<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     all: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(());
     };

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::model::{KeyId, Reader, Reason, RowKey, RowPrefix, RowValue, VertexRow};
+use crate::model::{KeyId, Reason, RowKey, RowPrefix, RowValue, VertexRow};
 use crate::ownership::membership::has_no_owner;
 use crate::people::candidates::{count_candidate, is_refused_owner};
 use crate::people::mailbox::main_name;
@@ -17,12 +17,12 @@ use crate::store::graph::Graph;
 pub(crate) type Refusals = BTreeMap<KeyId, Reason>;
 
 /// The reason why an asset with these names does not follow a neighbour, if that is a mailbox.
-pub(super) fn reason<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(super) fn reason<E>(
+    graph: &Graph<'_, E>,
     names: &[WeightedValue],
     mailbox: KeyId,
     row: &VertexRow,
-) -> Result<Option<Reason>, R::Error> {
+) -> Result<Option<Reason>, E> {
     let rules = graph.rules;
     if names.is_empty() || !rules.is_mailbox(row.rank) {
         return Ok(None);
@@ -38,11 +38,7 @@ pub(super) fn reason<R: Reader>(
 }
 
 /// Replaces the stored refusals of an asset that forms a profile.
-pub(super) fn write<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    asset: KeyId,
-    new: &Refusals,
-) -> Result<(), R::Error> {
+pub(super) fn write<E>(graph: &mut Graph<'_, E>, asset: KeyId, new: &Refusals) -> Result<(), E> {
     if graph.rules.algorithm.is_first() {
         return Ok(());
     }
@@ -58,11 +54,11 @@ pub(super) fn write<R: Reader>(
 }
 
 /// The refusals among the first `limit` candidates of an asset or a mailbox.
-pub(crate) fn stored<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn stored<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     limit: usize,
-) -> Result<Refusals, R::Error> {
+) -> Result<Refusals, E> {
     let mut found = Refusals::new();
     if graph.vertex(vertex)?.is_some_and(|row| row.candidates > 0) {
         for row in graph.scan(&RowPrefix::Candidates(vertex), None, limit)? {

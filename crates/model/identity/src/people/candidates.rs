@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::model::{CandidateRow, KeyId, Placement, Reader, Reason, RowKey, RowPrefix, RowValue};
+use crate::model::{CandidateRow, KeyId, Placement, Reason, RowKey, RowPrefix, RowValue};
 use crate::people::partition::Partition;
 use crate::people::region::Region;
 use crate::store::graph::Graph;
 
 /// Writes the refused links of the partition as the candidates of the core.
-pub(crate) fn write_candidates<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn write_candidates<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let mut old: BTreeMap<(KeyId, KeyId), Reason> = BTreeMap::new();
     for (index, vertex) in region.vertices.iter().enumerate() {
         let count = graph.vertex(vertex.id)?.map_or(0, |row| row.candidates);
@@ -53,10 +53,7 @@ pub(crate) fn write_candidates<R: Reader>(
 }
 
 /// Removes the candidates of a vertex, in both directions.
-pub(crate) fn remove_candidates<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<(), R::Error> {
+pub(crate) fn remove_candidates<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<(), E> {
     let count = graph.vertex(vertex)?.map_or(0, |row| row.candidates);
     if count == 0 {
         return Ok(());
@@ -72,12 +69,12 @@ pub(crate) fn remove_candidates<R: Reader>(
 
 /// Puts or deletes a candidate row in one direction, and updates the counts of the vertex and its
 /// profile.
-pub(crate) fn count_candidate<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn count_candidate<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     other: KeyId,
     reason: Option<(&Reason, bool)>,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let key = RowKey::Candidate { vertex, other };
     let by = match reason {
         Some((reason, is_new)) => {
@@ -110,11 +107,7 @@ pub(crate) fn count_candidate<R: Reader>(
 }
 
 /// Whether the candidate between two vertices is that of an asset and a refused owner.
-pub(crate) fn is_refused_owner<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<bool, R::Error> {
+pub(crate) fn is_refused_owner<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<bool, E> {
     let rules = graph.rules;
     if rules.algorithm.is_first() {
         return Ok(false);

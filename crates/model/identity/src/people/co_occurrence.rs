@@ -9,18 +9,18 @@
 
 use std::collections::BTreeSet;
 
-use crate::model::{KeyId, Reach, Reader, RowKey, Rules, Stage};
+use crate::model::{KeyId, Reach, RowKey, Rules, Stage};
 use crate::ownership::kept_browsers::is_left_out;
 use crate::store::bonds::Bonds;
 use crate::store::graph::Graph;
 use crate::worklist::{Worklist, neighbours};
 
 /// Recomputes the people who were seen with an asset.
-pub(crate) fn recount<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn recount<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let Some(row) = graph.shared_vertex(asset)? else {
         return Ok(());
@@ -77,12 +77,12 @@ pub(crate) fn recount<R: Reader>(
 }
 
 /// Replaces the people who were seen with an asset, and updates the count of every pair.
-pub(crate) fn set_pairs<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn set_pairs<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     co_occurring: BTreeSet<KeyId>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex(asset)? else {
         return Ok(());
@@ -116,13 +116,13 @@ fn pairs(vertices: &BTreeSet<KeyId>) -> Vec<(KeyId, KeyId)> {
     pairs
 }
 
-fn count<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn count<E>(
+    graph: &mut Graph<'_, E>,
     (a, b): (KeyId, KeyId),
     layer: u8,
     by: i32,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let mut row = graph.co_occurrence(a, b)?;
     let assets = row.assets.entry(layer).or_default();
     let before = *assets;

@@ -6,9 +6,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::model::{
-    Class, Day, KeyId, LinkRow, Reader, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow,
-};
+use crate::model::{Class, Day, KeyId, LinkRow, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow};
 use crate::ownership::membership::{has_no_owner, sync_member_rows};
 use crate::people::traits::{
     WeightedValue, first_names, has_too_many, is_none_dominant, names_and_dates, owner_name,
@@ -33,11 +31,11 @@ struct Login {
 }
 
 /// Computes the class of a mailbox.
-pub(crate) fn classify<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn classify<E>(
+    graph: &mut Graph<'_, E>,
     mailbox: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.shared_vertex(mailbox)? else {
         return Ok(());
     };
@@ -117,7 +115,7 @@ fn owner_by_logins(class: &Class, logins: &[(KeyId, Option<String>)]) -> Option<
 }
 
 /// Whether the mailbox is that of an organisation, according to its address.
-fn is_organisation<R: Reader>(graph: &Graph<'_, R>, row: &VertexRow) -> Result<bool, R::Error> {
+fn is_organisation<E>(graph: &Graph<'_, E>, row: &VertexRow) -> Result<bool, E> {
     let identifier = graph.identifier(row.canonical)?;
     Ok(identifier.is_some_and(|identifier| {
         let key = identifier.key.as_ref().unwrap_or(&identifier.canonical);
@@ -136,11 +134,7 @@ fn are_several(people: &[u32], rules: &Rules) -> bool {
 }
 
 /// The logins that may link to the mailbox, the one with most days first.
-fn logins<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    mailbox: KeyId,
-    row: &VertexRow,
-) -> Result<Vec<Login>, R::Error> {
+fn logins<E>(graph: &mut Graph<'_, E>, mailbox: KeyId, row: &VertexRow) -> Result<Vec<Login>, E> {
     let mut logins = Vec::new();
     let rules = graph.rules;
     let ranks = row.neighbours.iter().filter(|(rank, _)| rules.namespace(**rank).exclusive);
@@ -159,11 +153,11 @@ fn logins<R: Reader>(
     Ok(logins)
 }
 
-fn login<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn login<E>(
+    graph: &mut Graph<'_, E>,
     mailbox: End,
     (vertex, rank): End,
-) -> Result<Option<Login>, R::Error> {
+) -> Result<Option<Login>, E> {
     let rules = graph.rules;
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(None);
@@ -185,12 +179,12 @@ fn login<R: Reader>(
     }))
 }
 
-fn by_logins<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn by_logins<E>(
+    graph: &mut Graph<'_, E>,
     row: &VertexRow,
     names: &[WeightedValue],
     logins: Vec<Login>,
-) -> Result<Class, R::Error> {
+) -> Result<Class, E> {
     let rules = graph.rules;
     let is_one_login = logins.len() < 2;
     let (guests, regular): (Vec<Login>, Vec<Login>) =
@@ -224,7 +218,7 @@ fn by_logins<R: Reader>(
 }
 
 /// Whether a server sent aliases that make all of them one person.
-fn are_aliases<R: Reader>(graph: &mut Graph<'_, R>, logins: &[Login]) -> Result<bool, R::Error> {
+fn are_aliases<E>(graph: &mut Graph<'_, E>, logins: &[Login]) -> Result<bool, E> {
     let first = &logins[0];
     let Some(rank) = graph.vertex(first.vertex)?.map(|row| row.rank) else {
         return Ok(false);

@@ -14,8 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::model::{
-    Class, Day, Evidence, IdentifierId, KeyId, Reader, RowKey, RowPrefix, Rules, Stage, ValueId,
-    VertexRow,
+    Class, Day, Evidence, IdentifierId, KeyId, RowKey, RowPrefix, Rules, Stage, ValueId, VertexRow,
 };
 use crate::people::parties::{Party, is_one_person, joined};
 use crate::people::staff::EVIDENCE_READ_MAX;
@@ -50,12 +49,12 @@ fn contacts(row: &VertexRow, rules: &Rules) -> u32 {
 }
 
 /// Enqueues the logins of changed evidence whose class can depend on it.
-pub(crate) fn evidence_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn evidence_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertices: &[End],
     (old, new): (Option<&Evidence>, Option<&Evidence>),
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let both = old.zip(new);
     // The days of a login alone say nothing here.
@@ -84,11 +83,11 @@ pub(crate) fn evidence_changed<R: Reader>(
 }
 
 /// Enqueues a login that gained or lost a contact, or a rival for a mailbox.
-pub(crate) fn contacts_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn contacts_changed<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let may_change = |row: &VertexRow| {
         may_act_for_others(row, rules)
@@ -104,12 +103,12 @@ pub(crate) fn contacts_changed<R: Reader>(
 
 /// The class of a login that was given the contacts of several people. `row` must show all its
 /// names. With `is_unnamed`, none of them has most days.
-pub(super) fn class<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(super) fn class<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     row: &VertexRow,
     is_unnamed: bool,
-) -> Result<Option<Class>, R::Error> {
+) -> Result<Option<Class>, E> {
     let rules = graph.rules;
     if !may_act_for_others(row, rules) || !suggests_two_people(graph, login, row)? {
         return Ok(None);
@@ -134,11 +133,11 @@ pub(super) fn class<R: Reader>(
 }
 
 /// Whether a login has two names, two birth dates, or an address with another name.
-fn suggests_two_people<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn suggests_two_people<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     row: &VertexRow,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     let rules = graph.rules;
     let (names, dates) = names_and_dates(graph, login, row)?;
     let has_rival = |a: &str| names.iter().any(|(b, _)| !is_one_person(a, b, rules));
@@ -162,11 +161,11 @@ fn suggests_two_people<R: Reader>(
 }
 
 /// The most trusted evidence of a login, the first in order of key.
-fn evidence_of<R: Reader>(
-    graph: &Graph<'_, R>,
+fn evidence_of<E>(
+    graph: &Graph<'_, E>,
     login: KeyId,
     row: &VertexRow,
-) -> Result<Vec<Arc<Evidence>>, R::Error> {
+) -> Result<Vec<Arc<Evidence>>, E> {
     let prefix = RowPrefix::VertexEvidenceOf(login, row.trust());
     let mut found = Vec::new();
     for (key, _) in graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())? {
@@ -191,7 +190,7 @@ struct Usage<'a> {
 }
 
 impl<'a> Usage<'a> {
-    fn of<R: Reader>(graph: &Graph<'_, R>, evidence: &'a [Arc<Evidence>]) -> Self {
+    fn of<E>(graph: &Graph<'_, E>, evidence: &'a [Arc<Evidence>]) -> Self {
         let rules = graph.rules;
         let mut usage = Self::default();
         for evidence in evidence {
@@ -258,11 +257,11 @@ fn signs_of_holder(parties: &[Party<'_>], visits: &Visits) -> Vec<usize> {
 
 /// The party with most days among those who can have opened the account: they have a mailbox, if
 /// any party has, and no other login uses all of their mailboxes. Or else the only one with a name.
-fn holder_by_days<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn holder_by_days<E>(
+    graph: &mut Graph<'_, E>,
     login: End,
     parties: &[Party<'_>],
-) -> Result<Option<usize>, R::Error> {
+) -> Result<Option<usize>, E> {
     let rules = graph.rules;
     let needs_mailbox = parties.iter().any(|party| !party.mailboxes.is_empty());
     let mut days = Vec::new();

@@ -2,19 +2,19 @@
 
 use std::cmp::Reverse;
 
-use crate::model::{Class, Contradiction, KeyId, Rank, Reader, Reason, Refused, RowKey, RowPrefix};
+use crate::model::{Class, Contradiction, KeyId, Rank, Reason, Refused, RowKey, RowPrefix};
 use crate::people::partition::{Partition, RefusedEdge};
 use crate::people::region::{Region, Vertex};
 use crate::people::sighting::sighting;
 use crate::store::graph::Graph;
 
 /// Explains a refused edge, from its first end to the second or in the other direction.
-pub(crate) fn refusal<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn refusal<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     (edge, forwards): (&RefusedEdge, bool),
-) -> Result<Refused, R::Error> {
+) -> Result<Refused, E> {
     let (from, to) = if forwards { (edge.from, edge.to) } else { (edge.to, edge.from) };
     let contradiction = contradiction(graph, region, partition, (from, to, &edge.reason))?;
     let (from, to) = (region.vertices[from].id, region.vertices[to].id);
@@ -28,12 +28,12 @@ pub(crate) fn refusal<R: Reader>(
 }
 
 /// The two contradicting values, that of the first end first.
-fn contradiction<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn contradiction<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     (from, to, reason): (usize, usize, &Reason),
-) -> Result<Option<Contradiction>, R::Error> {
+) -> Result<Option<Contradiction>, E> {
     let of_rank = |index: usize, rank: Rank| {
         let mut members = partition.groups[partition.group_of[index]].iter();
         let first = members.find(|index| region.vertices[**index].row.rank == rank);
@@ -76,10 +76,7 @@ fn contradiction<R: Reader>(
 }
 
 /// Two logins of a shared mailbox, or else two of its names.
-fn sharing<R: Reader>(
-    graph: &Graph<'_, R>,
-    mailbox: &Vertex,
-) -> Result<Option<Contradiction>, R::Error> {
+fn sharing<E>(graph: &Graph<'_, E>, mailbox: &Vertex) -> Result<Option<Contradiction>, E> {
     let ranks = mailbox.row.neighbours.keys();
     for rank in ranks.filter(|rank| graph.rules.namespace(**rank).exclusive) {
         let prefix = RowPrefix::LinksTowards(mailbox.id, *rank);

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::model::{
-    CoOccurrenceRow, FactId, FactRow, KeyId, LinkRow, Placement, Rank, Reader, RowKey, RowPrefix,
-    RowValue, Statement, VertexRow,
+    CoOccurrenceRow, FactId, FactRow, KeyId, LinkRow, Placement, Rank, RowKey, RowPrefix, RowValue,
+    Statement, VertexRow,
 };
 use crate::ownership::kept_browsers::is_left_out;
 use crate::people::region::{Bond, Edge, Region, Universe, Vertex};
@@ -46,11 +46,11 @@ impl RegionReader {
     }
 
     /// Reads the region around the core profiles. Returns `None` if it exceeds the limit.
-    pub(crate) fn around<R: Reader>(
+    pub(crate) fn around<E>(
         &mut self,
-        graph: &mut Graph<'_, R>,
+        graph: &mut Graph<'_, E>,
         core: &BTreeSet<KeyId>,
-    ) -> Result<Option<Region>, R::Error> {
+    ) -> Result<Option<Region>, E> {
         for root in core {
             if !self.read_profile(graph, *root)? {
                 return Ok(None);
@@ -82,11 +82,7 @@ impl RegionReader {
     }
 
     /// Reads the vertices of a profile. Returns false if they exceed the limit.
-    fn read_profile<R: Reader>(
-        &mut self,
-        graph: &mut Graph<'_, R>,
-        root: KeyId,
-    ) -> Result<bool, R::Error> {
+    fn read_profile<E>(&mut self, graph: &mut Graph<'_, E>, root: KeyId) -> Result<bool, E> {
         if self.profiles.contains_key(&root) {
             return Ok(true);
         }
@@ -106,13 +102,13 @@ impl RegionReader {
         Ok(true)
     }
 
-    fn read_vertex<R: Reader>(
+    fn read_vertex<E>(
         &mut self,
-        graph: &mut Graph<'_, R>,
+        graph: &mut Graph<'_, E>,
         vertex: KeyId,
         row: Arc<VertexRow>,
         root: KeyId,
-    ) -> Result<ConnectedVertex, R::Error> {
+    ) -> Result<ConnectedVertex, E> {
         let mut read = ConnectedVertex {
             row,
             root,
@@ -141,12 +137,12 @@ impl RegionReader {
     }
 
     /// Reads the links of a vertex to others of the universe.
-    fn read_links<R: Reader>(
+    fn read_links<E>(
         &self,
-        graph: &mut Graph<'_, R>,
+        graph: &mut Graph<'_, E>,
         vertex: KeyId,
         read: &mut ConnectedVertex,
-    ) -> Result<(), R::Error> {
+    ) -> Result<(), E> {
         let is_asset = !graph.rules.names_people(read.row.rank);
         let ranks: Vec<Rank> = read.row.neighbours.keys().copied().collect();
         for rank in ranks {
@@ -191,12 +187,12 @@ impl RegionReader {
     }
 
     /// Reads the claims between a vertex and others that can link them.
-    fn read_claims<R: Reader>(
+    fn read_claims<E>(
         &self,
-        graph: &mut Graph<'_, R>,
+        graph: &mut Graph<'_, E>,
         vertex: KeyId,
         read: &mut ConnectedVertex,
-    ) -> Result<(), R::Error> {
+    ) -> Result<(), E> {
         let rules = graph.rules;
         if self.universe != Universe::People || !rules.names_people(read.row.rank) {
             return Ok(());
@@ -235,11 +231,11 @@ impl RegionReader {
         Ok(())
     }
 
-    fn read_facts<R: Reader>(
+    fn read_facts<E>(
         &mut self,
-        graph: &mut Graph<'_, R>,
+        graph: &mut Graph<'_, E>,
         read: &mut ConnectedVertex,
-    ) -> Result<(), R::Error> {
+    ) -> Result<(), E> {
         for id in &read.row.facts {
             let Some(fact) = graph.fact(*id)? else {
                 continue;
@@ -262,12 +258,12 @@ impl RegionReader {
     }
 
     /// Replaces ids by indexes, and reads the traits.
-    fn assemble<R: Reader>(
+    fn assemble<E>(
         &self,
-        graph: &mut Graph<'_, R>,
+        graph: &mut Graph<'_, E>,
         core: BTreeSet<KeyId>,
         roots: &BTreeSet<KeyId>,
-    ) -> Result<Region, R::Error> {
+    ) -> Result<Region, E> {
         let mut region = Region { core, ..Region::default() };
         let vertices = roots.iter().flat_map(|root| self.profiles[root].iter().copied());
         let mut vertices: Vec<KeyId> = vertices.collect();

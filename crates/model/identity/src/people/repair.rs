@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::{KeyId, Placement, Reader, RowKey, Stage};
+use crate::model::{KeyId, Placement, RowKey, Stage};
 use crate::ownership::exclusion;
 use crate::ownership::membership::{sync_member_rows, write_profile};
 use crate::people::candidates::write_candidates;
@@ -23,12 +23,12 @@ const ATTEMPTS_MAX: u8 = 20;
 
 /// Repairs the partition around a vertex. Returns false if the region is too large for this
 /// attempt.
-pub(crate) fn repair<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn repair<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     attempts: u8,
     work: &mut Worklist,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(true);
@@ -73,13 +73,13 @@ fn changed_ring(region: &Region, partition: &Partition) -> BTreeSet<KeyId> {
 }
 
 /// Writes the profiles and candidates of the core.
-fn commit<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn commit<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     universe: Universe,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     write_candidates(graph, region, partition)?;
     enqueue_assets(graph, region, partition, work)?;
     let mut roots = BTreeSet::new();
@@ -113,12 +113,12 @@ fn commit<R: Reader>(
 ///
 /// Each profile that was merged or split consists of parts. An asset can only be affected if it was
 /// seen with two of them, so the assets of the largest part need no task of their own.
-fn enqueue_assets<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn enqueue_assets<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let root = |index: &usize| region.vertices[*index].root;
     let is_one = |members: &Vec<usize>| members.iter().all(|at| root(at) == root(&members[0]));
     let mut roots: Vec<KeyId> = partition.groups.iter().map(|members| root(&members[0])).collect();

@@ -4,9 +4,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::model::{
-    Evidence, KeyId, LinkRow, Rank, Reader, RowKey, RowPrefix, Sighting, VertexRow,
-};
+use crate::model::{Evidence, KeyId, LinkRow, Rank, RowKey, RowPrefix, Sighting, VertexRow};
 use crate::store::graph::Graph;
 
 /// The limit of evidence entries that are searched for those of a link.
@@ -17,11 +15,7 @@ const EVIDENCE_READ_MAX: usize = 8;
 pub(crate) const SHARED_SEARCHED_MAX: usize = 256;
 
 /// The evidence of two vertices: together, or else with a common asset.
-pub(crate) fn sighting<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<Sighting, R::Error> {
+pub(crate) fn sighting<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Sighting, E> {
     if let Some(link) = link_between(graph, a, b)? {
         let mut seen = of_link(&link);
         add_sources(graph, a, b, &mut seen)?;
@@ -34,12 +28,12 @@ pub(crate) fn sighting<R: Reader>(
 }
 
 /// The evidence of two vertices with a third one.
-pub(crate) fn through<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn through<E>(
+    graph: &mut Graph<'_, E>,
     a: KeyId,
     between: KeyId,
     b: KeyId,
-) -> Result<Sighting, R::Error> {
+) -> Result<Sighting, E> {
     let one = link_between(graph, a, between)?.unwrap_or_default();
     let other = link_between(graph, between, b)?.unwrap_or_default();
     let (one, other) = (of_link(&one), of_link(&other));
@@ -65,12 +59,12 @@ fn of_link(link: &LinkRow) -> Sighting {
 }
 
 /// Adds the sources and strands of the link between two neighbours.
-fn add_sources<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn add_sources<E>(
+    graph: &mut Graph<'_, E>,
     a: KeyId,
     b: KeyId,
     seen: &mut Sighting,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let (Some(a_row), Some(b_row)) = (graph.shared_vertex(a)?, graph.shared_vertex(b)?) else {
         return Ok(());
     };
@@ -82,11 +76,11 @@ fn add_sources<R: Reader>(
 }
 
 /// Evidence that contains both ends; a bounded number of rows.
-fn evidence_of<R: Reader>(
-    graph: &Graph<'_, R>,
+fn evidence_of<E>(
+    graph: &Graph<'_, E>,
     a: (KeyId, &VertexRow),
     b: (KeyId, &VertexRow),
-) -> Result<Vec<Arc<Evidence>>, R::Error> {
+) -> Result<Vec<Arc<Evidence>>, E> {
     // Search the end with less evidence.
     let (few, many) = if a.1.references <= b.1.references { (a.0, b.0) } else { (b.0, a.0) };
     let mut found = Vec::new();
@@ -107,11 +101,7 @@ fn evidence_of<R: Reader>(
 
 /// The asset with which two people were seen: in the strongest layer, the one with most days with
 /// both.
-fn common_asset<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+fn common_asset<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Option<KeyId>, E> {
     let Some(row) = graph.shared_vertex(a)? else {
         return Ok(None);
     };
@@ -141,11 +131,11 @@ fn common_asset<R: Reader>(
 }
 
 /// The link between two vertices, or else the claim that they belong together.
-pub(crate) fn link_between<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn link_between<E>(
+    graph: &mut Graph<'_, E>,
     a: KeyId,
     b: KeyId,
-) -> Result<Option<Arc<LinkRow>>, R::Error> {
+) -> Result<Option<Arc<LinkRow>>, E> {
     let ranks = (graph.vertex(a)?.map(|row| row.rank), graph.vertex(b)?.map(|row| row.rank));
     match ranks {
         (Some(a_rank), Some(b_rank)) => graph.bond((a, a_rank), (b, b_rank)),

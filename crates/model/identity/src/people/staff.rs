@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::model::{Class, Evidence, KeyId, Reader, RowKey, RowPrefix, Stage, Trust, VertexRow};
+use crate::model::{Class, Evidence, KeyId, RowKey, RowPrefix, Stage, Trust, VertexRow};
 use crate::people::proxy;
 use crate::people::traits::{first_names, has_too_many, is_none_dominant, people_despite_slips};
 use crate::store::graph::Graph;
@@ -17,12 +17,12 @@ use crate::worklist::{Worklist, invalidate};
 pub(super) const EVIDENCE_READ_MAX: u16 = 256;
 
 /// Whether the class of a login can change because a strand of it appeared or disappeared.
-pub(crate) fn may_change_class<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn may_change_class<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     evidence: &Evidence,
     appeared: bool,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex(login)? else {
         return Ok(false);
@@ -49,11 +49,11 @@ pub(crate) fn may_change_class<R: Reader>(
 }
 
 /// Computes the class of a login.
-pub(crate) fn classify<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn classify<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(row) = graph.shared_vertex(login)? else {
         return Ok(());
     };
@@ -91,11 +91,11 @@ pub(crate) fn classify<R: Reader>(
 
 /// Whether a login goes by the names of several people, as if it typed them for others. Two names
 /// are enough with several addresses. With one address they are a correction.
-fn goes_by_several_names<R: Reader>(
-    graph: &Graph<'_, R>,
+fn goes_by_several_names<E>(
+    graph: &Graph<'_, E>,
     login: KeyId,
     row: &VertexRow,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     let rules = graph.rules;
     let mailboxes = row
         .neighbours
@@ -111,11 +111,7 @@ fn goes_by_several_names<R: Reader>(
     Ok(has_too_many(row) || people.len() >= min && is_none_dominant(&people))
 }
 
-fn class<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    login: KeyId,
-    trust: Trust,
-) -> Result<Class, R::Error> {
+fn class<E>(graph: &mut Graph<'_, E>, login: KeyId, trust: Trust) -> Result<Class, E> {
     let (mut own, mut typed) = (BTreeSet::new(), BTreeSet::new());
     let prefix = RowPrefix::VertexEvidenceOf(login, trust);
     for (key, _) in graph.scan(&prefix, None, EVIDENCE_READ_MAX.into())? {
@@ -140,11 +136,11 @@ fn class<R: Reader>(
 /// Whether a strand was typed on a kiosk, and the vertices that describe other people in it. A
 /// kiosk on which a mail was opened, or that the evidence only claims, has no link to the login.
 /// Neither has any kiosk of evidence that only claims its anchor.
-fn customers<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn customers<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     evidence: &Evidence,
-) -> Result<(bool, Vec<KeyId>), R::Error> {
+) -> Result<(bool, Vec<KeyId>), E> {
     let rules = graph.rules;
     let vertices = graph.vertices_of(evidence);
     let mut on_kiosk = false;

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::model::{
-    Class, KeyId, Reader, RowKey, RowPrefix, RowValue, Rules, TraitKind, TraitRow, VertexRow,
+    Class, KeyId, RowKey, RowPrefix, RowValue, Rules, TraitKind, TraitRow, VertexRow,
 };
 use crate::store::graph::Graph;
 
@@ -83,21 +83,21 @@ pub(crate) fn is_none_dominant(people: &[u32]) -> bool {
 }
 
 /// The first names of a vertex.
-pub(crate) fn first_names<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn first_names<E>(
+    graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
-) -> Result<Vec<WeightedValue>, R::Error> {
+) -> Result<Vec<WeightedValue>, E> {
     Ok(weighted(trait_rows(graph, vertex, row, TraitKind::FirstName)?.iter()))
 }
 
 /// The name of the person whom a mailbox belongs to: the one with most days. Of two with equally
 /// many it is the earlier one, because a mailbox exists before others type it.
-pub(crate) fn owner_name<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn owner_name<E>(
+    graph: &Graph<'_, E>,
     mailbox: KeyId,
     row: &VertexRow,
-) -> Result<Option<String>, R::Error> {
+) -> Result<Option<String>, E> {
     let order = |name: &TraitRow, days: u32| {
         (Reverse(days), name.days.keys().next().copied(), name.value.clone())
     };
@@ -114,11 +114,11 @@ fn count_days(row: &TraitRow) -> u32 {
 }
 
 /// The first names and the birth dates of a vertex.
-pub(crate) fn names_and_dates<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn names_and_dates<E>(
+    graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
-) -> Result<(Vec<WeightedValue>, Vec<WeightedValue>), R::Error> {
+) -> Result<(Vec<WeightedValue>, Vec<WeightedValue>), E> {
     let rows = all_trait_rows(graph, vertex, row)?;
     let of = |wanted| weighted(rows.iter().filter(|(kind, _)| *kind == wanted).map(|(_, row)| row));
     Ok((of(TraitKind::FirstName), of(TraitKind::BirthDate)))
@@ -131,22 +131,22 @@ fn weighted<'a>(rows: impl Iterator<Item = &'a Arc<TraitRow>>) -> Vec<WeightedVa
     found
 }
 
-fn trait_rows<R: Reader>(
-    graph: &Graph<'_, R>,
+fn trait_rows<E>(
+    graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
     wanted: TraitKind,
-) -> Result<Vec<Arc<TraitRow>>, R::Error> {
+) -> Result<Vec<Arc<TraitRow>>, E> {
     let rows = all_trait_rows(graph, vertex, row)?.into_iter();
     Ok(rows.filter(|(kind, _)| *kind == wanted).map(|(_, row)| row).collect())
 }
 
 /// The names and dates of a vertex with their kinds, without those that a login gave for others.
-fn all_trait_rows<R: Reader>(
-    graph: &Graph<'_, R>,
+fn all_trait_rows<E>(
+    graph: &Graph<'_, E>,
     vertex: KeyId,
     row: &VertexRow,
-) -> Result<Vec<(TraitKind, Arc<TraitRow>)>, R::Error> {
+) -> Result<Vec<(TraitKind, Arc<TraitRow>)>, E> {
     if row.traits == 0 || row.traits > TRAITS_READ_MAX {
         return Ok(Vec::new());
     }

@@ -4,7 +4,7 @@
 //!   [`PublicSource`](Reason::PublicSource). They are stored apart from those, because anyone can
 //!   add any number of them.
 
-use crate::model::{Candidate, CandidateRow, KeyId, Reader, Reason, Refused, RowPrefix};
+use crate::model::{Candidate, CandidateRow, KeyId, Reason, Refused, RowPrefix};
 use crate::people::sighting::sighting;
 use crate::query::lookup::root_now;
 use crate::store::bonds::Bonds;
@@ -14,13 +14,13 @@ use crate::store::graph::Graph;
 const SEARCHED_MAX: usize = 256;
 
 /// The claims of a vertex to people, phones and cards outside its profile, at most `limit`.
-pub(crate) fn outside<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn outside<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     limit: usize,
-) -> Result<Vec<Candidate>, R::Error> {
+) -> Result<Vec<Candidate>, E> {
     let mut found = Vec::new();
-    let describes = |graph: &mut Graph<'_, R>, vertex| -> Result<bool, R::Error> {
+    let describes = |graph: &mut Graph<'_, E>, vertex| -> Result<bool, E> {
         let rules = graph.rules;
         Ok(graph.vertex(vertex)?.is_some_and(|row| rules.namespace(row.rank).describes))
     };
@@ -44,11 +44,11 @@ pub(crate) fn outside<R: Reader>(
 }
 
 /// A claim that a vertex of one profile belongs to the other profile.
-pub(crate) fn between<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn between<E>(
+    graph: &mut Graph<'_, E>,
     from: KeyId,
     to: KeyId,
-) -> Result<Option<Refused>, R::Error> {
+) -> Result<Option<Refused>, E> {
     let vertices = graph.profile(from)?.map(|profile| profile.vertices.clone());
     for vertex in vertices.into_iter().flatten() {
         for claim in outside(graph, vertex, SEARCHED_MAX)? {
@@ -61,10 +61,7 @@ pub(crate) fn between<R: Reader>(
 }
 
 /// A claim as a refused link.
-pub(crate) fn refused<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    claim: &Candidate,
-) -> Result<Refused, R::Error> {
+pub(crate) fn refused<E>(graph: &mut Graph<'_, E>, claim: &Candidate) -> Result<Refused, E> {
     Ok(Refused {
         from: claim.vertex,
         to: claim.other,

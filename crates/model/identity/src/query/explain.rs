@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use crate::model::{
-    DayRange, Explanation, KeyId, LinkRule, Placement, Rank, Reader, Refused, RowKey, RowPrefix,
-    Step, Stopped, VertexRow,
+    DayRange, Explanation, KeyId, LinkRule, Placement, Rank, Refused, RowKey, RowPrefix, Step,
+    Stopped, VertexRow,
 };
 use crate::ownership::membership::has_no_owner;
 use crate::ownership::{kept_browsers, owner};
@@ -24,11 +24,7 @@ use crate::store::graph::Graph;
 /// layer.
 const OWNER_STEPS_MAX: usize = 16;
 
-pub(crate) fn explain<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<Explanation, R::Error> {
+pub(crate) fn explain<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Explanation, E> {
     for vertex in [a, b] {
         if graph.vertex(vertex)?.is_none() {
             return Ok(Explanation::Unknown(vertex));
@@ -60,11 +56,7 @@ pub(crate) fn explain<R: Reader>(
 }
 
 /// Explains why two vertices without any refused link between them are not one customer.
-fn unlinked<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<Explanation, R::Error> {
+fn unlinked<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Explanation, E> {
     let stopped = match by_day(graph, a, b)? {
         None => by_day(graph, b, a)?,
         stopped => stopped,
@@ -86,10 +78,10 @@ fn unlinked<R: Reader>(
 }
 
 /// The region around some profiles, and its partition. Returns `None` if the region is too large.
-pub(crate) fn around<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn around<E>(
+    graph: &mut Graph<'_, E>,
     roots: &BTreeSet<KeyId>,
-) -> Result<Option<(Region, Partition)>, R::Error> {
+) -> Result<Option<(Region, Partition)>, E> {
     let Some(first) = roots.first() else {
         return Ok(None);
     };
@@ -115,13 +107,13 @@ pub(crate) fn around<R: Reader>(
 
 /// The path between two vertices of a profile: from an asset to its owner, along the accepted
 /// links, and to the other.
-fn linked<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn linked<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     a: KeyId,
     b: KeyId,
-) -> Result<Explanation, R::Error> {
+) -> Result<Explanation, E> {
     let (mut path, from) = owner_path(graph, a)?;
     let (back, to) = owner_path(graph, b)?;
     path.extend(forest_path(graph, region, partition, from, to)?);
@@ -137,10 +129,7 @@ pub(crate) fn weakest(links: &[Step], which: impl Fn(&Step) -> bool) -> Option<u
 }
 
 /// The steps from an asset to its owner, and the owner.
-fn owner_path<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<(Vec<Step>, KeyId), R::Error> {
+fn owner_path<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<(Vec<Step>, KeyId), E> {
     let mut steps = Vec::new();
     let mut at = vertex;
     while steps.len() < OWNER_STEPS_MAX {
@@ -158,13 +147,13 @@ fn owner_path<R: Reader>(
 
 /// The accepted links between two vertices. There is exactly one path, since the links are a
 /// forest.
-fn forest_path<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn forest_path<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     from: KeyId,
     to: KeyId,
-) -> Result<Vec<Step>, R::Error> {
+) -> Result<Vec<Step>, E> {
     let (Some(from), Some(to)) = (region.index_of(from), region.index_of(to)) else {
         return Ok(Vec::new());
     };
@@ -181,23 +170,23 @@ fn forest_path<R: Reader>(
     Ok(path)
 }
 
-pub(crate) fn step<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn step<E>(
+    graph: &mut Graph<'_, E>,
     from: KeyId,
     to: KeyId,
     rule: LinkRule,
-) -> Result<Step, R::Error> {
+) -> Result<Step, E> {
     let seen = sighting(graph, from, to)?;
     Ok(Step { from, to, rule, seen })
 }
 
 /// The refused links on the shortest path between two profiles.
-fn refused<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn refused<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     (from, to): (KeyId, KeyId),
-) -> Result<Vec<Refused>, R::Error> {
+) -> Result<Vec<Refused>, E> {
     let (Some(from), Some(to)) = (region.index_of(from), region.index_of(to)) else {
         return Ok(Vec::new());
     };
@@ -243,11 +232,7 @@ fn shortest(
 }
 
 /// The obstacle of an asset that belongs to the other vertex on some days only.
-fn by_day<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    asset: KeyId,
-    other: KeyId,
-) -> Result<Option<Stopped>, R::Error> {
+fn by_day<E>(graph: &mut Graph<'_, E>, asset: KeyId, other: KeyId) -> Result<Option<Stopped>, E> {
     let Some(Placement::ByDay { periods, .. }) =
         graph.vertex(asset)?.map(|row| row.placement.clone())
     else {
@@ -267,11 +252,7 @@ fn by_day<R: Reader>(
 }
 
 /// The vertex that connects two others without linking them: one of the two, or a common neighbour.
-fn obstacle_between<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<Option<Stopped>, R::Error> {
+fn obstacle_between<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Option<Stopped>, E> {
     if link_between(graph, a, b)?.is_some() {
         return obstacle(graph, a, b);
     }
@@ -287,7 +268,7 @@ fn obstacle_between<R: Reader>(
     Ok(None)
 }
 
-fn neighbours<R: Reader>(graph: &Graph<'_, R>, vertex: KeyId) -> Result<Vec<KeyId>, R::Error> {
+fn neighbours<E>(graph: &Graph<'_, E>, vertex: KeyId) -> Result<Vec<KeyId>, E> {
     let rows = graph.scan(&RowPrefix::Links(vertex), None, SHARED_SEARCHED_MAX)?;
     let vertices = rows.into_iter().filter_map(|(key, _)| match key {
         RowKey::Link { neighbour, .. } => Some(neighbour),
@@ -297,11 +278,7 @@ fn neighbours<R: Reader>(graph: &Graph<'_, R>, vertex: KeyId) -> Result<Vec<KeyI
 }
 
 /// The obstacle to a link between two neighbours, if there is one.
-fn obstacle<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<Option<Stopped>, R::Error> {
+fn obstacle<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Option<Stopped>, E> {
     let (Some(a_row), Some(b_row)) = (graph.shared_vertex(a)?, graph.shared_vertex(b)?) else {
         return Ok(None);
     };
@@ -330,7 +307,7 @@ fn obstacle<R: Reader>(
     Ok(None)
 }
 
-fn hub<R: Reader>(graph: &Graph<'_, R>, vertex: KeyId, row: &VertexRow, rank: Rank) -> Stopped {
+fn hub<E>(graph: &Graph<'_, E>, vertex: KeyId, row: &VertexRow, rank: Rank) -> Stopped {
     let neighbours = row.neighbours.get(&rank).copied().unwrap_or(0);
     Stopped::Hub { vertex, rank, neighbours, cap: graph.rules.cap(row.rank, rank) }
 }

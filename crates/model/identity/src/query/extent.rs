@@ -11,15 +11,13 @@
 //!   ranges. Otherwise a customer with a million browsers would cost a million rows with each
 //!   further one.
 
-use crate::model::{
-    EXTENT_ROWS_MAX, ExtentRow, IdentifierId, KeyId, Placement, Reader, RowKey, RowPrefix,
-};
+use crate::model::{EXTENT_ROWS_MAX, ExtentRow, IdentifierId, KeyId, Placement, RowKey, RowPrefix};
 use crate::query::lookup::gather;
 use crate::store::graph::Graph;
 
 /// Updates the extents of all profiles that the command has changed. Returns the ids of the
 /// profiles that have other members than before, or too many to compare them.
-pub(crate) fn refresh<R: Reader>(graph: &mut Graph<'_, R>) -> Result<Vec<IdentifierId>, R::Error> {
+pub(crate) fn refresh<E>(graph: &mut Graph<'_, E>) -> Result<Vec<IdentifierId>, E> {
     let mut holders: Vec<KeyId> = graph.rescoped().iter().copied().collect();
     holders.extend(graph.written_ids(&RowPrefix::AllMembers));
     holders.sort_unstable();
@@ -53,7 +51,7 @@ pub(crate) fn refresh<R: Reader>(graph: &mut Graph<'_, R>) -> Result<Vec<Identif
 }
 
 /// Derives the extent of a profile. Returns `None` if there is none, or it is too large or capped.
-fn extent<R: Reader>(graph: &mut Graph<'_, R>, root: KeyId) -> Result<Option<ExtentRow>, R::Error> {
+fn extent<E>(graph: &mut Graph<'_, E>, root: KeyId) -> Result<Option<ExtentRow>, E> {
     let Some(profile) = graph.profile(root)? else {
         return Ok(None);
     };

@@ -5,17 +5,14 @@ use std::sync::Arc;
 
 use crate::model::{
     Class, ExtentRow, HubSide, IDENTIFIERS_SHOWN_MAX, IdentifierId, KeyId, LAYER_MAX, Lookup,
-    Member, MemberIdentifier, Placement, ProfileRow, ProfileView, Rank, Reader, RowKey, RowPrefix,
+    Member, MemberIdentifier, Placement, ProfileRow, ProfileView, Rank, RowKey, RowPrefix,
     RowValue, Rules, SHARERS_SHOWN_MAX, StrandPart, VertexRow,
 };
 use crate::ownership::membership::ALL_STRANDS;
 use crate::ownership::refused_owners;
 use crate::store::graph::Graph;
 
-pub(crate) fn lookup<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<Lookup, R::Error> {
+pub(crate) fn lookup<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Lookup, E> {
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(Lookup::Unknown);
     };
@@ -37,7 +34,7 @@ pub(crate) fn lookup<R: Reader>(
 
 /// The root of the profile of an owner. While tasks are pending, the owner of an asset can be an
 /// asset that has an owner itself by now, or several of them.
-fn owner_root<R: Reader>(graph: &mut Graph<'_, R>, owner: KeyId) -> Result<KeyId, R::Error> {
+fn owner_root<E>(graph: &mut Graph<'_, E>, owner: KeyId) -> Result<KeyId, E> {
     let mut current = owner;
     for _ in 0..=LAYER_MAX {
         match graph.vertex(current)?.map(|row| &row.placement) {
@@ -50,10 +47,7 @@ fn owner_root<R: Reader>(graph: &mut Graph<'_, R>, owner: KeyId) -> Result<KeyId
 }
 
 /// The present owner of an asset. A vertex that forms a profile has none.
-pub(crate) fn owner_now<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+pub(crate) fn owner_now<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Option<KeyId>, E> {
     Ok(match graph.vertex(vertex)?.map(|row| &row.placement) {
         Some(Placement::Owned { owner, .. }) => Some(*owner),
         Some(Placement::ByDay { periods, handed_on }) if *handed_on => {
@@ -64,10 +58,7 @@ pub(crate) fn owner_now<R: Reader>(
 }
 
 /// The root of the profile that a vertex belongs to now, directly or through its present owner.
-pub(crate) fn root_now<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+pub(crate) fn root_now<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Option<KeyId>, E> {
     let is_owned =
         matches!(graph.vertex(vertex)?.map(|row| &row.placement), Some(Placement::Owned { .. }));
     match owner_now(graph, vertex)? {
@@ -77,10 +68,7 @@ pub(crate) fn root_now<R: Reader>(
     }
 }
 
-fn person_root<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    holder: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+fn person_root<E>(graph: &mut Graph<'_, E>, holder: KeyId) -> Result<Option<KeyId>, E> {
     Ok(match graph.vertex(holder)?.map(|row| &row.placement) {
         Some(Placement::Profile { root }) => Some(*root),
         _ => None,
@@ -89,11 +77,11 @@ fn person_root<R: Reader>(
 
 /// Whether the vertex is a mailbox of several people, and no operator fact linked it to one of
 /// them.
-fn is_crowd_alone<R: Reader>(
-    graph: &Graph<'_, R>,
+fn is_crowd_alone<E>(
+    graph: &Graph<'_, E>,
     row: &VertexRow,
     root: Option<KeyId>,
-) -> Result<bool, R::Error> {
+) -> Result<bool, E> {
     if row.class != Class::Shared && !graph.rules.is_crowd(row) {
         return Ok(false);
     }
@@ -121,11 +109,11 @@ pub(crate) fn hub_sides(row: &VertexRow, rules: &Rules) -> Vec<HubSide> {
 
 /// The profiles that share a vertex, in order of id, and whether there are more. They are those of
 /// its owners, or else of the people whose accounts, addresses, numbers or cards were seen with it.
-fn sharers<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn sharers<E>(
+    graph: &mut Graph<'_, E>,
     row: &VertexRow,
     vertex: KeyId,
-) -> Result<(Vec<IdentifierId>, bool), R::Error> {
+) -> Result<(Vec<IdentifierId>, bool), E> {
     let mut holders: BTreeSet<KeyId> = match &row.placement {
         Placement::ByDay { periods, .. } => periods.iter().map(|period| period.owner).collect(),
         Placement::Unowned { sharers } => sharers.clone(),
@@ -168,10 +156,7 @@ fn sharers<R: Reader>(
 }
 
 /// The profile of a root, with its members.
-pub(crate) fn view<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    root: KeyId,
-) -> Result<Option<ProfileView>, R::Error> {
+pub(crate) fn view<E>(graph: &mut Graph<'_, E>, root: KeyId) -> Result<Option<ProfileView>, E> {
     let (canonical, gathered) = match graph.extent(root)? {
         Some(extent) => {
             let ExtentRow { canonical, members, strands } = Arc::unwrap_or_clone(extent);
@@ -211,11 +196,11 @@ pub(crate) struct Gathered {
 }
 
 /// Reads at most `rows_max` member rows of a profile.
-pub(crate) fn gather<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn gather<E>(
+    graph: &mut Graph<'_, E>,
     profile: &ProfileRow,
     rows_max: usize,
-) -> Result<Gathered, R::Error> {
+) -> Result<Gathered, E> {
     let mut members: Vec<Member> = Vec::with_capacity(profile.vertices.len());
     let mut strands = Vec::new();
     let mut left = rows_max;
@@ -274,7 +259,7 @@ pub(crate) fn gather<R: Reader>(
 }
 
 /// Whether a task on a member is pending. Usually none is pending at all, which costs one read.
-fn is_pending<R: Reader>(graph: &Graph<'_, R>, members: &[Member]) -> Result<bool, R::Error> {
+fn is_pending<E>(graph: &Graph<'_, E>, members: &[Member]) -> Result<bool, E> {
     if graph.pending_before()? == 0 {
         return Ok(false);
     }

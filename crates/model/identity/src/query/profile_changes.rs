@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::{IdentifierId, KeyId, Placement, ProfileChange, Reader, VertexRow};
+use crate::model::{IdentifierId, KeyId, Placement, ProfileChange, VertexRow};
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -16,10 +16,10 @@ struct Cluster {
 }
 
 /// The changes of a command, in order of the old ids.
-pub(crate) fn changes<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn changes<E>(
+    graph: &mut Graph<'_, E>,
     work: &mut Worklist,
-) -> Result<Vec<ProfileChange>, R::Error> {
+) -> Result<Vec<ProfileChange>, E> {
     let mut clusters: Vec<Cluster> = Vec::new();
     let mut of: BTreeMap<IdentifierId, usize> = BTreeMap::new();
     for (vertex, cause) in work.take_touched() {
@@ -65,7 +65,7 @@ pub(crate) fn changes<R: Reader>(
 }
 
 /// The roots of the profiles of a vertex before the command.
-fn roots_before<R: Reader>(graph: &Graph<'_, R>, vertex: KeyId) -> Result<Vec<KeyId>, R::Error> {
+fn roots_before<E>(graph: &Graph<'_, E>, vertex: KeyId) -> Result<Vec<KeyId>, E> {
     let mut roots = Vec::new();
     if let Some(row) = graph.vertex_before(vertex)? {
         for holder in row.holders.keys() {
@@ -76,10 +76,7 @@ fn roots_before<R: Reader>(graph: &Graph<'_, R>, vertex: KeyId) -> Result<Vec<Ke
 }
 
 /// The roots of the profiles of a vertex now.
-pub(crate) fn roots<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<Vec<KeyId>, R::Error> {
+pub(crate) fn roots<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Vec<KeyId>, E> {
     let mut roots = Vec::new();
     if let Some(row) = graph.shared_vertex(vertex)? {
         for holder in row.holders.keys() {

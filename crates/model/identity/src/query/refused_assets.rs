@@ -1,7 +1,7 @@
 //! Explains why an asset is not in a profile: a fact excludes it, it was used under another name,
 //! or a login gave it for another person.
 
-use crate::model::{Class, Contradiction, KeyId, Reader, Reason, Refused};
+use crate::model::{Class, Contradiction, KeyId, Reason, Refused};
 use crate::ownership::exclusion;
 use crate::ownership::owner::owner_candidates;
 use crate::people::sighting::sighting;
@@ -9,11 +9,11 @@ use crate::query::lookup::root_now;
 use crate::store::graph::Graph;
 
 /// The refusal between one of two vertices and the profile of the other, from `a` to `b`.
-pub(super) fn between<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(super) fn between<E>(
+    graph: &mut Graph<'_, E>,
     a: KeyId,
     b: KeyId,
-) -> Result<Option<Refused>, R::Error> {
+) -> Result<Option<Refused>, E> {
     let (from, to, reason, forwards) = if let Some((person, reason)) = refusal(graph, a, b)? {
         (a, person, reason, true)
     } else if let Some((person, reason)) = refusal(graph, b, a)? {
@@ -30,11 +30,11 @@ pub(super) fn between<R: Reader>(
 }
 
 /// The vertex in the profile of `other` that the asset does not follow, and the reason.
-fn refusal<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn refusal<E>(
+    graph: &mut Graph<'_, E>,
     asset: KeyId,
     other: KeyId,
-) -> Result<Option<(KeyId, Reason)>, R::Error> {
+) -> Result<Option<(KeyId, Reason)>, E> {
     let (Some(row), Some(root)) = (graph.shared_vertex(asset)?, root_now(graph, other)?) else {
         return Ok(None);
     };

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::{
-    KeyId, LinkRule, Placement, ProfileView, Reader, SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX,
+    KeyId, LinkRule, Placement, ProfileView, SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX,
     SUBGRAPH_VERTICES_PER_RANK_MAX, Step, Subgraph, SubgraphVertex,
 };
 use crate::ownership::owner;
@@ -19,10 +19,7 @@ use crate::query::explain::{around, step, weakest};
 use crate::query::lookup::root_now;
 use crate::store::graph::Graph;
 
-pub(crate) fn subgraph<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    view: &ProfileView,
-) -> Result<Subgraph, R::Error> {
+pub(crate) fn subgraph<E>(graph: &mut Graph<'_, E>, view: &ProfileView) -> Result<Subgraph, E> {
     let mut subgraph = Subgraph::default();
     let mut included = add_members(&mut subgraph, view);
     match around(graph, &BTreeSet::from([view.root]))? {
@@ -69,13 +66,13 @@ fn add_members(subgraph: &mut Subgraph, view: &ProfileView) -> BTreeSet<KeyId> {
 }
 
 /// Adds the accepted links between the vertices that form the profile.
-fn add_links<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn add_links<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     subgraph: &mut Subgraph,
     included: &mut BTreeSet<KeyId>,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     for link in &partition.accepted {
         if !region.is_core(link.from) && !region.is_core(link.to) {
             continue;
@@ -90,13 +87,13 @@ fn add_links<R: Reader>(
 }
 
 /// Adds the refused links of the members, one per pair, with the vertices at their other ends.
-fn add_refused<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn add_refused<E>(
+    graph: &mut Graph<'_, E>,
     region: &Region,
     partition: &Partition,
     subgraph: &mut Subgraph,
     included: &mut BTreeSet<KeyId>,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let mut reported = BTreeSet::new();
     for edge in &partition.refused {
         let (ours, theirs) = match (region.is_core(edge.from), region.is_core(edge.to)) {
@@ -126,12 +123,12 @@ fn add_refused<R: Reader>(
 }
 
 /// Adds the claims of public keys about the members, with the vertices at their other ends.
-fn add_claims<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn add_claims<E>(
+    graph: &mut Graph<'_, E>,
     view: &ProfileView,
     subgraph: &mut Subgraph,
     included: &mut BTreeSet<KeyId>,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     for member in &view.members {
         let left = SUBGRAPH_REFUSED_MAX.saturating_sub(subgraph.refused.len());
         for claim in claims::outside(graph, member.vertex, left)? {
@@ -167,12 +164,12 @@ fn outsider(vertex: &Vertex) -> SubgraphVertex {
 }
 
 /// Adds the links between the profile and its assets.
-fn add_assets<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn add_assets<E>(
+    graph: &mut Graph<'_, E>,
     view: &ProfileView,
     subgraph: &mut Subgraph,
     included: &BTreeSet<KeyId>,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let mut links: Vec<Step> = Vec::new();
     for shown in subgraph.vertices.iter().filter(|vertex| vertex.scope.is_some()) {
         let Some(owner) = owner_within(graph, view.root, shown.vertex)? else {
@@ -189,11 +186,11 @@ fn add_assets<R: Reader>(
 }
 
 /// The vertex of the profile that owns an asset, if only on some days.
-fn owner_within<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn owner_within<E>(
+    graph: &mut Graph<'_, E>,
     root: KeyId,
     asset: KeyId,
-) -> Result<Option<KeyId>, R::Error> {
+) -> Result<Option<KeyId>, E> {
     let owners: Vec<KeyId> = match graph.vertex(asset)?.map(|row| &row.placement) {
         Some(Placement::Owned { owner, .. }) => vec![*owner],
         Some(Placement::ByDay { periods, .. }) => {

@@ -35,8 +35,9 @@ impl HeldVertex {
 }
 
 /// The rows that a command reads and writes.
-pub(crate) struct Graph<'a, R: Reader> {
-    reader: &'a R,
+pub(crate) struct Graph<'a, E> {
+    /// Not generic, so that the resolver is compiled once for all readers with this error.
+    reader: &'a dyn Reader<Error = E>,
     pub(crate) rules: &'a Rules,
     writes: Rows<Option<RowValue>>,
     vertices: IdMap<KeyId, HeldVertex>,
@@ -65,8 +66,8 @@ macro_rules! row {
     };
 }
 
-impl<'a, R: Reader> Graph<'a, R> {
-    pub(crate) fn new(reader: &'a R, rules: &'a Rules) -> Self {
+impl<'a, E> Graph<'a, E> {
+    pub(crate) fn new(reader: &'a dyn Reader<Error = E>, rules: &'a Rules) -> Self {
         Self {
             reader,
             rules,
@@ -132,7 +133,7 @@ impl<'a, R: Reader> Graph<'a, R> {
         self.writes.insert(key, None);
     }
 
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
+    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, E> {
         self.count(1);
         match self.writes.get(key) {
             Some(value) => Ok(value.clone()),
@@ -198,7 +199,7 @@ impl<'a, R: Reader> Graph<'a, R> {
         prefix: &RowPrefix,
         after: Option<&RowKey>,
         limit: usize,
-    ) -> Result<Vec<(RowKey, RowValue)>, R::Error> {
+    ) -> Result<Vec<(RowKey, RowValue)>, E> {
         let over = || self.writes.range(prefix, after);
         if self.is_all_new(prefix) {
             self.count(1);
@@ -236,7 +237,7 @@ impl<'a, R: Reader> Graph<'a, R> {
         Ok(rows)
     }
 
-    fn hold(&mut self, vertex: KeyId) -> Result<&mut HeldVertex, R::Error> {
+    fn hold(&mut self, vertex: KeyId) -> Result<&mut HeldVertex, E> {
         let at = match self.vertices.get_index_of(&vertex) {
             Some(at) => at,
             None => {
@@ -252,7 +253,7 @@ impl<'a, R: Reader> Graph<'a, R> {
     pub(crate) fn fetch_vertices<'i>(
         &mut self,
         identifiers: impl Iterator<Item = &'i EvidenceIdentifier>,
-    ) -> Result<(), R::Error> {
+    ) -> Result<(), E> {
         let mut vertices: Vec<KeyId> = identifiers.map(|one| self.key_of(one).vertex).collect();
         vertices.sort_unstable();
         vertices.dedup();
@@ -264,20 +265,17 @@ impl<'a, R: Reader> Graph<'a, R> {
         Ok(())
     }
 
-    pub(crate) fn vertex(&mut self, vertex: KeyId) -> Result<Option<&VertexRow>, R::Error> {
+    pub(crate) fn vertex(&mut self, vertex: KeyId) -> Result<Option<&VertexRow>, E> {
         Ok(self.hold(vertex)?.row.as_deref())
     }
 
     /// The row of a vertex, shared so that it can be kept while other rows change.
-    pub(crate) fn shared_vertex(
-        &mut self,
-        vertex: KeyId,
-    ) -> Result<Option<Arc<VertexRow>>, R::Error> {
+    pub(crate) fn shared_vertex(&mut self, vertex: KeyId) -> Result<Option<Arc<VertexRow>>, E> {
         Ok(self.hold(vertex)?.row.clone())
     }
 
     /// The row of a vertex, to be changed.
-    pub(crate) fn vertex_mut(&mut self, vertex: KeyId) -> Result<Option<&mut VertexRow>, R::Error> {
+    pub(crate) fn vertex_mut(&mut self, vertex: KeyId) -> Result<Option<&mut VertexRow>, E> {
         let held = self.hold(vertex)?;
         held.changed = true;
         Ok(held.row.as_mut().map(Arc::make_mut))
@@ -315,11 +313,11 @@ impl<'a, R: Reader> Graph<'a, R> {
         Some(self.key_of(anchor).vertex)
     }
 
-    pub(crate) fn has(&self, key: &RowKey) -> Result<bool, R::Error> {
+    pub(crate) fn has(&self, key: &RowKey) -> Result<bool, E> {
         Ok(self.get(key)?.is_some())
     }
 
-    pub(crate) fn evidence(&self, key: &RowKey) -> Result<Option<Arc<Evidence>>, R::Error> {
+    pub(crate) fn evidence(&self, key: &RowKey) -> Result<Option<Arc<Evidence>>, E> {
         Ok(row!(self.get(key)?, Evidence))
     }
 
@@ -333,7 +331,7 @@ impl<'a, R: Reader> Graph<'a, R> {
     }
 
     /// Whether the counts contain the evidence. Its index entries exist exactly while they do.
-    pub(crate) fn counts(&self, evidence: &Evidence) -> Result<bool, R::Error> {
+    pub(crate) fn counts(&self, evidence: &Evidence) -> Result<bool, E> {
         match evidence.identifiers.first() {
             Some(first) => self.has(&evidence.index_key(self.key_of(first).vertex)),
             None => Ok(false),
@@ -341,10 +339,7 @@ impl<'a, R: Reader> Graph<'a, R> {
     }
 
     /// The counted evidence of a strand, by source.
-    pub(crate) fn counted_evidence(
-        &self,
-        strand: StrandId,
-    ) -> Result<Vec<Arc<Evidence>>, R::Error> {
+    pub(crate) fn counted_evidence(&self, strand: StrandId) -> Result<Vec<Arc<Evidence>>, E> {
         let mut found = Vec::new();
         for (_, value) in self.scan(&RowPrefix::EvidenceOf(strand), None, usize::MAX)? {
             if let RowValue::Evidence(evidence) = value
@@ -357,21 +352,21 @@ impl<'a, R: Reader> Graph<'a, R> {
     }
 
     /// Whether an index entry is one of evidence without authority over the vertex.
-    pub(crate) fn is_claim(&self, key: &RowKey) -> Result<bool, R::Error> {
+    pub(crate) fn is_claim(&self, key: &RowKey) -> Result<bool, E> {
         Ok(matches!(self.get(key)?, Some(RowValue::Claimed)))
     }
 
-    pub(crate) fn link_at(&self, key: &RowKey) -> Result<Option<Arc<LinkRow>>, R::Error> {
+    pub(crate) fn link_at(&self, key: &RowKey) -> Result<Option<Arc<LinkRow>>, E> {
         Ok(row!(self.get(key)?, Link))
     }
 
     /// The link between two vertices.
-    pub(crate) fn link(&self, a: End, b: End) -> Result<Option<Arc<LinkRow>>, R::Error> {
+    pub(crate) fn link(&self, a: End, b: End) -> Result<Option<Arc<LinkRow>>, E> {
         self.link_at(&Bonds::Links.keys(a, b).0)
     }
 
     /// The strongest bond between two vertices.
-    pub(crate) fn bond(&self, a: End, b: End) -> Result<Option<Arc<LinkRow>>, R::Error> {
+    pub(crate) fn bond(&self, a: End, b: End) -> Result<Option<Arc<LinkRow>>, E> {
         for bonds in [Bonds::Links, Bonds::Mails, Bonds::Claims] {
             let found = self.link_at(&bonds.keys(a, b).0)?;
             if found.is_some() {
@@ -381,23 +376,16 @@ impl<'a, R: Reader> Graph<'a, R> {
         Ok(None)
     }
 
-    pub(crate) fn co_occurrence(
-        &self,
-        vertex: KeyId,
-        other: KeyId,
-    ) -> Result<CoOccurrenceRow, R::Error> {
+    pub(crate) fn co_occurrence(&self, vertex: KeyId, other: KeyId) -> Result<CoOccurrenceRow, E> {
         let row = row!(self.get(&RowKey::CoOccurrence { vertex, other })?, CoOccurrence);
         Ok(row.map(Arc::unwrap_or_clone).unwrap_or_default())
     }
 
-    pub(crate) fn attribution(
-        &self,
-        strand: StrandId,
-    ) -> Result<Option<Arc<AttributionRow>>, R::Error> {
+    pub(crate) fn attribution(&self, strand: StrandId) -> Result<Option<Arc<AttributionRow>>, E> {
         Ok(row!(self.get(&RowKey::Attribution { strand })?, Attribution))
     }
 
-    pub(crate) fn revoked(&self, source: SourceId) -> Result<Option<Arc<RevokedRow>>, R::Error> {
+    pub(crate) fn revoked(&self, source: SourceId) -> Result<Option<Arc<RevokedRow>>, E> {
         let key = RowKey::Revoked { source };
         if let Some(written) = self.writes.get(&key) {
             return Ok(row!(written.clone(), Revoked));
@@ -411,7 +399,7 @@ impl<'a, R: Reader> Graph<'a, R> {
     }
 
     /// The row of a vertex before the command.
-    pub(crate) fn vertex_before(&self, vertex: KeyId) -> Result<Option<Arc<VertexRow>>, R::Error> {
+    pub(crate) fn vertex_before(&self, vertex: KeyId) -> Result<Option<Arc<VertexRow>>, E> {
         if self.is_new(&vertex) {
             return Ok(None);
         }
@@ -419,35 +407,32 @@ impl<'a, R: Reader> Graph<'a, R> {
     }
 
     /// The row of a profile before the command.
-    pub(crate) fn profile_before(&self, root: KeyId) -> Result<Option<Arc<ProfileRow>>, R::Error> {
+    pub(crate) fn profile_before(&self, root: KeyId) -> Result<Option<Arc<ProfileRow>>, E> {
         if self.is_new(&root) {
             return Ok(None);
         }
         Ok(row!(self.reader.get(&RowKey::Profile { root })?, Profile))
     }
 
-    pub(crate) fn identifier(
-        &self,
-        id: IdentifierId,
-    ) -> Result<Option<Arc<IdentifierRow>>, R::Error> {
+    pub(crate) fn identifier(&self, id: IdentifierId) -> Result<Option<Arc<IdentifierRow>>, E> {
         Ok(row!(self.get(&RowKey::Identifier { id })?, Identifier))
     }
 
-    pub(crate) fn profile(&self, root: KeyId) -> Result<Option<Arc<ProfileRow>>, R::Error> {
+    pub(crate) fn profile(&self, root: KeyId) -> Result<Option<Arc<ProfileRow>>, E> {
         Ok(row!(self.get(&RowKey::Profile { root })?, Profile))
     }
 
-    pub(crate) fn extent(&self, root: KeyId) -> Result<Option<Arc<ExtentRow>>, R::Error> {
+    pub(crate) fn extent(&self, root: KeyId) -> Result<Option<Arc<ExtentRow>>, E> {
         Ok(row!(self.get(&RowKey::Extent { root })?, Extent))
     }
 
     /// A row before the command.
-    pub(crate) fn before(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
+    pub(crate) fn before(&self, key: &RowKey) -> Result<Option<RowValue>, E> {
         self.reader.get(key)
     }
 
     /// The number of pending tasks before the command.
-    pub(crate) fn pending_before(&self) -> Result<u64, R::Error> {
+    pub(crate) fn pending_before(&self) -> Result<u64, E> {
         if let Some(rows) = self.pending_before.get() {
             return Ok(rows);
         }
@@ -459,12 +444,12 @@ impl<'a, R: Reader> Graph<'a, R> {
         Ok(rows)
     }
 
-    pub(crate) fn fact(&self, fact: FactId) -> Result<Option<Arc<FactRow>>, R::Error> {
+    pub(crate) fn fact(&self, fact: FactId) -> Result<Option<Arc<FactRow>>, E> {
         Ok(row!(self.get(&RowKey::Fact { fact })?, Fact))
     }
 
     /// The days of a login. Earlier programs stored them as a trait.
-    pub(crate) fn login(&self, vertex: KeyId) -> Result<Option<Arc<LoginRow>>, R::Error> {
+    pub(crate) fn login(&self, vertex: KeyId) -> Result<Option<Arc<LoginRow>>, E> {
         Ok(match self.get(&RowKey::login(vertex))? {
             Some(RowValue::Trait(row)) => {
                 Some(Arc::new(LoginRow { days: row.days.clone(), shares_no_mailbox: false }))
@@ -478,7 +463,7 @@ impl<'a, R: Reader> Graph<'a, R> {
         vertex: KeyId,
         kind: TraitKind,
         value: ValueId,
-    ) -> Result<Option<Arc<TraitRow>>, R::Error> {
+    ) -> Result<Option<Arc<TraitRow>>, E> {
         Ok(row!(self.get(&RowKey::Trait { vertex, kind, value })?, Trait))
     }
 }

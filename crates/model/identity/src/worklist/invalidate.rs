@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::model::{
-    Class, Evidence, KeyId, Placement, Rank, Reader, Rules, Scope, Sharing, Stage, StrandId,
-    VertexRow,
+    Class, Evidence, KeyId, Placement, Rank, Rules, Scope, Sharing, Stage, StrandId, VertexRow,
 };
 use crate::ownership::attribution;
 use crate::ownership::membership::{attributes_per_strand, sync_member_rows};
@@ -28,11 +27,11 @@ pub(crate) enum LinkChange {
 }
 
 /// A vertex is new, or its kind changed.
-pub(crate) fn vertex_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn vertex_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     if let Some(row) = graph.vertex(vertex)? {
         let stage = if rules.is_person(row) {
@@ -46,11 +45,11 @@ pub(crate) fn vertex_changed<R: Reader>(
 }
 
 /// A vertex gained or lost an identifier, which may be the one that names it.
-pub(crate) fn identifiers_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn identifiers_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     work.touch(vertex);
     let placement = graph.vertex(vertex)?.map(|row| row.placement.clone());
     if let Some(Placement::Profile { .. }) = placement {
@@ -61,7 +60,7 @@ pub(crate) fn identifiers_changed<R: Reader>(
 }
 
 /// The stage that computes the profile of a vertex that forms one.
-fn partition_stage<R: Reader>(graph: &mut Graph<'_, R>, vertex: KeyId) -> Result<Stage, R::Error> {
+fn partition_stage<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Stage, E> {
     let rules = graph.rules;
     Ok(match graph.vertex(vertex)? {
         Some(row) if !rules.is_person(row) => Stage::grouping(rules.namespace(row.rank).layer),
@@ -70,13 +69,13 @@ fn partition_stage<R: Reader>(graph: &mut Graph<'_, R>, vertex: KeyId) -> Result
 }
 
 /// A link changed.
-pub(crate) fn link_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn link_changed<E>(
+    graph: &mut Graph<'_, E>,
     a: End,
     b: End,
     change: LinkChange,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     if change == LinkChange::None {
         return Ok(());
     }
@@ -99,8 +98,8 @@ pub(crate) fn link_changed<R: Reader>(
 }
 
 /// The claim that two vertices belong together changed.
-pub(crate) fn claim_changed<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn claim_changed<E>(
+    graph: &Graph<'_, E>,
     bonds: Bonds,
     (a, b): (End, End),
     change: LinkChange,
@@ -124,12 +123,12 @@ pub(crate) fn claim_changed<R: Reader>(
 }
 
 /// The claims of a vertex may count now, or count no more.
-fn claims_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn claims_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     ranks: &BTreeSet<Rank>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(own) = graph.vertex(vertex)?.map(|row| row.rank) else {
         return Ok(());
     };
@@ -144,13 +143,13 @@ fn claims_changed<R: Reader>(
 }
 
 /// The trust of a vertex changed: the statements of other sources count for it now.
-pub(crate) fn trust_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn trust_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     before: &VertexRow,
     after: &VertexRow,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     if rules.namespace(after.rank).exclusive {
         work.add(Stage::STAFF, vertex);
@@ -167,13 +166,13 @@ pub(crate) fn trust_changed<R: Reader>(
     vertex_changed(graph, vertex, work)
 }
 
-fn asset_link<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn asset_link<E>(
+    graph: &mut Graph<'_, E>,
     asset: End,
     person: End,
     change: LinkChange,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     work.add(Stage::ownership(graph.rules.namespace(asset.1).layer), asset.0);
     if change == LinkChange::Existence {
         work.add(Stage::CO_OCCURRENCE, asset.0);
@@ -190,13 +189,13 @@ fn asset_link<R: Reader>(
     Ok(())
 }
 
-fn people_link<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn people_link<E>(
+    graph: &mut Graph<'_, E>,
     a: End,
     b: End,
     change: LinkChange,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     for (mailbox, login) in [(a, b), (b, a)] {
         let exclusive = |rank: Rank| graph.rules.namespace(rank).exclusive;
         if exclusive(login.1) && !exclusive(mailbox.1) {
@@ -228,11 +227,7 @@ fn people_link<R: Reader>(
 
 /// Whether both vertices are in one stable profile, which further days on links and traits cannot
 /// change.
-fn in_one_stable_profile<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    a: KeyId,
-    b: KeyId,
-) -> Result<bool, R::Error> {
+fn in_one_stable_profile<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<bool, E> {
     let root = |row: Option<&VertexRow>| match row.map(|row| &row.placement) {
         Some(Placement::Profile { root }) => Some(*root),
         _ => None,
@@ -249,12 +244,12 @@ fn in_one_stable_profile<R: Reader>(
 
 /// Enqueues a mailbox whose class depends on its logins and names: it has several of either. With
 /// `names`, also one with a single login, which can have another name.
-fn enqueue_mailbox<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn enqueue_mailbox<E>(
+    graph: &mut Graph<'_, E>,
     mailbox: KeyId,
     names: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     if let Some(row) = graph.vertex(mailbox)? {
         let logins = rules.logins(row);
@@ -267,12 +262,12 @@ fn enqueue_mailbox<R: Reader>(
 }
 
 /// Enqueues the mailboxes of a login. With `names`, its name may have changed.
-fn enqueue_mailboxes<R: Reader>(
-    graph: &mut Graph<'_, R>,
+fn enqueue_mailboxes<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     names: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     for (mailbox, _) in neighbours(graph, login, Rules::is_mailbox)? {
         enqueue_mailbox(graph, mailbox, names, work)?;
     }
@@ -280,21 +275,21 @@ fn enqueue_mailboxes<R: Reader>(
 }
 
 /// The use of a login changed, which says whether it was given up or belongs to a guest.
-pub(crate) fn login_seen<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn login_seen<E>(
+    graph: &mut Graph<'_, E>,
     login: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     enqueue_mailboxes(graph, login, false, work)
 }
 
 /// A first name or birth date of a vertex appeared, disappeared, or changed its days.
-pub(crate) fn traits_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn traits_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     appeared: bool,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let Some(row) = graph.shared_vertex(vertex)? else {
         return Ok(());
@@ -341,13 +336,13 @@ pub(crate) fn traits_changed<R: Reader>(
 }
 
 /// A vertex became a hub towards a namespace, or stopped being one.
-pub(crate) fn hub_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn hub_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     before: &VertexRow,
     after: &VertexRow,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let rules = graph.rules;
     let (was, is) = (rules.hubs(before), rules.hubs(after));
     let turned_public = rules.is_public(before) != rules.is_public(after);
@@ -417,11 +412,11 @@ pub(crate) fn hub_changed<R: Reader>(
 
 /// A vertex became able or unable to own assets: enqueues everything that was seen with it. Its
 /// member rows are written at once, so that no strand is attributed by an outdated scope.
-pub(crate) fn eligibility_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn eligibility_changed<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     vertex_changed(graph, vertex, work)?;
     sync_member_rows(graph, vertex, work)?;
     work.add(Stage::CO_OCCURRENCE, vertex);
@@ -447,14 +442,14 @@ pub(crate) fn eligibility_changed<R: Reader>(
 }
 
 /// A strand appeared, disappeared, or changed its first names.
-pub(crate) fn strand_changed<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn strand_changed<E>(
+    graph: &mut Graph<'_, E>,
     strand: StrandId,
     vertices: &[End],
     old: Option<&Evidence>,
     new: Option<&Evidence>,
     work: &mut Worklist,
-) -> Result<(), R::Error> {
+) -> Result<(), E> {
     let Some(evidence) = new.or(old) else {
         return Ok(());
     };
@@ -481,10 +476,7 @@ pub(crate) fn strand_changed<R: Reader>(
 
 /// Whether the strand is, or may have to be, attributed separately. If its anchor loses its owner
 /// later, that change enqueues all strands of the anchor.
-fn may_be_attributed<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    evidence: &Evidence,
-) -> Result<bool, R::Error> {
+fn may_be_attributed<E>(graph: &mut Graph<'_, E>, evidence: &Evidence) -> Result<bool, E> {
     let Some(anchor) = graph.anchor_of(evidence) else {
         return Ok(false);
     };

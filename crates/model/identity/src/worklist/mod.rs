@@ -10,9 +10,7 @@ pub(crate) mod neighbours;
 
 use std::collections::BTreeMap;
 
-use crate::model::{
-    Cause, KeyId, PendingRow, Reader, RowKey, RowPrefix, RowValue, Stage, StrandId,
-};
+use crate::model::{Cause, KeyId, PendingRow, RowKey, RowPrefix, RowValue, Stage, StrandId};
 use crate::store::graph::Graph;
 
 /// A task: its stage, and the id of the vertex, strand or source to work on.
@@ -104,7 +102,7 @@ impl Worklist {
 
 /// Updates the stored number of pending tasks, which lookups read instead of a range. Zero has no
 /// row. Returns the number.
-pub(crate) fn count_pending<R: Reader>(graph: &mut Graph<'_, R>) -> Result<u64, R::Error> {
+pub(crate) fn count_pending<E>(graph: &mut Graph<'_, E>) -> Result<u64, E> {
     let before = graph.pending_before()?;
     let mut rows = before;
     for (key, is_there) in graph.writes_of(&RowPrefix::Pending) {

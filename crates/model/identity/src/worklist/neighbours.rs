@@ -1,16 +1,16 @@
 //! The neighbours of a vertex that may depend on it.
 
-use crate::model::{KeyId, Rank, Reach, Reader, RowKey, RowPrefix, RowValue, Rules};
+use crate::model::{KeyId, Rank, Reach, RowKey, RowPrefix, RowValue, Rules};
 use crate::store::bonds::{Bonds, End};
 use crate::store::graph::Graph;
 
 /// The neighbours of a vertex in the selected namespaces, except those towards which it is a hub:
 /// their links have stopped, and there may be any number of them.
-pub(crate) fn neighbours<R: Reader>(
-    graph: &mut Graph<'_, R>,
+pub(crate) fn neighbours<E>(
+    graph: &mut Graph<'_, E>,
     vertex: KeyId,
     selected: impl Fn(&Rules, Rank) -> bool,
-) -> Result<Vec<End>, R::Error> {
+) -> Result<Vec<End>, E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(Vec::new());
@@ -32,10 +32,7 @@ pub(crate) fn neighbours<R: Reader>(
 
 /// The assets of weaker layers that are claimed to belong to a vertex. If there are too many in a
 /// namespace, none of them follows.
-pub(crate) fn followers<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    vertex: KeyId,
-) -> Result<Vec<End>, R::Error> {
+pub(crate) fn followers<E>(graph: &mut Graph<'_, E>, vertex: KeyId) -> Result<Vec<End>, E> {
     let rules = graph.rules;
     let Some(row) = graph.vertex(vertex)? else {
         return Ok(Vec::new());
@@ -58,33 +55,30 @@ pub(crate) fn followers<R: Reader>(
 }
 
 /// All neighbours of a vertex in one namespace.
-pub(crate) fn towards<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn towards<E>(
+    graph: &Graph<'_, E>,
     bonds: Bonds,
     vertex: KeyId,
     rank: Rank,
-) -> Result<Vec<End>, R::Error> {
+) -> Result<Vec<End>, E> {
     let rows = graph.scan(&bonds.towards(vertex, rank), None, usize::MAX)?;
     Ok(rows.iter().filter_map(|(key, _)| Some((Bonds::neighbour(key)?, rank))).collect())
 }
 
 /// The same, without the browsers that the cap of a person leaves out.
-pub(crate) fn kept<R: Reader>(
-    graph: &Graph<'_, R>,
+pub(crate) fn kept<E>(
+    graph: &Graph<'_, E>,
     bonds: Bonds,
     (vertex, own): End,
     rank: Rank,
-) -> Result<Vec<End>, R::Error> {
+) -> Result<Vec<End>, E> {
     let limit = kept_limit(graph.rules, own, rank);
     let rows = graph.scan(&bonds.towards(vertex, rank), None, limit)?;
     Ok(rows.iter().filter_map(|(key, _)| Some((Bonds::neighbour(key)?, rank))).collect())
 }
 
 /// Whether a mailbox was seen with the same assets as another one.
-pub(crate) fn has_rival<R: Reader>(
-    graph: &mut Graph<'_, R>,
-    mailbox: End,
-) -> Result<bool, R::Error> {
+pub(crate) fn has_rival<E>(graph: &mut Graph<'_, E>, mailbox: End) -> Result<bool, E> {
     for (key, _) in graph.scan(&RowPrefix::CoOccurrences(mailbox.0), None, usize::MAX)? {
         if let RowKey::CoOccurrence { other, .. } = key
             && graph.vertex(other)?.is_some_and(|row| row.rank == mailbox.1)
