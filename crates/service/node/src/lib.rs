@@ -40,7 +40,7 @@ pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{AuditFilters, LookupOptions, StoryPart, TimelineOptions, profile_api};
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
-pub use admin::admission::AdmittedNode;
+pub use admin::admission::{AdmittedNode, checked as checked_admission};
 pub use node::Node;
 pub use open_files::OpenFiles;
 pub use startup::bootstrap::UnjoinedNode;
@@ -48,6 +48,3 @@ pub use startup::error::StartupError;
 pub use use_cases::{
     Authorized, Chunks, ClusterAccess, NOT_READY, NodeService, Reached, Read, scopes,
 };
-
-#[cfg(test)]
-mod tests;

@@ -171,7 +171,8 @@ impl Node {
         }
     }
 
-    pub(crate) async fn stop_workers(&self) {
+    /// Stops the workers that need the whole node. The groups continue.
+    pub async fn stop_workers(&self) {
         let workers = std::mem::take(&mut *self.workers.lock());
         for worker in workers {
             worker.stop().await;
@@ -184,7 +185,7 @@ impl Node {
     }
 
     /// The connections to other nodes, if it is no single node.
-    pub(crate) fn transport(&self) -> Option<&TcpTransport> {
+    pub fn transport(&self) -> Option<&TcpTransport> {
         self.transport.as_deref()
     }
 }

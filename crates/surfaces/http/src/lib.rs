@@ -38,4 +38,5 @@ mod server;
 
 pub use access::BootstrapAuth;
 pub use options::Options;
+pub use route_table::{Class, classify};
 pub use server::{Error, Server, router, serve};

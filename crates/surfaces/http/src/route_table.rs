@@ -33,7 +33,7 @@ const STATUSES: [StatusCode; 4] =
 
 /// The class of a route, which decides its checks: see [`crate::checked_router`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Class {
+pub enum Class {
     /// The tracking API, open to pages of any origin.
     Tracking,
     /// Reads and writes, with a limit on concurrent requests.
@@ -98,6 +98,13 @@ impl RouteTable {
     }
 }
 
+/// The class of the route with this path, and its label in the metrics. It builds all routes.
+pub fn classify(path: &str) -> (Class, String) {
+    let table = RouteTable::new();
+    let route = table.at(path);
+    (route.class, route.label.clone())
+}
+
 fn documented(router: &OpenApiRouter<App>) -> Vec<String> {
     router.get_openapi().paths.paths.keys().cloned().collect()
 }
@@ -150,36 +157,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_have_classes() {
-        let table = RouteTable::new();
-        for (path, class, label) in [
-            ("/v1/track", Class::Tracking, "/v1/track"),
-            ("/v1/projects/key/settings", Class::Tracking, "/v1/projects/{write_key}/settings"),
-            ("/v1/profiles/user_id:u", Class::Bounded, "/v1/profiles/{key}"),
-            ("/v1/profiles/lookup", Class::Bounded, "/v1/profiles/lookup"),
-            ("/v1/cluster", Class::Administrative, "/v1/cluster"),
-            ("/health/live", Class::Public, "/health/live"),
-            ("/docs/index.css", Class::Public, "/docs/{*rest}"),
-            ("/v1/profiles/", Class::Public, UNMATCHED),
-            ("/v2", Class::Public, UNMATCHED),
-        ] {
-            let route = table.at(path);
-            assert_eq!((route.class, route.label.as_str()), (class, label), "{path}");
-        }
-    }
-
-    #[test]
     fn a_request_is_counted_by_its_labels() {
         let metrics = Metrics::new().expect("names differ");
-        let table = RouteTable::new();
-        for (path, method, status) in [
-            ("/v1/track", Method::POST, StatusCode::OK),
-            ("/v1/track", Method::POST, StatusCode::OK),
-            ("/v1/track", Method::POST, StatusCode::IM_A_TEAPOT),
-            ("/v2", Method::PATCH, StatusCode::NOT_FOUND),
+        let track = Route::new("/v1/track", Class::Tracking);
+        let unmatched = Route::new(UNMATCHED, Class::Public);
+        for (route, method, status) in [
+            (&track, Method::POST, StatusCode::OK),
+            (&track, Method::POST, StatusCode::OK),
+            (&track, Method::POST, StatusCode::IM_A_TEAPOT),
+            (&unmatched, Method::PATCH, StatusCode::NOT_FOUND),
         ] {
             let took = Duration::from_millis(1);
-            table.at(path).count(&metrics, &method, status, took);
+            route.count(&metrics, &method, status, took);
         }
         let counted = |labels: [&str; 3]| metrics.requests.with_label_values(&labels).get();
         assert_eq!(counted(["/v1/track", "POST", "200"]), 2);

@@ -162,7 +162,7 @@ impl AdmittedNode {
 }
 
 /// The row of a new node, if the admission fits its configuration.
-pub(crate) fn checked(config: &Config, admission: &AdmissionBody) -> Result<NodeRow, Error> {
+pub fn checked(config: &Config, admission: &AdmissionBody) -> Result<NodeRow, Error> {
     let refused = |message: String| Err(Error::conflict(message));
     let cluster = HEXLOWER.decode(admission.cluster.as_bytes());
     let Some(cluster) = cluster.ok().and_then(|bytes| bytes.try_into().ok()) else {

@@ -143,66 +143,9 @@ fn secure(document: &mut OpenApi) {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use std::collections::BTreeSet;
     use std::path::Path;
 
-    use serde_json::Value;
-
     use acquaint_api::ErrorCode;
-
-    use super::*;
-
-    fn references(value: &Value, found: &mut BTreeSet<String>) {
-        match value {
-            Value::Object(members) => {
-                if let Some(Value::String(reference)) = members.get("$ref") {
-                    found.insert(reference.clone());
-                }
-                members.values().for_each(|member| references(member, found));
-            }
-            Value::Array(items) => items.iter().for_each(|item| references(item, found)),
-            _ => {}
-        }
-    }
-
-    #[test]
-    fn every_operation_has_one_known_tag() {
-        let document = document();
-        let headings: BTreeSet<&str> = TAGS.iter().map(|(name, _)| *name).collect();
-        for (path, item) in &document.paths.paths {
-            for operation in [&item.get, &item.post, &item.delete].into_iter().flatten() {
-                let tags = operation.tags.iter().flatten();
-                let known = tags.filter(|tag| headings.contains(tag.as_str())).count();
-                assert_eq!(known, 1, "{path}");
-            }
-        }
-        assert_eq!(document.tags.unwrap().len(), TAGS.len(), "no other tags");
-    }
-
-    #[test]
-    fn every_reference_resolves() {
-        let document = serde_json::to_value(document()).unwrap();
-        let mut found = BTreeSet::new();
-        references(&document, &mut found);
-        assert!(found.len() > 20, "{found:?}");
-        for reference in found {
-            let pointer = reference.strip_prefix('#').unwrap();
-            assert!(document.pointer(pointer).is_some(), "{reference}");
-        }
-    }
-
-    #[test]
-    fn every_operation_has_its_own_id() {
-        let document = document();
-        let mut ids = BTreeSet::new();
-        for (path, item) in &document.paths.paths {
-            for operation in [&item.get, &item.post, &item.delete].into_iter().flatten() {
-                let id =
-                    operation.operation_id.clone().unwrap_or_else(|| panic!("{path} has no id"));
-                assert!(ids.insert(id.clone()), "{id} of {path} is not unique");
-            }
-        }
-    }
 
     #[test]
     fn routes_are_registered_in_the_two_documented_ways_only() {

@@ -26,6 +26,7 @@ mod purpose_feed;
 mod purposes;
 mod reading;
 mod review;
+mod routes;
 mod running_node;
 mod sdk_forms;
 mod search;

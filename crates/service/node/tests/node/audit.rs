@@ -1,0 +1,172 @@
+//! The audit log: reads are sampled, changes are not, and a workspace can refuse answers without a
+//! record.
+
+use std::sync::Arc;
+
+use acquaint_access::Action;
+use acquaint_api::ErrorCode;
+use acquaint_api::audit::AuditLine;
+use acquaint_api::profiles::RebuildRequest;
+use acquaint_api::tracking::Message;
+use acquaint_config::AuditReadsConfig;
+use acquaint_error::Error;
+use acquaint_ingest::IngestOptions;
+use acquaint_node::Node;
+use acquaint_query::{AuditFilters, LookupOptions};
+
+use super::cluster::Cluster;
+use super::fairness::{caller_of, two_workspaces};
+use super::support::{caller, config, counter, export, ingest, key, lookup, track};
+
+const FAIL_CLOSED: AuditReadsConfig = AuditReadsConfig { reads: 0.0, fail_closed: true };
+
+/// The records of the first workspace, without those of reads of the audit log.
+async fn records(node: &Arc<Node>, filters: AuditFilters) -> Vec<AuditLine> {
+    let mut chunks = node.query.audit_log(&caller(node), filters).await.unwrap();
+    let mut text = Vec::new();
+    while let Some(chunk) = chunks.recv().await {
+        text.extend_from_slice(&chunk.unwrap());
+    }
+    let text = String::from_utf8(text).unwrap();
+    let lines = text.lines().map(|line| serde_json::from_str::<AuditLine>(line).unwrap());
+    lines.filter(|line| line.action != Action::ReadAudit.as_str()).collect()
+}
+
+fn dropped(node: &Node) -> u64 {
+    counter(node, "acquaint_audit_dropped_total")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_a_majority_a_workspace_that_fails_closed_answers_nothing() {
+    let cluster = Cluster::start_configured(1, |config| {
+        config.workspaces = two_workspaces(&config.data_dir).workspaces;
+        config.workspaces[0].audit = FAIL_CLOSED;
+        config.workspaces[1].audit.reads = 1.0;
+    })
+    .await;
+    let node = &cluster.nodes[2];
+    ingest(node, &[track("m1", "u", "Seen")]).await;
+    lookup(node, "user_id:u").await.unwrap();
+    assert_eq!(records(node, AuditFilters::default()).await[0].action, "read_profile");
+    cluster.nodes[0].shutdown().await;
+    cluster.nodes[1].shutdown().await;
+
+    // The second lookup finds the failure of the first one.
+    for _ in 0..2 {
+        let refused = lookup(node, "user_id:u").await.unwrap_err();
+        assert_eq!(refused.code(), ErrorCode::AuditUnavailable, "{refused}");
+        assert!(refused.to_string().contains("registry"), "{refused}");
+    }
+    let change = node.rebuild_identity(&caller(node), &RebuildRequest::default()).await;
+    assert_eq!(change.unwrap_err().code(), ErrorCode::AuditUnavailable);
+
+    // The others get their answers, and the operator the state of the cluster.
+    let open = caller_of(node, "loud");
+    let unknown = node.query.lookup(&open, &key("user_id:u"), &LookupOptions::default()).await;
+    assert_eq!(unknown.unwrap_err().code(), ErrorCode::ProfileNotFound);
+    let status = node.audit.audited_read(&caller(node), Action::ReadCluster, node.cluster()).await;
+    assert_eq!(status.unwrap().cluster.map(|id| id.len()), Some(32));
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn reads_are_sampled_and_changes_are_not() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = config(directory.path(), 1);
+    let node = Node::open(config.clone()).await.unwrap();
+    ingest(&node, &[track("m1", "u", "Seen")]).await;
+    node.rebuild_identity(&caller(&node), &RebuildRequest::default()).await.unwrap();
+    let look_up = async |node: &Arc<Node>| {
+        for _ in 0..400 {
+            lookup(node, "user_id:u").await.unwrap();
+        }
+    };
+    look_up(&node).await;
+    let found = records(&node, AuditFilters::default()).await;
+    assert_eq!(found.len(), 1, "{found:?}");
+    assert_eq!((found[0].action.as_str(), found[0].outcome.as_str()), ("rebuild_identity", "ok"));
+    node.shutdown().await;
+    drop(node);
+
+    config.workspaces[0].audit.reads = 0.5;
+    let node = Node::open(config.clone()).await.unwrap();
+    look_up(&node).await;
+    node.shutdown().await;
+    drop(node);
+    // The shutdown has written the last ones.
+    config.workspaces[0].audit.reads = 0.0;
+    let node = Node::open(config.clone()).await.unwrap();
+    let reads = AuditFilters { action: Some(Action::ReadProfile), ..AuditFilters::default() };
+    let sampled = records(&node, reads).await.len();
+    assert!((100..300).contains(&sampled), "{sampled} of 400");
+    assert_eq!(dropped(&node), 0);
+    node.shutdown().await;
+    drop(node);
+
+    // All records are older than the new retention.
+    config.audit.retention_days = 0;
+    let node = Node::open(config).await.unwrap();
+    while node.audit.prune_audit_records().await.unwrap() {}
+    assert_eq!(records(&node, AuditFilters::default()).await, []);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_messages_of_an_export_are_recorded() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(config(directory.path(), 1)).await.unwrap();
+    let restores = || AuditFilters { action: Some(Action::RestoreMessages), ..Default::default() };
+    ingest(&node, &[track("m1", "u", "Seen")]).await;
+    assert_eq!(records(&node, restores()).await, []);
+    let exported = export(&node).await;
+    let exported = exported.lines().find_map(|line| Message::from_export(line.as_bytes()));
+    let messages = vec![exported.unwrap(), Message::from_json(track("m2", "u", "Seen"), None)];
+    node.ingest.ingest(&caller(&node), messages, &IngestOptions::default()).await.unwrap();
+    let found = records(&node, restores()).await;
+    assert_eq!(found.iter().map(|line| line.outcome.as_str()).collect::<Vec<_>>(), ["ok"]);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn dropped_reads_are_counted_and_required_ones_refused() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut full = config(directory.path(), 1);
+    full.disk_free_bytes_min = u64::MAX;
+    full.workspaces[0].audit.reads = 1.0;
+    let node = Node::open(full.clone()).await.unwrap();
+    for _ in 0..3 {
+        let unknown = lookup(&node, "user_id:u").await.unwrap_err();
+        assert_eq!(unknown.code(), ErrorCode::ProfileNotFound);
+    }
+    assert_eq!(dropped(&node), 3);
+    node.shutdown().await;
+    drop(node);
+
+    full.workspaces[0].audit = FAIL_CLOSED;
+    let node = Node::open(full).await.unwrap();
+    let refused = lookup(&node, "user_id:u").await.unwrap_err();
+    assert_eq!(refused.code(), ErrorCode::AuditUnavailable);
+    assert!(refused.to_string().contains("the disk is nearly full"), "{refused}");
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_interrupted_change_has_an_unknown_outcome() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(config(directory.path(), 1)).await.unwrap();
+    let (begin, begun) = tokio::sync::oneshot::channel();
+    let never = async {
+        begin.send(()).unwrap();
+        std::future::pending::<Result<(), Error>>().await
+    };
+    let caller = caller(&node);
+    let change = node.audit.audited_change(&caller, Action::DrainNode.on("2"), never);
+    tokio::select! {
+        _ = change => unreachable!("it never ends"),
+        begun = begun => begun.unwrap(),
+    }
+    let found = records(&node, AuditFilters::default()).await;
+    let outcomes: Vec<_> = found.iter().map(|line| line.outcome.as_str()).collect();
+    assert_eq!(outcomes, ["unknown"], "{found:?}");
+    node.shutdown().await;
+}

@@ -1,0 +1,55 @@
+//! Tests of the use cases, with a real node in a temporary directory.
+
+#![allow(clippy::unwrap_used)]
+
+mod acknowledgement;
+mod admission;
+mod algorithms;
+mod attribution;
+mod audit;
+mod bounds;
+mod budgets;
+mod changes;
+mod cluster;
+mod convergence;
+mod conversation;
+mod doctor;
+mod epochs;
+mod every_node;
+mod fairness;
+mod fence;
+mod follower;
+mod gather;
+mod identity_groups;
+mod kept;
+mod kept_apart;
+mod keys;
+mod large_requests;
+mod matching;
+mod members;
+mod positions;
+mod publishing;
+mod purposes;
+mod quotas;
+mod reads;
+mod rebuild;
+mod refold;
+mod refusals;
+mod rendering;
+mod replacing;
+mod restore;
+mod revoke;
+mod rollups;
+mod rules;
+mod search;
+mod segments;
+mod slots;
+mod sources;
+mod steps;
+mod stories;
+mod strands;
+mod support;
+mod trust;
+mod two_versions;
+mod webhooks;
+mod workspaces;
