@@ -28,6 +28,7 @@ fn the_demo_runs_to_its_end() {
         String::from_utf8_lossy(&output.stderr)
     );
     assert!(output.status.success(), "{text}");
+    assert!(!text.contains(" ERROR "), "{text}");
     assert!(!text.contains("panicked at"), "{text}");
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
     let profiles: BTreeSet<&str> = words.filter(|word| word.starts_with("pf_")).collect();

@@ -193,3 +193,23 @@ async fn a_collector_receives_the_sampled_requests() {
     assert_has(&text, &["shop-profiles", "service.instance.id", &server.address().to_string()]);
     assert!(!text.contains("DDDDDDDD") && !text.contains("quill"), "{text}");
 }
+
+/// Stops a node, and returns the errors that it has logged meanwhile.
+async fn errors_of_stop(server: &mut Server) -> Vec<String> {
+    let logged = server.log().len();
+    assert!(server.stop().await.success());
+    let log = server.log();
+    assert_has(&log[logged..], &["stopping"]);
+    log[logged..].lines().filter(|line| line.contains("ERROR")).map(str::to_owned).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_clean_stop_logs_no_error() {
+    let mut alone = Server::start(&options("")).await;
+    assert_eq!(errors_of_stop(&mut alone).await, [""; 0]);
+
+    let mut members =
+        [(); 3].map(|()| Server::prepare_at(Host::loopback_with_peers(), &options("")));
+    form_cluster(&mut members.each_mut()).await.unwrap();
+    assert_eq!(errors_of_stop(&mut members[0]).await, [""; 0]);
+}

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use acquaint_storage::GroupId;
 use acquaint_transport::NodeId;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use openraft::errors::{InitializeError, RaftError};
 use openraft::{BasicNode, Config, ServerState};
 use parking_lot::Mutex;
@@ -28,7 +28,8 @@ use crate::rpc::gate::Gate;
 use crate::rpc::raft_network::NetworkFactory;
 use crate::rpc::server::Server;
 use crate::runtime::{
-    Runtime, Select2, Watch, WatchReceiver, WatchReceiverOf, WatchSender, WatchSenderOf,
+    Runtime, Select2, TokioRuntime, Watch, WatchReceiver, WatchReceiverOf, WatchSender,
+    WatchSenderOf,
 };
 use crate::state::State;
 use crate::state::snapshot::{Receiver, Sender};
@@ -54,6 +55,14 @@ pub struct Consensus<R: Runtime> {
     movers: Mutex<Vec<R::JoinHandle<()>>>,
 }
 
+impl Consensus<TokioRuntime> {
+    /// [`start`](Self::start) on tokio. It is not generic, so openraft is compiled for this runtime
+    /// here, and other crates link that code.
+    pub fn start_on_tokio(options: Options) -> BoxFuture<'static, Result<Self, Error>> {
+        Self::start(options)
+    }
+}
+
 impl<R: Runtime> Consensus<R> {
     /// Starts every group.
     ///
@@ -61,7 +70,12 @@ impl<R: Runtime> Consensus<R> {
     /// its groups, it elects itself at once and has applied every committed entry when this
     /// returns. In a larger cluster this returns as soon as the groups run; see
     /// [`Group::recovered`].
-    pub async fn start(mut options: Options) -> Result<Self, Error> {
+    #[inline(never)]
+    pub fn start(options: Options) -> BoxFuture<'static, Result<Self, Error>> {
+        Box::pin(Self::start_unboxed(options))
+    }
+
+    async fn start_unboxed(mut options: Options) -> Result<Self, Error> {
         lost_entries::check_marker(&options.store, options.node_id)?;
         let failure = Failure::new();
         let disk = Arc::<DiskState>::default();
@@ -139,11 +153,14 @@ impl<R: Runtime> Consensus<R> {
 
     /// Waits until this node has applied everything that any group acknowledged before the call.
     /// Concurrent callers share one round of messages.
-    pub async fn barrier(&self) -> Result<Arc<ReadPoint<R>>, Arc<Error>> {
-        match &self.barriers {
-            Some(barriers) => barriers.wait().await,
-            None => Err(Arc::new(Error::Config("the node has not started".to_string()))),
-        }
+    #[inline(never)]
+    pub fn barrier(&self) -> BoxFuture<'_, Result<Arc<ReadPoint<R>>, Arc<Error>>> {
+        Box::pin(async move {
+            match &self.barriers {
+                Some(barriers) => barriers.wait().await,
+                None => Err(Arc::new(Error::Config("the node has not started".to_string()))),
+            }
+        })
     }
 
     /// Sets the layout, to which the groups then move.
@@ -199,30 +216,36 @@ impl<R: Runtime> Consensus<R> {
     }
 
     /// Frees the disk space of the write-ahead log, and of the entries that every member has.
-    pub async fn shrink(&self) {
-        purges::shrink(&self.groups.values().cloned().collect::<Vec<_>>()).await;
+    #[inline(never)]
+    pub fn shrink(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            purges::shrink(&self.groups.values().cloned().collect::<Vec<_>>()).await;
+        })
     }
 
     /// Stops every group, and returns when all queued log writes are on disk.
-    pub async fn shutdown(&self) {
-        // There is no receiver if the start failed early.
-        let _ = self.stop.lock().send(true);
-        self.server.clear();
-        self.placement.services.write().clear();
-        let movers = std::mem::take(&mut *self.movers.lock());
-        join_all(movers).await;
-        join_all(self.groups.values().map(Group::shutdown)).await;
-        // This ends the task of the writer, which the groups need until now.
-        self.writer.close();
-        let tasks = std::mem::take(&mut *self.tasks.lock());
-        for task in join_all(tasks).await {
-            if let Err(error) = task {
-                tracing::warn!(%error, "consensus task did not stop cleanly");
+    #[inline(never)]
+    pub fn shutdown(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            // There is no receiver if the start failed early.
+            let _ = self.stop.lock().send(true);
+            self.server.clear();
+            self.placement.services.write().clear();
+            let movers = std::mem::take(&mut *self.movers.lock());
+            join_all(movers).await;
+            join_all(self.groups.values().map(Group::shutdown)).await;
+            // This ends the task of the writer, which the groups need until now.
+            self.writer.close();
+            let tasks = std::mem::take(&mut *self.tasks.lock());
+            for task in join_all(tasks).await {
+                if let Err(error) = task {
+                    tracing::warn!(%error, "consensus task did not stop cleanly");
+                }
             }
-        }
-        if let Some(watchdog) = &self.watchdog {
-            watchdog.stop();
-        }
+            if let Some(watchdog) = &self.watchdog {
+                watchdog.stop();
+            }
+        })
     }
 
     async fn start_groups(
@@ -348,17 +371,20 @@ async fn recover<R: Runtime>(
 impl<R: Runtime> Group<R> {
     /// Waits until this node has applied every entry that it knew to be committed before its start.
     /// Until then its state may be older than its earlier answers. This needs a leader.
-    pub async fn recovered(&self, timeout: Duration) -> Result<(), Error> {
-        if !self.is_local() {
-            return Ok(());
-        }
-        let raft = self.raft();
-        // The group may have moved away while this node was down.
-        let waited = R::select2(self.wait_remote(), raft.wait_for_recovery(Some(timeout)));
-        if let Select2::Second(recovered) = waited.await {
-            recovered.map_err(|error| self.unrecovered(&error, timeout))?;
-        }
-        Ok(())
+    #[inline(never)]
+    pub fn recovered(&self, timeout: Duration) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            if !self.is_local() {
+                return Ok(());
+            }
+            let raft = self.raft();
+            // The group may have moved away while this node was down.
+            let waited = R::select2(self.wait_remote(), raft.wait_for_recovery(Some(timeout)));
+            if let Select2::Second(recovered) = waited.await {
+                recovered.map_err(|error| self.unrecovered(&error, timeout))?;
+            }
+            Ok(())
+        })
     }
 }
 
@@ -376,6 +402,10 @@ async fn report_fatal<R: Runtime>(
         // A dropped replica has a successor when the group opens again.
         while group.is_closed() && !*stopped.borrow_watched() {
             R::sleep(Duration::from_millis(10)).await;
+        }
+        // Before the question: openraft logs an error for each call to a replica that has ended.
+        if *stopped.borrow_watched() {
+            return;
         }
         let has_ended = group.raft().is_initialized().await.is_err() && !group.is_closed();
         if *stopped.borrow_watched() {
@@ -398,7 +428,6 @@ mod tests {
 
     use super::*;
     use crate::machine::{Machine, Nothing};
-    use crate::runtime::TokioRuntime;
 
     #[tokio::test(flavor = "multi_thread")]
     async fn the_end_of_a_replica_fails_the_node_with_its_reason() {
@@ -406,7 +435,7 @@ mod tests {
         let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
         let groups = vec![(GroupId::Registry, Arc::new(Nothing) as Arc<dyn Machine>)];
         let options = Options::new(NodeId(1), store, SlotMap::new(1), groups);
-        let node = Consensus::<TokioRuntime>::start(options).await.unwrap();
+        let node = Consensus::start_on_tokio(options).await.unwrap();
         assert_eq!(node.failure(), None);
         node.group(GroupId::Registry).unwrap().raft().shutdown().await.unwrap();
         assert_eq!(node.failed().await, "registry failed: raft stopped");

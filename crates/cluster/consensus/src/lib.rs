@@ -27,6 +27,9 @@
 //!   a transport is a cluster of its own.
 //! - Under a layout ([`Goal`]), a node has a handle to every group, and the state of some.
 //!
+//! Operations return boxed futures from functions that are not inlined. The compiler would copy the
+//! body of an `async fn` into each crate that awaits it.
+//!
 //! Modules: `group` has the operations of a group, `log` the Raft logs on disk, `state` the
 //! replicated state and its snapshots, and `rpc` the messages between nodes.
 

@@ -13,6 +13,7 @@
 //! - Every replica runs the workers, and those of a group work only on its leader. A new leader
 //!   continues from the stored rows.
 
+mod any_value;
 mod erasures;
 mod fair_queue;
 mod local;
@@ -31,6 +32,7 @@ pub mod version;
 mod worker;
 mod workspaces;
 
+pub use any_value::AnyValue;
 pub use erasures::{ErasurePlace, Erasures, WorkspaceErasures};
 pub use fair_queue::FairQueue;
 pub use local::disk::{low, stalled_disk};

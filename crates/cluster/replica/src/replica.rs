@@ -4,11 +4,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use acquaint_access::Workspace;
-use acquaint_consensus::{Consensus, Group, Machine, NodeId, Options, Runtime, Topic};
+use acquaint_consensus::{
+    Consensus, Group, Machine, NodeId, Options, Runtime, TokioRuntime, Topic,
+};
 use acquaint_error::Error;
 use acquaint_feed::{Backlog, Feed, FeedHolds, FeedNews, FeedWriter, Outbox, Watermarks};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, ReadBudget, SlotMap, Store, View};
+use futures::future::BoxFuture;
 use tokio::sync::{Notify, watch};
 
 use crate::machine::{AnchorsMachine, IdentityMachine, RegistryMachine};
@@ -79,6 +82,18 @@ impl Machines {
 /// The outbox of an anchors group, with its latest rows in memory.
 fn outbox(store: &Store, number: u16, machine: &AnchorsMachine) -> Outbox {
     Outbox::with_recent(store.clone(), GroupId::Anchors(number), machine.recent())
+}
+
+impl Replica<TokioRuntime> {
+    /// [`start`](Self::start) on tokio. It is not generic, so the workers are compiled here.
+    pub fn start_on_tokio<'a>(
+        node_id: NodeId,
+        store: Store,
+        slot_map: SlotMap,
+        adjust: &'a (dyn Fn(&mut Options) + Sync),
+    ) -> BoxFuture<'a, Result<Self, Error>> {
+        Box::pin(Self::start(node_id, store, slot_map, adjust))
+    }
 }
 
 impl<R: Runtime> Replica<R> {
@@ -211,11 +226,14 @@ impl<R: Runtime> Replica<R> {
     }
 
     /// Stops the workers, then the groups. All acknowledged writes are already on disk.
-    pub async fn shutdown(&self) {
-        for worker in &self.workers {
-            worker.stop().await;
-        }
-        self.consensus.shutdown().await;
+    #[inline(never)]
+    pub fn shutdown(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            for worker in &self.workers {
+                worker.stop().await;
+            }
+            self.consensus.shutdown().await;
+        })
     }
 
     /// The store of the node.

@@ -3,6 +3,7 @@
 use acquaint_access::{Caller, Operation, Trail, Workspace};
 use acquaint_error::Error;
 use acquaint_storage::command::AuditRecord;
+use futures::future::BoxFuture;
 
 use crate::Audit;
 use crate::buffer::Reason;
@@ -72,12 +73,15 @@ impl Audit {
         done
     }
 
-    async fn write_required(&self, record: AuditRecord) -> Result<(), Error> {
-        let written = self.buffer.write(record, true);
-        match tokio::time::timeout(self.local.wait_max(), written).await {
-            Ok(written) => written.map_err(unavailable),
-            Err(_) => Err(unavailable("the registry did not confirm it in time".into())),
-        }
+    #[inline(never)]
+    fn write_required(&self, record: AuditRecord) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let written = self.buffer.write(record, true);
+            match tokio::time::timeout(self.local.wait_max(), written).await {
+                Ok(written) => written.map_err(unavailable),
+                Err(_) => Err(unavailable("the registry did not confirm it in time".into())),
+            }
+        })
     }
 }
 

@@ -21,7 +21,7 @@ use acquaint_profile::{Day, Identifier, IdentifierId, Identifiers, Profile, Stra
 use crate::Query;
 use crate::context::{PART_OF_BUDGET, ReadContext};
 use crate::fold::attribution::Attribution;
-use crate::query::names_sharers;
+use crate::threads::names_sharers;
 
 /// The maximum number of customers that a refusal by a shared address reaches.
 const SHARERS_MAX: usize = 32;

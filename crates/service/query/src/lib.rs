@@ -30,7 +30,6 @@ mod lookup;
 mod metrics;
 mod options;
 pub mod parsed;
-mod pool;
 pub mod profile_api;
 mod profile_changes;
 mod query;
@@ -39,6 +38,7 @@ mod review;
 mod sources;
 mod story;
 mod subject;
+mod threads;
 pub mod timeline;
 
 pub use addressee::Addressee;

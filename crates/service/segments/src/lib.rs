@@ -8,9 +8,7 @@
 //!
 //! `docs/internals/segments.md` has the reasons.
 
-mod cause;
 mod definitions;
-mod evaluation;
 mod evaluator;
 mod forecast;
 mod gauges;
@@ -19,7 +17,6 @@ mod measures;
 mod members;
 mod metrics;
 mod population;
-mod recorder;
 mod rows;
 mod scrub;
 mod segments;

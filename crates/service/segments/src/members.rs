@@ -21,8 +21,8 @@ use serde_json::Value;
 
 use crate::Segments;
 use crate::definitions::{check_namespaces, condition, invalid_segment, readable};
+use crate::evaluator::recorder::{standings_of, stored};
 use crate::population::Population;
-use crate::recorder::{standings_of, stored};
 
 /// The customers that a preview evaluates, and the members that it lists.
 const PREVIEW_CUSTOMERS: u64 = 5_000;

@@ -25,8 +25,8 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::Segments;
 use crate::definitions::readable;
+use crate::evaluator::recorder::is_of_identity;
 use crate::members::identifier;
-use crate::recorder::is_of_identity;
 use crate::segments::invalid;
 
 /// The rows that one page reads.

@@ -100,7 +100,7 @@ mod tests {
 
     use super::*;
     use crate::machine::{Machine, Nothing};
-    use crate::{Consensus, Options, TokioRuntime};
+    use crate::{Consensus, Options};
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_leader_is_replaced_without_a_timer_once_a_majority_has_lost_its_connection() {
@@ -122,7 +122,7 @@ mod tests {
             transports[place].set_peers(book.clone());
             options.transport = Arc::<TcpTransport>::clone(&transports[place]);
             options.form = (place == 2).then(|| book.clone());
-            let node = Consensus::<TokioRuntime>::start(options).await.unwrap();
+            let node = Consensus::start_on_tokio(options).await.unwrap();
             let group = node.group(GroupId::Registry).unwrap().clone();
             group.raft().runtime_config().elect(place == 2);
             groups.push(group);

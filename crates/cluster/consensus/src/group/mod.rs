@@ -27,6 +27,7 @@ use std::time::Duration;
 use acquaint_storage::GroupId;
 use acquaint_transport::{NodeId, Transport};
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use openraft::errors::{ClientWriteError, Fatal};
 use openraft::metrics::{RaftMetrics, WaitError};
 use parking_lot::{Mutex, RwLock};
@@ -201,21 +202,24 @@ impl<R: Runtime> Group<R> {
     }
 
     /// Waits until this node leads the group.
-    pub async fn wait_for_leadership(&self) {
-        let me = Some(self.inner.node_id);
-        let led = || async {
-            // The metrics of the server change only with elections and members. The others would
-            // wake this task several times for each entry.
-            let mut of_server = self.raft().server_metrics();
-            of_server.wait_until(|metrics| metrics.current_leader == me).await?;
-            // `is_leader` reads the others, which are sent a moment later.
-            let mut all = self.raft().metrics();
-            all.wait_until(|metrics| metrics.current_leader == me).await
-        };
-        // The replica has ended: another one follows, or the caller is being stopped too.
-        while led().await.is_err() {
-            R::sleep(Duration::from_millis(100)).await;
-        }
+    #[inline(never)]
+    pub fn wait_for_leadership(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let me = Some(self.inner.node_id);
+            let led = || async {
+                // The metrics of the server change only with elections and members. The others would
+                // wake this task several times for each entry.
+                let mut of_server = self.raft().server_metrics();
+                of_server.wait_until(|metrics| metrics.current_leader == me).await?;
+                // `is_leader` reads the others, which are sent a moment later.
+                let mut all = self.raft().metrics();
+                all.wait_until(|metrics| metrics.current_leader == me).await
+            };
+            // The replica has ended: another one follows, or the caller is being stopped too.
+            while led().await.is_err() {
+                R::sleep(Duration::from_millis(100)).await;
+            }
+        })
     }
 
     /// The members of the group, as far as this node knows.
@@ -233,21 +237,24 @@ impl<R: Runtime> Group<R> {
 
     /// Waits until the members and the status of this replica include the entry at `index`. They
     /// are updated after the log.
-    pub async fn wait_members(&self, index: u64, timeout: Duration) -> Result<(), Error> {
-        if !self.knows_group() {
-            self.relocate().await;
-            return Ok(());
-        }
-        let mut metrics = self.raft().metrics();
-        let included = metrics.wait_until(|metrics| {
-            let applied = metrics.last_applied.as_ref();
-            index == 0 || applied.is_some_and(|id| id.index >= index)
-        });
-        match R::timeout(timeout, included).await {
-            Ok(Ok(_)) => Ok(()),
-            Ok(Err(_closed)) => Err(self.stopped(&Fatal::Stopped)),
-            Err(_elapsed) => Err(self.timed_out(timeout)),
-        }
+    #[inline(never)]
+    pub fn wait_members(&self, index: u64, timeout: Duration) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            if !self.knows_group() {
+                self.relocate().await;
+                return Ok(());
+            }
+            let mut metrics = self.raft().metrics();
+            let included = metrics.wait_until(|metrics| {
+                let applied = metrics.last_applied.as_ref();
+                index == 0 || applied.is_some_and(|id| id.index >= index)
+            });
+            match R::timeout(timeout, included).await {
+                Ok(Ok(_)) => Ok(()),
+                Ok(Err(_closed)) => Err(self.stopped(&Fatal::Stopped)),
+                Err(_elapsed) => Err(self.timed_out(timeout)),
+            }
+        })
     }
 
     /// The status of the group on this node.

@@ -11,6 +11,7 @@ use std::time::Duration;
 use acquaint_telemetry::Trace;
 use acquaint_transport::{CallError, Lane, NodeId};
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use openraft::errors::Fatal;
 use openraft::raft::ClientWriteResult;
 
@@ -60,7 +61,7 @@ impl<R: Runtime> Group<R> {
     /// let store = Store::open(&StoreOptions::new(directory.path()))?;
     /// let groups = vec![(GroupId::Registry, Arc::new(Echo) as Arc<dyn Machine>)];
     /// let options = Options::new(NodeId(1), store, SlotMap::new(1), groups);
-    /// let consensus = Consensus::<TokioRuntime>::start(options).await?;
+    /// let consensus = Consensus::start_on_tokio(options).await?;
     ///
     /// let group = consensus.group(GroupId::Registry).ok_or("no such group")?;
     /// let applied = group.propose("hello".into()).await?;
@@ -70,14 +71,16 @@ impl<R: Runtime> Group<R> {
     /// # })
     /// # }
     /// ```
-    pub async fn propose(&self, command: Bytes) -> Result<Applied, Error> {
-        self.propose_until(command, RetryPolicy::Unchanged).await
+    #[inline(never)]
+    pub fn propose(&self, command: Bytes) -> BoxFuture<'_, Result<Applied, Error>> {
+        Box::pin(self.propose_until(command, RetryPolicy::Unchanged))
     }
 
     /// Like [`propose`](Self::propose), for commands that may be applied twice without harm. The
     /// proposal is also retried if its outcome is unknown.
-    pub async fn propose_repeatable(&self, command: Bytes) -> Result<Applied, Error> {
-        self.propose_until(command, RetryPolicy::Repeatable).await
+    #[inline(never)]
+    pub fn propose_repeatable(&self, command: Bytes) -> BoxFuture<'_, Result<Applied, Error>> {
+        Box::pin(self.propose_until(command, RetryPolicy::Repeatable))
     }
 
     async fn propose_until(&self, command: Bytes, policy: RetryPolicy) -> Result<Applied, Error> {

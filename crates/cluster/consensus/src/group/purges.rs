@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use acquaint_transport::NodeId;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 
 use super::Group;
 use crate::error::Error;
@@ -79,8 +79,9 @@ impl<R: Runtime> Group<R> {
     ///
     /// Only applied entries are purged. The purge follows their effects in the same write-ahead
     /// log.
-    pub async fn purge(&self) -> Result<Option<u64>, Error> {
-        self.purge_also(None).await
+    #[inline(never)]
+    pub fn purge(&self) -> BoxFuture<'_, Result<Option<u64>, Error>> {
+        Box::pin(self.purge_also(None))
     }
 
     /// The same, and at least up to an index that no member needs.

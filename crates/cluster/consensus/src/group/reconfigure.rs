@@ -15,6 +15,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use acquaint_transport::NodeId;
+use futures::future::BoxFuture;
 use openraft::errors::{ClientWriteError, RaftError};
 use openraft::raft::VoteRequest;
 use openraft::{BasicNode, ChangeMembers};
@@ -49,10 +50,13 @@ pub fn transfer_target(
 
 impl<R: Runtime> Group<R> {
     /// Changes the members or the leader of the group, and returns the log index of the change.
-    pub async fn change(&self, change: Change) -> Result<u64, Error> {
-        let attempt = |within| self.change_once(change.clone(), within);
-        // Changes are idempotent: a repeated one finds nothing left to do.
-        self.with_retry(attempt, RetryPolicy::Repeatable).await
+    #[inline(never)]
+    pub fn change(&self, change: Change) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move {
+            let attempt = |within| self.change_once(change.clone(), within);
+            // Changes are idempotent: a repeated one finds nothing left to do.
+            self.with_retry(attempt, RetryPolicy::Repeatable).await
+        })
     }
 
     async fn change_once(&self, change: Change, within: Duration) -> Result<u64, Error> {

@@ -10,6 +10,7 @@ use std::time::Duration;
 use acquaint_transport::{Lane, NodeId};
 use bytes::Bytes;
 use futures::StreamExt;
+use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 
 use super::Group;
@@ -60,19 +61,22 @@ impl<R: Runtime> Group<R> {
     }
 
     /// Asks for the leader's description. `None` if no leader answers.
-    pub async fn locate(&self) -> Option<Arc<Description>> {
-        let known = self.leader();
-        let mut found = self.first_description(Vec::from_iter(known)).await;
-        if found.is_none() {
-            let others = self.nodes().into_iter().filter(|node| Some(*node) != known).collect();
-            found = self.first_description(others).await;
-        }
-        let mut route = self.inner.route.lock();
-        match &found {
-            Some(found) => (route.described, route.missed) = (Some(found.clone()), None),
-            None => route.missed = route.missed.or(Some(R::Instant::now())),
-        }
-        found
+    #[inline(never)]
+    pub fn locate(&self) -> BoxFuture<'_, Option<Arc<Description>>> {
+        Box::pin(async move {
+            let known = self.leader();
+            let mut found = self.first_description(Vec::from_iter(known)).await;
+            if found.is_none() {
+                let others = self.nodes().into_iter().filter(|node| Some(*node) != known).collect();
+                found = self.first_description(others).await;
+            }
+            let mut route = self.inner.route.lock();
+            match &found {
+                Some(found) => (route.described, route.missed) = (Some(found.clone()), None),
+                None => route.missed = route.missed.or(Some(R::Instant::now())),
+            }
+            found
+        })
     }
 
     /// Looks for the leader, if no log tells this node of a new one.
@@ -140,44 +144,48 @@ impl<R: Runtime> Group<R> {
 
     /// Asks a replica that has applied `index` and all that this node has shown. Later reads on
     /// this node are not older than the answer.
-    pub async fn ask_host(
+    #[inline(never)]
+    pub fn ask_host(
         &self,
         index: u64,
         topic: Topic,
         question: Bytes,
-    ) -> Result<(NodeId, Bytes), Error> {
-        let (index, mut asked) = (index.max(self.shown()).max(1), Vec::new());
-        let mut error = self.no_host("none is known".to_owned());
-        for is_second in [false, true] {
-            if is_second && let Some(found) = self.locate().await {
-                asked.retain(|node| *node != found.leader);
-            }
-            for node in self.hosts() {
-                if asked.contains(&node) {
-                    continue;
+    ) -> BoxFuture<'_, Result<(NodeId, Bytes), Error>> {
+        Box::pin(async move {
+            let (index, mut asked) = (index.max(self.shown()).max(1), Vec::new());
+            let mut error = self.no_host("none is known".to_owned());
+            for is_second in [false, true] {
+                if is_second && let Some(found) = self.locate().await {
+                    asked.retain(|node| *node != found.leader);
                 }
-                match self.call(node, index, topic, question.clone(), ANSWER_TIMEOUT).await {
-                    Ok((shown, answer)) => {
-                        self.reach(shown, self.limits().propose_timeout).await?;
-                        return Ok((node, answer));
+                for node in self.hosts() {
+                    if asked.contains(&node) {
+                        continue;
                     }
-                    Err(failure) => error = failure,
+                    match self.call(node, index, topic, question.clone(), ANSWER_TIMEOUT).await {
+                        Ok((shown, answer)) => {
+                            self.reach(shown, self.limits().propose_timeout).await?;
+                            return Ok((node, answer));
+                        }
+                        Err(failure) => error = failure,
+                    }
+                    asked.push(node);
                 }
-                asked.push(node);
             }
-        }
-        Err(error)
+            Err(error)
+        })
     }
 
     /// Asks one node, whatever it holds. It can be this one.
-    pub async fn ask_node(
+    #[inline(never)]
+    pub fn ask_node(
         &self,
         node: NodeId,
         topic: Topic,
         question: Bytes,
         within: Duration,
-    ) -> Result<Bytes, Error> {
-        Ok(self.call(node, 0, topic, question, within).await?.1)
+    ) -> BoxFuture<'_, Result<Bytes, Error>> {
+        Box::pin(async move { Ok(self.call(node, 0, topic, question, within).await?.1) })
     }
 
     async fn call(

@@ -5,7 +5,7 @@ use std::time::Duration;
 use acquaint_storage::StateDigest;
 use acquaint_transport::NodeId;
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 
 use crate::error::Error;
 use crate::group::Group;
@@ -22,10 +22,13 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 impl<R: Runtime> Group<R> {
     /// Takes a digest of every replica at the same log position and compares them. Replicas that
     /// differ stop.
-    pub async fn compare(&self) -> Result<Comparison, Error> {
-        // Comparisons are repeatable.
-        let attempt = |_within| self.compare_once();
-        self.with_retry(attempt, RetryPolicy::Repeatable).await
+    #[inline(never)]
+    pub fn compare(&self) -> BoxFuture<'_, Result<Comparison, Error>> {
+        Box::pin(async move {
+            // Comparisons are repeatable.
+            let attempt = |_within| self.compare_once();
+            self.with_retry(attempt, RetryPolicy::Repeatable).await
+        })
     }
 
     async fn compare_once(&self) -> Result<Comparison, Error> {

@@ -13,6 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use openraft::errors::Fatal;
 use parking_lot::Mutex;
 
@@ -72,33 +73,42 @@ impl<R: Runtime> Group<R> {
     }
 
     /// Waits until the entry at `index` is applied and readable. Returns the applied index.
-    pub async fn wait_applied(&self, index: u64, timeout: Duration) -> Result<u64, Error> {
-        if !self.wait_unless_remote(index, timeout).await? {
-            // The index may come from a client, so a replica has to confirm it.
-            let asked = Box::pin(self.ask_host(index, Topic::Index, Bytes::new()));
-            R::timeout(timeout, asked).await.map_err(|_| self.timed_out(timeout))??;
-        }
-        Ok(self.applied())
+    #[inline(never)]
+    pub fn wait_applied(&self, index: u64, timeout: Duration) -> BoxFuture<'_, Result<u64, Error>> {
+        Box::pin(async move {
+            if !self.wait_unless_remote(index, timeout).await? {
+                // The index may come from a client, so a replica has to confirm it.
+                let asked = Box::pin(self.ask_host(index, Topic::Index, Bytes::new()));
+                R::timeout(timeout, asked).await.map_err(|_| self.timed_out(timeout))??;
+            }
+            Ok(self.applied())
+        })
     }
 
     /// Like [`wait_applied`](Self::wait_applied), for an index that a replica has reported.
-    pub async fn reach(&self, index: u64, timeout: Duration) -> Result<(), Error> {
-        loop {
-            self.raise_floor(index);
-            if self.wait_unless_remote(index, timeout).await? {
-                return Ok(());
+    #[inline(never)]
+    pub fn reach(&self, index: u64, timeout: Duration) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            loop {
+                self.raise_floor(index);
+                if self.wait_unless_remote(index, timeout).await? {
+                    return Ok(());
+                }
             }
-        }
+        })
     }
 
     /// Waits until this node's replica has applied the entry at `index`.
-    pub async fn wait_own(&self, index: u64, timeout: Duration) -> Result<(), Error> {
-        let mut applied = self.inner.running.read().applied.clone();
-        match R::timeout(timeout, applied.wait_until_ge(&index)).await {
-            Ok(Ok(_reached)) => Ok(()),
-            Ok(Err(_closed)) => Err(self.stopped(&Fatal::Stopped)),
-            Err(_elapsed) => Err(self.timed_out(timeout)),
-        }
+    #[inline(never)]
+    pub fn wait_own(&self, index: u64, timeout: Duration) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let mut applied = self.inner.running.read().applied.clone();
+            match R::timeout(timeout, applied.wait_until_ge(&index)).await {
+                Ok(Ok(_reached)) => Ok(()),
+                Ok(Err(_closed)) => Err(self.stopped(&Fatal::Stopped)),
+                Err(_elapsed) => Err(self.timed_out(timeout)),
+            }
+        })
     }
 
     /// Waits until this node does not rely on its own replica.

@@ -39,7 +39,7 @@ async fn a_group_that_cannot_apply_does_not_start() {
     let ledger = node.group(group(0)).unwrap();
     ledger.propose(Bytes::from_static(POISON)).await.unwrap_err();
     node.shutdown().await;
-    let again = Consensus::<TokioRuntime>::start(options(&store, 1)).await;
+    let again = Consensus::start_on_tokio(options(&store, 1)).await;
     assert!(again.is_err());
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use acquaint_consensus::{At, Consensus, Error, Machine, Options, Role, TokioRuntime};
+use acquaint_consensus::{At, Consensus, Error, Machine, Options, Role};
 use acquaint_storage::Batch;
 use acquaint_transport::NodeId;
 use bytes::Bytes;
@@ -36,7 +36,7 @@ async fn a_full_queue_refuses_and_a_late_answer_is_unknown() {
     let mut options = Options::new(NodeId(1), store, slot_map(1), vec![(group(0), gate)]);
     options.in_flight_bytes_max = 1_000;
     options.propose_timeout = Duration::from_millis(200);
-    let node = Consensus::<TokioRuntime>::start(options).await.unwrap();
+    let node = Consensus::start_on_tokio(options).await.unwrap();
     let group = node.group(group(0)).unwrap();
 
     let late = group.propose(vec![0; 900].into()).await.unwrap_err();
@@ -67,7 +67,7 @@ async fn a_command_has_a_largest_size() {
     let directory = tempfile::tempdir().unwrap();
     let mut options = options(&open(directory.path()), 1);
     options.command_bytes_max = 100;
-    let node = Consensus::<TokioRuntime>::start(options).await.unwrap();
+    let node = Consensus::start_on_tokio(options).await.unwrap();
     let group = node.group(group(0)).unwrap();
     group.propose(vec![0; 100].into()).await.unwrap();
     let error = group.propose(vec![0; 101].into()).await.unwrap_err();
@@ -99,6 +99,6 @@ async fn the_same_group_twice_is_refused() {
     let store = open(directory.path());
     let mut twice = options(&store, 1);
     twice.groups.extend(options(&store, 1).groups);
-    let started = Consensus::<TokioRuntime>::start(twice).await;
+    let started = Consensus::start_on_tokio(twice).await;
     assert!(matches!(started, Err(Error::DuplicateGroup(_))));
 }

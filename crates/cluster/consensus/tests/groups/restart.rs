@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use acquaint_consensus::{Consensus, TokioRuntime};
+use acquaint_consensus::Consensus;
 
 use crate::ledger::{entries, group, open, options, propose, start};
 
@@ -37,7 +37,7 @@ async fn a_start_does_not_wait_for_an_election_timeout() {
         // Much longer than a start takes.
         options.election_timeout_min = Duration::from_secs(600);
         options.election_timeout_max = Duration::from_secs(1_200);
-        let node = Consensus::<TokioRuntime>::start(options).await.unwrap();
+        let node = Consensus::start_on_tokio(options).await.unwrap();
         node.shutdown().await;
     }
 }

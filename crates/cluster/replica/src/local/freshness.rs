@@ -22,6 +22,7 @@ use acquaint_api::{ErrorCode, Position, ReadOptions};
 use acquaint_consensus::runtime::Instant as _;
 use acquaint_consensus::{ReadPoint, TokioRuntime};
 use acquaint_error::Error;
+use futures::future::BoxFuture;
 
 use crate::LocalReplica;
 
@@ -78,15 +79,19 @@ impl LocalReplica {
     }
 
     /// Waits until this node has applied everything that was acknowledged before the call.
-    pub async fn barrier(&self) -> Result<Arc<ReadPoint<TokioRuntime>>, Error> {
-        let waited = tokio::time::timeout(self.wait_max(), self.replica().consensus().barrier());
-        match waited.await {
-            Ok(Ok(reached)) => Ok(reached),
-            Ok(Err(error)) => Err(Error::Barrier(error)),
-            Err(_) => Err(Error::Unavailable {
-                message: "the groups did not confirm a read index in time".to_owned(),
-            }),
-        }
+    #[inline(never)]
+    pub fn barrier(&self) -> BoxFuture<'_, Result<Arc<ReadPoint<TokioRuntime>>, Error>> {
+        Box::pin(async move {
+            let waited =
+                tokio::time::timeout(self.wait_max(), self.replica().consensus().barrier());
+            match waited.await {
+                Ok(Ok(reached)) => Ok(reached),
+                Ok(Err(error)) => Err(Error::Barrier(error)),
+                Err(_) => Err(Error::Unavailable {
+                    message: "the groups did not confirm a read index in time".to_owned(),
+                }),
+            }
+        })
     }
 
     /// The position of this node. It covers all reads that have ended.

@@ -20,8 +20,10 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::NodeRow;
 use acquaint_storage::{GroupId, SlotMap, Store, View};
 use arc_swap::ArcSwap;
+use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
 
+use crate::any_value::AnyValue;
 use crate::metrics::Metrics;
 use crate::remote::views::Views;
 use crate::replica::Replica;
@@ -65,10 +67,16 @@ impl LocalReplica {
     ) -> Result<T, Error> {
         let part = Arc::clone(part);
         // The thread drops the part before the work counts as done: a shutdown releases the store.
-        let running = self.background.spawn_blocking(move || work(&part));
+        let running = self.spawn_blocking(Box::new(move || AnyValue::new(work(&part))));
         running
             .await
-            .map_err(|error| Error::Inconsistent(format!("background work panicked: {error}")))
+            .map_err(|error| Error::Inconsistent(format!("background work panicked: {error}")))?
+            .take()
+    }
+
+    /// Starts work of any type, so that the code of a task is compiled once.
+    fn spawn_blocking(&self, work: Box<dyn FnOnce() -> AnyValue + Send>) -> JoinHandle<AnyValue> {
+        self.background.spawn_blocking(work)
     }
 
     /// Ends the waits of all followers, for a request that needs an index without changes.

@@ -7,6 +7,7 @@ use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::GroupId;
 use acquaint_storage::row::FeedPosition;
+use futures::future::BoxFuture;
 
 use crate::LocalReplica;
 
@@ -45,21 +46,24 @@ impl LocalReplica {
 
     /// Waits until this node can read everything in `position`. A position of other data is refused
     /// at once.
-    pub async fn wait_position(&self, position: &Position) -> Result<(), Error> {
-        self.check_position(position)?;
-        let wait = self.wait_max();
-        let waited = async {
-            for (&number, &index) in &position.groups {
-                self.wait_group(number, index, position.identified, wait).await?;
+    #[inline(never)]
+    pub fn wait_position<'a>(&'a self, position: &'a Position) -> BoxFuture<'a, Result<(), Error>> {
+        Box::pin(async move {
+            self.check_position(position)?;
+            let wait = self.wait_max();
+            let waited = async {
+                for (&number, &index) in &position.groups {
+                    self.wait_group(number, index, position.identified, wait).await?;
+                }
+                Ok(())
+            };
+            match tokio::time::timeout(wait, waited).await {
+                Ok(waited) => waited,
+                Err(_) => Err(Error::Unavailable {
+                    message: "this node has not applied the position in `after` yet".to_owned(),
+                }),
             }
-            Ok(())
-        };
-        match tokio::time::timeout(wait, waited).await {
-            Ok(waited) => waited,
-            Err(_) => Err(Error::Unavailable {
-                message: "this node has not applied the position in `after` yet".to_owned(),
-            }),
-        }
+        })
     }
 
     async fn wait_group(

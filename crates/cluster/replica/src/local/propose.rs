@@ -6,13 +6,18 @@
 use acquaint_error::Error;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{Command, RegistryCommand, RegistryOutcome};
+use futures::future::BoxFuture;
 
 use crate::{LocalReplica, proposals};
 
 impl LocalReplica {
     /// Proposes a command to the registry.
-    pub async fn register(&self, command: RegistryCommand) -> Result<RegistryOutcome, Error> {
-        self.propose(GroupId::Registry, &command).await
+    #[inline(never)]
+    pub fn register(
+        &self,
+        command: RegistryCommand,
+    ) -> BoxFuture<'_, Result<RegistryOutcome, Error>> {
+        Box::pin(async move { self.propose(GroupId::Registry, &command).await })
     }
 
     /// Proposes a command, and returns its outcome once this node has applied it.

@@ -7,7 +7,7 @@
 use acquaint_error::Error;
 use acquaint_storage::{Error as StorageError, ReadBudget, View};
 
-use crate::LocalReplica;
+use crate::{AnyValue, LocalReplica};
 
 impl LocalReplica {
     /// Reads a few rows. `read` runs a second time if one of them is not in memory.
@@ -34,8 +34,9 @@ impl LocalReplica {
         &self,
         read: impl FnOnce() -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        match tokio::time::timeout(self.wait_max(), self.background().spawn_blocking(read)).await {
-            Ok(Ok(result)) => result,
+        let running = self.spawn_blocking(Box::new(move || AnyValue::new(read())));
+        match tokio::time::timeout(self.wait_max(), running).await {
+            Ok(Ok(result)) => result.take()?,
             Ok(Err(error)) => Err(Error::Inconsistent(format!("a read panicked: {error}"))),
             Err(_) => Err(Error::Unavailable {
                 message: "the disk of this node has not completed a read in time".to_owned(),

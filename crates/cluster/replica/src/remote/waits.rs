@@ -8,6 +8,7 @@ use acquaint_consensus::{Group, Runtime, Topic};
 use acquaint_error::Error;
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, codec};
+use futures::future::BoxFuture;
 
 use super::host::last_evidence;
 use super::question::{Question, Reply, unexpected};
@@ -52,24 +53,27 @@ impl<R: Runtime> Replica<R> {
     }
 
     /// Waits until the feed has everything that reads on this node show. Only a copy can lag.
-    pub async fn wait_feed(&self, within: Duration) -> Result<(), Error> {
-        let placed = self.consensus.groups().filter(|group| group.goal().is_some());
-        let ends: Vec<_> = placed.map(|group| (group.id(), group.applied())).collect();
-        let began = R::Instant::now();
-        for (group, end) in ends {
-            let copied = async {
-                let mut news = self.feed_news.subscribe();
-                while self.store.view().feed_span(group)?.through < end {
-                    let _ = R::timeout(NEWS_WAIT_MAX, pin!(news.changed())).await;
-                }
-                Ok::<_, Error>(())
-            };
-            let left = within.saturating_sub(began.elapsed());
-            R::timeout(left, copied).await.map_err(|_| Error::Unavailable {
-                message: format!("this node has not received the changes of {group} in time"),
-            })??;
-        }
-        Ok(())
+    #[inline(never)]
+    pub fn wait_feed(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let placed = self.consensus.groups().filter(|group| group.goal().is_some());
+            let ends: Vec<_> = placed.map(|group| (group.id(), group.applied())).collect();
+            let began = R::Instant::now();
+            for (group, end) in ends {
+                let copied = async {
+                    let mut news = self.feed_news.subscribe();
+                    while self.store.view().feed_span(group)?.through < end {
+                        let _ = R::timeout(NEWS_WAIT_MAX, pin!(news.changed())).await;
+                    }
+                    Ok::<_, Error>(())
+                };
+                let left = within.saturating_sub(began.elapsed());
+                R::timeout(left, copied).await.map_err(|_| Error::Unavailable {
+                    message: format!("this node has not received the changes of {group} in time"),
+                })??;
+            }
+            Ok(())
+        })
     }
 }
 

@@ -15,7 +15,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::GroupId;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome, MessageOutcome};
 use acquaint_storage::row::FeedPosition;
-use futures::future::try_join_all;
+use futures::future::{BoxFuture, try_join_all};
 
 use crate::proposals::propose;
 use crate::replica::Replica;
@@ -50,47 +50,56 @@ impl LastEvidence {
 impl<R: Runtime> Replica<R> {
     /// Waits until this node has applied a committed command. The leader of the group may have
     /// applied it earlier.
-    pub async fn wait_applied(
+    #[inline(never)]
+    pub fn wait_applied(
         &self,
         group: GroupId,
         index: u64,
         within: Duration,
-    ) -> Result<(), Error> {
-        let group = self.group(group)?;
-        if group.applied() >= index {
-            return Ok(());
-        }
-        let waited = group.wait_applied(index, within).await;
-        waited.map(drop).map_err(|error| match error {
-            acquaint_consensus::Error::Timeout { .. } => Error::Unavailable {
-                message: format!(
-                    "the change is committed, but this node has not applied it in time ({})",
-                    group.id()
-                ),
-            },
-            error => Error::Consensus(error),
+    ) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let group = self.group(group)?;
+            if group.applied() >= index {
+                return Ok(());
+            }
+            let waited = group.wait_applied(index, within).await;
+            waited.map(drop).map_err(|error| match error {
+                acquaint_consensus::Error::Timeout { .. } => Error::Unavailable {
+                    message: format!(
+                        "the change is committed, but this node has not applied it in time ({})",
+                        group.id()
+                    ),
+                },
+                error => Error::Consensus(error),
+            })
         })
     }
 
     /// Waits until identity includes the evidence of applied messages. The caller sets a timeout.
-    pub async fn wait_identified(&self, evidence: LastEvidence) {
-        for (number, position) in evidence.positions {
-            self.watermarks.wait_workspace(number, evidence.workspace, position).await;
-        }
+    #[inline(never)]
+    pub fn wait_identified(&self, evidence: LastEvidence) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            for (number, position) in evidence.positions {
+                self.watermarks.wait_workspace(number, evidence.workspace, position).await;
+            }
+        })
     }
 
     /// Waits until identity includes every interaction that this node has applied.
     ///
     /// Interactions that were acknowledged with `ack=durable`, or whose client got no response, are
     /// stored before identity includes them.
-    pub async fn wait_all_identified(&self, within: Duration) -> Result<(), Error> {
-        let asked = (0..self.slot_map.anchors_groups).map(|one| self.last_evidence(one, None));
-        for (number, last) in (0..).zip(try_join_all(asked).await?) {
-            if let Some(last) = last {
-                self.wait_identity(number, last, within).await?;
+    #[inline(never)]
+    pub fn wait_all_identified(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
+        Box::pin(async move {
+            let asked = (0..self.slot_map.anchors_groups).map(|one| self.last_evidence(one, None));
+            for (number, last) in (0..).zip(try_join_all(asked).await?) {
+                if let Some(last) = last {
+                    self.wait_identity(number, last, within).await?;
+                }
             }
-        }
-        Ok(())
+            Ok(())
+        })
     }
 
     /// Waits until the identity group has applied an outbox row.

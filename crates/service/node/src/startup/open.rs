@@ -61,10 +61,9 @@ impl Node {
         let row = node_row(&store, &config)?;
         let slot_map = slot_map(&store, &row)?;
         let transport = bind(&config, &row).await?;
-        let started = Replica::start(NodeId(row.node), store, slot_map, |options| {
-            adjust(options, &config, &row, transport.clone());
-        });
-        let replica = match started.await {
+        let configure = |options: &mut Options| adjust(options, &config, &row, transport.clone());
+        let started = Replica::start_on_tokio(NodeId(row.node), store, slot_map, &configure).await;
+        let replica = match started {
             Ok(replica) => replica,
             Err(error) => {
                 if let Some(transport) = &transport {

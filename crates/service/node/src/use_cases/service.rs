@@ -47,6 +47,29 @@ use super::scopes::{
 use super::{Authorized, Chunks, ClusterAccess};
 use crate::{Node, NodeId};
 
+/// Implements the reads whose use case has the same name and arguments, each with its scope.
+macro_rules! reads {
+    ($($scope:ident $name:ident($($argument:ident: $type:ty),*) -> $body:ty;)*) => {$(
+        async fn $name(
+            &self,
+            $($argument: $type,)*
+            at: &ReadOptions,
+        ) -> Result<$body, ServiceError> {
+            let (reader, at) = self.reader::<$scope>(at)?;
+            Ok(reader.$name($($argument,)* &at).await?.outcome?)
+        }
+    )*};
+}
+
+/// The same for the methods without the options of a read.
+macro_rules! calls {
+    ($($scope:ident $name:ident($($argument:ident: $type:ty),*) -> $body:ty;)*) => {$(
+        async fn $name(&self, $($argument: $type),*) -> Result<$body, ServiceError> {
+            Ok(self.with::<$scope>()?.$name($($argument),*).await?)
+        }
+    )*};
+}
+
 /// The use cases of a node for an authenticated caller.
 #[derive(Clone)]
 pub struct NodeService {
@@ -90,6 +113,58 @@ impl NodeService {
 }
 
 impl Service for NodeService {
+    reads! {
+        Export transitions(query: &cx::TransitionsQuery) -> cx::TransitionsBody;
+        FactsRead preview_fact(statement: &FactStatement) -> PreviewBody;
+        FactsRead duplicates(query: &DuplicatesQuery) -> DuplicatesBody;
+        ProfilesRead segments() -> cx::SegmentsBody;
+        ProfilesRead segment(name: &str) -> cx::SegmentBody;
+        ProfilesRead preview_segment(request: &cx::SegmentRequest) -> cx::MembersBody;
+        ProfilesRead members(name: &str, query: &cx::MembersQuery) -> cx::MembersBody;
+        ProfilesRead persona(name: &str) -> cx::PersonaBody;
+        ProfilesRead explain_membership(key: &str, name: &str) -> cx::MembershipBody;
+        ProfilesRead measures(query: &cx::PopulationQuery) -> cx::MeasuresBody;
+        ProfilesRead measure(name: &str, query: &cx::MeasureQuery) -> cx::MeasureBody;
+        ProfilesRead measure_customers(name: &str, query: &cx::MeasureQuery) -> cx::MembersBody;
+        ProfilesRead journey(query: &cx::PopulationQuery) -> cx::JourneyBody;
+        ProfilesRead comments(query: &cx::PopulationQuery) -> cx::CommentsBody;
+    }
+
+    calls! {
+        Admin put_segment(name: &str, request: &cx::SegmentRequest) -> cx::SegmentBody;
+        Admin delete_segment(name: &str) -> ();
+        Admin set_experience(request: &serde_json::Value) -> cx::ExperienceBody;
+        Admin fit_forecast(request: &cx::ForecastRequest) -> cx::ForecastBody;
+        Admin webhooks() -> WebhooksBody;
+        Admin subscribe_webhook(request: &cx::SubscriptionRequest) -> WebhookSecretBody;
+        Admin delete_webhook(id: &str) -> ();
+        Admin dead_letters(id: &str) -> DeadLettersBody;
+        Admin rotate_webhook(id: &str, rotation: &RotateKeyBody) -> WebhookSecretBody;
+        Admin replay_webhook(id: &str) -> ();
+        Admin build_rules(request: &RulesRequest) -> EpochBody;
+        Admin switch_rules(epoch: u32) -> RulesBody;
+        Admin cancel_rules(epoch: u32) -> ();
+        Admin rebuild_identity(request: &RebuildRequest) -> RebuildBody;
+        Admin privacy_policy() -> PolicyBody;
+        Admin set_privacy_policy(request: &PolicyRequest) -> PolicyBody;
+        Erase preview_erasure(request: &ErasureRequest) -> ErasurePreviewBody;
+        Erase erase(id: &str, request: &ErasureRequest) -> ErasureBody;
+        Erase erasure(id: &str) -> ErasureBody;
+        Erase erasures(query: &ErasuresQuery) -> ErasuresBody;
+        Erase lift_suppression(id: &str) -> ErasureBody;
+        FactsRead sources() -> SourcesBody;
+        FactsRead doctor() -> DoctorBody;
+        FactsRead rules() -> RulesBody;
+        FactsRead rules_text(epoch: u32) -> RulesTextBody;
+        FactsWrite state_fact(fact: &FactRequest) -> FactBody;
+        FactsWrite undo_fact(id: &str) -> ();
+        KeysAdmin keys() -> KeysBody;
+        KeysAdmin create_key(key: &NewKeyBody) -> KeySecretBody;
+        KeysAdmin rotate_key(id: &str, rotation: &RotateKeyBody) -> KeySecretBody;
+        KeysAdmin revoke_key(id: &str) -> ();
+        ProfilesRead experience() -> cx::ExperienceBody;
+    }
+
     async fn ingest(&self, messages: &[&str]) -> Result<Report, ServiceError> {
         let sender = self.with::<Ingest>()?;
         if messages.len() > BATCH_MESSAGES_MAX {
@@ -109,10 +184,6 @@ impl Service for NodeService {
         statement: &StatementRequest,
     ) -> Result<StatedBody, ServiceError> {
         Ok(self.with::<Ingest>()?.state(profile_key(key)?, statement).await?)
-    }
-
-    async fn sources(&self) -> Result<SourcesBody, ServiceError> {
-        Ok(self.with::<FactsRead>()?.sources().await?)
     }
 
     async fn profile(&self, key: &str, query: &ProfileQuery) -> Result<ProfileBody, ServiceError> {
@@ -202,38 +273,12 @@ impl Service for NodeService {
         Ok(reader.facts(&at).await?.outcome?)
     }
 
-    async fn state_fact(&self, fact: &FactRequest) -> Result<FactBody, ServiceError> {
-        Ok(self.with::<FactsWrite>()?.state_fact(fact).await?)
-    }
-
-    async fn undo_fact(&self, id: &str) -> Result<(), ServiceError> {
-        Ok(self.with::<FactsWrite>()?.undo_fact(id).await?)
-    }
-
-    async fn preview_fact(
-        &self,
-        statement: &FactStatement,
-        at: &ReadOptions,
-    ) -> Result<PreviewBody, ServiceError> {
-        let (reader, at) = self.reader::<FactsRead>(at)?;
-        Ok(reader.preview_fact(statement, &at).await?.outcome?)
-    }
-
     async fn merge_candidates(
         &self,
         query: &ReviewQuery,
     ) -> Result<MergeCandidatesBody, ServiceError> {
         let (reader, at) = self.reader::<FactsRead>(&query.at)?;
         Ok(reader.merge_candidates(query.page.as_deref(), query.limit, &at).await?.outcome?)
-    }
-
-    async fn duplicates(
-        &self,
-        query: &DuplicatesQuery,
-        at: &ReadOptions,
-    ) -> Result<DuplicatesBody, ServiceError> {
-        let (reader, at) = self.reader::<FactsRead>(at)?;
-        Ok(reader.duplicates(query, &at).await?.outcome?)
     }
 
     async fn hubs(&self, query: &ReviewQuery) -> Result<HubsBody, ServiceError> {
@@ -252,258 +297,12 @@ impl Service for NodeService {
         Ok(reader.changes(query, &at).await?.outcome?)
     }
 
-    async fn segments(&self, at: &ReadOptions) -> Result<cx::SegmentsBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.segments(&at).await?.outcome?)
-    }
-
-    async fn segment(&self, name: &str, at: &ReadOptions) -> Result<cx::SegmentBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.segment(name, &at).await?.outcome?)
-    }
-
-    async fn preview_segment(
-        &self,
-        request: &cx::SegmentRequest,
-        at: &ReadOptions,
-    ) -> Result<cx::MembersBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.preview_segment(request, &at).await?.outcome?)
-    }
-
-    async fn members(
-        &self,
-        name: &str,
-        query: &cx::MembersQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::MembersBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.members(name, query, &at).await?.outcome?)
-    }
-
-    async fn persona(&self, name: &str, at: &ReadOptions) -> Result<cx::PersonaBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.persona(name, &at).await?.outcome?)
-    }
-
-    async fn explain_membership(
-        &self,
-        key: &str,
-        name: &str,
-        at: &ReadOptions,
-    ) -> Result<cx::MembershipBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.explain_membership(key, name, &at).await?.outcome?)
-    }
-
-    async fn transitions(
-        &self,
-        query: &cx::TransitionsQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::TransitionsBody, ServiceError> {
-        let (reader, at) = self.reader::<Export>(at)?;
-        Ok(reader.transitions(query, &at).await?.outcome?)
-    }
-
-    async fn measures(
-        &self,
-        query: &cx::PopulationQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::MeasuresBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.measures(query, &at).await?.outcome?)
-    }
-
-    async fn measure(
-        &self,
-        name: &str,
-        query: &cx::MeasureQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::MeasureBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.measure(name, query, &at).await?.outcome?)
-    }
-
-    async fn measure_customers(
-        &self,
-        name: &str,
-        query: &cx::MeasureQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::MembersBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.measure_customers(name, query, &at).await?.outcome?)
-    }
-
-    async fn journey(
-        &self,
-        query: &cx::PopulationQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::JourneyBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.journey(query, &at).await?.outcome?)
-    }
-
-    async fn comments(
-        &self,
-        query: &cx::PopulationQuery,
-        at: &ReadOptions,
-    ) -> Result<cx::CommentsBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.comments(query, &at).await?.outcome?)
-    }
-
-    async fn preview_erasure(
-        &self,
-        request: &ErasureRequest,
-    ) -> Result<ErasurePreviewBody, ServiceError> {
-        Ok(self.with::<Erase>()?.preview_erasure(request).await?)
-    }
-
-    async fn erase(&self, id: &str, request: &ErasureRequest) -> Result<ErasureBody, ServiceError> {
-        Ok(self.with::<Erase>()?.erase(id, request).await?)
-    }
-
-    async fn erasure(&self, id: &str) -> Result<ErasureBody, ServiceError> {
-        Ok(self.with::<Erase>()?.erasure(id).await?)
-    }
-
-    async fn erasures(&self, query: &ErasuresQuery) -> Result<ErasuresBody, ServiceError> {
-        Ok(self.with::<Erase>()?.erasures(query).await?)
-    }
-
-    async fn lift_suppression(&self, id: &str) -> Result<ErasureBody, ServiceError> {
-        Ok(self.with::<Erase>()?.lift_suppression(id).await?)
-    }
-
-    async fn put_segment(
-        &self,
-        name: &str,
-        request: &cx::SegmentRequest,
-    ) -> Result<cx::SegmentBody, ServiceError> {
-        Ok(self.with::<Admin>()?.put_segment(name, request).await?)
-    }
-
-    async fn delete_segment(&self, name: &str) -> Result<(), ServiceError> {
-        Ok(self.with::<Admin>()?.delete_segment(name).await?)
-    }
-
-    async fn experience(&self) -> Result<cx::ExperienceBody, ServiceError> {
-        Ok(self.with::<ProfilesRead>()?.experience().await?)
-    }
-
-    async fn set_experience(
-        &self,
-        request: &serde_json::Value,
-    ) -> Result<cx::ExperienceBody, ServiceError> {
-        Ok(self.with::<Admin>()?.set_experience(request).await?)
-    }
-
-    async fn fit_forecast(
-        &self,
-        request: &cx::ForecastRequest,
-    ) -> Result<cx::ForecastBody, ServiceError> {
-        Ok(self.with::<Admin>()?.fit_forecast(request).await?)
-    }
-
-    async fn webhooks(&self) -> Result<WebhooksBody, ServiceError> {
-        Ok(self.with::<Admin>()?.webhooks().await?)
-    }
-
-    async fn subscribe_webhook(
-        &self,
-        request: &cx::SubscriptionRequest,
-    ) -> Result<WebhookSecretBody, ServiceError> {
-        Ok(self.with::<Admin>()?.subscribe_webhook(request).await?)
-    }
-
     async fn create_webhook(
         &self,
         webhook: &NewWebhookBody,
     ) -> Result<WebhookSecretBody, ServiceError> {
         let request = cx::SubscriptionRequest { url: webhook.url.clone(), segments: Vec::new() };
         self.subscribe_webhook(&request).await
-    }
-
-    async fn delete_webhook(&self, id: &str) -> Result<(), ServiceError> {
-        Ok(self.with::<Admin>()?.delete_webhook(id).await?)
-    }
-
-    async fn dead_letters(&self, id: &str) -> Result<DeadLettersBody, ServiceError> {
-        Ok(self.with::<Admin>()?.dead_letters(id).await?)
-    }
-
-    async fn rotate_webhook(
-        &self,
-        id: &str,
-        rotation: &RotateKeyBody,
-    ) -> Result<WebhookSecretBody, ServiceError> {
-        Ok(self.with::<Admin>()?.rotate_webhook(id, rotation).await?)
-    }
-
-    async fn replay_webhook(&self, id: &str) -> Result<(), ServiceError> {
-        Ok(self.with::<Admin>()?.replay_webhook(id).await?)
-    }
-
-    async fn doctor(&self) -> Result<DoctorBody, ServiceError> {
-        Ok(self.with::<FactsRead>()?.doctor().await?)
-    }
-
-    async fn rules(&self) -> Result<RulesBody, ServiceError> {
-        Ok(self.with::<FactsRead>()?.rules().await?)
-    }
-
-    async fn rules_text(&self, epoch: u32) -> Result<RulesTextBody, ServiceError> {
-        Ok(self.with::<FactsRead>()?.rules_text(epoch).await?)
-    }
-
-    async fn build_rules(&self, request: &RulesRequest) -> Result<EpochBody, ServiceError> {
-        Ok(self.with::<Admin>()?.build_rules(request).await?)
-    }
-
-    async fn switch_rules(&self, epoch: u32) -> Result<RulesBody, ServiceError> {
-        Ok(self.with::<Admin>()?.switch_rules(epoch).await?)
-    }
-
-    async fn cancel_rules(&self, epoch: u32) -> Result<(), ServiceError> {
-        Ok(self.with::<Admin>()?.cancel_rules(epoch).await?)
-    }
-
-    async fn rebuild_identity(
-        &self,
-        request: &RebuildRequest,
-    ) -> Result<RebuildBody, ServiceError> {
-        Ok(self.with::<Admin>()?.rebuild_identity(request).await?)
-    }
-
-    async fn keys(&self) -> Result<KeysBody, ServiceError> {
-        Ok(self.with::<KeysAdmin>()?.keys().await?)
-    }
-
-    async fn create_key(&self, key: &NewKeyBody) -> Result<KeySecretBody, ServiceError> {
-        Ok(self.with::<KeysAdmin>()?.create_key(key).await?)
-    }
-
-    async fn rotate_key(
-        &self,
-        id: &str,
-        rotation: &RotateKeyBody,
-    ) -> Result<KeySecretBody, ServiceError> {
-        Ok(self.with::<KeysAdmin>()?.rotate_key(id, rotation).await?)
-    }
-
-    async fn revoke_key(&self, id: &str) -> Result<(), ServiceError> {
-        Ok(self.with::<KeysAdmin>()?.revoke_key(id).await?)
-    }
-
-    async fn privacy_policy(&self) -> Result<PolicyBody, ServiceError> {
-        Ok(self.with::<Admin>()?.privacy_policy().await?)
-    }
-
-    async fn set_privacy_policy(
-        &self,
-        request: &PolicyRequest,
-    ) -> Result<PolicyBody, ServiceError> {
-        Ok(self.with::<Admin>()?.set_privacy_policy(request).await?)
     }
 
     async fn export(&self, at: &ReadOptions) -> Result<NdjsonStream, ServiceError> {

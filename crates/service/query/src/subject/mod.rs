@@ -33,8 +33,9 @@ use self::document::{Document, Section};
 use self::others::Others;
 use self::person::{Person, for_each_interaction, for_each_row, named};
 use crate::export::chunks::{Chunks, Ended};
-use crate::query::{AUDIT_FLUSH_TIMEOUT, names_sharers};
+use crate::query::AUDIT_FLUSH_TIMEOUT;
 use crate::render::{self, ExperienceJson, ProfileJson};
+use crate::threads::names_sharers;
 use crate::{
     AuditFilters, Depth, ExperienceFields, LookupOptions, Query, ReadContext, audit, facts,
 };

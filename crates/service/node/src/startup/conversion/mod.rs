@@ -76,13 +76,14 @@ async fn convert(mut old: LegacyStore, config: &Config) -> Result<(), Error> {
 async fn fill(old: &mut LegacyStore, new: &Store, config: Config) -> Result<(), Error> {
     let row = first(&config);
     new.set_node(&row)?;
-    let replica = Replica::start(NodeId(row.node), new.clone(), row.slot_map, |options| {
-        adjust(options, &config, &row, None);
-        options.propose_timeout = Duration::from_millis(STEP_MS_MAX);
-        options.disk_stall_max = options.propose_timeout;
-        options.disk_stall_exit = options.propose_timeout * 2;
-    })
-    .await?;
+    let replica =
+        Replica::start_on_tokio(NodeId(row.node), new.clone(), row.slot_map, &|options| {
+            adjust(options, &config, &row, None);
+            options.propose_timeout = Duration::from_millis(STEP_MS_MAX);
+            options.disk_stall_max = options.propose_timeout;
+            options.disk_stall_exit = options.propose_timeout * 2;
+        })
+        .await?;
     let node = Node::new(config, row, replica, None)?;
     let done = transfer::everything(old, &node).await;
     node.local.replica().shutdown().await;

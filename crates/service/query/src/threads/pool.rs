@@ -22,6 +22,7 @@ use std::thread;
 
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
+use acquaint_replica::AnyValue;
 use acquaint_telemetry::Trace;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
@@ -31,6 +32,9 @@ const NICENESS: i32 = 5;
 
 /// The factor of threads for reads that wait for other nodes.
 const REMOTE_FACTOR: usize = 8;
+
+/// A read with its flag of cancellation.
+type AnyRead = Box<dyn FnOnce(Arc<AtomicBool>) -> Result<AnyValue, Error> + Send>;
 
 /// The pool. Its threads end when it is dropped.
 pub struct ReadPool(Arc<Shared>);
@@ -118,6 +122,15 @@ impl ReadPool {
         workspace: WorkspaceId,
         read: impl FnOnce(Arc<AtomicBool>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
+        self.run_any(workspace, Box::new(|flag| read(flag).map(AnyValue::new))).await?.take()
+    }
+
+    /// The same for a read of any type.
+    pub(crate) async fn run_any(
+        &self,
+        workspace: WorkspaceId,
+        read: AnyRead,
+    ) -> Result<AnyValue, Error> {
         let cancelled = Arc::new(AtomicBool::new(false));
         let cancel = CancelOnDrop(Arc::clone(&cancelled));
         let (sender, receiver) = oneshot::channel();

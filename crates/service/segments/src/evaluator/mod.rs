@@ -1,5 +1,9 @@
 //! The worker that keeps the local results up to date, and records their transitions.
 
+mod cause;
+mod evaluation;
+pub(crate) mod recorder;
+
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
@@ -12,11 +16,11 @@ use acquaint_profile::WorkspaceId;
 use acquaint_replica::{Progress, Worker};
 use acquaint_storage::{DerivedStore, Error as StorageError};
 
-use crate::recorder::Recorder;
+use crate::Segments;
+use crate::evaluator::recorder::Recorder;
 use crate::rows::{
     FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode, is_damage,
 };
-use crate::{Segments, evaluation};
 
 /// The name of this reader of the feed.
 const READER: &str = "experience";

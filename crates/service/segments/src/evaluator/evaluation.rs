@@ -16,7 +16,7 @@ use acquaint_replica::STOPPING;
 use acquaint_storage::DerivedStore;
 
 use crate::Segments;
-use crate::cause::{Before, Lineage};
+use crate::evaluator::cause::{Before, Lineage};
 use crate::rows::{CustomerRow, Encoded, Rows, Scan, WorkspaceProgress, encode};
 
 /// The customers of a scan in one step, and those of timers. New messages wait for them.

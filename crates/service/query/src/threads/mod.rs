@@ -1,0 +1,168 @@
+//! The threads on which reads run: that of the request, the pool, or one for an export.
+
+pub(crate) mod pool;
+
+use std::future::ready;
+use std::sync::Arc;
+use std::time::Duration;
+
+use acquaint_access::{Action, Caller, Disclosure, Operation, Scope, Trail, Workspace};
+use acquaint_error::Error;
+use acquaint_replica::AnyValue;
+use acquaint_storage::{Error as StorageError, ReadBudget};
+use acquaint_telemetry::Trace;
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use tokio::sync::mpsc::{Receiver, channel};
+use tokio::sync::oneshot;
+
+use crate::Query;
+use crate::context::ReadContext;
+use crate::export::chunks::{Chunks, ExportTimes};
+
+/// Chunks of an export that are buffered for a slow receiver.
+const EXPORT_CHUNKS_MAX: usize = 4;
+
+/// The longest time without a read by the receiver. An export keeps old rows on disk.
+const EXPORT_STALL_MAX: Duration = Duration::from_secs(60);
+
+/// A read of any type. The way through the audit log and the pool is compiled once for all.
+type AnyRead = Box<dyn FnOnce(&Query, &ReadContext<'_>) -> Result<AnyValue, Error> + Send>;
+
+impl Query {
+    pub(crate) fn export_times(&self) -> ExportTimes {
+        let duration_max = Duration::from_secs(self.local.config().read.export_s_max);
+        ExportTimes { stall_max: EXPORT_STALL_MAX, duration_max }
+    }
+
+    pub(crate) async fn stream(
+        self: &Arc<Self>,
+        caller: &Caller,
+        operation: impl Into<Operation>,
+        times: ExportTimes,
+        write: impl FnOnce(ReadContext<'_>, Chunks<'_>) -> Result<(), Error> + Send + 'static,
+    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let disclosure = Disclosure::to(caller, &workspace)?;
+        // Its record is written before the first line.
+        self.audit.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
+        let (sender, receiver) = channel(EXPORT_CHUNKS_MAX);
+        let last = sender.clone();
+        let (begin, begun) = oneshot::channel();
+        let query = Arc::clone(self);
+        // An export has a thread of its own, because it can take hours. The server limits their
+        // number.
+        let written = tokio::task::spawn_blocking(move || {
+            let chunks = Chunks::new(&sender, times);
+            let context = ReadContext::new(&query.local, &workspace, disclosure, None)?;
+            // This fails only if the request is gone.
+            let _ = begin.send(());
+            write(context, chunks)
+        });
+        tokio::spawn(async move {
+            let written = written.await.unwrap_or_else(|error| {
+                Err(Error::Inconsistent(format!("an export panicked: {error}")))
+            });
+            if let Err(error) = written {
+                // This fails only if the receiver is gone.
+                let _ = last.send(Err(error)).await;
+            }
+        });
+        // The position of the response is taken after the view. Without a view, the channel has the
+        // error.
+        let _ = begun.await;
+        Ok(receiver)
+    }
+
+    /// Runs a read in the pool, within the budget of a request.
+    pub async fn read<T: Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        action: Action,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        self.read_within(caller, action, self.local.config().read.bytes_max, read).await
+    }
+
+    pub(crate) async fn read_within<T: Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        action: Action,
+        bytes_max: u64,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        self.read_recorded(caller, action, bytes_max, any_read(read)).await?.take()
+    }
+
+    /// Runs a read in the pool, and records it if it is sampled.
+    fn read_recorded<'a>(
+        self: &'a Arc<Self>,
+        caller: &'a Caller,
+        action: Action,
+        bytes_max: u64,
+        read: AnyRead,
+    ) -> BoxFuture<'a, Result<AnyValue, Error>> {
+        Box::pin(async move {
+            let workspace = self.local.workspace(caller.workspace)?;
+            let read = |trail| self.read_in_pool(caller, bytes_max, trail, read);
+            self.audit.recorded_read(caller, &workspace, action, read).await
+        })
+    }
+
+    /// Runs a read on the thread of its request. `None` if it is too large, or needs the disk.
+    pub(crate) fn read_inline<T>(
+        &self,
+        caller: &Caller,
+        workspace: &Workspace,
+        disclosure: Disclosure,
+        trail: &Option<Trail>,
+        read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        let answer = ReadContext::inline(&self.local, workspace, disclosure).and_then(|context| {
+            let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
+            traced(&context, read(self, &context))
+        });
+        match answer {
+            Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => Ok(None),
+            answer => answer.map(Some),
+        }
+    }
+
+    pub(crate) async fn read_in_pool(
+        self: &Arc<Self>,
+        caller: &Caller,
+        bytes_max: u64,
+        trail: Option<Trail>,
+        read: AnyRead,
+    ) -> Result<AnyValue, Error> {
+        let workspace = self.local.workspace(caller.workspace)?;
+        let disclosure = Disclosure::to(caller, &workspace)?;
+        let names = names_sharers(caller);
+        let query = Arc::clone(self);
+        let run = move |cancelled| {
+            let budget = ReadBudget { bytes_max, memory_only: false, cancelled: Some(cancelled) };
+            let context = ReadContext::new(&query.local, &workspace, disclosure, Some(budget))?;
+            let context = context.naming_sharers(names).with_trail(trail);
+            traced(&context, read(&query, &context))
+        };
+        self.reads().run_any(caller.workspace, Box::new(run)).await
+    }
+}
+
+/// Hides the type of a read.
+pub(crate) fn any_read<T: Send + 'static>(
+    read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+) -> AnyRead {
+    Box::new(|query, context| read(query, context).map(AnyValue::new))
+}
+
+/// Passes the result of a read on, and counts its bytes in the trace of the request.
+fn traced<T>(context: &ReadContext<'_>, result: T) -> T {
+    Trace::current().count_bytes(context.view.spent());
+    result
+}
+
+/// Whether errors may name the profiles that share an identifier.
+pub(crate) fn names_sharers(caller: &Caller) -> bool {
+    caller.may(Scope::FactsRead)
+}
