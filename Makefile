@@ -11,8 +11,14 @@ export ACQUAINT_TEST_SDK_DIR ?= $(HOME)/.cache/acquaint/sdk
 
 CARGO ?= cargo
 BUILT := $(CARGO_TARGET_DIR)/release/acquaint
-# A cargo for optimised programs, which contain RocksDB. With ROCKSDB=conda-forge, they link the
-# library for development instead; `install` ignores this choice.
+# Development builds have no jemalloc. With one set of flags, no command compiles again what another
+# has built.
+DEVELOP := --locked --no-default-features
+# Benchmarks and long runs share this profile, and the RocksDB of development builds.
+MEASURE := --locked --profile measure
+MEASURED := $(CARGO_TARGET_DIR)/measure
+# A cargo for fully optimised programs, which contain RocksDB. With ROCKSDB=conda-forge, they link
+# the library for development instead; `install` ignores this choice.
 IS_SHARED := $(if $(filter install,$(MAKECMDGOALS)),,$(filter conda-forge,$(ROCKSDB)))
 OPTIMIZED_TOOLS := $(if $(IS_SHARED),tools,compilers)
 OPTIMIZED = $(if $(IS_SHARED),,sh deploy/rocksdb.sh) $(CARGO)
@@ -24,8 +30,8 @@ PREFIX ?= $(HOME)/.local
 .PHONY: help
 help: ## List the commands (ALL=1: also those for a single subject)
 	@awk 'BEGIN { FS = ":.*#[#-] " } \
-		/^##@ / { printf "\n%s\n", substr($$0, 5) } \
-		/^[a-z-]+:.*#[#$(if $(ALL),-)] / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+		/^##@ / { printf "%s\n", substr($$0, 5) } \
+		/^[a-z-]+:.*#[#$(if $(ALL),-)] / { printf "  make %-$(if $(ALL),16,11)s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 ##@ Start
 
@@ -38,7 +44,7 @@ tools: compilers #- Install the missing build tools (with apt; elsewhere list th
 	@sh deploy/rocksdb.sh
 
 .PHONY: build
-build: $(OPTIMIZED_TOOLS) ## Build the fully optimised program
+build: $(OPTIMIZED_TOOLS) #- Build the fully optimised program
 	$(OPTIMIZED) build --release --locked --bin acquaint
 	@sh deploy/symbols.sh "$(BUILT)"
 	@echo "built $(BUILT)"
@@ -46,19 +52,26 @@ build: $(OPTIMIZED_TOOLS) ## Build the fully optimised program
 # With `--workspace` the libraries have the features of `make test`, which then reuses them.
 .PHONY: program
 program: $(if $(GIVEN),,tools)
-	$(if $(GIVEN),,$(CARGO) build --locked --workspace --bin acquaint)
+	$(if $(GIVEN),,$(CARGO) build $(DEVELOP) --workspace --bin acquaint)
 	@test -f "$(BINARY)" && test -x "$(BINARY)" || { echo "make: BINARY=$(BINARY) is no program" >&2; exit 1; }
 
+.PHONY: measured
+measured: tools #- Build the program for measuring: optimised, with symbols, without LTO
+	$(CARGO) build $(MEASURE) --workspace --bin acquaint
+	@echo "built $(MEASURED)/acquaint"
+
+# PREFIX=/usr/local installs in /usr/local/bin.
 .PHONY: install
-install: $(if $(GIVEN),program,build) ## Install the fully optimised program in ~/.local/bin (PREFIX=/usr/local: in /usr/local/bin)
+install: $(if $(GIVEN),program,build) ## Put the fully optimised program into ~/.local/bin
 	@install -d "$(PREFIX)/bin"
 	@install -m 755 "$(or $(GIVEN),$(BUILT))" "$(PREFIX)/bin/acquaint"
 	@echo "installed $(PREFIX)/bin/acquaint"
 	@case ":$$PATH:" in *":$(PREFIX)/bin:"*) ;; \
 		*) echo "add it to the PATH:  export PATH=\"$(PREFIX)/bin:\$$PATH\"" ;; esac
 
+# DEMO_EXIT=1 exits afterwards.
 .PHONY: demo
-demo: program ## Start a node, load sample data, look one customer up in three ways (DEMO_EXIT=1 exits afterwards)
+demo: program ## Start a node, load sample data, look a customer up
 	@exec "$(BINARY)" demo $(DEMO_FLAGS)
 
 .PHONY: serve
@@ -66,35 +79,31 @@ serve: program ## Serve on 127.0.0.1:8080 with config/acquaint.toml
 	"$(BINARY)" serve --config config/acquaint.toml
 
 .PHONY: cluster
-cluster: program ## Start three nodes, kill one while the sample data loads, show that nothing is lost
+cluster: program ## Kill one of three nodes, show that nothing is lost
 	@ACQUAINT_TEST_BIN="$(BINARY)" sh tests/cluster.sh
 
 ##@ Everyday
 
 .PHONY: check
 check: tools ## Compile and lint everything, without linking
-	$(CARGO) clippy --locked --workspace --all-targets -- -D warnings
+	$(CARGO) clippy $(DEVELOP) --workspace --all-targets -- -D warnings
 
 .PHONY: t
-t: tools ## Run the tests of one crate: make t CRATE=identity [TEST=part_of_a_name]
-	$(CARGO) test --locked --package acquaint-features --package acquaint-$(CRATE) $(TEST)
+t: tools ## Test one crate: make t CRATE=identity [TEST=name]
+	$(CARGO) test $(DEVELOP) --package acquaint-features --package acquaint-$(CRATE) $(TEST)
 
 .PHONY: verify
-verify: ## Check format, lints and documentation; write nothing
+verify: #- Check format, lints and documentation; write nothing
 	@sh tests/run.sh verify
 
 .PHONY: fix
-fix: tools ## Format the code, and apply the corrections that clippy offers
-	$(CARGO) clippy --locked --workspace --all-targets --fix --allow-dirty --allow-staged
+fix: tools ## Format the code, apply the corrections of clippy
+	$(CARGO) clippy $(DEVELOP) --workspace --all-targets --fix --allow-dirty --allow-staged
 	$(CARGO) fmt --all
 
 .PHONY: docs
 docs: tools #- Build the documentation of every crate; a warning is an error
-	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --locked --workspace --no-deps
-
-.PHONY: style
-style: #- Print figures of style for each crate (LIST=words lists the places of a column, IN=crates/api limits them)
-	@python3 tests/style.py $(if $(LIST),--list $(LIST) $(IN))
+	RUSTDOCFLAGS="-D warnings" $(CARGO) doc $(DEVELOP) --workspace --no-deps
 
 ##@ Gates
 
@@ -103,11 +112,11 @@ test: ## Run what CI runs: checks of text, build, lints, tests
 	@sh tests/run.sh test
 
 .PHONY: test-all
-test-all: ## Also run the long tests: API tools, dashboards, peers, deployment, upgrade, installation
+test-all: ## Also run the long tests
 	@sh tests/run.sh all
 
 .PHONY: deny
-deny: ## Check licences, banned crates and sources of the dependencies (installs cargo-deny)
+deny: #- Check licences, banned crates and sources of the dependencies (installs cargo-deny)
 	@$(CARGO) deny --version >/dev/null 2>&1 || $(CARGO) install --locked cargo-deny
 	$(CARGO) deny check licenses bans sources
 
@@ -120,10 +129,10 @@ advisories: #- Check the dependencies for known vulnerabilities (needs the netwo
 sdk: console-tools program #- Run the tests with the real tracking SDKs and an OAuth issuer (installs them first)
 	@sh deploy/install-tools.sh sdk
 	@sh tests/sdk/install.sh
-	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all -- sdk:: vendors:: --nocapture --test-threads=1
+	$(CARGO) test $(DEVELOP) -p acquaint-features -p acquaint-tests --test all -- sdk:: vendors:: --nocapture --test-threads=1
 
 .PHONY: clients
-clients: ## Build the client libraries for Python and TypeScript into target/clients
+clients: #- Build the client libraries for Python and TypeScript into target/clients
 	@sh deploy/install-tools.sh sdk
 	@sh deploy/clients.sh
 
@@ -131,9 +140,9 @@ clients: ## Build the client libraries for Python and TypeScript into target/cli
 openapi: tools #- Test the API document with client generators, its page in Chromium, and each answer (installs them first)
 	@sh deploy/install-tools.sh openapi
 	@sh tests/openapi/install.sh
-	$(CARGO) test --locked -p acquaint-features -p acquaint-http --test surface openapi_ -- --nocapture
+	$(CARGO) test $(DEVELOP) -p acquaint-features -p acquaint-http --test surface openapi_ -- --nocapture
 
-CONSOLE_TEST = $(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all -- --nocapture
+CONSOLE_TEST = $(CARGO) test $(DEVELOP) -p acquaint-features -p acquaint-tests --test all -- --nocapture
 
 .PHONY: console-tools
 console-tools: tools
@@ -142,7 +151,7 @@ console-tools: tools
 
 .PHONY: console
 console: console-tools #- Test the console in Chromium: pages, accessibility, attacks, a node down (installs it first)
-	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
+	$(CARGO) build $(DEVELOP) -p acquaint-features -p acquaint-cli
 	$(CONSOLE_TEST) console::
 
 .PHONY: console-pictures
@@ -154,20 +163,22 @@ console-pictures: console-tools program #- Take the pictures of docs/guides/cons
 .PHONY: observe
 observe: tools #- Test the dashboards on three nodes, and the alerts with real faults (5 minutes; installs Prometheus)
 	@sh deploy/install-tools.sh observe
-	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
-	$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all observability:: -- --nocapture --include-ignored --test-threads=1
+	$(CARGO) build $(DEVELOP) -p acquaint-features -p acquaint-cli
+	$(CARGO) test $(DEVELOP) -p acquaint-features -p acquaint-tests --test all observability:: -- --nocapture --include-ignored --test-threads=1
 
 .PHONY: experience
 experience: program #- Compare measures and segments with DuckDB, and the forecast with the CDNOW log (installs both)
 	@sh deploy/install-tools.sh sdk
 	sh tests/experience/run.sh "$(BINARY)"
 
+LONG_TEST = $(CARGO) test $(MEASURE) -p acquaint-features -p acquaint-tests --test all
+
 .PHONY: import-full
-import-full: build #- Import the whole omnichannel sample in several orders (minutes)
-	ACQUAINT_TEST_IMPORT_LINES=all $(OPTIMIZED) test --release --locked -p acquaint-tests --test all import_orders:: -- --nocapture --test-threads=1
+import-full: measured #- Import the whole omnichannel sample in several orders (minutes)
+	ACQUAINT_TEST_IMPORT_LINES=all $(LONG_TEST) import_orders:: -- --nocapture --test-threads=1
 
 .PHONY: fuzz
-fuzz: tools ## Run the fuzz targets for MINUTES=10 (TARGET=part_of_a_name, SEED=n repeats a crash)
+fuzz: tools #- Run the fuzz targets for MINUTES=10 (TARGET=part_of_a_name, SEED=n repeats a crash)
 	@sh tests/fuzz.sh
 
 .PHONY: graphs
@@ -179,39 +190,40 @@ attacks: tools #- Attack the customers of servers with a public key in random wo
 	@GRAPHS_ONLY=::attacks:: sh tests/graphs.sh
 
 .PHONY: attack
-attack: build ## Attack a node with huge customers, floods and slow connections, print what others notice (2 minutes)
-	$(OPTIMIZED) test --release --locked -p acquaint-tests --test all attack:: -- --ignored --nocapture
+attack: measured #- Attack a node with huge customers, floods and slow connections, print what others notice (2 minutes)
+	$(LONG_TEST) attack:: -- --ignored --nocapture
 
 .PHONY: worst-days
 worst-days: tools #- Test kiosks, shared mailboxes and a million browsers at full size (minutes, 6 GB of memory)
-	ACQUAINT_TEST_WORST_DAYS=full $(CARGO) test --release --locked -p acquaint-identity --lib worst_days -- --nocapture --test-threads=1
+	ACQUAINT_TEST_WORST_DAYS=full $(CARGO) test $(MEASURE) -p acquaint-features -p acquaint-identity --lib worst_days -- --nocapture --test-threads=1
 
 .PHONY: orders
-orders: build #- Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups
+orders: measured #- Compare identity for ORDERS=20 random orders of two streams, on 1, 3 and 7 anchors groups
 	ACQUAINT_TEST_IMPORT_LINES=all ACQUAINT_TEST_ORDERS=$${ORDERS:-20} ACQUAINT_TEST_CUSTOMERS=$${CUSTOMERS:-20000} \
-		$(OPTIMIZED) test --release --locked -p acquaint-tests --test all identity_orders:: -- --nocapture
+		$(LONG_TEST) identity_orders:: -- --nocapture
 
 .PHONY: kill-long
-kill-long: build #- Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
-	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all kill_nine:: -- --nocapture --test-threads=1
+kill-long: measured #- Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
+	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(LONG_TEST) kill_nine:: -- --nocapture --test-threads=1
 
 .PHONY: power-loss
-power-loss: build #- Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
-	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all power_loss:: -- --nocapture --test-threads=1
+power-loss: measured #- Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
+	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(LONG_TEST) power_loss:: -- --nocapture --test-threads=1
 
 .PHONY: mutations
-mutations: tools ## Insert known bugs one by one, and report the test that catches each (NUMBERS="1 8" selects some)
+mutations: tools #- Insert known bugs one by one, and report the test that catches each (NUMBERS="1 8" selects some)
 	@sh tests/mutations.sh $(NUMBERS)
 
 .PHONY: simulate
-simulate: $(OPTIMIZED_TOOLS) ## Run clusters with random faults in virtual time (HOURS=n virtual, MINUTES=n real, SEED=n repeats one, LAYOUTS=1 moves groups)
-	$(OPTIMIZED) run --release --locked -p acquaint-simulation --bin simulate -- $(if $(LAYOUTS),--layouts) \
+simulate: tools #- Run clusters with random faults in virtual time (HOURS=n virtual, MINUTES=n real, SEED=n repeats one, LAYOUTS=1 moves groups)
+	$(CARGO) build $(MEASURE) --workspace --bin simulate
+	"$(MEASURED)/simulate" $(if $(LAYOUTS),--layouts) \
 		$(if $(SEED),--seed $(SEED),--hours $${HOURS:-1} --minutes $${MINUTES:-600})
 
 .PHONY: faults
-faults: build ## Inject FAULTS=100 faults into three nodes in separate networks (Linux, root; ACQUAINT_TEST_FAULTS_SEED=n)
+faults: measured #- Inject FAULTS=100 faults into three nodes in separate networks (Linux, root; ACQUAINT_TEST_FAULTS_SEED=n)
 	@sh deploy/install-tools.sh faults
-	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(OPTIMIZED) test --release --locked -p acquaint-tests --test all cluster_faults:: -- --nocapture --test-threads=1
+	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(LONG_TEST) cluster_faults:: -- --nocapture --test-threads=1
 
 ##@ Deployment
 
@@ -219,27 +231,28 @@ ENGINE ?= docker
 IMAGE ?= acquaint:local
 # A release has other compiler flags, so it has a target directory of its own.
 SHIPPED := $(CARGO_TARGET_DIR)/shipped
-TUNED := $(if $(filter 1,$(PGO)),$(CARGO_TARGET_DIR)/tuned/acquaint)
 DIST ?= target/dist
 
 # Podman's default format has no health check.
+# IMAGE=name:tag, ENGINE=podman, BASE=another base image.
 .PHONY: image
-image: ## Build the container image (IMAGE=name:tag, ENGINE=podman, BASE=another base image)
+image: ## Build the container image
 	$(ENGINE) build --file deploy/container/Containerfile --tag "$(IMAGE)" \
 		$(if $(findstring podman,$(ENGINE))$(findstring buildah,$(ENGINE)),--format docker) \
 		--build-arg ACQUAINT_COMMIT="$$(git describe --always --dirty --abbrev=12 --exclude='*')" \
 		--build-arg SOURCE_DATE_EPOCH="$$(git log -1 --format=%ct || echo 0)" \
 		$(if $(BASE),--build-arg BASE="$(BASE)") .
 
+# BINARY=a built program.
 .PHONY: release
-release: ## Write program, symbols, SBOM, licences, chart and checksums into target/dist (PGO=1 builds twice for a faster program; BINARY=a built program)
-release: $(if $(GIVEN),,$(if $(TUNED),tuned,compilers))
-	$(if $(GIVEN)$(TUNED),,sh deploy/release/build.sh "$(SHIPPED)")
+release: ## Write program, chart and checksums into target/dist
+release: $(if $(GIVEN),,compilers)
+	$(if $(GIVEN),,sh deploy/release/build.sh "$(SHIPPED)")
 	@python3 -B deploy/release/package.py $(if $(filter 1,$(NOT_PORTABLE)),--not-portable) \
-		"$(or $(GIVEN),$(TUNED),$(SHIPPED)/release/acquaint)" "$(DIST)"
+		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" "$(DIST)"
 
 # The commit of the latest release, and its program.
-RELEASE ?= e4eb9d30
+RELEASE ?= 9af08902
 RELEASED ?= $(CARGO_TARGET_DIR)/releases/$(RELEASE)/acquaint
 
 .PHONY: released
@@ -253,102 +266,32 @@ record-release: released #- Record the data and answers of RELEASE=commit, which
 .PHONY: upgrade-first
 upgrade-first: tools #- Convert a cluster of release 25b63bb (Linux; builds it)
 	@sh tests/releases/build.sh "$(CARGO_TARGET_DIR)" 25b63bb
-	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
+	$(CARGO) build $(DEVELOP) -p acquaint-features -p acquaint-cli
 	python3 -B tests/releases/conversion.py "$(CARGO_TARGET_DIR)/debug/acquaint" "$(CARGO_TARGET_DIR)/releases/25b63bb/acquaint"
 
 .PHONY: upgrade
-upgrade: released ## Replace three nodes of the latest release one by one under writes (builds it; RELEASED=its program)
-	$(CARGO) build --locked -p acquaint-features -p acquaint-cli
+upgrade: released #- Replace three nodes of the latest release one by one under writes (builds it; RELEASED=its program)
+	$(CARGO) build $(DEVELOP) -p acquaint-features -p acquaint-cli
 	ACQUAINT_TEST_RELEASED_BIN="$(abspath $(RELEASED))" \
-		$(CARGO) test --locked -p acquaint-features -p acquaint-tests --test all -- upgrade:: growth:: --ignored --nocapture
-
-.PHONY: tuned
-tuned:
-	@sh deploy/install-tools.sh build && sh deploy/install-tools.sh tune
-	@sh deploy/release/tune.sh "$(CARGO_TARGET_DIR)/tuned"
+		$(CARGO) test $(DEVELOP) -p acquaint-features -p acquaint-tests --test all -- upgrade:: growth:: --ignored --nocapture
 
 .PHONY: deploy-check
 deploy-check: $(if $(GIVEN),,tools) #- Validate image, compose file, chart, unit and release, and run their nodes (installs the tools; TEST=part_of_a_name)
-	$(if $(GIVEN),,$(CARGO) build --locked --workspace --bins)
+	$(if $(GIVEN),,$(CARGO) build $(DEVELOP) --workspace --bins)
 	@sh tests/deploy/run.sh "$(or $(GIVEN),$(CARGO_TARGET_DIR)/debug/acquaint)" $(TEST)
 
-##@ Benches
+##@ Benchmarks
 
-# A program is selected by `--bin` alone. With its package, Cargo would compile the libraries again,
-# with other features than those of `acquaint`.
-
-.PHONY: bench
-bench: bench-programs ## Run all benchmarks beside floors and peers, write docs/benchmarks.md (about an hour; BEFORE=FILE, BENCH_PROFILES=n, BENCH_ROUNDS=n)
-	$(OPTIMIZED) run --release --locked --bin bench -- full $(if $(BEFORE),--before "$(BEFORE)")
+# The programs are selected by `--bin` alone. With their packages, Cargo would compile the libraries
+# again, with other features.
+.PHONY: bench-programs
+bench-programs: tools
+	$(CARGO) build $(MEASURE) --workspace --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
 
 .PHONY: bench-quick
-bench-quick: bench-programs ## Print six ratios in a few minutes, append them to benches/history.ndjson (ACQUAINT_TEST_BIN=another program)
-	$(OPTIMIZED) run --release --locked --bin bench -- quick
+bench-quick: bench-programs ## Print six ratios in a few minutes, add them to the history
+	"$(MEASURED)/bench" quick
 
-.PHONY: bench-compare
-bench-compare: bench-programs ## Compare rates, latencies and processor time with an earlier program (BEFORE=its path, BENCH_ONLY=part_of_a_name)
-	$(OPTIMIZED) run --release --locked --bin bench -- compare $(if $(BEFORE),--before "$(BEFORE)")
-
-.PHONY: bench-growth
-bench-growth: bench-programs #- Measure only sustained ingest, ten times the profiles and large merges (BENCH_PROFILES=n)
-	$(OPTIMIZED) run --release --locked --bin bench -- growth
-
-.PHONY: bench-conversation
-bench-conversation: build #- Measure contexts and preferences beside plain lookups and constant bytes (BENCH_PROFILES=n)
-	$(OPTIMIZED) run --release --locked --bin bench -- conversation
-
-.PHONY: bench-baseline bench-headroom
-bench-baseline bench-headroom: bench-compare
-
-.PHONY: bench-programs
-bench-programs: $(OPTIMIZED_TOOLS)
-	@sh deploy/install-tools.sh bench || echo "bench: some peers are not installed; their ratios will be missing" >&2
-	$(OPTIMIZED) build --release --locked --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
-
-.PHONY: bench-transport
-bench-transport: $(OPTIMIZED_TOOLS) #- Measure the transport between two nodes in one process (BENCH_SECONDS=n)
-	$(OPTIMIZED) run --release --locked --bin bench-transport
-
-.PHONY: bench-cluster
-bench-cluster: $(OPTIMIZED_TOOLS) #- Measure three nodes: throughput, idle load, fail-over, planned work, catch-up (BENCH_ONLY=one of them)
-	$(OPTIMIZED) build --release --locked --bin acquaint
-	$(OPTIMIZED) build --release --locked --bin bench-cluster
-	"$(CARGO_TARGET_DIR)/release/bench-cluster"
-
-.PHONY: bench-fairness
-bench-fairness: build #- Measure a workspace while another one floods the node (BENCH_SECONDS=n, BENCH_QUOTAS=0)
-	$(OPTIMIZED) run --release --locked --bin bench-fairness
-
-.PHONY: bench-search
-bench-search: build #- Judge the search beside PostgreSQL, measure its lag and cost (BENCH_PROFILES=n, BENCH_ONLY=judged|node)
-	@sh deploy/install-tools.sh bench || echo "bench: PostgreSQL is not installed; it will be missing" >&2
-	$(OPTIMIZED) run --release --locked --bin bench-search
-
-.PHONY: bench-import
-bench-import: build #- Measure the memory and rate of an import, for 100,000 and 1,000,000 rows
-	python3 -B benches/imports.py "$(BUILT)"
-
-.PHONY: bench-segments
-bench-segments: build #- Measure 100 segments: ingest, build, message to transition, reads, size (BENCH_PROFILES=n)
-	python3 -B benches/segments.py "$(BUILT)" $(BENCH_PROFILES)
-
-.PHONY: bench-erasure
-bench-erasure: build #- Measure one erasure, 10,000 beside lookups, the scrub, and ingest with a million marks
-	python3 -B benches/erasure.py "$(BUILT)"
-
-.PHONY: bench-duplicates
-bench-duplicates: build #- Measure the matcher beside Splink (ONLY="febrl households match scale=100000")
-	sh benches/duplicates/run.sh "$(BUILT)" $(ONLY)
-
-.PHONY: bench-console
-bench-console: console-tools $(if $(GIVEN),program,build) #- Measure each page of the console on the data of the demo
-	ACQUAINT_TEST_BIN="$(abspath $(or $(GIVEN),$(BUILT)))" $(CONSOLE_TEST) --ignored console::times
-
-.PHONY: bench-memory
-bench-memory: $(OPTIMIZED_TOOLS) #- Measure computations in memory with their allocations (ONLY="fold render" selects some)
-	$(OPTIMIZED) bench --locked -p acquaint-benches --bench memory -- $(ONLY)
-
-.PHONY: bench-identity
-bench-identity: $(OPTIMIZED_TOOLS) #- Measure identity resolution (BENCH_IDENTIFIERS=1000000, BENCH_STORED=n)
-	$(OPTIMIZED) build --release --locked --bin acquaint
-	$(OPTIMIZED) run --release --locked --bin bench-identity
+.PHONY: bench
+bench: bench-programs ## Write docs/benchmarks.md (an hour; ONE=help lists the others)
+	"$(MEASURED)/bench" $(or $(ONE),full)

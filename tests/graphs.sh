@@ -11,7 +11,7 @@ set -u
 cd "$(dirname "$0")/.." || exit 1
 graphs="${GRAPHS:-100000}"
 cargo="${CARGO:-cargo}"
-run="$cargo test --release --locked --package acquaint-identity --lib"
+run="$cargo test --profile measure --locked --package acquaint-features --package acquaint-identity --lib"
 
 tests="$($run -- --list)" || exit 1
 properties="$(echo "$tests" | sed -n 's/^\(tests::graphs::.*\): test$/\1/p' |

@@ -44,7 +44,7 @@ field() { sed -n "s/^$2: //p" "$1" | head -1; }
 build() {
     command="$1"
     shift
-    (cd "$tree" && "$cargo" "$command" --locked --package acquaint-features "$@") >>"$log" 2>&1
+    (cd "$tree" && "$cargo" "$command" --locked --no-default-features --package acquaint-features "$@") >>"$log" 2>&1
 }
 
 # tests FILE: builds and runs the tests of a bug. 0: passed, 1: failed, 2: not built.
@@ -56,7 +56,7 @@ tests() {
     *power_loss*) build build --package acquaint-cli --bin acquaint || return 2 ;;
     esac
     build test --no-run "$@" || return 2
-    (cd "$tree" && timeout 900 "$cargo" test --locked --package acquaint-features "$@") >"$work/output" 2>&1
+    (cd "$tree" && timeout 900 "$cargo" test --locked --no-default-features --package acquaint-features "$@") >"$work/output" 2>&1
     ended=$?
     cat "$work/output" >>"$log"
     if [ "$ended" -eq 0 ]; then

@@ -5,6 +5,7 @@
 #   sh tests/run.sh test      `make test`: text, build, lints, tests
 #   sh tests/run.sh all       `make test-all`: also the long runs, with their tools
 #   sh tests/run.sh verify    `make verify`: text, lints, documentation of the crates
+# shellcheck disable=SC2086
 set -u
 
 cd "$(dirname "$0")/.." || exit 1
@@ -17,13 +18,14 @@ test | all | verify) ;;
     ;;
 esac
 cargo="${CARGO:-cargo}"
+# The flags of the Makefile, whose builds this run continues. Word splitting is intended.
+develop="--locked --no-default-features"
 export CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-$HOME/.cache/acquaint/target}"
 export ACQUAINT_TEST_SDK_DIR="${ACQUAINT_TEST_SDK_DIR:-$HOME/.cache/acquaint/sdk}"
 export CARGO_TERM_COLOR="${CARGO_TERM_COLOR:-never}"
 
 scratch="$(mktemp -d)"
-linter=""
-trap '[ -z "$linter" ] || kill "$linter" 2>/dev/null; rm -rf "$scratch"' EXIT
+trap 'cat "$scratch"/*.pid 2>/dev/null | xargs kill 2>/dev/null; rm -rf "$scratch"' EXIT
 trap 'exit 130' INT TERM
 export ACQUAINT_TEST_SKIPS_FILE="$scratch/skips"
 : >"$ACQUAINT_TEST_SKIPS_FILE"
@@ -44,6 +46,23 @@ part() {
     [ "$word" = ok ]
 }
 
+# begin NAME COMMAND...: runs the command beside the following parts. `part NAME end NAME` waits for
+# it, and prints its output.
+begin() {
+    job="$scratch/$1"
+    shift
+    "$@" >"$job.log" 2>&1 &
+    echo $! >"$job.pid"
+}
+
+end() {
+    wait "$(cat "$scratch/$1.pid")"
+    code=$?
+    rm "$scratch/$1.pid"
+    cat "$scratch/$1.log"
+    return $code
+}
+
 tools() {
     sh deploy/install-tools.sh build || return
     # With an old Node.js, only the tests of its SDKs are skipped.
@@ -60,27 +79,25 @@ has_nextest() {
 
 # With the list of the programs, nextest needs no lock on the target directory, which clippy holds.
 build() {
-    "$cargo" build --locked --workspace --bins --tests || return
-    ! has_nextest || "$cargo" nextest list --locked --workspace --list-type binaries-only \
+    "$cargo" build $develop --workspace --bins --tests || return
+    ! has_nextest || "$cargo" nextest list $develop --workspace --list-type binaries-only \
         --message-format json >"$scratch/programs"
 }
 
 # Clippy takes the processor time that the other parts leave while they wait.
-start_lints() {
-    nice -n 19 "$cargo" clippy --locked --workspace --all-targets -- -D warnings >"$scratch/lints" 2>&1 &
-    linter=$!
+lints() {
+    nice -n 19 "$cargo" clippy $develop --workspace --all-targets -- -D warnings
 }
 
-lints() {
-    wait "$linter"
-    code=$?
-    linter=""
-    cat "$scratch/lints"
-    return $code
+# nextest does not run the examples in the documentation. Few libraries have some, and rustdoc would
+# compile each of the others.
+examples() {
+    packages="$(python3 -B tests/examples.py)" || return
+    "$cargo" test $develop --package acquaint-features $packages --doc --no-fail-fast --quiet
 }
 
 docs() {
-    RUSTDOCFLAGS="-D warnings" "$cargo" doc --locked --workspace --no-deps --quiet
+    RUSTDOCFLAGS="-D warnings" "$cargo" doc $develop --workspace --no-deps --quiet
 }
 
 # Also writes the list of slow and failed tests for the summary.
@@ -88,9 +105,7 @@ tests() {
     if ! has_nextest; then
         long=""
         [ "$mode" = all ] || long="$(sed -n 's/^  - test(\(.*\))$/--skip \1/p' .config/nextest.toml)"
-        # Word splitting is intended: these are several flags.
-        # shellcheck disable=SC2086
-        "$cargo" test --locked --workspace --no-fail-fast --tests -- --test-threads=2 $long
+        "$cargo" test $develop --workspace --no-fail-fast --tests -- --test-threads=4 $long
         return
     fi
     report=target/nextest/default/junit.xml
@@ -139,6 +154,18 @@ peers() {
     sh deploy/install-tools.sh bench || echo "peers: not all could be installed"
 }
 
+# The installers of system packages, of which only one can run at a time.
+packages() {
+    sdks
+    console
+    faults
+    if [ "$mode" = all ]; then
+        openapi
+        observe
+        peers
+    fi
+}
+
 # The data and answers of earlier releases. Their nodes get a shifted clock, which needs Linux.
 releases() {
     if [ "$(uname)" != Linux ]; then
@@ -176,7 +203,7 @@ skips() {
 
 finish() {
     echo
-    awk '{ printf "  %-9s %-7s %5d s\n", $1, $2, $3 }' "$scratch/summary"
+    awk '{ printf "  %-16s %-7s %5d s\n", $1, $2, $3 }' "$scratch/summary"
     cat "$scratch/failures"
     skipped="$(sort -u "$ACQUAINT_TEST_SKIPS_FILE" | wc -l | tr -d ' ')"
     parts="$(wc -l <"$scratch/summary" | tr -d ' ')"
@@ -198,9 +225,12 @@ part scripts sh tests/lint.sh
 
 part rocksdb sh deploy/rocksdb.sh || finish
 if [ "$mode" != verify ]; then
+    # They mostly wait for the network.
+    begin packages packages
+    begin clients clients
     part build build || finish
 fi
-start_lints
+begin lints lints
 # Licences, banned crates and sources of the dependencies. `make deny` installs cargo-deny, which
 # takes minutes, and CI runs it as a job of its own; here the check runs only where cargo-deny is
 # installed.
@@ -208,33 +238,28 @@ if "$cargo" deny --version >/dev/null 2>&1; then
     part deny "$cargo" deny --locked check licenses bans sources
 fi
 if [ "$mode" = verify ]; then
-    part lints lints
+    part lints end lints
     part docs docs
     finish
 fi
 
-part sdks sdks
-part clients clients
-part console console
-part faults faults
-if [ "$mode" = all ]; then
-    part openapi openapi
-    part observe observe
-    part peers peers
-fi
+part packages end packages
+part clients end clients
 part releases releases
 part measures measures
 part tests tests
 part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
-part lints lints
-# nextest does not run the examples in the documentation.
-part examples "$cargo" test --locked --workspace --doc --no-fail-fast --quiet
+part lints end lints
+part examples examples
 if [ "$mode" = all ]; then
+    # Its fully optimised build takes the processor time that the other parts leave.
+    begin install nice -n 19 sh tests/installation.sh
     part docs docs
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
+    part upgrade-format-1 make upgrade RELEASE=e4eb9d30
     part upgrade-first make upgrade-first
-    part install sh tests/installation.sh
+    part install end install
 fi
 part skips skips
 finish

@@ -1,7 +1,8 @@
 """Checks the files of the repository against each other, without a build.
 
 - Crates depend on each other as the manual allows, and each invariant in it has its tests.
-- A crate has at most one integration program, which includes all its test files.
+- A crate uses no crate of a higher group.
+- A crate has at most one integration program, which includes all its test files. No test is unused.
 - A source file opens with a module comment and has a bounded length.
 - Every relative link has a target.
 """
@@ -18,6 +19,8 @@ from style import ROOT, TEST_MODULE, TOKENS, blank, end_of_block, files
 
 FILE_LINES_MAX = 500
 PURE_CRATES = ("profile", "identity")
+# The folders of crates/ that make up the server, lowest first.
+GROUPS = ("model", "base", "cluster", "service", "surfaces")
 PREFIX = "acquaint-"
 
 
@@ -41,12 +44,16 @@ def table(pages: dict[str, str], heading: str) -> dict[str, set[str]]:
     sys.exit(f"cannot check the manual: no page has a table below the heading '{heading}'")
 
 
+def our_dependencies(crate: dict) -> set[str]:
+    names = [used["name"] for used in crate["dependencies"] if used["kind"] is None]
+    return {used.removeprefix(PREFIX) for used in names if used.startswith(PREFIX)}
+
+
 def edges(crates: dict[str, dict], allowed: dict[str, set[str]]) -> Iterator[str]:
     for name in sorted(crates.keys() ^ allowed.keys()):
         yield f"`{name}` is only in one of the workspace and the table of allowed edges"
     for name, crate in crates.items():
-        names = [used["name"] for used in crate["dependencies"] if used["kind"] is None]
-        uses = {used.removeprefix(PREFIX) for used in names if used.startswith(PREFIX)}
+        uses = our_dependencies(crate)
         if extra := uses if name in PURE_CRATES else uses - allowed.get(name, set()):
             yield f"`{name}` may not use {', '.join(sorted(extra))}"
 
@@ -70,6 +77,23 @@ def programs(crates: dict[str, dict]) -> Iterator[str]:
             for path in sorted(set(paths) - set(roots)):
                 if f"mod {path.stem};" not in root.read_text("utf-8"):
                     yield f"{path} never runs: {root.name} lacks `mod {path.stem};`"
+
+
+def unit_tests(crates: dict[str, dict]) -> Iterator[str]:
+    for name, crate in crates.items():
+        if any("lib" in target["kind"] and not target["test"] for target in crate["targets"]):
+            for path in Path(crate["manifest_path"]).parent.glob("src/**/*.rs"):
+                if re.search(r"#\[(tokio::)?test\b", path.read_text("utf-8")):
+                    yield f"the tests of {path} never run: `{name}` has `test = false`"
+
+
+def groups(crates: dict[str, dict]) -> Iterator[str]:
+    folders = {name: Path(crate["manifest_path"]).parts[-3] for name, crate in crates.items()}
+    layers = {name: GROUPS.index(folder) for name, folder in folders.items() if folder in GROUPS}
+    for name, layer in layers.items():
+        for used in sorted(our_dependencies(crates[name])):
+            if layers.get(used, 0) > layer:
+                yield f"`{name}` may not use `{used}` of the higher group {folders[used]}"
 
 
 def lines_without_tests(text: str) -> int:
@@ -103,7 +127,9 @@ def main() -> None:
     problems = [
         *edges(crates, table(pages, "Allowed edges")),
         *invariants(table(pages, "Invariants"), sources),
+        *groups(crates),
         *programs(crates),
+        *unit_tests(crates),
         *source_files(sources),
         *links(pages),
     ]

@@ -25,6 +25,8 @@ git archive "$commit" | tar -x -C "$folder/source"
 # The build links the RocksDB that `make tools` has installed.
 [ "$(rocksdb_version Cargo.lock)" = "$(rocksdb_version "$folder/source/Cargo.lock")" ] ||
     fail "it needs another version of RocksDB"
+# The program serves a few tests, so it is built as fast as possible.
+export CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false
 "${CARGO:-cargo}" build --locked --bin acquaint \
     --manifest-path "$folder/source/Cargo.toml" --target-dir "$folder/target"
 mv "$folder/target/debug/acquaint" "$folder/acquaint"

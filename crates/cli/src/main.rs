@@ -6,6 +6,7 @@ use std::time::Duration;
 use clap::Parser;
 
 /// The allocator of the Rust code and of RocksDB: see `docs/internals/write-path.md`.
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 

@@ -85,7 +85,7 @@ pub fn binary() -> PathBuf {
         .map(|dir| dir.join("acquaint"))
         .find(|path| path.is_file())
         .unwrap_or_else(|| {
-            panic!("cannot find `acquaint` beside {}: run `make build` first", this.display())
+            panic!("cannot find `acquaint` beside {}: build it in the same profile", this.display())
         })
 }
 

@@ -1,6 +1,6 @@
 //! The judged test set: employees look for customers by what they remember.
 //!
-//! `make bench-search` asks the same questions for more customers, and asks PostgreSQL as well.
+//! `make bench ONE=search` asks the same questions for more customers, and asks PostgreSQL as well.
 
 #![allow(clippy::unwrap_used)]
 
