@@ -187,6 +187,9 @@ impl Server {
         command
             .args(["serve", "--config"])
             .arg(self.config_path())
+            // For development builds, which have no jemalloc: each further arena of glibc keeps
+            // freed memory, which the tests of limits would count.
+            .env("MALLOC_ARENA_MAX", "2")
             .envs(self.host.environment.iter().cloned())
             .stdin(Stdio::null())
             .stdout(duplicate(&log))
