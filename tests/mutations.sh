@@ -26,7 +26,6 @@ if [ ! -d "$CARGO_TARGET_DIR" ] && [ -d "$good_target/debug" ]; then
     # Reuses the compiled dependencies.
     mkdir -p "$CARGO_TARGET_DIR"
     cp -a "$good_target/debug" "$CARGO_TARGET_DIR" || exit 1
-    rm -rf "$CARGO_TARGET_DIR/debug/incremental"
 fi
 rm -rf "$tree"
 mkdir -p "$tree"
