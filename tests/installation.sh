@@ -29,7 +29,8 @@ if [ -z "$program" ]; then
     git -C "$root" archive HEAD | tar -x -C source
     git -C source add --force .
     git -C source -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign -m test
-    "${CARGO:-cargo}" install --locked --git "file://$work/source" acquaint-cli --root "$work" \
+    # RocksDB must compile and link. Optimising it would double its time, and test nothing of ours.
+    CXXFLAGS="${CXXFLAGS:-} -O0" "${CARGO:-cargo}" install --locked --git "file://$work/source" acquaint-cli --root "$work" \
         --target-dir "${CARGO_TARGET_DIR:-$work}/installed"
     program="$work/bin/acquaint"
     demo "$program"

@@ -86,7 +86,7 @@ build() {
 
 # Clippy takes the processor time that the other parts leave while they wait.
 lints() {
-    nice -n 19 "$cargo" clippy $develop --workspace --all-targets -- -D warnings
+    exec nice -n 19 "$cargo" clippy $develop --workspace --all-targets -- -D warnings
 }
 
 # nextest does not run the examples in the documentation. Few libraries have some, and rustdoc would
@@ -245,6 +245,10 @@ fi
 
 part packages end packages
 part clients end clients
+if [ "$mode" = all ]; then
+    # Its fully optimised build takes the processor time that the other parts leave.
+    begin install nice -n 19 sh tests/installation.sh
+fi
 part releases releases
 part measures measures
 part tests tests
@@ -252,8 +256,6 @@ part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
 part lints end lints
 part examples examples
 if [ "$mode" = all ]; then
-    # Its fully optimised build takes the processor time that the other parts leave.
-    begin install nice -n 19 sh tests/installation.sh
     part docs docs
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
