@@ -7,8 +7,8 @@ pub(crate) const OPENING: &str = "\
 # Benchmarks
 
 `make bench` writes this page from one run on one machine. [Measuring](operating/measuring.md) explains how to measure your own store.
-The program of dfc007ef was built without link-time optimisation. Its growth, sustained ingest and memory are from
-`make bench ONE=growth` on the same machine.
+The program of dfc007ef was built without link-time optimisation, and refreshed most responses of mid-conversation lookups outside
+the timing. Its growth, sustained ingest and memory are from `make bench ONE=growth` on the same machine.
 
 - **A ratio compares two contenders in the same round**: they take turns, round by round, so that a drift of the machine meets both. A
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
@@ -37,7 +37,7 @@ pub(crate) const READING: &str = "
 | lookup / constant bytes | share of the speed of an HTTP server that computes nothing (axum, the same answer length); 1 is the limit of HTTP on this machine with this client | other load on the cores: the floor needs fewer of them, so a busy machine moves the ratio towards 1 |
 | lookup / Redis GET | a cache that someone else keeps up to date; another protocol, no HTTP | as above |
 | lookup / PostgreSQL join | one prepared statement: identifier, profile as JSONB, all identifiers | PostgreSQL has a process for each connection; more connections cost it more |
-| mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, in waves of 512 until the last answer, while the floor runs without pauses; the node refreshes most responses during the writes, outside the timing | background work after the writes: these messages have no texts, which would cost the search index more |
+| mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, in waves of 512 until the last answer, while the floor runs without pauses | background work after the writes: these messages have no texts, which would cost the search index more |
 | ingest / PostgreSQL resolve-and-merge | durable ingest with identity, one prepared statement for each batch; PostgreSQL does less: no rules, no way back, no sources of traits | the latency of fdatasync, which both wait for; compactions and vacuum that begin during a turn; batches of PostgreSQL wait for each other if they share a customer, more often in a small population |
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |

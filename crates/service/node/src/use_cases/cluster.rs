@@ -35,8 +35,8 @@ impl From<Authorized<ClusterAdmin>> for ClusterAccess {
 }
 
 impl ClusterAccess {
-    /// An administrator of a node that is not ready, whom its configuration has authenticated. It can
-    /// only read.
+    /// An administrator of a node that is not ready, whom its configuration has authenticated. It
+    /// can only read.
     pub fn before_ready(node: &Arc<Node>) -> Self {
         Self { node: Arc::clone(node), caller: None }
     }

@@ -16,8 +16,8 @@ use crate::failure::Failure;
 
 /// The node behind its authentication.
 ///
-/// The node itself is private to this room. A route handler can only reach its use cases, through an
-/// [`Authorized`] caller or a [`ClusterAccess`]. Both exist only for a request with a valid credential.
+/// The node itself is private to this room. A route handler can only reach its use cases, through
+/// an [`Authorized`] caller or a [`ClusterAccess`]. Both exist only for a valid credential.
 #[derive(Clone)]
 pub(crate) struct NodeAccess {
     pub(super) node: Arc<Node>,
