@@ -101,10 +101,20 @@ impl FeedWriter {
 fn last_entry(group: GroupId, index: u64, rows: &impl Read) -> Result<u64, Error> {
     let range = KeyRange::feed_entries(group).before(&Key::FeedEntry { group, index });
     let last = rows.scan_bytes(&range, Order::Descending, 1)?.pop();
-    match last.map(|(key, _)| Key::decode(&key)).transpose()? {
-        Some(Key::FeedEntry { index, .. }) => Ok(index),
-        _ => Ok(0),
+    if let Some(Key::FeedEntry { index, .. }) =
+        last.map(|(key, _)| Key::decode(&key)).transpose()?
+    {
+        return Ok(index);
     }
+    let range = KeyRange::feed_entries(group);
+    let copied = rows.scan::<FeedEntryRow>(&range, Order::Ascending, 1)?.pop();
+    Ok(copied.map_or(0, |(_, first)| deleted_before(index, first.previous)))
+}
+
+/// The last deleted row before an index, if only copied rows from this index on are left. The first
+/// of them names `previous`. Without it, a reader would not notice the deleted rows.
+fn deleted_before(index: u64, previous: u64) -> u64 {
+    previous.min(index.saturating_sub(1))
 }
 
 /// The last change of a workspace before an index.
@@ -120,8 +130,13 @@ pub(crate) fn last_change(
         index,
     });
     let last = rows.scan::<FeedChangeRow>(&range, Order::Descending, 1)?.pop();
-    Ok(match last {
-        Some((Key::FeedChange { index, .. }, row)) => LastChange { number: row.number, index },
-        _ => LastChange::default(),
-    })
+    if let Some((Key::FeedChange { index, .. }, row)) = last {
+        return Ok(LastChange { number: row.number, index });
+    }
+    let range = KeyRange::feed_changes(workspace, group);
+    let copied = rows.scan::<FeedChangeRow>(&range, Order::Ascending, 1)?.pop();
+    Ok(copied.map_or_else(LastChange::default, |(_, first)| LastChange {
+        number: first.number.saturating_sub(1),
+        index: deleted_before(index, first.previous),
+    }))
 }

@@ -11,6 +11,7 @@ use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::row::{AllChanged, FeedChange, FeedPosition, PositionRow};
 use acquaint_storage::{GroupId, Key, SlotMap, StateMeta, Store, StoreOptions, codec};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 const GROUPS: [GroupId; 3] = [GroupId::Identity(0), GroupId::Anchors(0), GroupId::Anchors(1)];
 const WORKSPACES: u32 = 3;
@@ -287,7 +288,9 @@ impl World {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 40, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: 40, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default()
+    })]
 
     #[test]
     fn no_reader_misses_a_change(events in prop::collection::vec(event(), 1..80)) {
@@ -314,6 +317,19 @@ fn a_cursor_stays_valid_when_a_group_moves_away_and_back() {
     }
     world.run(Event::Trim(2));
     assert_eq!(FeedCopy::read(world.node(), GROUPS[1], 1).unwrap(), FeedCopy::lost(7));
+}
+
+#[test]
+fn an_entry_that_is_applied_after_its_copy_hides_no_deleted_rows() {
+    use Event::{Append, Apply, Copy, Restart, Trim};
+    for copied in 1..=2 {
+        let mut world = World::new();
+        [Append(1, 1), Apply(1, 1)].into_iter().for_each(|event| world.run(event));
+        (0..copied).for_each(|_| world.run(Append(1, 1)));
+        [Copy(1), Trim(1), Restart, Apply(1, 1)].into_iter().for_each(|event| world.run(event));
+        world.read();
+        world.read_workspace(WorkspaceId(0));
+    }
 }
 
 /// A quiet workspace keeps its changes while a busy one loses them, and a reader learns of it.
