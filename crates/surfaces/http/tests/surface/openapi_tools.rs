@@ -11,7 +11,7 @@ use serde_json::Value;
 use tokio::process::Command;
 
 use crate::Surface;
-use crate::examples::{REJECTED, load_demo_customer};
+use crate::examples::{REJECTED, example, load_demo_customer};
 
 /// The DOM elements of a response on the page. Their number must not grow with its body.
 const RESPONSE_ELEMENTS_MAX: u64 = 100;
@@ -91,6 +91,11 @@ async fn every_operation_can_be_executed_on_the_page() {
     };
     let surface = Surface::with("", Options::default()).await;
     load_demo_customer(&surface, "").await;
+    let document = surface.get("/openapi.json").await.json();
+    // The page has the operation that reads an erasure above the one that begins it.
+    let erasure = "/v1/erasures/{id}";
+    let (line, body) = example("put", erasure, &document["paths"][erasure]["put"]);
+    assert_eq!(surface.ask(&line, "", body).await.status, 202);
     let url = format!("http://{}/docs/", surface.listen(Options::default()).await);
 
     let script = repository().join("tests/openapi/execute.cjs");
@@ -98,7 +103,6 @@ async fn every_operation_can_be_executed_on_the_page() {
     let output = run("node", &repository(), &arguments).await;
     let executed: Vec<Value> =
         output.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-    let document = surface.get("/openapi.json").await.json();
     let paths = document["paths"].as_object().unwrap().values();
     let operations: usize = paths.map(|item| item.as_object().unwrap().len()).sum();
     assert_eq!(executed.len(), operations, "{output}");
