@@ -5,7 +5,7 @@
 //! - A version has the number of the command version that introduced it. New messages have the
 //!   newest one that every node knows.
 //! - A change of the function is a new version: the old ones stay, because stored interactions are
-//!   read again. A test with frozen results (`crates/model/profile/tests/laws/frozen.rs`) notices it.
+//!   read again. A test with frozen results (`profile/tests/laws/frozen.rs`) notices it.
 
 use std::sync::OnceLock;
 

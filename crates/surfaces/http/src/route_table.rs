@@ -31,7 +31,7 @@ const OTHER_METHOD: &str = "other";
 const STATUSES: [StatusCode; 4] =
     [StatusCode::OK, StatusCode::CREATED, StatusCode::NO_CONTENT, StatusCode::NOT_FOUND];
 
-/// The class of a route, which decides its checks: see [`crate::checked_router`].
+/// The class of a route, which decides its checks: see `checked_router`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Class {
     /// The tracking API, open to pages of any origin.
