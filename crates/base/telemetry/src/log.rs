@@ -79,11 +79,21 @@ const PARTS: [(&str, &[&str]); 3] = [
     ("replica", &["audit", "error", "usage"]),
 ];
 
+/// Modules of the consensus library that log an error for each refused call, and for each message
+/// that is under way while a replica stops. The caller gets these errors, and the node logs why a
+/// replica has failed.
+const SILENT_MODULES: [&str; 4] = [
+    "openraft::raft",
+    "openraft::core::heartbeat",
+    "openraft::core::sm::handle",
+    "openraft::storage::callback",
+];
+
 /// The filter of a level. The consensus library logs every step of an election at `info`, so only
 /// its errors are logged unless the level names it.
 fn filter(level: &str) -> Result<EnvFilter, Error> {
-    // It also logs each refused change of members, which the caller gets and repeats.
-    let quiet = format!("openraft=error,openraft::raft::api::management=off,{level}");
+    let silent: String = SILENT_MODULES.iter().map(|module| format!("{module}=off,")).collect();
+    let quiet = format!("openraft=error,{silent}{level}");
     let whole = if level.contains("openraft") { level } else { &quiet };
     let whole = with_parts(whole);
     // The library takes a misspelt level for the name of a module, and then logs nothing.
@@ -181,7 +191,7 @@ mod tests {
         for level in ["warn", "info", "debug"] {
             let filter = filter(level).unwrap().to_string();
             assert!(filter.contains("openraft=error"), "{filter}");
-            assert!(filter.contains("api::management=off"), "{filter}");
+            assert!(filter.contains("openraft::raft=off"), "{filter}");
         }
         let named = filter("info,openraft=debug").unwrap().to_string();
         assert!(named.contains("openraft=debug") && !named.contains("error"), "{named}");
