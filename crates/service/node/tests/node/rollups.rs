@@ -17,7 +17,7 @@ use acquaint_storage::{GroupId, Key, codec};
 use super::support::{ingest, lookup, open, state_as, track};
 
 /// A later version of the function, which only exists in these tests.
-pub(crate) const LATER: u16 = 6;
+pub(crate) const LATER: u16 = acquaint_storage::command::COMMANDS + 1;
 
 /// It writes the names of events in capital letters.
 pub(crate) fn later(interaction: &Interaction) -> Rollup {
