@@ -226,3 +226,47 @@ fn a_workbook_gives_the_messages_of_its_table() {
         assert!(error.contains(expected), "{error}");
     }
 }
+
+/// The content of an `.ods` file: a small table, and then these rows.
+pub(crate) fn ods_content(rows: &str) -> String {
+    let cell = |text: &str| {
+        format!(
+            r#"<table:table-cell office:value-type="string"><text:p>{text}</text:p></table:table-cell>"#
+        )
+    };
+    let table = [["Customer ID", "Note"], ["4711", "a&amp;b"]]
+        .map(|row| format!("<table:table-row>{}</table:table-row>", row.map(cell).concat()));
+    format!(
+        r#"<office:document-content><office:body><office:spreadsheet><table:table table:name="Customers">{}{rows}</table:table></office:spreadsheet></office:body></office:document-content>"#,
+        table.concat()
+    )
+}
+
+#[test]
+fn the_repetitions_of_an_ods_file_are_limited() {
+    let ods = |rows: &[(u64, &str)]| {
+        let rows = rows.iter().map(|(count, cells)| {
+            format!(
+                r#"<table:table-row table:number-rows-repeated="{count}">{cells}</table:table-row>"#
+            )
+        });
+        archive(&[
+            ("mimetype", "application/vnd.oasis.opendocument.spreadsheet"),
+            ("META-INF/manifest.xml", "<manifest:manifest/>"),
+            ("content.xml", &ods_content(&rows.collect::<String>())),
+        ])
+    };
+    // Spreadsheets fill a styled sheet with empty cells up to its end.
+    let gap = r#"<table:table-cell table:style-name="a" table:number-columns-repeated="1000"/>"#;
+    assert_eq!(auto(ods(&[(1_048_574, gap)])), auto("Customer ID,Note\n4711,a&b\n"));
+
+    let stray = format!(r#"{gap}<table:table-cell office:value-type="float" office:value="1"/>"#);
+    let long = r#"<table:table-cell office:value-type="string"><text:p><text:s text:c="30000"/></text:p></table:table-cell>"#;
+    for (content, expected) in [
+        (ods(&[(90_000, gap), (1, &stray)]), "row 90003, column 1001, its number of cells exceeds"),
+        (ods(&[(1_000_000, long)]), "exceeds limit 256 MiB"),
+    ] {
+        let error = open(content, plain()).err().unwrap().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
+}

@@ -53,3 +53,10 @@ fn proposed_mappings() {
     Target::new("proposed mappings", corpus, 300)
         .test(|input| has_message(input, |source| Ok(File::open(&settings, source)?.lines)));
 }
+
+#[test]
+fn ods_extents() {
+    let row = r#"<table:table-row table:number-rows-repeated="90"><table:table-cell office:value="1" table:number-columns-repeated="7"><text:s text:c="3"/></table:table-cell></table:table-row>"#;
+    Target::new("extents of ods files", [crate::file_tests::ods_content(row)], 1_000)
+        .test(|input| crate::tables::ods_extent::check(input).is_ok());
+}

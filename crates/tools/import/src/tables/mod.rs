@@ -1,6 +1,7 @@
 //! The tables of CSV files and workbooks: their header, and their rows alone or by order.
 
 pub(crate) mod kept_rows;
+pub(crate) mod ods_extent;
 mod order_rows;
 mod table;
 mod workbook;

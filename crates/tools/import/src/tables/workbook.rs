@@ -5,10 +5,11 @@
 
 use std::io::{self, BufReader, Cursor, Read, Seek};
 
-use calamine::{Data, Reader, SheetType, SheetVisible, Sheets};
+use calamine::{Cell, Data, DataRef, Reader, SheetType, SheetVisible, Sheets};
 use tempfile::SpooledTempFile;
 use zip::ZipArchive;
 
+use super::ods_extent;
 use super::table::{Shape, Table};
 use crate::disk_map::{of_spool, spool};
 use crate::mapping::Mapping;
@@ -25,7 +26,7 @@ const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 const COMPOUND_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
 
 /// The reason for which a file cannot be read. Only its text is reported.
-type Reason = Box<dyn std::error::Error>;
+pub(super) type Reason = Box<dyn std::error::Error>;
 
 /// Whether a file with this start is a workbook or an archive.
 pub(crate) fn is_packed(start: &[u8]) -> bool {
@@ -49,10 +50,11 @@ impl Unpack<'_> {
         let mut tables = Vec::new();
         if bytes.starts_with(ZIP_MAGIC) {
             let mut archive = ZipArchive::new(Cursor::new(&bytes))?;
-            let mut unpacked = 0;
+            let (mut unpacked, mut contents) = (0, Vec::new());
             for index in 0..archive.len() {
                 let part = archive.by_index(index)?;
                 let name = String::from_utf8_lossy(part.name_raw()).into_owned();
+                contents.extend(name.eq_ignore_ascii_case(ods_extent::CONTENT).then_some(index));
                 if name.to_lowercase().ends_with(".csv") && !name.starts_with("__MACOSX") {
                     tables.push((name, index));
                 }
@@ -72,6 +74,9 @@ impl Unpack<'_> {
                 let mut text = spool();
                 io::copy(&mut archive.by_index(index)?, &mut text).map_err(of_spool)?;
                 return Ok((from_start(text)?, Some(name)));
+            }
+            for index in contents {
+                ods_extent::check(BufReader::new(archive.by_index(index)?))?;
             }
         }
         Ok((from_start(self.best_sheet(&bytes)?)?, None))
@@ -132,20 +137,30 @@ impl Unpack<'_> {
             .from_writer(spool());
         let mut sheet = SheetText { writer, row: 0, cells: Vec::new(), bytes: 0 };
         let decimal = self.mapping.formats.decimal;
-        if let Sheets::Xlsx(book) = book {
-            // Cell by cell, since a range takes memory for the empty cells, too.
-            let mut cells = book.worksheet_cells_reader(name)?;
-            while let Some(cell) = cells.next_cell()? {
-                sheet.put(
-                    cell.get_position(),
-                    cell_text(&cell.get_value().clone().into(), decimal),
-                )?;
+        let mut put = |cell: Cell<DataRef<'_>>| {
+            sheet.put(cell.get_position(), cell_text(&cell.get_value().clone().into(), decimal))
+        };
+        // Cell by cell where the library allows it, since a range takes memory for the empty ones.
+        match book {
+            Sheets::Xlsx(book) => {
+                let mut cells = book.worksheet_cells_reader(name)?;
+                while let Some(cell) = cells.next_cell()? {
+                    put(cell)?;
+                }
             }
-        } else {
-            let range = book.worksheet_range(name)?;
-            let (top, left) = range.start().unwrap_or_default();
-            for (row, column, value) in range.used_cells() {
-                sheet.put((top + row as u32, left + column as u32), cell_text(value, decimal))?;
+            Sheets::Xlsb(book) => {
+                let mut cells = book.worksheet_cells_reader(name)?;
+                while let Some(cell) = cells.next_cell()? {
+                    put(cell)?;
+                }
+            }
+            _ => {
+                let range = book.worksheet_range(name)?;
+                let (top, left) = range.start().unwrap_or_default();
+                for (row, column, value) in range.used_cells() {
+                    sheet
+                        .put((top + row as u32, left + column as u32), cell_text(value, decimal))?;
+                }
             }
         }
         sheet.end_row()?;
@@ -153,7 +168,7 @@ impl Unpack<'_> {
     }
 }
 
-fn check_size(bytes: u64) -> Result<(), Reason> {
+pub(super) fn check_size(bytes: u64) -> Result<(), Reason> {
     let limit = BYTES_MAX >> 20;
     if bytes > BYTES_MAX {
         let reason = format!("its unpacked size exceeds limit {limit} MiB: save the table as CSV");
