@@ -213,3 +213,39 @@ async fn a_clean_stop_logs_no_error() {
     form_cluster(&mut members.each_mut()).await.unwrap();
     assert_eq!(errors_of_stop(&mut members[0]).await, [""; 0]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_log_line_has_an_identifier() {
+    let server = Server::start(&options("[log]\nlevel = \"trace\"\nslow_request_ms = 1\n")).await;
+    let send = async |method: &str, path: &str, body: Value| {
+        let request = server.http().request(method.parse().unwrap(), server.url(path));
+        let request = request.header("accept", "application/json, text/event-stream");
+        request.bearer_auth(TOKEN).json(&body).send().await.unwrap().text().await.unwrap()
+    };
+    let known = json!({"userId": "quill", "traits": {"email": "quill@example.com"}});
+    send("POST", "/v1/identify", known).await;
+    send("POST", "/v1/track", json!({"userId": "quill\u{0}", "event": "Seen"})).await;
+    for (number, key) in ["email:quill@example.com", "user_id:quill-2", "quill"].iter().enumerate()
+    {
+        for part in ["", "/timeline", "/context", "/export", "/quill"] {
+            server.get(&format!("/v1/profiles/{key}{part}")).await;
+        }
+        server.get(&format!("/v1/search?q={key}")).await;
+        send("PUT", &format!("/v1/profiles/{key}/consents/ads"), json!({"granted": false})).await;
+        send("POST", "/v1/facts", json!({"kind": "block", "identifier": key})).await;
+        send("PUT", &format!("/v1/erasures/e{number}"), json!({"keys": [key]})).await;
+        let arguments = json!({"customer": key});
+        for (method, params) in [
+            ("tools/call", json!({"name": "customer_context", "arguments": arguments})),
+            ("tools/call", json!({"name": key, "arguments": arguments})),
+            ("prompts/get", json!({"name": key, "arguments": arguments})),
+            ("resources/read", json!({"uri": format!("acquaint://customers/{key}")})),
+        ] {
+            let call = json!({"jsonrpc": "2.0", "id": 1, "method": method, "params": params});
+            assert_has(&send("POST", "/mcp", call).await, &["jsonrpc"]);
+        }
+    }
+    let log = server.log();
+    assert_has(&log, &["/mcp", "/v1/profiles/{key}"]);
+    assert_eq!(log.lines().find(|line| line.contains("quill")), None);
+}

@@ -89,13 +89,21 @@ const SILENT_MODULES: [&str; 4] = [
     "openraft::storage::callback",
 ];
 
-/// The filter of a level. The consensus library logs every step of an election at `info`, so only
-/// its errors are logged unless the level names it.
+/// Libraries that log the content of requests and responses, and so the identifiers of customers.
+const REVEALING_LIBRARIES: [&str; 1] = ["rmcp"];
+
+/// The filter of a level. A library that the level does not name keeps its own default: the
+/// consensus library logs every step of an election at `info`, so only its errors are logged.
 fn filter(level: &str) -> Result<EnvFilter, Error> {
-    let silent: String = SILENT_MODULES.iter().map(|module| format!("{module}=off,")).collect();
-    let quiet = format!("openraft=error,{silent}{level}");
-    let whole = if level.contains("openraft") { level } else { &quiet };
-    let whole = with_parts(whole);
+    let mut whole = String::new();
+    if !level.contains("openraft") {
+        whole.push_str("openraft=error,");
+        whole.extend(SILENT_MODULES.map(|module| format!("{module}=off,")));
+    }
+    let unnamed = REVEALING_LIBRARIES.into_iter().filter(|library| !level.contains(library));
+    whole.extend(unnamed.map(|library| format!("{library}=off,")));
+    whole.push_str(level);
+    let whole = with_parts(&whole);
     // The library takes a misspelt level for the name of a module, and then logs nothing.
     let is_valid = |part: &str| part.contains('=') || part.trim().parse::<LevelFilter>().is_ok();
     let filter = EnvFilter::try_new(whole).ok().filter(|_| level.split(',').all(is_valid));
