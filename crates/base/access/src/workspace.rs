@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use acquaint_api::ProfileKey;
 use acquaint_identity::{EvidenceIdentifier, Rank};
+use acquaint_profile::reading::OptOuts;
 use acquaint_profile::{
     Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules, ProfileId,
     Region, WorkspaceId, WorkspaceSecret,
@@ -56,6 +57,8 @@ pub struct Workspace {
     pub order_sources: OrderSources,
     /// The rules for stories.
     pub story: StoryRules,
+    /// The purposes that its opt-outs refuse.
+    pub opt_outs: OptOuts,
     /// The segments, and the settings of journeys and measures.
     pub experience: Arc<Experience>,
     /// A hash of the three settings above, on which responses depend.
@@ -83,6 +86,7 @@ impl Workspace {
             settings_hash: hasher.hash_one((&row.order_sources, &story, experience.row.evaluated)),
             experience,
             story,
+            opt_outs: OptOuts::default(),
             id: row.id,
             name: row.name,
             secret: row.secret,

@@ -43,6 +43,7 @@ pub use sections::cluster::ClusterConfig;
 pub use sections::duplicates::DuplicatesConfig;
 pub use sections::experience::ExperienceConfig;
 pub use sections::oauth::OAuthConfig;
+pub use sections::opt_outs::OptOutsConfig;
 pub use sections::scrub::ScrubConfig;
 pub use sections::search::SearchConfig;
 pub use sections::tls::TlsConfig;

@@ -5,7 +5,6 @@ use std::fs;
 use std::path::Path;
 
 use acquaint_fuzz::Target;
-use acquaint_profile::reading::Aliases;
 use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
@@ -19,10 +18,10 @@ use crate::row::{
     AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
     DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FeedPosition,
     FeedSpan, FenceRow, IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow,
-    OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow,
-    RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
-    StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
-    WebhookRow, WorkspaceNameRow, WorkspaceRow,
+    OutboxRow, PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, ReadingRow,
+    RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow,
+    StoredBytesRow, StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow,
+    WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
 };
 use crate::{Family, GroupId, Key, Manifest, SlotMap, describe};
 
@@ -50,7 +49,7 @@ type NamedType = (&'static str, fn(&[u8]) -> bool);
 
 const TYPES: &[NamedType] = types![
     AccessKeyRow,
-    Aliases,
+    ReadingRow,
     AnchorsCommand,
     AnchorsOutcome,
     AuditExtentRow,

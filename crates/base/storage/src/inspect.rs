@@ -7,7 +7,6 @@
 
 use std::{fmt::Debug, ops::ControlFlow};
 
-use acquaint_profile::reading::Aliases;
 use rocksdb::ReadOptions;
 
 use crate::{
@@ -19,10 +18,10 @@ use crate::{
         AccessKeyRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow, DeadLetterRow,
         DeliveryRow, EntryRow, ErasureRow, FeedChangeRow, FeedCursor, FeedEntryRow, FenceRow,
         IdentityRow, InteractionRow, MemberRow, MembershipRow, NodeRow, NotableRow, OutboxRow,
-        PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, RefoldSumsRow,
-        RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow, StoredBytesRow,
-        StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow, WatermarkRow,
-        WebhookRow, WorkspaceNameRow, WorkspaceRow,
+        PayloadRow, PositionRow, ProfileChangeRow, ProfileFeedRow, QuotasRow, ReadingRow,
+        RefoldSumsRow, RefoldsRow, RollupRow, SeenRow, SettingRow, SourceRow, StandingsRow,
+        StoredBytesRow, StrandInteractionRow, StrandRow, SubscriptionRow, TransitionsRow, VoteRow,
+        WatermarkRow, WebhookRow, WorkspaceNameRow, WorkspaceRow,
     },
     snapshot::InstallRow,
     store::{
@@ -169,7 +168,7 @@ fn describe_row(key: &Key, value: &[u8]) -> String {
         Key::Slots { .. } => show::<SlotMap>(value),
         Key::Quotas { .. } => show::<QuotasRow>(value),
         Key::Notable { .. } => show::<NotableRow>(value),
-        Key::Aliases { .. } => show::<Aliases>(value),
+        Key::Aliases { .. } => show::<ReadingRow>(value),
         Key::Refolds { .. } => show::<RefoldsRow>(value),
         Key::RefoldSums { .. } => show::<RefoldSumsRow>(value),
         Key::StoredBytes { .. } => show::<StoredBytesRow>(value),

@@ -109,7 +109,7 @@ fn stories_are_frozen() {
     use acquaint_profile::reading::{Aliases, Reading, Shelf};
     use acquaint_profile::{Rollup, Value};
     use acquaint_storage::command::RegistryCommand;
-    use acquaint_storage::row::{NotableRow, StoryRules};
+    use acquaint_storage::row::{NotableRow, ReadingRow, StoryRules};
 
     let (workspace, anchor) = (WORKSPACE, IdentifierId([0xA1; 16]));
     let (slot, shelf) = (Slot::of(&anchor), Shelf::Contacts);
@@ -136,13 +136,35 @@ fn stories_are_frozen() {
     check(&[("order", RollupRow::new(sum.0.clone(), false))]);
     check(&[("order", RefoldSumsRow { last: None, total: sum.clone(), day: sum })]);
     check(&[("notable", NotableRow)]);
-    check(&[("aliases", aliases.clone())]);
+    let row = ReadingRow { aliases: aliases.clone(), opt_outs: None };
+    check_file("Aliases.v1.txt", &[("aliases", row)]);
     let rules = StoryRules { aliases: aliases.clone(), separate_orders: ["pos".to_owned()].into() };
     check_file("SettingRow.v1.story.txt", &[("rules", SettingRow::StoryRules(rules.clone()))]);
     let command = RegistryCommand::SetStoryRules { workspace, rules };
     check_file("RegistryCommand.v1.story.txt", &[("rules", command)]);
     let command = AnchorsCommand::IndexStories { workspace, aliases };
     check_file("AnchorsCommand.v1.story.txt", &[("index", command)]);
+}
+
+#[test]
+fn opt_outs_are_frozen() {
+    use acquaint_profile::reading::{Aliases, OptOuts};
+    use acquaint_storage::command::RegistryCommand;
+    use acquaint_storage::row::ReadingRow;
+
+    let named = |own: &str, standard: &str| [(own.to_owned(), standard.to_owned())].into();
+    let (workspace, selection) = (WORKSPACE, Selection::OptOuts);
+    let opt_outs = OptOuts { lists: named("17", "newsletter"), ..OptOuts::default() };
+    let aliases = Aliases { events: named("left", "unsubscribed"), ..Aliases::default() };
+    check(&[("opt-outs", ReadingRow { aliases, opt_outs: Some(opt_outs.clone()) })]);
+    let sweeps = [Sweep { workspace, selection, slot: 7, after: None, anchor: None }].into();
+    let refolds = RefoldsRow { sweeps, ..RefoldsRow::default() };
+    check_file("RefoldsRow.v1.opt-outs.txt", &[("sweep", refolds)]);
+    check_file("SettingRow.v1.opt-outs.txt", &[("lists", SettingRow::OptOuts(opt_outs.clone()))]);
+    let command = RegistryCommand::SetOptOuts { workspace, opt_outs: opt_outs.clone() };
+    check_file("RegistryCommand.v1.opt-outs.txt", &[("set", command)]);
+    let command = AnchorsCommand::ReadOptOuts { workspace, opt_outs };
+    check_file("AnchorsCommand.v1.opt-outs.txt", &[("read", command)]);
 }
 
 #[test]

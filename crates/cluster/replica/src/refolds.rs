@@ -8,7 +8,7 @@ use acquaint_consensus::Runtime;
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Command, RevokeStatements};
-use acquaint_storage::row::{RefoldsRow, Selection};
+use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection};
 use acquaint_storage::{GroupId, Key, Read};
 
 use crate::proposals;
@@ -28,24 +28,33 @@ impl<R: Runtime> Replica<R> {
         })
     }
 
-    /// Has a group index a workspace under its present aliases, once every node knows the command.
+    /// Has a group read a workspace by its present aliases and opt-outs, as far as every node
+    /// knows the commands.
     pub async fn index_stories(
         &self,
         group: GroupId,
         workspace: &Workspace,
         within: Duration,
     ) -> Result<(), Error> {
-        let (workspace, aliases) = (workspace.id, &workspace.story.aliases);
-        if self.store.view().get(&Key::Aliases { group, workspace })?.as_ref() == Some(aliases) {
-            return Ok(());
+        let (aliases, opt_outs) = (&workspace.story.aliases, &workspace.opt_outs);
+        let workspace = workspace.id;
+        let known: Option<ReadingRow> =
+            self.store.view().get(&Key::Aliases { group, workspace })?;
+        let mut commands = Vec::new();
+        if known.as_ref().is_none_or(|known| known.aliases != *aliases) {
+            commands.push(AnchorsCommand::IndexStories { workspace, aliases: aliases.clone() });
         }
-        let command = AnchorsCommand::IndexStories { workspace, aliases: aliases.clone() };
-        if proposals::allowed(&self.store)? < command.since() {
-            return Ok(());
+        if known.is_none_or(|known| known.opt_outs.as_ref() != Some(opt_outs)) {
+            commands.push(AnchorsCommand::ReadOptOuts { workspace, opt_outs: opt_outs.clone() });
         }
-        let committed =
-            proposals::propose_repeatable(&self.store, self.group(group)?, &command).await?;
-        self.wait_applied(group, committed.index, within).await?;
+        for command in commands {
+            if proposals::allowed(&self.store)? >= command.since() {
+                let committed =
+                    proposals::propose_repeatable(&self.store, self.group(group)?, &command)
+                        .await?;
+                self.wait_applied(group, committed.index, within).await?;
+            }
+        }
         Ok(())
     }
 

@@ -9,8 +9,10 @@
 
 use std::sync::OnceLock;
 
-use acquaint_profile::reading::{Aliases, Reading, Shelf};
+use acquaint_access::Workspace;
+use acquaint_profile::reading::{Reading, Shelf};
 use acquaint_profile::{IdentifierId, Interaction, Rollup, Trust, WorkspaceId};
+use acquaint_storage::row::ReadingRow;
 use acquaint_storage::{Error, InteractionId, Key, Slot, Store};
 
 use crate::machine::members::FIRST_COMMANDS;
@@ -34,17 +36,26 @@ pub fn rollup_of(interaction: &Interaction) -> Result<Rollup, Error> {
     }
 }
 
-/// The rollup of one interaction with its part in the story, and its shelf if it is notable. A
-/// group that has no index yet has no aliases.
+/// The rollup of one interaction with its part in the story and its opt-out, and its shelf if it is
+/// notable. A group that has no index yet has no rules.
 pub fn indexed(
     interaction: &Interaction,
-    aliases: Option<&Aliases>,
+    rules: Option<&ReadingRow>,
 ) -> Result<(Rollup, Option<Shelf>), Error> {
     let rollup = rollup_of(interaction)?;
-    Ok(match aliases.map(|aliases| Reading::of(interaction, aliases)) {
-        Some(reading) => (rollup.with_story(&reading), reading.role.shelf()),
-        None => (rollup, None),
-    })
+    let Some(rules) = rules else { return Ok((rollup, None)) };
+    let reading = Reading::of(interaction, &rules.aliases);
+    let rollup = match &rules.opt_outs {
+        Some(opt_outs) => rollup.with_opt_out(&reading, opt_outs),
+        None => rollup,
+    };
+    Ok((rollup.with_story(&reading), reading.role.shelf()))
+}
+
+/// The rollup that the groups have for an interaction once they follow the rules of its workspace.
+pub fn rollup_in(workspace: &Workspace, interaction: &Interaction) -> Result<Rollup, Error> {
+    let reading = Reading::of(interaction, &workspace.story.aliases);
+    Ok(rollup_of(interaction)?.with_opt_out(&reading, &workspace.opt_outs).with_story(&reading))
 }
 
 /// The key of an interaction on a shelf of the index.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_access::Workspace;
-use acquaint_profile::reading::{Reading, Role};
+use acquaint_profile::reading::{LIST_NAMES, OptOut, Reading, Role};
 use acquaint_profile::{FactEvent, Flags, Interaction, Kind, Value};
 use acquaint_storage::row::RetentionRow;
 
@@ -36,16 +36,21 @@ pub fn is_expired(
     if matches!(role, Role::Order(_)) || interaction.is_purchase() { as_order } else { as_other }
 }
 
-/// Removes all but the identifiers and the statements: traits, preferences, consents, a group or an
-/// alias. Returns whether there are statements. A second call changes nothing.
-pub fn reduce(interaction: &mut Interaction) -> bool {
+/// Removes all but the identifiers and the statements: traits, preferences, consents, an opt-out, a
+/// group or an alias. Returns whether there are statements. A second call changes nothing.
+pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     use FactEvent::{ConsentUpdated, PreferenceInferred, PreferenceStated};
     let is_stated = matches!(
         interaction.fact_event(),
         Some(PreferenceStated | PreferenceInferred | ConsentUpdated)
     );
-    interaction.properties.retain(|name, _| is_stated && STATED.contains(&name.as_str()));
-    if !is_stated && !matches!(interaction.kind, Kind::Group | Kind::Alias) {
+    let aliases = &workspace.story.aliases;
+    let is_opt_out = OptOut::of(&Reading::of(interaction, aliases).event).is_some();
+    interaction.properties.retain(|name, _| {
+        is_stated && STATED.contains(&name.as_str())
+            || is_opt_out && LIST_NAMES.contains(&&*aliases.property(name))
+    });
+    if !is_stated && !is_opt_out && !matches!(interaction.kind, Kind::Group | Kind::Alias) {
         (interaction.kind, interaction.event) = (Kind::Identify, None);
     }
     let has_members =

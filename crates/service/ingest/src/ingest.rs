@@ -338,11 +338,16 @@ fn normalize(
         return verdict;
     }
     // An export has the copies of its refusals.
-    let has_refusal = message.recorded.is_none() && Consents::of(&message).has_refusal;
+    let has_refusal = message.recorded.is_none()
+        && Consents::of(&message, &normalizer.workspace.story.aliases).has_refusal;
     match normalizer.normalize(message, index).and_then(|one| normalizer.admit(erasures, one)) {
         Ok(normalized) => {
             if has_refusal {
-                refusals.extend(Refusal::of(index, &normalized.message.interaction));
+                refusals.extend(Refusal::of(
+                    normalizer.workspace,
+                    index,
+                    &normalized.message.interaction,
+                ));
             }
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);

@@ -12,6 +12,7 @@ use serde::Deserialize;
 
 use super::aliases::AliasesConfig;
 use super::duplicates::DuplicatesConfig;
+use super::opt_outs::OptOutsConfig;
 use crate::bounds::{name, region, share};
 use crate::privacy::PrivacyFile;
 use crate::rules::{RulesFile, standard_rules};
@@ -64,6 +65,9 @@ pub struct WorkspaceConfig {
     /// The workspace's own names of events and properties.
     #[serde(default)]
     pub aliases: AliasesConfig,
+    /// The purposes that opt-outs refuse.
+    #[serde(default)]
+    pub opt_outs: OptOutsConfig,
     /// The search for duplicates.
     #[serde(default)]
     pub duplicates: DuplicatesConfig,

@@ -30,6 +30,9 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
         let invalid =
             |reason| ("aliases", format!("invalid aliases of workspace `{name}`: {reason}"));
         workspace.aliases.check().map_err(invalid)?;
+        let invalid =
+            |reason| ("opt_outs", format!("invalid opt-outs of workspace `{name}`: {reason}"));
+        workspace.opt_outs.check().map_err(invalid)?;
         for secret in credentials(workspace) {
             if !secrets.insert(secret.expose()) {
                 let message = format!(

@@ -9,7 +9,7 @@ use serde::Deserialize;
 /// The maximum number of aliases of events, and of properties.
 const ALIASES_MAX: usize = 128;
 
-/// The events that can have another name. A consent cannot: a mapping must never grant one.
+/// The events that can have another name. `Consent Updated` cannot: no mapping may grant.
 const EVENTS: &[&str] = &[
     "Order Completed",
     "Order Updated",
@@ -36,6 +36,8 @@ const EVENTS: &[&str] = &[
     "Call Ended",
     "Email Sent",
     "Email Received",
+    "Unsubscribed",
+    "Email Marked as Spam",
     "Note Added",
     "Survey Sent",
     "Survey Answered",
@@ -81,6 +83,8 @@ const PROPERTIES: &[&str] = &[
     "category",
     "touchpoint",
     "emotion",
+    "list_id",
+    "list_name",
 ];
 
 /// Standard names by the names in messages.

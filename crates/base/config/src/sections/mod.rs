@@ -9,6 +9,7 @@ pub(crate) mod cluster;
 pub(crate) mod duplicates;
 pub(crate) mod experience;
 pub(crate) mod oauth;
+pub(crate) mod opt_outs;
 pub(crate) mod scrub;
 pub(crate) mod search;
 pub(crate) mod tls;

@@ -1,7 +1,7 @@
 //! The commands of an anchors group, and their outcomes.
 
 use acquaint_identity::{Contribution, EvidenceIdentifier, FactId};
-use acquaint_profile::reading::Aliases;
+use acquaint_profile::reading::{Aliases, OptOuts};
 use acquaint_profile::{IdentifierId, Interaction, StrandId, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
@@ -48,6 +48,14 @@ pub enum AnchorsCommand {
     Fence(FenceRow),
     /// Removes or replaces interactions, and computes a page of their rollups and evidence again.
     Revise(super::Revise),
+    /// Reads the opt-outs of an indexed workspace as refusals: new ones at once, and stored ones by
+    /// a sweep. A repeated command changes nothing.
+    ReadOptOuts {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The purposes that they refuse.
+        opt_outs: OptOuts,
+    },
 }
 
 /// A change of the operator facts that revoke the statements of a source.
@@ -238,6 +246,7 @@ impl Command for AnchorsCommand {
             Self::Refold(_) => 2,
             Self::IndexStories { .. } => 3,
             Self::Fence(_) | Self::Revise(_) => 4,
+            Self::ReadOptOuts { .. } => 6,
         }
     }
 }

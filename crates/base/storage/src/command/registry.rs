@@ -250,6 +250,13 @@ pub enum RegistryCommand {
         /// Its site.
         site: crate::row::SiteRow,
     },
+    /// Replaces the purposes that the opt-outs of a workspace refuse.
+    SetOptOuts {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The purposes.
+        opt_outs: acquaint_profile::reading::OptOuts,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -380,6 +387,7 @@ impl Command for RegistryCommand {
             | Self::SubscribeWebhook { .. } => 3,
             Self::Lifecycle(_) => 4,
             Self::SetLayout(_) | Self::PlanLayout(_) | Self::SetSite { .. } => LAYOUT_COMMANDS,
+            Self::SetOptOuts { .. } => 6,
         }
     }
 }

@@ -145,7 +145,7 @@ pub enum Key {
     Refolds { group: GroupId },
     /// The sums of the anchor that a group is refolding.
     RefoldSums { group: GroupId },
-    /// The aliases under which a group indexes a workspace. Without this row it has no index.
+    /// The rules by which a group reads a workspace. Without this row it has no index.
     Aliases { group: GroupId, workspace: WorkspaceId },
     /// A log entry that changed something, in the local feed of this node.
     FeedEntry { group: GroupId, index: u64 },

@@ -44,7 +44,7 @@ pub use registry::{
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
-pub use story::{NotableRow, StoryRules};
+pub use story::{NotableRow, ReadingRow, StoryRules, opt_outs_setting};
 pub use webhook::{
     DeadLetterRow, DeliveryRow, PendingMessage, WebhookFailure, WebhookRow, WebhookSecret,
 };

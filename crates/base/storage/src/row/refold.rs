@@ -75,6 +75,8 @@ pub enum Selection {
     RevisedAnchor,
     /// Only the evidence of this strand of that anchor, with its sums by source so far.
     RevisedStrand(StrandId, BTreeMap<String, Evidence>),
+    /// Those that may have an opt-out.
+    OptOuts,
 }
 
 /// The sums of an anchor between two pages of its refold.

@@ -170,6 +170,9 @@ pub enum SettingRow {
     LayoutPlan(super::LayoutPlanRow),
     /// The site of a node. The setting has the name [`super::SiteRow::setting`].
     Site(super::SiteRow),
+    /// The purposes of a workspace's opt-outs. The setting has the name
+    /// [`super::opt_outs_setting`].
+    OptOuts(acquaint_profile::reading::OptOuts),
 }
 
 /// The privacy policy of a workspace.

@@ -7,10 +7,9 @@
 use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_profile::reading::Aliases;
 use acquaint_replica::{SLOT_MAP, proposals};
 use acquaint_storage::command::{AnchorsCommand, Command};
-use acquaint_storage::row::{RefoldsRow, SettingRow, StoredBytesRow};
+use acquaint_storage::row::{ReadingRow, RefoldsRow, SettingRow, StoredBytesRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Read, Slot, SlotMap};
 
 use super::new_cluster::NewCluster;
@@ -39,7 +38,7 @@ impl Offline {
             let old = overlapping(map, group, self.slot_map);
             inherited.push((
                 group,
-                self.common_aliases(&old)?,
+                self.common_readings(&old)?,
                 self.sum_refolds(&old, map, group)?,
             ));
         }
@@ -48,10 +47,10 @@ impl Offline {
         }
         let mut batch = self.store.batch(GroupId::Registry);
         batch.put(&Key::Setting { name: SLOT_MAP.to_owned() }, &SettingRow::SlotMap(map));
-        for (group, aliases, refolds) in inherited {
+        for (group, readings, refolds) in inherited {
             batch.put(&Key::Slots { group }, &map);
-            for (workspace, aliases) in aliases {
-                batch.put(&Key::Aliases { group, workspace }, &aliases);
+            for (workspace, reading) in readings {
+                batch.put(&Key::Aliases { group, workspace }, &reading);
             }
             if let Some(row) = refolds {
                 batch.put(&Key::Refolds { group }, &row);
@@ -74,16 +73,16 @@ impl Offline {
         Ok(batch.commit()?)
     }
 
-    /// The aliases under which all these groups have indexed a workspace. The node indexes any
+    /// The rules by which all these groups have read a workspace. The node indexes any
     /// other workspace again.
-    fn common_aliases(&self, groups: &[GroupId]) -> Result<Vec<(WorkspaceId, Aliases)>, Error> {
+    fn common_readings(&self, groups: &[GroupId]) -> Result<Vec<(WorkspaceId, ReadingRow)>, Error> {
         let mut common = Vec::new();
         for workspace in self.workspaces()?.into_keys() {
             let keys = groups.iter().map(|&group| Key::Aliases { group, workspace });
-            let mut rows = self.store.view().multi_get::<Aliases>(&keys.collect::<Vec<_>>())?;
+            let mut rows = self.store.view().multi_get::<ReadingRow>(&keys.collect::<Vec<_>>())?;
             rows.dedup();
-            if let [Some(aliases)] = &rows[..] {
-                common.push((workspace, aliases.clone()));
+            if let [Some(reading)] = &rows[..] {
+                common.push((workspace, reading.clone()));
             }
         }
         Ok(common)

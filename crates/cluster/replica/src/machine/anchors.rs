@@ -122,6 +122,9 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::IndexStories { workspace, aliases } => {
                 refold::index_stories(workspace, &aliases, batch)?
             }
+            AnchorsCommand::ReadOptOuts { workspace, opt_outs } => {
+                refold::read_opt_outs(workspace, opt_outs, batch)?
+            }
             AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
         };
         self.written(at, rows);

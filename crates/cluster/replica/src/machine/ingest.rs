@@ -22,14 +22,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
-use acquaint_profile::reading::Aliases;
 use acquaint_profile::{
     Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
 use acquaint_storage::row::{
     AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, NotableRow,
-    OutboxRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow, StrandRow,
+    OutboxRow, ReadingRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow,
+    StrandRow,
 };
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
@@ -68,7 +68,7 @@ pub(super) struct Ingest {
     /// `None` while the group ranks consents by the first rule.
     refolds: Option<RefoldsRow>,
     /// `None` while the group has no index of notable interactions.
-    aliases: Option<Aliases>,
+    rules: Option<ReadingRow>,
 }
 
 /// The location of an interaction.
@@ -92,7 +92,7 @@ impl Ingest {
             outbox: BTreeMap::new(),
             stored_bytes: 0,
             refolds: None,
-            aliases: None,
+            rules: None,
         }
     }
 
@@ -103,7 +103,7 @@ impl Ingest {
         batch: &mut Batch<'_>,
     ) -> Result<Ingested, Error> {
         self.refolds = batch.get(&Key::Refolds { group: self.at.group })?;
-        self.aliases =
+        self.rules =
             batch.get(&Key::Aliases { group: self.at.group, workspace: self.workspace })?;
         let locations: Vec<InteractionLocation> =
             command.messages.iter().map(InteractionLocation::of).collect();
@@ -213,7 +213,7 @@ impl Ingest {
         interaction.flags.set(Flags::REVOKED, is_revoked);
         let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
         if refolding == Some((self.workspace, Some(location.anchor))) {
-            refold::add_late(interaction, location.row, self.aliases.as_ref(), batch)?;
+            refold::add_late(interaction, location.row, self.rules.as_ref(), batch)?;
         }
         Ok(())
     }
@@ -258,7 +258,7 @@ impl Ingest {
         by_day: bool,
         batch: &mut Batch<'_>,
     ) -> Result<bool, Error> {
-        let (own, shelf) = indexed(interaction, self.aliases.as_ref())?;
+        let (own, shelf) = indexed(interaction, self.rules.as_ref())?;
         if let Some(shelf) = shelf {
             let at = (self.workspace, location.anchor, location.row);
             batch.put(&notable_key(at, interaction, shelf), &NotableRow);

@@ -11,7 +11,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{LifecycleCommand, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{
     AllChanged, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow, SourceRow,
-    StoryRules, WorkspaceNameRow, WorkspaceRow,
+    StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting,
 };
 use acquaint_storage::{Batch, Error, Key, NameHash, Read, SlotMap, codec};
 use bytes::Bytes;
@@ -107,6 +107,11 @@ impl Machine for RegistryMachine {
                 batch.put(&key, &SettingRow::StoryRules(rules));
                 let change = FeedChange::All(AllChanged::OrderSources);
                 self.feed.put(at.index, [(workspace, change)], batch)?;
+                RegistryOutcome::Done
+            }
+            RegistryCommand::SetOptOuts { workspace, opt_outs } => {
+                let key = Key::Setting { name: opt_outs_setting(workspace) };
+                batch.put(&key, &SettingRow::OptOuts(opt_outs));
                 RegistryOutcome::Done
             }
             RegistryCommand::SeeServerOrder { workspace } => {

@@ -10,6 +10,7 @@
 //! a new command version, with a sweep over the stored interactions.
 
 mod aliases;
+mod opt_outs;
 mod order_entry;
 mod role;
 mod side;
@@ -19,6 +20,7 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 pub use aliases::{Aliases, plain_name};
+pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
 pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
 pub use role::{CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS};
 pub use side::{SIDES, Side};

@@ -39,7 +39,8 @@ pub use scores::{Scores, Survey};
 pub use story_sum::StorySum;
 pub use tally::Tally;
 
-use crate::{Channel, Currency, Flags, Interaction, Kind, Map, Monoid, Value};
+use crate::reading::{OptOuts, Reading};
+use crate::{Channel, Currency, Flags, Interaction, Kind, Map, Monoid, Trust, Value};
 
 /// The maximum number of traits.
 pub const TRAITS_MAX: usize = 256;
@@ -110,6 +111,19 @@ impl Rollup {
         let mut consents = rollup.consents;
         consents.entries.retain(|_, entry| entry.value == Consent::Refused);
         Self { consents, ..Self::empty() }
+    }
+
+    /// Adds the refusals of an opt-out to the rollup of its interaction, also to a revoked one.
+    #[must_use]
+    pub fn with_opt_out(mut self, reading: &Reading<'_>, opt_outs: &OptOuts) -> Self {
+        let Interaction { time, message_id, source, .. } = reading.interaction;
+        let public = reading.interaction.trust == Trust::Public;
+        for purpose in opt_outs.refused(reading) {
+            let (message_id, source) = (message_id.clone(), source.clone());
+            let entry = Entry { time: *time, message_id, value: Consent::Refused, source };
+            self.consents.put(StatementKey { subject: purpose.to_owned(), public }, entry);
+        }
+        self
     }
 
     /// The purposes that it has a refusal for.

@@ -1,6 +1,7 @@
 //! The consents in a tracking message, as far as its time and its receivers depend on them.
 
 use acquaint_api::tracking::{Message, MessageKind};
+use acquaint_profile::reading::{Aliases, OptOut};
 use acquaint_profile::{FactEvent, MessageId};
 use serde_json::Value;
 
@@ -17,7 +18,7 @@ pub(crate) struct Consents {
 }
 
 impl Consents {
-    pub(crate) fn of(message: &Message) -> Self {
+    pub(crate) fn of(message: &Message, aliases: &Aliases) -> Self {
         let event = message.event.as_deref().filter(|_| message.kind == MessageKind::Track);
         let is_update = event.and_then(FactEvent::of) == Some(FactEvent::ConsentUpdated);
         let own = is_update.then(|| message.properties.get("granted")).flatten();
@@ -29,7 +30,8 @@ impl Consents {
         };
         let is_decision = is_update || event.is_some_and(|event| event.starts_with(BANNER_EVENT));
         let are_live = is_decision && !is_imported(message);
-        Self { has_grant: has(true), has_refusal: has(false), are_live }
+        let is_opt_out = event.is_some_and(|event| OptOut::of(&aliases.event(event)).is_some());
+        Self { has_grant: has(true), has_refusal: has(false) || is_opt_out, are_live }
     }
 
     pub(crate) fn has_any(&self) -> bool {

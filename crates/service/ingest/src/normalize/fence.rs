@@ -23,7 +23,7 @@ impl Normalizer<'_> {
         {
             let interaction = &mut one.message.interaction;
             // A link may carry a refusal to its customer. The next sweep decides on it.
-            if !expiry::reduce(interaction) && interaction.identifiers.len() == 1 {
+            if !expiry::reduce(self.workspace, interaction) && interaction.identifiers.len() == 1 {
                 refusal =
                     Some((RejectReason::Expired, "the message is older than the retention period"));
             }

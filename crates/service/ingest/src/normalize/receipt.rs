@@ -25,7 +25,8 @@ pub(crate) struct Receipt {
 impl Receipt {
     /// The receipt of a message from its sender.
     pub(crate) fn new(normalizer: &Normalizer<'_>, message: &Message) -> Result<Self, Refused> {
-        let resolved = time::resolve(message, normalizer.received);
+        let resolved =
+            time::resolve(message, normalizer.received, &normalizer.workspace.story.aliases);
         let mut flags = resolved.flags;
         let identifiers = normalizer.identifiers(message, &mut flags)?;
         let trust = normalizer.trust_of(message, &identifiers, &mut flags);

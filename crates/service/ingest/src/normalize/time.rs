@@ -15,6 +15,7 @@
 //!   future gets a flag, and lifts no refusal.
 
 use acquaint_api::tracking::Message;
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::{Flags, Timestamp};
 
 use super::consents::{Consents, is_undated};
@@ -42,7 +43,7 @@ pub(crate) struct Resolved {
 }
 
 /// The time of a message that was received at `received`.
-pub(crate) fn resolve(message: &Message, received: Timestamp) -> Resolved {
+pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases) -> Resolved {
     let mut flags = Flags::NONE;
     let mut read = |text: &Option<String>| {
         let time = Timestamp::parse_rfc3339(text.as_ref()?).ok().filter(|time| *time >= TIME_MIN);
@@ -64,7 +65,7 @@ pub(crate) fn resolve(message: &Message, received: Timestamp) -> Resolved {
         time = Timestamp(time.0.saturating_add(delay));
         flags |= Flags::TIME_CORRECTED;
     }
-    let consents = Consents::of(message);
+    let consents = Consents::of(message, aliases);
     let tolerance = if consents.has_any() { CONSENT_TOLERANCE_MS } else { FUTURE_TOLERANCE_MS };
     if time.0 > received.0.saturating_add(tolerance) {
         (time, flags) = (received, flags | Flags::TIME_CLAMPED);
@@ -103,7 +104,7 @@ mod tests {
             message[name] = value.clone();
         }
         let message = Message::from_json(message, None).unwrap();
-        resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap())
+        resolve(&message, Timestamp::parse_rfc3339(RECEIVED).unwrap(), &Aliases::default())
     }
 
     fn check(members: Value, expected: &str, flags: Flags) {

@@ -10,14 +10,15 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_access::Caller;
+use acquaint_access::{Caller, Workspace};
 use acquaint_api::ProfileKey;
 use acquaint_api::tracking::{Note, Report, VerdictKind};
 use acquaint_error::Error;
+use acquaint_profile::reading::{OptOut, Reading};
 use acquaint_profile::rollup::StatementKey;
 use acquaint_profile::{Flags, Interaction, Kind, MessageId, Trust, Value};
 use acquaint_query::{Addressee, ReadContext};
-use acquaint_replica::rollups::rollup_of;
+use acquaint_replica::rollups::rollup_in;
 
 use super::plan::after_all;
 use super::{LOGIN, new_id};
@@ -32,8 +33,8 @@ const READ_MESSAGES_MAX: usize = 128;
 const READ_COPIES_MAX: usize = 256;
 /// The prefix of the anonymous id that an import gives to a line with addresses only.
 const CONTACT: &str = "contact-";
-/// The channels on which an anonymous id names a visitor.
-const VISIT_CHANNELS: [&str; 2] = ["web", "app"];
+/// The channels on which an anonymous id names a visitor. RudderStack's apps say `mobile`.
+const VISIT_CHANNELS: [&str; 3] = ["web", "app", "mobile"];
 /// The age at arrival beyond which a visit is past.
 const VISIT_AGE_MS_MAX: i64 = 86_400_000;
 
@@ -52,19 +53,21 @@ pub(crate) struct Refusal {
 
 impl Refusal {
     /// The refusals of a message, if they may need copies.
-    pub(crate) fn of(index: usize, message: &Interaction) -> Option<Self> {
+    pub(crate) fn of(workspace: &Workspace, index: usize, message: &Interaction) -> Option<Self> {
+        let is_refusal = message.is_refusal()
+            || OptOut::of(&Reading::of(message, &workspace.story.aliases).event).is_some();
         let is_line = message.message_id.is(MessageId::LINE);
         let is_contact = message.identifiers.iter().any(|one| one.value.starts_with(CONTACT));
         let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())
             && message.received.0 - message.time.0 > VISIT_AGE_MS_MAX;
         let is_by_address = message.identifiers.anchor().namespace.as_str() != LOGIN
-            && (message.is_refusal() && !is_past_visit || is_contact);
+            && (is_refusal && !is_past_visit || is_contact);
         let is_renewable = is_line && message.time == message.received;
         let is_of_server = message.trust == Trust::Server && (is_by_address || is_renewable);
-        if !(is_of_server || message.trust == Trust::Public && message.is_refusal()) {
+        if !(is_of_server || message.trust == Trust::Public && is_refusal) {
             return None;
         }
-        let purposes = rollup_of(message).ok()?.refused().map(str::to_owned).collect();
+        let purposes = rollup_in(workspace, message).ok()?.refused().map(str::to_owned).collect();
         let draft = Interaction {
             kind: Kind::Track,
             event: Some("Consent Updated".to_owned()),

@@ -11,7 +11,7 @@ use acquaint_identity::{Class, Lookup, Placement, Rank, Scope};
 use acquaint_ingest::expiry;
 use acquaint_profile::{Flags, IdentifierId, Interaction, StrandId, Timestamp};
 use acquaint_query::{Attribution, ReadContext, is_complete};
-use acquaint_replica::rollups::rollup_of;
+use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::command::Edit;
 use acquaint_storage::row::{InteractionRow, RetentionRow, RollupRow, StrandRow};
 use acquaint_storage::{Key, KeyRange, NameHash, Order, Read, RollupId, Slot};
@@ -127,12 +127,12 @@ impl AnchorSweep {
             return Ok(None);
         }
         let mut row = old.clone();
-        let mut states = expiry::reduce(&mut row.interaction);
+        let mut states = expiry::reduce(context.workspace, &mut row.interaction);
         if self.is_idle {
             row.interaction.traits.clear();
             row.interaction.context.remove("traits");
             (row.contribution.first_name, row.contribution.birth_date) = (None, None);
-            states = rollup_of(&row.interaction)?.refused().next().is_some();
+            states = rollup_in(context.workspace, &row.interaction)?.refused().next().is_some();
         }
         let Interaction {
             kind,

@@ -113,6 +113,7 @@ fn default_workspace() -> WorkspaceConfig {
         default_preferences: BTreeMap::new(),
         orders: OrdersConfig::default(),
         aliases: Default::default(),
+        opt_outs: Default::default(),
         duplicates: Default::default(),
         quotas: QuotasConfig::default(),
         audit: AuditReadsConfig::default(),

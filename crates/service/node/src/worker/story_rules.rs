@@ -1,5 +1,5 @@
-//! Brings the rules for stories from the configuration to the registry, and from there to the
-//! anchors groups. Both wait until every node knows their commands.
+//! Brings the rules for stories and opt-outs from the configuration to the registry, and from there
+//! to the anchors groups. Both wait until every node knows their commands.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -57,20 +57,27 @@ impl Worker for StoryRulesWriter {
 /// Writes the configured rules that differ from the registry. Returns false if it is too early.
 pub(crate) async fn configure_stories(node: &Node) -> Result<bool, Error> {
     let config = node.local.config();
+    let mut is_complete = true;
     for configured in &config.workspaces {
-        let rules = configured.story_rules();
-        let known = node.local.workspaces().by_name(&configured.name);
-        let Some(known) = known.filter(|known| known.story != rules) else { continue };
-        let command = RegistryCommand::SetStoryRules { workspace: known.id, rules };
-        if proposals::allowed(node.local.store())? < command.since() {
-            return Ok(false);
+        let Some(known) = node.local.workspaces().by_name(&configured.name) else { continue };
+        let (workspace, rules) = (known.id, configured.story_rules());
+        let opt_outs = configured.opt_outs.rules();
+        let commands = [
+            (known.story != rules).then_some(RegistryCommand::SetStoryRules { workspace, rules }),
+            (known.opt_outs != opt_outs)
+                .then_some(RegistryCommand::SetOptOuts { workspace, opt_outs }),
+        ];
+        for command in commands.into_iter().flatten() {
+            match proposals::allowed(node.local.store())? >= command.since() {
+                true => node.local.register(command).await.map(drop)?,
+                false => is_complete = false,
+            }
         }
-        node.local.register(command).await?;
     }
-    Ok(true)
+    Ok(is_complete)
 }
 
-/// Gives the aliases in the registry to the anchors groups that this node leads.
+/// Gives the rules in the registry to the anchors groups that this node leads.
 pub(crate) async fn index_stories(node: &Node) -> Result<(), Error> {
     let replica = node.local.replica();
     for group in replica.anchors_groups() {

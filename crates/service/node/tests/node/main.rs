@@ -27,6 +27,7 @@ mod keys;
 mod large_requests;
 mod matching;
 mod members;
+mod opt_outs;
 mod positions;
 mod publishing;
 mod purposes;

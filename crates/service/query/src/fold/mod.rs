@@ -19,11 +19,10 @@ use std::ops::{ControlFlow, RangeInclusive};
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
-use acquaint_profile::reading::Aliases;
 use acquaint_profile::{
     Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
 };
-use acquaint_replica::rollups::indexed;
+use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 
@@ -63,7 +62,7 @@ impl From<Fold<'_>> for Folded {
 pub struct Fold<'a> {
     view: &'a View<'a>,
     workspace: WorkspaceId,
-    aliases: &'a Aliases,
+    rules: &'a Workspace,
     /// The sum so far.
     pub rollup: Rollup,
     /// Whether an added interaction may have a note or a text.
@@ -84,7 +83,7 @@ impl<'a> Fold<'a> {
         Self {
             view,
             workspace: workspace.id,
-            aliases: &workspace.story.aliases,
+            rules: workspace,
             rollup: Rollup::empty(),
             has_texts: false,
             rows_left: rows_max,
@@ -176,8 +175,8 @@ impl<'a> Fold<'a> {
     ) -> Result<(), Error> {
         let (from, to) = (days.start().start(), after(*days.end()));
         let range = KeyRange::interactions_between(self.workspace, &anchor, Some(from), Some(to));
-        let aliases = self.aliases;
-        self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?, aliases)?, row.len())))
+        let rules = self.rules;
+        self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?, rules)?, row.len())))
     }
 
     /// Adds the rows of a range, one after the other, until a limit is reached. `rollup` turns a
@@ -231,7 +230,7 @@ impl<'a> Fold<'a> {
             for row in self.view.multi_get_encoded(&keys)? {
                 let row = row.ok_or_else(astray)?;
                 if !self.is_full() {
-                    self.add(sum_of_one(codec::decode(&row)?, self.aliases)?, row.len());
+                    self.add(sum_of_one(codec::decode(&row)?, self.rules)?, row.len());
                 }
             }
         }
@@ -255,9 +254,9 @@ impl<'a> Fold<'a> {
 /// The rollup of a single interaction.
 fn sum_of_one(
     row: InteractionRow,
-    aliases: &Aliases,
+    workspace: &Workspace,
 ) -> Result<RollupRow, acquaint_storage::Error> {
-    Ok(RollupRow::new(indexed(&row.interaction, Some(aliases))?.0, row.interaction.has_texts()))
+    Ok(RollupRow::new(rollup_in(workspace, &row.interaction)?, row.interaction.has_texts()))
 }
 
 /// The number of rows in one read, so that large ones exceed `bytes_max` at most twice.

@@ -13,9 +13,9 @@
 
 use std::mem;
 
-use acquaint_profile::reading::{Aliases, Shelf};
+use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, IdentifierId, Interaction, Monoid, Rollup, WorkspaceId};
-use acquaint_storage::row::{InteractionRow, NotableRow, RefoldSumsRow, RollupRow};
+use acquaint_storage::row::{InteractionRow, NotableRow, ReadingRow, RefoldSumsRow, RollupRow};
 use acquaint_storage::{
     Batch, Error, InteractionId, Key, KeyRange, Read, RollupId, RollupUpdate, Slot, codec,
 };
@@ -34,7 +34,7 @@ pub(super) fn refold(
     mut revise: impl FnMut(&mut Interaction) -> Result<bool, Error>,
 ) -> Result<bool, Error> {
     let sums_key = Key::RefoldSums { group: batch.group() };
-    let aliases: Option<Aliases> = batch.get(&Key::Aliases { group: batch.group(), workspace })?;
+    let rules: Option<ReadingRow> = batch.get(&Key::Aliases { group: batch.group(), workspace })?;
     let stored = batch.get(&sums_key)?;
     let mut sums = stored.unwrap_or(RefoldSumsRow { last: None, total: empty(), day: empty() });
     let replace = |day: Option<Day>, (rollup, has_texts), batch: &mut Batch<'_>| {
@@ -68,8 +68,8 @@ pub(super) fn refold(
                 replace(Some(last.day()), mem::replace(&mut sums.day, empty()), batch)?;
             }
             sums.last = Some((time, id, row.strand));
-            let own = add(&mut sums, &row.interaction, aliases.as_ref())?;
-            for shelf in Shelf::ALL.into_iter().filter(|_| aliases.is_some()) {
+            let own = add(&mut sums, &row.interaction, rules.as_ref())?;
+            for shelf in Shelf::ALL.into_iter().filter(|_| rules.is_some()) {
                 let key = notable_key((workspace, anchor, id), &row.interaction, shelf);
                 if own == Some(shelf) {
                     batch.put(&key, &NotableRow);
@@ -88,14 +88,14 @@ pub(super) fn refold(
 pub(crate) fn add_late(
     interaction: &Interaction,
     id: InteractionId,
-    aliases: Option<&Aliases>,
+    rules: Option<&ReadingRow>,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
     let key = Key::RefoldSums { group: batch.group() };
     if let Some(mut sums) = batch.get::<RefoldSumsRow>(&key)?
         && sums.last.is_some_and(|(time, last, _)| (interaction.time, id) < (time, last))
     {
-        add(&mut sums, interaction, aliases)?;
+        add(&mut sums, interaction, rules)?;
         batch.put(&key, &sums);
     }
     Ok(())
@@ -105,9 +105,9 @@ pub(crate) fn add_late(
 fn add(
     sums: &mut RefoldSumsRow,
     interaction: &Interaction,
-    aliases: Option<&Aliases>,
+    rules: Option<&ReadingRow>,
 ) -> Result<Option<Shelf>, Error> {
-    let (own, shelf) = indexed(interaction, aliases)?;
+    let (own, shelf) = indexed(interaction, rules)?;
     let is_of_day = sums.last.is_some_and(|(time, ..)| time.day() == interaction.time.day());
     for (sum, has_texts) in [&mut sums.total].into_iter().chain(is_of_day.then_some(&mut sums.day))
     {

@@ -3,6 +3,7 @@
 //! ```text
 //! first command of the group ──┐
 //! first or other aliases ──────┤
+//! purposes of opt-outs ────────┤
 //! source revoked, or restored ─┴─► queue of sweeps ─► anchor by anchor ─► page by page
 //! ```
 //!
@@ -19,13 +20,13 @@ mod sweep;
 
 use acquaint_consensus::At;
 use acquaint_feed::FeedWriter;
-use acquaint_profile::reading::Aliases;
+use acquaint_profile::reading::{Aliases, OptOuts};
 use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
-use acquaint_storage::row::{RefoldsRow, Selection, StoredBytesRow, Sweep};
+use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, StoredBytesRow, Sweep};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot, SlotMap};
 
-use crate::rollups::rollup_of;
+use crate::rollups::indexed;
 use page::Page;
 
 pub(super) use anchor::add_late;
@@ -72,17 +73,48 @@ pub(super) fn index_stories(
     aliases: &Aliases,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
-    let group = batch.group();
-    let key = Key::Aliases { group, workspace };
-    if batch.get(&key)?.as_ref() != Some(aliases) {
-        batch.put(&key, aliases);
-        let mut refolds = refolds(batch)?;
-        if batch.contains(&Key::StoredBytes { group, workspace })? {
-            enqueue(&mut refolds, new_sweep(workspace, Selection::Stories), batch);
-        }
-        batch.put(&Key::Refolds { group }, &refolds);
+    let known = reading(workspace, batch)?;
+    if known.as_ref().is_none_or(|known| known.aliases != *aliases) {
+        let rules = ReadingRow { aliases: aliases.clone(), ..known.unwrap_or_default() };
+        read_again(workspace, &rules, Selection::Stories, batch)?;
     }
     Ok(AnchorsOutcome::Refolded)
+}
+
+/// Sets the purposes of the opt-outs of an indexed workspace, and begins a sweep in the same way.
+pub(super) fn read_opt_outs(
+    workspace: WorkspaceId,
+    opt_outs: OptOuts,
+    batch: &mut Batch<'_>,
+) -> Result<AnchorsOutcome, Error> {
+    if let Some(known) = reading(workspace, batch)?
+        && known.opt_outs.as_ref() != Some(&opt_outs)
+    {
+        let rules = ReadingRow { opt_outs: Some(opt_outs), ..known };
+        read_again(workspace, &rules, Selection::OptOuts, batch)?;
+    }
+    Ok(AnchorsOutcome::Refolded)
+}
+
+fn reading(workspace: WorkspaceId, batch: &Batch<'_>) -> Result<Option<ReadingRow>, Error> {
+    batch.get(&Key::Aliases { group: batch.group(), workspace })
+}
+
+/// Stores new rules of a workspace, with a sweep of the anchors that they can change.
+fn read_again(
+    workspace: WorkspaceId,
+    rules: &ReadingRow,
+    selection: Selection,
+    batch: &mut Batch<'_>,
+) -> Result<(), Error> {
+    let group = batch.group();
+    batch.put(&Key::Aliases { group, workspace }, rules);
+    let mut refolds = refolds(batch)?;
+    if batch.contains(&Key::StoredBytes { group, workspace })? {
+        enqueue(&mut refolds, new_sweep(workspace, selection), batch);
+    }
+    batch.put(&Key::Refolds { group }, &refolds);
+    Ok(())
 }
 
 /// Adds a sweep. It covers all anchors of an earlier one with the same selection.
@@ -144,15 +176,18 @@ fn advance(
     batch: &mut Batch<'_>,
 ) -> Result<bool, Error> {
     sweep.slot = sweep.slot.max(first.number());
+    let rules = reading(sweep.workspace, batch)?.unwrap_or_default();
+    let has_revoked = refolds.revoked.contains_key(&sweep.workspace);
+    let known = sweep::Known { aliases: &rules.aliases, has_revoked };
     while !page.is_full() {
         let Some(slot) = Slot::new(sweep.slot).filter(|slot| *slot <= last) else {
             return Ok(true);
         };
         let Some(anchor) = sweep.anchor else {
-            sweep::search(sweep, slot, page, batch)?;
+            sweep::search(sweep, slot, &known, page, batch)?;
             continue;
         };
-        let revise = |interaction: &mut Interaction| mark(interaction, sweep, refolds);
+        let revise = |interaction: &mut Interaction| mark(interaction, sweep, &rules, refolds);
         if anchor::refold(sweep.workspace, anchor, page, batch, revise)? {
             sweep.anchor = None;
             if refolds.revised() > 0 {
@@ -168,6 +203,7 @@ fn advance(
 fn mark(
     interaction: &mut Interaction,
     sweep: &Sweep,
+    rules: &ReadingRow,
     refolds: &mut RefoldsRow,
 ) -> Result<bool, Error> {
     if !matches!(&sweep.selection, Selection::Source(source) if *source == interaction.source) {
@@ -179,7 +215,7 @@ fn mark(
     interaction.flags.set(Flags::REVOKED, revocation.is_some());
     if let Some(revocation) = revocation.filter(|_| !interaction.message_id.is(MessageId::COPY)) {
         revocation.interactions += u64::from(interaction.is_taken_back());
-        revocation.refusals += rollup_of(interaction)?.refused().count() as u64;
+        revocation.refusals += indexed(interaction, Some(rules))?.0.refused().count() as u64;
     }
     Ok(interaction.flags != before)
 }

@@ -1,5 +1,6 @@
 //! The search for the anchors of a workspace that need a refold, in the order of their keys.
 
+use acquaint_profile::reading::{Aliases, OptOut};
 use acquaint_profile::rollup::Consent;
 use acquaint_profile::{Day, Flags, IdentifierId, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::row::{InteractionRow, RollupRow, Selection, StrandRow, Sweep};
@@ -7,10 +8,28 @@ use acquaint_storage::{Batch, Error, Key, KeyRange, RollupId, Slot, codec};
 
 use super::page::Page;
 
+/// What the group knows about the workspace of a sweep.
+pub(super) struct Known<'a> {
+    pub(super) aliases: &'a Aliases,
+    /// Whether the statements of a source are revoked.
+    pub(super) has_revoked: bool,
+}
+
+impl Known<'_> {
+    /// Whether the interactions of a rollup may include an opt-out. A rollup has no event of a
+    /// revoked interaction, whose refusal still counts.
+    fn may_have_opt_out(&self, row: &RollupRow) -> bool {
+        let events = &row.rollup.events;
+        let is_opt_out = |name: &String| OptOut::of(&self.aliases.event(name)).is_some();
+        self.has_revoked || events.truncated || events.entries.keys().any(is_opt_out)
+    }
+}
+
 /// Examines the next rows of a slot. The sweep then has an anchor to refold, or has advanced.
 pub(super) fn search(
     sweep: &mut Sweep,
     slot: Slot,
+    known: &Known<'_>,
     page: &mut Page,
     batch: &Batch<'_>,
 ) -> Result<(), Error> {
@@ -36,8 +55,11 @@ pub(super) fn search(
             }
             (&Key::Rollup { anchor, .. }, selection) => {
                 let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();
-                let is_selected = *selection == Selection::Stories
-                    || has_doubtful_grant(workspace, anchor, &codec::decode(&row)?, page, batch)?;
+                let is_selected = match selection {
+                    Selection::Stories => true,
+                    Selection::OptOuts => known.may_have_opt_out(&codec::decode(&row)?),
+                    _ => has_doubtful_grant(workspace, anchor, &codec::decode(&row)?, page, batch)?,
+                };
                 is_selected.then_some((anchor, last))
             }
             _ => None,

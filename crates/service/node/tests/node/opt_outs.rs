@@ -1,0 +1,169 @@
+//! The opt-outs of mail tools are refusals: when they arrive, and after a change of their purposes
+//! or an upgrade.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use acquaint_api::tracking::Note;
+use acquaint_node::Node;
+use acquaint_profile::Timestamp;
+use acquaint_replica::proposals;
+use acquaint_storage::command::COMMANDS;
+use acquaint_storage::row::ReadingRow;
+use acquaint_storage::{GroupId, Key, Read};
+use serde_json::{Value, json};
+
+use super::cluster::Cluster;
+use super::support::{assert_same, caller, config, ingest, lookup, open, state, until};
+
+const BOTH: [&str; 2] = ["email_marketing", "newsletter"];
+const NEITHER: [&str; 0] = [];
+/// The command version of the last release that reads no opt-outs.
+const EARLIER_COMMANDS: u16 = 5;
+
+fn event(user: &str, second: i64, event: &str, properties: Value) -> Value {
+    json!({"type": "track", "userId": user, "messageId": format!("m{second:05}"), "event": event,
+        "timestamp": Timestamp(1_767_225_600_000 + second * 1_000).to_string(),
+        "properties": properties})
+}
+
+/// Grants of both purposes, from this second on.
+fn grants(user: &str, second: i64) -> Vec<Value> {
+    let grant = |(purpose, second)| {
+        event(user, second, "Consent Updated", json!({"purpose": purpose, "granted": true}))
+    };
+    BOTH.into_iter().zip(second..).map(grant).collect()
+}
+
+async fn granted(node: &Arc<Node>, user: &str) -> Vec<String> {
+    let consents = lookup(node, &format!("user_id:{user}")).await.unwrap().consents.unwrap();
+    consents.into_iter().filter(|one| one.granted).map(|one| one.purpose).collect()
+}
+
+async fn swept(node: &Node) {
+    until("the sweep", || !node.local.replica().has_refolds(GroupId::Anchors(0)).unwrap()).await;
+}
+
+/// A node on which the list 17 and the list `Weekly` have the purpose `newsletter`.
+async fn open_with_lists(directory: &Path) -> Arc<Node> {
+    let mut config = config(directory, 1);
+    let workspace = &mut config.workspaces[0];
+    workspace.opt_outs.lists =
+        ["17", "Weekly"].map(|list| (list.into(), "newsletter".into())).into();
+    workspace.aliases.events.insert("Opted Out".into(), "Unsubscribed".into());
+    let node = Node::open(config).await.unwrap();
+    swept(&node).await;
+    node
+}
+
+/// Customers with both grants and one further event, and the purposes that they keep: without
+/// settings, and with those of [`open_with_lists`].
+const CASES: [(&str, &str, &[&str], &[&str]); 8] = [
+    ("Unsubscribed", "{}", &["newsletter"], &["newsletter"]),
+    ("unsubscribed", r#"{"list_id": 17}"#, &["newsletter"], &["email_marketing"]),
+    ("Email Unsubscribed", r#"{"listId": "9"}"#, &["newsletter"], &["newsletter"]),
+    (
+        "Unsubscribed",
+        r#"{"list_id": 9, "list_name": "Weekly"}"#,
+        &["newsletter"],
+        &["email_marketing"],
+    ),
+    ("Email Marked as Spam", "{}", &["newsletter"], &["newsletter"]),
+    ("Email Marked as Spam", r#"{"list_id": "17"}"#, &["newsletter"], &NEITHER),
+    ("Opted Out", "{}", &BOTH, &["newsletter"]),
+    ("Email Opened", r#"{"list_id": 17}"#, &BOTH, &BOTH),
+];
+
+async fn send_cases(node: &Node) {
+    for (number, (name, properties, ..)) in CASES.iter().enumerate() {
+        let user = format!("u{number}");
+        let mut messages = grants(&user, 1);
+        messages.push(event(&user, 5, name, properties.parse().unwrap()));
+        ingest(node, &messages).await;
+    }
+}
+
+async fn assert_cases(node: &Arc<Node>, has_lists: bool) {
+    for (number, (name, properties, plain, listed)) in CASES.iter().enumerate() {
+        let expected = if has_lists { listed } else { plain };
+        assert_eq!(granted(node, &format!("u{number}")).await, *expected, "{name} {properties}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_purposes_of_lists_apply_to_the_past_and_can_be_taken_back() {
+    let [changed, fresh] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let close = async |node: Arc<Node>| {
+        let rows = state(&node);
+        node.shutdown().await;
+        rows
+    };
+    let node = open(changed.path(), 1).await;
+    send_cases(&node).await;
+    assert_cases(&node, false).await;
+    let plain = close(node).await;
+
+    let node = open_with_lists(fresh.path()).await;
+    send_cases(&node).await;
+    assert_cases(&node, true).await;
+    let listed = close(node).await;
+
+    let node = open_with_lists(changed.path()).await;
+    assert_cases(&node, true).await;
+    assert_same(&close(node).await, &listed, "with lists");
+    let node = open(changed.path(), 1).await;
+    swept(&node).await;
+    assert_same(&close(node).await, &plain, "without them again");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opt_out_ranks_like_any_refusal() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    let leaves = |user: &str, second| event(user, second, "Unsubscribed", json!({}));
+    ingest(&node, &[grants("back", 6), vec![leaves("back", 5)]].concat()).await;
+    assert_eq!(granted(&node, "back").await, BOTH);
+
+    // A fast clock does not keep the customer from granting again.
+    let mut early = leaves("early", 1);
+    early["timestamp"] = Timestamp(acquaint_access::now().0 + 60_000).to_string().into();
+    let report = ingest(&node, &[early]).await;
+    assert_eq!(report.verdicts[0].notes, [Note::TimeClamped]);
+
+    // Without a login, it reaches everybody who has the address.
+    for (user, name) in [("anna", "Anna Lund"), ("bert", "Bert Holm")] {
+        let mut messages = grants(user, 1);
+        messages[0]["context"] = json!({"traits": {"email": "home@example.com", "name": name}});
+        ingest(&node, &messages).await;
+    }
+    let by_address = json!({"type": "track", "anonymousId": "mail-tool", "event": "Unsubscribed",
+        "context": {"channel": "email", "traits": {"email": "home@example.com"}}});
+    ingest(&node, &[by_address]).await;
+    for user in ["anna", "bert"] {
+        assert_eq!(granted(&node, user).await, ["newsletter"], "{user}");
+    }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stored_opt_outs_refuse_when_every_node_reads_them() {
+    let mut cluster = Cluster::start_with(1, [EARLIER_COMMANDS, COMMANDS, COMMANDS]).await;
+    send_cases(&cluster.nodes[1]).await;
+    assert_eq!(granted(&cluster.nodes[1], "u0").await, BOTH);
+
+    cluster.restart(0, COMMANDS).await;
+    let node = &cluster.nodes[1];
+    until("the upgrade", || proposals::allowed(node.local.store()).unwrap() == COMMANDS).await;
+    let workspace = caller(node).workspace;
+    let rules = Key::Aliases { group: GroupId::Anchors(0), workspace };
+    until("the rule", || {
+        let row = node.local.store().view().get::<ReadingRow>(&rules).unwrap();
+        row.is_some_and(|row| row.opt_outs.is_some())
+    })
+    .await;
+    swept(node).await;
+    assert_cases(node, false).await;
+    let compared = node.compare_states().await.unwrap();
+    assert!(compared.groups.iter().all(|group| group.agrees), "{compared:?}");
+    cluster.shutdown().await;
+}
