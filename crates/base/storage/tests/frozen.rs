@@ -147,27 +147,6 @@ fn stories_are_frozen() {
 }
 
 #[test]
-fn opt_outs_are_frozen() {
-    use acquaint_profile::reading::{Aliases, OptOuts};
-    use acquaint_storage::command::RegistryCommand;
-    use acquaint_storage::row::ReadingRow;
-
-    let named = |own: &str, standard: &str| [(own.to_owned(), standard.to_owned())].into();
-    let (workspace, selection) = (WORKSPACE, Selection::OptOuts);
-    let opt_outs = OptOuts { lists: named("17", "newsletter"), ..OptOuts::default() };
-    let aliases = Aliases { events: named("left", "unsubscribed"), ..Aliases::default() };
-    check(&[("opt-outs", ReadingRow { aliases, opt_outs: Some(opt_outs.clone()) })]);
-    let sweeps = [Sweep { workspace, selection, slot: 7, after: None, anchor: None }].into();
-    let refolds = RefoldsRow { sweeps, ..RefoldsRow::default() };
-    check_file("RefoldsRow.v1.opt-outs.txt", &[("sweep", refolds)]);
-    check_file("SettingRow.v1.opt-outs.txt", &[("lists", SettingRow::OptOuts(opt_outs.clone()))]);
-    let command = RegistryCommand::SetOptOuts { workspace, opt_outs: opt_outs.clone() };
-    check_file("RegistryCommand.v1.opt-outs.txt", &[("set", command)]);
-    let command = AnchorsCommand::ReadOptOuts { workspace, opt_outs };
-    check_file("AnchorsCommand.v1.opt-outs.txt", &[("read", command)]);
-}
-
-#[test]
 fn slots_groups_and_hashes_are_frozen() {
     let slot = |byte| Slot::of(&IdentifierId([byte; 16])).number();
     assert_eq!([slot(0), slot(1), slot(0xFF)], [3338, 2676, 1826]);

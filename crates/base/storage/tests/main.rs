@@ -7,6 +7,7 @@ mod failures;
 mod frozen;
 mod frozen_layout;
 mod frozen_lifecycle;
+mod frozen_opt_outs;
 mod frozen_segments;
 mod graph;
 mod inspect;

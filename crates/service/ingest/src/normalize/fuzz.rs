@@ -31,6 +31,7 @@ fn workspace() -> Workspace {
         public_sources: Default::default(),
         order_sources: OrderSources::default(),
         story: Default::default(),
+        opt_outs: Default::default(),
         experience: Arc::default(),
         settings_hash: 0,
         quotas: QuotasRow::default(),
