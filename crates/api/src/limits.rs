@@ -110,5 +110,9 @@ pub const ERASURE_KEYS_MAX: usize = 16;
 pub const ERASURE_ID_BYTES_MAX: usize = 64;
 /// The identifiers and strands in the profiles of one erasure.
 pub const ERASURE_MEMBERS_MAX: usize = 20_000;
+/// The latest messages of an erased person whose hashes outlast a restore.
+pub const ERASURE_MESSAGES_MAX: usize = 50_000;
+/// The other messages in whose texts one erasure finds its person.
+pub const ERASURE_TEXTS_MAX: u64 = 2_000;
 /// The longest period of retention.
 pub const RETENTION_DAYS_MAX: u32 = 36_500;

@@ -3,8 +3,10 @@
 #![allow(clippy::unwrap_used)]
 
 mod erasure;
+mod exceptions;
 mod faults;
 mod retention;
+mod returns;
 
 use acquaint_testing::{Server, TOKEN};
 use serde_json::{Value, json};

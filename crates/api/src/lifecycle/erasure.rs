@@ -41,23 +41,30 @@ pub struct ErasureRequest {
 pub struct ErasurePreviewBody {
     /// The ids of the profiles.
     pub profiles: Vec<String>,
-    /// Their identifiers, strongest first. Empty unless the caller has `profiles:read` and no
-    /// purposes.
+    /// Their identifiers and those in their messages that stay, strongest first. Empty unless the
+    /// caller has `profiles:read` and no purposes.
     pub identifiers: Vec<ErasedIdentifierBody>,
     /// The keys of the request without a profile. Their later messages are rejected too.
     pub unknown: Vec<String>,
     /// The amounts.
     pub counts: ErasureCounts,
+    /// The data that would stay, and what the amounts lack.
+    #[serde(default)]
+    pub exceptions: Vec<String>,
 }
 
 /// An identifier of the person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct ErasedIdentifierBody {
     /// The identifier, as `namespace:value`.
     pub key: String,
     /// The treatment of its later messages. A shared identifier has none, and stays.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<ErasureMode>,
+    /// Whether it stays in an operator fact, such as a block.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_fact: bool,
 }
 
 /// The amounts in the plan of an erasure.

@@ -134,6 +134,11 @@ impl Workspace {
         (common != *identifier).then(|| common.id(&self.secret))
     }
 
+    /// The id that all spellings of an identifier have in common. An erasure marks it.
+    pub fn common_id(&self, identifier: &Identifier) -> IdentifierId {
+        self.matching_id(identifier).unwrap_or_else(|| identifier.id(&self.secret))
+    }
+
     /// The id of the identifier in a key, or of the one that a profile id belongs to. None if the
     /// key is invalid.
     pub fn identifier_id(&self, key: &ProfileKey) -> Option<IdentifierId> {

@@ -34,6 +34,7 @@ fn erasure() -> ErasureRow {
             parts: [part].into(),
             shared: 4,
             interactions: 300,
+            survey: None,
         },
         is_planned: true,
         progress: ErasureProgress {
@@ -92,6 +93,27 @@ fn the_registry_is_frozen() {
         "RegistryCommand.v1.lifecycle.txt",
         &commands.map(|(name, one)| (name, RegistryCommand::Lifecycle(one))),
     );
+}
+
+#[test]
+fn surveys_of_erasures_are_frozen_and_wait_for_every_node() {
+    let mut surveyed = erasure();
+    surveyed.plan.survey = Some(ErasureSurvey {
+        messages: [(ID, [InteractionId([9; 16]).into()].into())].into(),
+        lacks_messages: true,
+        refusals: ["0f".to_owned()].into(),
+        kept: [(ID, KeptIdentifier { rank: 3, has_fact: true })].into(),
+        texts: [(ID, STRAND)].into(),
+        guest_messages: [InteractionId([6; 16])].into(),
+        is_search_cut: false,
+        mentions: 301,
+    });
+    check(&[("erasure", surveyed.clone())]);
+    let open = ErasureRow { is_planned: false, ..erasure() };
+    let save = |rows| RegistryCommand::Lifecycle(LifecycleCommand::SaveErasures(rows));
+    let mixed = save(vec![open.clone(), surveyed, erasure()]);
+    assert_eq!((save(vec![open]).since(), mixed.since()), (4, 6));
+    check_file("RegistryCommand.v1.surveys.txt", &[("erasures", mixed)]);
 }
 
 #[test]

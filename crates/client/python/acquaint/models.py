@@ -325,6 +325,7 @@ class _ErasedIdentifierBody(TypedDict):
 class ErasedIdentifierBody(_ErasedIdentifierBody, total=False):
     """An identifier of the person."""
 
+    hasFact: bool  # Whether it stays in an operator fact, such as a block.
     mode: Optional[ErasureMode]
 
 
@@ -370,13 +371,17 @@ class ErasureNodeBody(_ErasureNodeBody, total=False):
     scrubbed: Optional[str]  # The end of its scrub.
 
 
-class ErasurePreviewBody(TypedDict):
-    """The preview of an erasure."""
-
+class _ErasurePreviewBody(TypedDict):
     counts: ErasureCounts  # The amounts.
-    identifiers: list[ErasedIdentifierBody]  # Their identifiers, strongest first.
+    identifiers: list[ErasedIdentifierBody]
     profiles: list[str]  # The ids of the profiles.
     unknown: list[str]  # The keys of the request without a profile.
+
+
+class ErasurePreviewBody(_ErasurePreviewBody, total=False):
+    """The preview of an erasure."""
+
+    exceptions: list[str]  # The data that would stay, and what the amounts lack.
 
 
 class _ErasureRequest(TypedDict):

@@ -458,6 +458,8 @@ export interface components {
         };
         /** @description An identifier of the person. */
         ErasedIdentifierBody: {
+            /** @description Whether it stays in an operator fact, such as a block. */
+            hasFact?: boolean;
             /** @description The identifier, as `namespace:value`. */
             key: string;
             mode?: components["schemas"]["ErasureMode"] | null;
@@ -537,9 +539,11 @@ export interface components {
         ErasurePreviewBody: {
             /** @description The amounts. */
             counts: components["schemas"]["ErasureCounts"];
+            /** @description The data that would stay, and what the amounts lack. */
+            exceptions?: string[];
             /**
-             * @description Their identifiers, strongest first. Empty unless the caller has `profiles:read` and no
-             *     purposes.
+             * @description Their identifiers and those in their messages that stay, strongest first. Empty unless the
+             *     caller has `profiles:read` and no purposes.
              */
             identifiers: components["schemas"]["ErasedIdentifierBody"][];
             /** @description The ids of the profiles. */

@@ -6,7 +6,7 @@ use std::ops::Bound;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
-use acquaint_storage::row::{ErasureProgress, ErasureRow, Mark};
+use acquaint_storage::row::{ErasureProgress, ErasureRow, Mark, MessagePrefix};
 use acquaint_storage::{Error, GroupId, KeyRange, NameHash, Order, Read, Store};
 use parking_lot::RwLock;
 use tokio::sync::Notify;
@@ -35,6 +35,11 @@ pub struct WorkspaceErasures {
     /// The incomplete erasures.
     pub open: BTreeMap<ErasurePlace, ErasureProgress>,
     all: BTreeSet<ErasurePlace>,
+    /// The removed messages by anchor, in order.
+    messages: HashMap<IdentifierId, Vec<MessagePrefix>>,
+    /// The pseudonyms of the refused purposes, by the ids of the marks. `None` stands for all,
+    /// after an erasure that has recorded none.
+    refusals: HashMap<IdentifierId, Option<BTreeSet<String>>>,
 }
 
 impl WorkspaceErasures {
@@ -44,7 +49,45 @@ impl WorkspaceErasures {
         self.all.range((Bound::Unbounded, end)).rev().copied()
     }
 
+    /// Whether an erasure has removed this message of an anchor.
+    pub fn has_removed(&self, anchor: IdentifierId, id: impl FnOnce() -> MessagePrefix) -> bool {
+        self.messages.get(&anchor).is_some_and(|known| known.binary_search(&id()).is_ok())
+    }
+
+    /// Whether the person with this mark had refused the purpose with this pseudonym, or may have.
+    pub fn had_refused(&self, id: IdentifierId, purpose: &str) -> bool {
+        let refusals = self.refusals.get(&id);
+        refusals.is_some_and(|known| known.as_ref().is_none_or(|known| known.contains(purpose)))
+    }
+
+    /// Whether the erasure of a mark may have left rows of the person so far.
+    pub fn is_pending(&self, mark: &Mark) -> bool {
+        let range = (mark.time, NameHash([0; 16]))..=(mark.time, NameHash([u8::MAX; 16]));
+        self.open.range(range).any(|(_, progress)| progress.answers.is_none())
+    }
+
+    fn add_survey(&mut self, row: &ErasureRow) {
+        let Some(survey) = &row.plan.survey else {
+            return self.refusals.extend(row.marks().map(|(id, _)| (id, None)));
+        };
+        for (id, _) in row.marks().filter(|_| !survey.refusals.is_empty()) {
+            if let Some(known) = self.refusals.entry(id).or_insert(Some(BTreeSet::new())) {
+                known.extend(survey.refusals.iter().cloned());
+            }
+        }
+        for (anchor, messages) in &survey.messages {
+            let known = self.messages.entry(*anchor).or_default();
+            known.extend(messages);
+            known.sort_unstable();
+            known.dedup();
+            known.shrink_to_fit();
+        }
+    }
+
     fn replace(&mut self, old: Option<&ErasureRow>, new: &ErasureRow) {
+        if old.is_none_or(|old| old.plan != new.plan) {
+            self.add_survey(new);
+        }
         for (id, mark) in new.marks() {
             let known = self.marks.entry(id).or_insert(Mark { suppressions: 0, ..mark });
             known.time = known.time.max(mark.time);

@@ -22,9 +22,12 @@ use crate::batcher::gather::Gather;
 use crate::metrics::Metrics;
 use crate::normalize::Normalizer;
 use crate::normalize::consents::Consents;
+use crate::normalize::fence::Standing;
 use crate::normalize::message_id::{self, Delivery};
 use crate::normalize::rudderstack::with_consents;
+use crate::normalize::time::SenderTime;
 use crate::options::{Ack, IngestOptions};
+use crate::returns::Undated;
 use crate::statements::Refusal;
 
 /// The approximate size of the messages that are normalized without a pause: 64 at most.
@@ -34,6 +37,7 @@ const STEP_BYTES: usize = 32 << 10;
 pub type Messages = Box<dyn ExactSizeIterator<Item = Result<Message, Rejection>> + Send>;
 
 /// A request before its proposal.
+#[derive(Default)]
 pub(crate) struct NormalizedRequest {
     pub(crate) entries: Vec<Entry>,
     pub(crate) verdicts: Vec<Verdict>,
@@ -41,6 +45,8 @@ pub(crate) struct NormalizedRequest {
     pub(crate) has_recorded: bool,
     /// The refusals that may have to be stated again.
     pub(crate) refusals: Vec<Refusal>,
+    /// The messages that count only if an erased person has returned.
+    pub(crate) undated: Undated,
 }
 
 /// An applied entry.
@@ -133,6 +139,9 @@ impl Ingest {
             if normalizer.may_restore { self.with_trust(&workspace, messages) } else { messages };
         let mut request = self.normalize_all(&normalizer, messages, &mut permit).await?;
         self.drop_stored_contacts(&workspace, &mut request).await?;
+        if !request.undated.is_empty() {
+            Box::pin(self.reject_unreturned(caller, &mut request)).await?;
+        }
         let refusals = std::mem::take(&mut request.refusals);
         let mut report = if normalizer.may_restore && request.has_recorded {
             // It is boxed to keep the future of other requests small.
@@ -207,7 +216,7 @@ impl Ingest {
         let mut entries = self.new_entries(normalizer.workspace.id);
         let mut verdicts = Vec::with_capacity(messages.len());
         let (mut step_bytes, mut has_recorded, mut refusals) = (0, false, Vec::new());
-        let erasures = self.local.workspaces().erasures();
+        let (erasures, mut undated) = (self.local.workspaces().erasures(), Vec::new());
         for (index, message) in messages.enumerate() {
             if step_bytes >= STEP_BYTES {
                 step_bytes = 0;
@@ -224,12 +233,19 @@ impl Ingest {
                 index,
                 &mut entries,
                 &mut refusals,
+                &mut undated,
             ));
             // A message without an entry takes time as well.
             step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
         }
         permit.grow_to(entries.memory_bytes())?;
-        Ok(NormalizedRequest { entries: entries.finish(), verdicts, has_recorded, refusals })
+        Ok(NormalizedRequest {
+            entries: entries.finish(),
+            verdicts,
+            has_recorded,
+            refusals,
+            undated,
+        })
     }
 
     /// Proposes every entry, and waits for the condition of the response.
@@ -323,6 +339,7 @@ fn normalize(
     index: usize,
     entries: &mut Entries,
     refusals: &mut Vec<Refusal>,
+    undated: &mut Undated,
 ) -> Verdict {
     let message = match message {
         Ok(message) => with_consents(message),
@@ -340,8 +357,10 @@ fn normalize(
     // An export has the copies of its refusals.
     let has_refusal = message.recorded.is_none()
         && Consents::of(&message, &normalizer.workspace.story.aliases).has_refusal;
-    match normalizer.normalize(message, index).and_then(|one| normalizer.admit(erasures, one)) {
-        Ok(normalized) => {
+    let sent = erasures.latest(normalizer.workspace.id).map(|_| SenderTime::of(&message));
+    let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
+    match normalizer.normalize(message, index).and_then(admit) {
+        Ok((normalized, standing)) => {
             if has_refusal {
                 refusals.extend(Refusal::of(
                     normalizer.workspace,
@@ -356,6 +375,11 @@ fn normalize(
             let facts: Vec<String> =
                 normalized.facts_not_taken.iter().map(ToString::to_string).collect();
             verdict.detail = (!facts.is_empty()).then(|| facts.join("; "));
+            match standing {
+                Standing::Free => {}
+                Standing::Removed => return Verdict { verdict: VerdictKind::Duplicate, ..verdict },
+                Standing::NeedsReturn(identifiers) => undated.push((index, identifiers)),
+            }
             entries.push(index, normalized.message);
             verdict
         }

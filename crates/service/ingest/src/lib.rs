@@ -26,6 +26,7 @@ mod metrics;
 mod named_contacts;
 mod normalize;
 mod options;
+mod returns;
 mod server_orders;
 mod statements;
 

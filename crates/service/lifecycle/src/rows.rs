@@ -1,5 +1,6 @@
 //! Reads of ranges of any length, in pages.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use acquaint_error::Error;
@@ -71,13 +72,26 @@ pub(crate) fn each_of_graph(
     prefix: RowPrefix,
     mut visit: impl FnMut(RowKey, RowValue) -> Result<(), Error>,
 ) -> Result<(), Error> {
+    until_of_graph(context, prefix, |key, row| visit(key, row).map(ControlFlow::Continue)).map(drop)
+}
+
+/// The same until `visit` breaks. Returns whether it did.
+pub(crate) fn until_of_graph(
+    context: &ReadContext<'_>,
+    prefix: RowPrefix,
+    mut visit: impl FnMut(RowKey, RowValue) -> Result<ControlFlow<()>, Error>,
+) -> Result<bool, Error> {
     let mut after = None;
     loop {
         let rows = context.rows().scan(&prefix, after.as_ref(), PAGE_ROWS)?;
         after = rows.get(PAGE_ROWS - 1).map(|(key, _)| *key);
-        rows.into_iter().try_for_each(|(key, row)| visit(key, row))?;
+        for (key, row) in rows {
+            if visit(key, row)?.is_break() {
+                return Ok(true);
+            }
+        }
         if after.is_none() {
-            return Ok(());
+            return Ok(false);
         }
     }
 }

@@ -21,6 +21,7 @@ pub mod changes;
 mod context;
 mod disclosed;
 mod doctor;
+pub mod erased;
 mod explain;
 mod export;
 mod facts;

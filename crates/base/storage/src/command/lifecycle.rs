@@ -9,7 +9,7 @@ use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
 use super::StrandPlace;
-use crate::row::{ErasureRow, InteractionRow, RetentionRow};
+use crate::row::{ErasureRow, ErasureSurvey, InteractionRow, RetentionRow};
 use crate::{AuditClass, InteractionId};
 
 /// A command of the registry. Each can be repeated.
@@ -32,6 +32,18 @@ pub enum LifecycleCommand {
     },
     /// Replaces the retention of a workspace with its next revision.
     SaveRetention(WorkspaceId, RetentionRow),
+}
+
+impl LifecycleCommand {
+    /// The command version that introduced it.
+    pub(super) fn since(&self) -> u16 {
+        match self {
+            Self::SaveErasures(rows) if rows.iter().any(|row| row.plan.survey.is_some()) => {
+                ErasureSurvey::COMMANDS
+            }
+            _ => 4,
+        }
+    }
 }
 
 /// A trace of an erased person in the registry.

@@ -385,7 +385,7 @@ impl Command for RegistryCommand {
             | Self::SetExperience { .. }
             | Self::RecordTransitions { .. }
             | Self::SubscribeWebhook { .. } => 3,
-            Self::Lifecycle(_) => 4,
+            Self::Lifecycle(command) => command.since(),
             Self::SetLayout(_) | Self::PlanLayout(_) | Self::SetSite { .. } => LAYOUT_COMMANDS,
             Self::SetOptOuts { .. } => 6,
         }

@@ -6,11 +6,11 @@ use acquaint_identity::Scope;
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{FeedCursor, stored};
+use super::{ErasureSurvey, FeedCursor, stored};
 use crate::{Key, NameHash};
 
 /// An erasure. The row stays for ever, because it has the marks and the receipt.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ErasureRow {
     /// The workspace.
     pub workspace: WorkspaceId,
@@ -64,6 +64,9 @@ pub struct ErasurePlan {
     pub shared: u64,
     /// The number of interactions.
     pub interactions: u64,
+    /// Absent if the erasure began before command version 6. The row encodes it.
+    #[serde(skip)]
+    pub survey: Option<ErasureSurvey>,
 }
 
 /// An identifier of the erased person alone.
@@ -186,4 +189,4 @@ impl RetentionRow {
     }
 }
 
-stored!(ErasureRow, FenceRow);
+stored!(FenceRow);

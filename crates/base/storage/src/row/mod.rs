@@ -7,6 +7,7 @@
 mod anchors;
 mod audit;
 mod consensus;
+mod erasure_survey;
 mod experience;
 mod feed;
 mod identity;
@@ -24,6 +25,7 @@ pub use anchors::{
 };
 pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};
+pub use erasure_survey::{ErasureSurvey, KeptIdentifier, MessagePrefix};
 pub use experience::{
     CustomerTransitions, ExperienceRow, MembershipCause, SegmentRow, Standing, StandingsRow,
     SubscriptionRow, Transition, TransitionsRow,

@@ -205,8 +205,8 @@ async fn load(client: &Client, sample: &Sample) -> anyhow::Result<()> {
     let progress = Progress::of_messages(entries.len() as u64);
     let rejects = Rejects::new(std::env::temp_dir().join("acquaint-demo.rejects.ndjson"));
     let source = entries.into_iter().map(|entry| Ok(Ok(entry)));
-    let summary =
-        import::load(client, source, &import::Options::default(), progress, rejects).await?;
+    let (exported, options) = (acquaint_import::Exported::default(), import::Options::default());
+    let summary = import::load(client, source, &exported, &options, progress, rejects).await?;
     print(&format!(
         "   {} messages in {:.1} s ({} per second): {} accepted, {} duplicate, {} rejected\n",
         grouped(summary.lines()),

@@ -83,10 +83,13 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
 
 async fn one(client: &Client, arguments: &Arguments, job: Job) -> anyhow::Result<Exit> {
     let preview = preview(client, &job).await?;
+    let whole =
+        |body: &ErasurePreviewBody| text::preview(body) + &text::exceptions(&body.exceptions);
     if arguments.preview {
-        return show(&preview, arguments.json, text::preview);
+        return show(&preview, arguments.json, whole);
     }
-    confirm(arguments, &text::preview(&preview))?;
+    // Without a question, the receipt has the exceptions soon enough.
+    confirm(arguments, &if arguments.yes { text::preview(&preview) } else { whole(&preview) })?;
     let mut receipt = patiently(|| client.erase(&job.id, &job.request)).await?;
     if arguments.wait {
         receipt = answered(client, &job).await?;
@@ -153,12 +156,22 @@ async fn preview_all(client: &Client, jobs: &[Job], prints: bool) -> anyhow::Res
         } else if profiles.insert(preview.profiles) {
             sum.profiles += preview.counts.profiles;
             sum.identifiers += preview.counts.identifiers;
+            sum.shared_identifiers += preview.counts.shared_identifiers;
             sum.interactions += preview.counts.interactions;
         }
     }
     let lines = counted(refused, "line");
     anyhow::ensure!(refused == 0, "nothing was erased: correct or remove {lines}");
-    Ok(format!("to erase: {}\n{} without a profile\n", text::counts(&sum), counted(unknown, "key")))
+    let mut summary = format!(
+        "to erase: {}\n{} without a profile\n",
+        text::counts(&sum),
+        counted(unknown, "key")
+    );
+    if sum.shared_identifiers > 0 {
+        let kept = counted(sum.shared_identifiers, "shared identifier");
+        summary += &format!("to stay: {kept}, which --preview --json lists\n");
+    }
+    Ok(summary)
 }
 
 async fn preview(client: &Client, job: &Job) -> Result<ErasurePreviewBody, ClientError> {

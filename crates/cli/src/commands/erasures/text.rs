@@ -16,7 +16,12 @@ pub(super) fn counts(counts: &ErasureCounts) -> String {
 pub(super) fn preview(body: &ErasurePreviewBody) -> String {
     let mut text = format!("to erase: {}\n", counts(&body.counts));
     for one in &body.identifiers {
-        let treatment = one.mode.map_or("shared: others keep their data", |mode| mode.as_str());
+        let kept = if one.has_fact {
+            "stays in an operator fact"
+        } else {
+            "shared: others keep their data"
+        };
+        let treatment = one.mode.map_or(kept, |mode| mode.as_str());
         text += &format!("  {} ({treatment})\n", printable(&one.key));
     }
     for key in &body.unknown {
@@ -39,12 +44,17 @@ pub(super) fn receipt(body: &ErasureBody) -> String {
         line("", format!("node {}: {}", node.node, done.as_deref().unwrap_or(open)));
     }
     line("backups", step(&body.backups));
-    text += "out of reach:\n";
-    text.extend(body.exceptions.iter().map(|one| wrapped(&printable(one), "  ")));
+    text += &exceptions(&body.exceptions);
     if body.files.done.is_none() {
         text += &format!("to free the files now: {} erasures scrub --wait\n", program());
     }
     text
+}
+
+pub(super) fn exceptions(sentences: &[String]) -> String {
+    let sentences = sentences.iter().map(|one| wrapped(&printable(one), "  "));
+    let text: String = sentences.collect();
+    if text.is_empty() { text } else { format!("out of reach:\n{text}") }
 }
 
 pub(super) fn list(body: &ErasuresBody) -> String {

@@ -12,7 +12,8 @@ use std::path::PathBuf;
 
 use acquaint_client::{Client, ClientError};
 use acquaint_import::{
-    Assignment, Dates, Decimal, File, Formats, Item, Settings, Summary, Warnings, time_zone,
+    Assignment, Dates, Decimal, Exported, File, Formats, Item, Settings, Summary, Warnings,
+    time_zone,
 };
 use anyhow::Context;
 use clap::Args;
@@ -156,8 +157,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         retries_max: arguments.retries,
     };
     let exported = lines.exported();
-    let mut summary = load(&client, lines, &options, progress, rejects).await?;
-    summary.restored = exported.restore(&client, arguments.retries).await.map_err(reported)?;
+    let mut summary = load(&client, lines, &exported, &options, progress, rejects).await?;
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
     summary::print(&summary, arguments.json)?;
     Ok(match summary.rejected {
@@ -170,13 +170,14 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
 pub(crate) async fn load(
     client: &Client,
     source: impl Iterator<Item = Item> + Send + 'static,
+    exported: &Exported,
     options: &Options,
     mut progress: Progress,
     rejects: Rejects,
 ) -> anyhow::Result<Summary> {
     let advance = |lines| progress.advance(lines);
-    let summary =
-        acquaint_import::load(client, source, options, rejects, advance).await.map_err(reported)?;
+    let loaded = acquaint_import::load(client, source, exported, options, rejects, advance);
+    let summary = loaded.await.map_err(reported)?;
     progress.finish();
     Ok(summary)
 }

@@ -39,7 +39,8 @@ impl Consents {
     }
 }
 
-fn is_imported(message: &Message) -> bool {
+/// Whether the message is a line of an import.
+pub(crate) fn is_imported(message: &Message) -> bool {
     message.message_id.as_ref().is_some_and(|id| id.starts_with(MessageId::LINE))
         || is_undated(message)
 }

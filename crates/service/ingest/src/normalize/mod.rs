@@ -7,7 +7,8 @@
 mod candidates;
 pub(crate) mod consents;
 pub(crate) mod contribution;
-mod fence;
+mod erased_grants;
+pub(crate) mod fence;
 #[cfg(test)]
 mod fuzz;
 mod login_proof;
@@ -15,7 +16,7 @@ pub(crate) mod message_id;
 pub(crate) mod order_sources;
 mod receipt;
 pub(crate) mod rudderstack;
-mod time;
+pub(crate) mod time;
 
 use std::collections::BTreeMap;
 

@@ -18,7 +18,7 @@ use acquaint_api::tracking::Message;
 use acquaint_profile::reading::Aliases;
 use acquaint_profile::{Flags, Timestamp};
 
-use super::consents::{Consents, is_undated};
+use super::consents::{Consents, is_imported, is_undated};
 
 /// The difference between the clocks of sender and receiver that is ignored.
 const CLOCK_TOLERANCE_MS: i64 = 5 * 60 * 1_000;
@@ -46,7 +46,7 @@ pub(crate) struct Resolved {
 pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases) -> Resolved {
     let mut flags = Flags::NONE;
     let mut read = |text: &Option<String>| {
-        let time = Timestamp::parse_rfc3339(text.as_ref()?).ok().filter(|time| *time >= TIME_MIN);
+        let time = readable(text.as_ref()?);
         if time.is_none() {
             flags |= Flags::TIME_DROPPED;
         }
@@ -81,6 +81,36 @@ pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases)
     };
     flags.set(Flags::TIME_DOUBTFUL, consents.has_grant && (!is_certain || is_undated(message)));
     Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
+}
+
+/// What a message says about its age, before any correction. A late message and a slow clock look
+/// the same.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct SenderTime {
+    /// The earliest of its times.
+    pub(crate) earliest: Option<Timestamp>,
+    /// Whether it can be of any age: a row of a list without a time, or a message whose time cannot
+    /// be read.
+    pub(crate) is_unknown: bool,
+}
+
+impl SenderTime {
+    pub(crate) fn of(message: &Message) -> Self {
+        if message.recorded.is_some() {
+            return Self::default();
+        }
+        let given = || [&message.timestamp, &message.original_timestamp].into_iter().flatten();
+        let stated = given().filter_map(|text| readable(text)).min();
+        let sent = message.sent_at.as_deref().and_then(readable);
+        Self {
+            earliest: stated.into_iter().chain(sent).min(),
+            is_unknown: stated.is_none() && (given().next().is_some() || is_imported(message)),
+        }
+    }
+}
+
+fn readable(text: &str) -> Option<Timestamp> {
+    Timestamp::parse_rfc3339(text).ok().filter(|time| *time >= TIME_MIN)
 }
 
 fn is_queued(message: &Message) -> bool {

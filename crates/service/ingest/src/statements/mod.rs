@@ -172,8 +172,8 @@ impl Ingest {
             verdicts.push(verdict);
         }
         permit.grow_to(entries.bytes())?;
-        let (entries, refusals) = (entries.finish(), Vec::new());
-        let request = NormalizedRequest { entries, verdicts, has_recorded: false, refusals };
+        let request =
+            NormalizedRequest { entries: entries.finish(), verdicts, ..Default::default() };
         self.commit(caller, normalizer, request, permit, &IngestOptions::default()).await
     }
 }

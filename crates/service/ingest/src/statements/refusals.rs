@@ -41,7 +41,7 @@ const VISIT_AGE_MS_MAX: i64 = 86_400_000;
 /// The refusals of one message.
 pub(crate) struct Refusal {
     /// The index of the message in its request.
-    index: usize,
+    pub(crate) index: usize,
     /// The event `Consent Updated` with the origin of the message, and without properties.
     draft: Interaction,
     purposes: Vec<String>,

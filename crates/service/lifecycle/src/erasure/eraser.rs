@@ -3,6 +3,7 @@
 //! A plan is final before the first removal, and is never made again: the days of a person on a
 //! shared tablet would by then belong to the partner.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,12 +14,13 @@ use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::{ErasurePlace, Progress, ReadGuarantee, Worker};
 use acquaint_storage::command::{AnchorsCommand, LifecycleCommand};
-use acquaint_storage::row::{ErasureRow, FenceRow};
+use acquaint_storage::row::{ErasurePlan, ErasureRow, FenceRow};
 use acquaint_storage::{GroupId, Key, Read};
 use futures::future::{BoxFuture, try_join_all};
 use tokio::time::timeout;
 
 use super::plan::Person;
+use super::survey;
 use crate::Lifecycle;
 
 /// The erasures that run together.
@@ -152,8 +154,10 @@ impl Lifecycle {
         workspace: WorkspaceId,
         mut rows: Vec<ErasureRow>,
     ) -> Result<Vec<ErasureRow>, Error> {
+        let slots = *self.local.slot_map();
         self.read(workspace, move |context| {
-            for row in rows.iter_mut().filter(|row| !row.is_planned) {
+            let mut open = Vec::from_iter(rows.iter_mut().filter(|row| !row.is_planned));
+            for row in &mut open {
                 match Person::complete(context, row) {
                     // The plan of the request has all that was acknowledged before it.
                     Ok(()) | Err(Error::Refused { .. } | Error::Unavailable { .. }) => {
@@ -162,6 +166,7 @@ impl Lifecycle {
                     Err(error) => return Err(error),
                 }
             }
+            survey::complete(context, &slots, &mut open)?;
             Ok(rows)
         })
         .await
@@ -180,7 +185,7 @@ impl Lifecycle {
                     && let Some(row) =
                         context.view.get::<ErasureRow>(&Key::Erasure { workspace, id })?
                 {
-                    members += row.plan.parts.len() + row.plan.own.len();
+                    members += size(&row.plan);
                     rows.push(row);
                 }
             }
@@ -224,4 +229,13 @@ impl Lifecycle {
             let _ = self.search.ensure_indexed(&strong).await;
         }
     }
+}
+
+/// The size of a plan in members. The hash of a message has a quarter of their bytes.
+fn size(plan: &ErasurePlan) -> usize {
+    let surveyed = plan.survey.iter().map(|survey| {
+        let messages: usize = survey.messages.values().map(BTreeSet::len).sum();
+        messages / 4 + survey.kept.len() + survey.texts.len() + survey.guest_messages.len()
+    });
+    plan.parts.len() + plan.own.len() + surveyed.sum::<usize>()
 }

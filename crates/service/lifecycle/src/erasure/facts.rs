@@ -10,7 +10,7 @@ use acquaint_query::ReadContext;
 use acquaint_storage::command::StrandPlace;
 use acquaint_storage::row::{ErasurePlan, ErasureRow};
 
-use super::plan::{common_id, identifier};
+use super::plan::identifier;
 use crate::rows;
 
 /// The result of one pass through the facts.
@@ -73,7 +73,7 @@ impl Subjects {
         }
         let ends =
             ends.into_iter().filter_map(|end| identifier(workspace, end.rank, &end.canonical));
-        Self { identifiers: ends.map(|end| common_id(workspace, &end)).collect(), strands }
+        Self { identifiers: ends.map(|end| workspace.common_id(&end)).collect(), strands }
     }
 
     /// Whether one of them belongs to the person.

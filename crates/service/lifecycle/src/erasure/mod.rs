@@ -1,12 +1,17 @@
 //! The requests about erasures.
 
 pub(crate) mod eraser;
+mod exceptions;
+mod extent;
 pub(crate) mod facts;
+mod kept;
 mod mention;
 pub(crate) mod plan;
 pub(crate) mod progress;
 pub(crate) mod receipt;
 mod removal;
+mod revoked;
+mod survey;
 mod traces;
 
 use std::collections::BTreeSet;
@@ -22,7 +27,8 @@ use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::{IdentifierId, ProfileId, WorkspaceId};
 use acquaint_query::{ReadContext, page_size, profile_key};
-use acquaint_storage::row::{ErasureProgress, ErasureRow};
+use acquaint_replica::proposals;
+use acquaint_storage::row::{ErasureProgress, ErasureRow, ErasureSurvey};
 use acquaint_storage::{Key, NameHash, Read};
 
 use self::plan::Person;
@@ -50,7 +56,12 @@ impl Lifecycle {
             .audit
             .audited_read(&without_reason(caller), operation, self.person(caller, keys))
             .await?;
-        let Person { plan, names, unknown, .. } = person;
+        let Person { plan, names, unknown, lacks_revoked, .. } = person;
+        let workspace = self.local.workspace(caller.workspace)?;
+        let forgets = request.mode == ErasureMode::Forget
+            || plan.own.values().any(|own| !own.is_suppressible);
+        let mut exceptions = exceptions::of_plan(&plan, forgets, &workspace.namespaces);
+        exceptions.extend(exceptions::of_preview(&plan, lacks_revoked));
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
         let mut names = Vec::from_iter(names.into_iter().filter(|_| may_read));
         names.sort_by(|(_, one), (_, other)| one.cmp(other));
@@ -60,12 +71,16 @@ impl Lifecycle {
                 .own
                 .get(&id)
                 .map(|own| if own.is_suppressible { request.mode } else { ErasureMode::Forget }),
+            has_fact: plan.survey.as_ref().is_some_and(|survey| {
+                survey.kept.get(&workspace.common_id(&name)).is_some_and(|kept| kept.has_fact)
+            }),
         });
         Ok(ErasurePreviewBody {
             profiles: plan.profiles.iter().map(|id| ProfileId(*id).to_string()).collect(),
             identifiers: identifiers.collect(),
             unknown,
             counts: receipt::counts(&plan),
+            exceptions,
         })
     }
 
@@ -209,7 +224,17 @@ impl Lifecycle {
 
     async fn person(&self, caller: &Caller, keys: Vec<ProfileKey>) -> Result<Person, Error> {
         self.local.catch_up().await?;
-        self.query.read_for_write(caller, move |context| Person::of(context, &keys)).await
+        let slots = *self.local.slot_map();
+        let read = self.query.read_for_write(caller, move |context| {
+            let mut person = Person::of(context, &keys)?;
+            survey::of_request(context, &slots, &mut person)?;
+            Ok(person)
+        });
+        let mut person = read.await?;
+        if proposals::allowed(self.local.store())? < ErasureSurvey::COMMANDS {
+            person.plan.survey = None;
+        }
+        Ok(person)
     }
 
     async fn stored(&self, workspace: WorkspaceId, id: &str) -> Result<Option<ErasureRow>, Error> {

@@ -17,7 +17,10 @@ use acquaint_identity::{
 };
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
 use acquaint_query::ReadContext;
-use acquaint_storage::row::{ErasedPart, ErasurePlan, ErasureRow, InteractionRow, OwnIdentifier};
+use acquaint_storage::row::{
+    ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
+    OwnIdentifier,
+};
 use acquaint_storage::{Key, Order, Read};
 
 use crate::rows;
@@ -28,12 +31,14 @@ pub(super) const FUTURE_MS: i64 = 5 * 60_000;
 /// The data of a person.
 pub(crate) struct Person {
     pub(crate) plan: ErasurePlan,
-    /// The identifiers of the profiles with their ranks, shared ones included.
+    /// The identifiers of the profiles and of their messages with their ranks, shared ones included.
     pub(crate) names: BTreeMap<IdentifierId, (u8, Identifier)>,
     /// The keys without a profile.
     pub(crate) unknown: Vec<String>,
     /// The present, or the latest receipt if the clock of another node is ahead.
     pub(crate) time: Timestamp,
+    /// Whether the plan can lack revoked messages, which only the final one has all of.
+    pub(super) lacks_revoked: bool,
     /// The vertices that the profiles hold on all days, with their identifiers.
     held: BTreeMap<KeyId, Vec<IdentifierId>>,
 }
@@ -55,7 +60,7 @@ impl Person {
             }
         }
         person.find_own(context, &requested)?;
-        person.count(context)?;
+        person.raise_time(context)?;
         Ok(person)
     }
 
@@ -74,6 +79,9 @@ impl Person {
         }
         person.find_own(context, &BTreeSet::new())?;
         plan.parts.extend(person.plan.parts);
+        if let (Some(known), Some(new)) = (&mut plan.survey, person.plan.survey) {
+            known.refusals.extend(new.refusals);
+        }
         for (id, own) in person.plan.own {
             plan.own.entry(id).or_insert(own);
         }
@@ -82,7 +90,8 @@ impl Person {
 
     fn new() -> Self {
         let (names, held) = (BTreeMap::new(), BTreeMap::new());
-        Self { plan: ErasurePlan::default(), names, unknown: Vec::new(), time: now(), held }
+        let plan = ErasurePlan { survey: Some(ErasureSurvey::default()), ..ErasurePlan::default() };
+        Self { plan, names, unknown: Vec::new(), time: now(), lacks_revoked: false, held }
     }
 
     /// An unknown identifier can still have messages of a revoked source, or late ones.
@@ -120,6 +129,7 @@ impl Person {
         if !self.plan.profiles.insert(IdentifierId(profile.canonical.0)) {
             return Ok(());
         }
+        self.add_refusals(context, profile)?;
         for holder in &row.vertices {
             let of_holder = rows::vertex_row(context, *holder)?
                 .and_then(|row| row.holders.get(holder).cloned());
@@ -144,6 +154,18 @@ impl Person {
                 self.check_size()
             })?;
         }
+        Ok(())
+    }
+
+    fn add_refusals(
+        &mut self,
+        context: &ReadContext<'_>,
+        profile: &ProfileView,
+    ) -> Result<(), Error> {
+        let consents = context.fold(profile)?.profile.rollup.consents;
+        let refused = consents.entries.iter().filter(|(_, one)| !one.value.is_granted(self.time));
+        let purposes = refused.map(|(key, _)| context.workspace.secret.pseudonym(&key.subject));
+        self.plan.survey.get_or_insert_default().refusals.extend(purposes);
         Ok(())
     }
 
@@ -194,34 +216,31 @@ impl Person {
                 self.plan.own.insert(*id, own);
             }
         }
-        self.plan.shared =
-            self.names.keys().filter(|id| !self.plan.own.contains_key(id)).count() as u64;
+        let shared = self.names.iter().filter(|(id, _)| !self.plan.own.contains_key(id));
+        self.plan.survey.get_or_insert_default().kept.extend(shared.map(|(_, (rank, name))| {
+            (context.workspace.common_id(name), KeptIdentifier { rank: *rank, has_fact: false })
+        }));
         Ok(())
     }
 
-    /// Counts the interactions, and raises the time to their latest receipt.
-    fn count(&mut self, context: &ReadContext<'_>) -> Result<(), Error> {
+    /// Raises the time to the latest receipt of an interaction.
+    fn raise_time(&mut self, context: &ReadContext<'_>) -> Result<(), Error> {
         let (workspace, mut ahead) = (context.workspace.id, Vec::new());
         for ErasedPart { anchor, strand, scope, .. } in &self.plan.parts {
             context.view.for_each(
                 &rows::range(workspace, *anchor, *strand),
-                Order::Ascending,
+                Order::Descending,
                 |key, _| {
                     if let Ok(
                         Key::Interaction { slot, time, row, .. }
                         | Key::StrandInteraction { slot, time, row, .. },
                     ) = Key::decode(key)
-                        && scope.contains(Day(time.day().0))
                     {
-                        self.plan.interactions += 1;
-                        if time > self.time {
-                            ahead.push(Key::Interaction {
-                                slot,
-                                workspace,
-                                anchor: *anchor,
-                                time,
-                                row,
-                            });
+                        if time <= self.time {
+                            return ControlFlow::Break(());
+                        } else if scope.contains(Day(time.day().0)) {
+                            let anchor = *anchor;
+                            ahead.push(Key::Interaction { slot, workspace, anchor, time, row });
                         }
                     }
                     ControlFlow::Continue(())
@@ -242,17 +261,11 @@ impl Person {
 
 /// Whether a namespace is that of devices or browsers.
 pub(crate) fn is_device(context: &ReadContext<'_>, rank: Rank) -> bool {
-    let rule = context.serving_rules().rules.namespace(rank);
-    !rule.describes && !rule.exclusive
+    context.is_device(rank)
 }
 
 /// The identifier with a canonical value of the graph.
 pub(super) fn identifier(workspace: &Workspace, rank: Rank, canonical: &str) -> Option<Identifier> {
     let spec = workspace.namespaces.iter().nth(rank.0.into())?;
     Some(Identifier { namespace: spec.name.clone(), value: canonical.to_owned() })
-}
-
-/// The id under which all spellings of an identifier have their mark.
-pub(super) fn common_id(workspace: &Workspace, identifier: &Identifier) -> IdentifierId {
-    workspace.matching_id(identifier).unwrap_or_else(|| identifier.id(&workspace.secret))
 }

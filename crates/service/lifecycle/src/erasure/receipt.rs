@@ -5,29 +5,20 @@ use acquaint_api::erasure::{
     ErasureBody, ErasureCounts, ErasureMode, ErasureNodeBody, ErasureStatus, ErasureStepBody,
 };
 use acquaint_error::Error;
-use acquaint_profile::Timestamp;
+use acquaint_profile::{Namespaces, Timestamp};
 use acquaint_query::ReadContext;
 use acquaint_storage::row::{ErasurePlan, ErasureProgress, ErasureRow};
 use data_encoding::BASE64URL_NOPAD;
 use ring::hkdf;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 
+use super::exceptions::of_plan;
 use super::progress::Scrubs;
 
 const DAY_MS: i64 = 86_400_000;
 
 /// The names of the [`steps`].
 pub(crate) const STEP_NAMES: [&str; 3] = ["answers", "files", "backups"];
-
-/// The exceptions of every receipt.
-const EXCEPTIONS: [&str; 4] = [
-    "Keyed hashes of the identifiers and hashes of the message ids are kept, to reject replays. Audit records keep these hashes and their times.",
-    "Copies outside the cluster and its backup are not reached: exports, rejects of imports, receivers of webhooks, and copies or earlier versions of backups.",
-    "Texts that others wrote are not searched: messages and facts about other customers, blocked values in identity rules, and conditions of segments.",
-    "Disk blocks that the file system has freed are not overwritten.",
-];
-const FORGOTTEN: &str = "Unless its identifier is suppressed, a later message begins a new profile. So does a repeated message that has neither an id nor a time.";
-const SHARED: &str = "Identifiers that other customers use too are kept, with the interactions that identity does not attribute to the person.";
 
 /// A step of an erasure.
 pub(crate) struct Step {
@@ -67,6 +58,7 @@ pub(super) fn counts(plan: &ErasurePlan) -> ErasureCounts {
 /// The writer of the receipts of a workspace.
 pub(super) struct Receipts {
     workspace: String,
+    namespaces: Namespaces,
     scrubs: Scrubs,
     key: Ed25519KeyPair,
 }
@@ -82,6 +74,7 @@ impl Receipts {
             .map_err(unsigned)?;
         Ok(Self {
             workspace: context.workspace.name.clone(),
+            namespaces: context.workspace.namespaces.clone(),
             scrubs: Scrubs::read(&context.view)?,
             key: Ed25519KeyPair::from_seed_unchecked(&seed).map_err(unsigned)?,
         })
@@ -115,7 +108,7 @@ impl Receipts {
             answers,
             files,
             backups,
-            exceptions: exceptions(&row, &nodes),
+            exceptions: exceptions(&row, &nodes, &self.namespaces),
             nodes,
             signature: String::new(),
             id: row.id,
@@ -128,14 +121,13 @@ impl Receipts {
     }
 }
 
-fn exceptions(row: &ErasureRow, nodes: &[ErasureNodeBody]) -> Vec<String> {
-    let forgotten = row.marks().any(|(_, mark)| mark.suppressions == 0).then_some(FORGOTTEN);
+fn exceptions(row: &ErasureRow, nodes: &[ErasureNodeBody], namespaces: &Namespaces) -> Vec<String> {
     let general =
-        EXCEPTIONS.into_iter().chain(forgotten).chain((row.plan.shared > 0).then_some(SHARED));
+        of_plan(&row.plan, row.marks().any(|(_, mark)| mark.suppressions == 0), namespaces);
     let removed = nodes.iter().filter(|node| node.removed).map(|ErasureNodeBody { node, .. }| {
         format!("Node {node} left the cluster before its scrub. Its data directory can still have the person.")
     });
-    general.map(str::to_owned).chain(removed).collect()
+    general.into_iter().chain(removed).collect()
 }
 
 fn unsigned(error: impl std::fmt::Display) -> Error {

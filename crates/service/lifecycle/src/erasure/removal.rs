@@ -15,15 +15,17 @@ use acquaint_error::Error;
 use acquaint_identity::{Day, EvidenceIdentifier, RowPrefix};
 use acquaint_profile::{Identifier, IdentifierId, Interaction, StrandId, Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
+use acquaint_query::erased::in_texts;
 use acquaint_storage::command::{
     AnchorsCommand, AnchorsOutcome, Edit, IdentityCommand, IngestBatch, IngestMessage, StrandPlace,
 };
 use acquaint_storage::row::{ErasedPart, ErasureRow, InteractionRow, Mark, StrandRow};
 use acquaint_storage::{InteractionId, Key, KeyRange, MessageHash, Slot};
 
+use super::extent::Extent;
 use super::facts::Facts;
 use super::mention;
-use super::plan::{FUTURE_MS, common_id, identifier};
+use super::plan::{FUTURE_MS, identifier};
 use crate::reviser::Revisions;
 use crate::{Lifecycle, rows};
 
@@ -41,6 +43,10 @@ struct Plans {
     marks: BTreeMap<IdentifierId, Vec<Mark>>,
     /// The marked anchors that also have interactions of others.
     mixed: BTreeSet<IdentifierId>,
+    /// The identifiers that leave the texts of others, each with the time of its erasure.
+    searched: BTreeMap<IdentifierId, Timestamp>,
+    /// The messages that the people have sent as guests.
+    as_guests: BTreeSet<InteractionId>,
 }
 
 /// The changes that one view has found.
@@ -115,8 +121,12 @@ impl Lifecycle {
 impl Plans {
     fn new(erasures: Vec<ErasureRow>) -> Self {
         let (mut parts, mut marks) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
-        let mut mixed = BTreeSet::new();
+        let (mut mixed, mut searched, mut as_guests) =
+            (BTreeSet::new(), BTreeMap::new(), BTreeSet::new());
         for row in &erasures {
+            // The rows are in the order of their times.
+            searched.extend(Extent::of(&row.plan).proven.into_iter().map(|id| (id, row.time)));
+            as_guests.extend(row.plan.survey.iter().flat_map(|survey| &survey.guest_messages));
             for part in &row.plan.parts {
                 parts.entry((part.anchor, part.strand)).or_default().push((part.clone(), row.time));
             }
@@ -125,7 +135,7 @@ impl Plans {
                 row.plan.own.iter().filter(|(_, own)| own.anchors_others).map(|(id, _)| *id),
             );
         }
-        Self { erasures, parts, marks, mixed }
+        Self { erasures, parts, marks, mixed, searched, as_guests }
     }
 
     /// The other strands that name a person, then the parts by namespace, weakest first.
@@ -141,6 +151,9 @@ impl Plans {
                 }
             })?;
         }
+        let texts =
+            self.erasures.iter().flat_map(|row| &row.plan.survey).flat_map(|one| &one.texts);
+        mentions.extend(texts.map(|(anchor, strand)| (*anchor, Some(*strand))));
         let mut ranks = BTreeMap::<u8, BTreeSet<Place>>::new();
         for (part, _) in self.parts.values().flatten() {
             ranks.entry(part.rank).or_default().insert((part.anchor, part.strand));
@@ -153,7 +166,7 @@ impl Plans {
         let (workspace, facts) = (context.workspace, Facts::read(context, &self.erasures)?);
         let is_marked = |one: &EvidenceIdentifier| {
             let named = identifier(workspace, one.rank, &one.canonical);
-            named.is_some_and(|named| self.marks.contains_key(&common_id(workspace, &named)))
+            named.is_some_and(|named| self.marks.contains_key(&workspace.common_id(&named)))
         };
         let mut places: BTreeSet<_> =
             facts.strands.iter().map(|one| (one.anchor, Some(one.strand))).collect();
@@ -212,38 +225,59 @@ impl Plans {
         let InteractionRow { interaction, strand, .. } = row;
         let day = Day(interaction.time.day().0);
         let mut parts = self.parts_of(StrandPlace { anchor, strand: *strand });
-        if parts.any(|(part, time)| part.scope.contains(day) && known_since(interaction) <= *time) {
+        let since = known_since(interaction);
+        if parts.any(|(part, time)| part.scope.contains(day) && since <= *time)
+            || matches!(key, Key::Interaction { row, .. } if self.as_guests.contains(row))
+        {
             return found.revisions.push(key, *strand, Edit::Erase);
         }
         let is_weak = mention::has_weak_anchor(workspace, &interaction.identifiers);
         let is_erased = |one: &&Identifier| {
-            let mut marks = self.marks.get(&common_id(workspace, one)).into_iter().flatten();
-            marks.any(|mark| mark.rejects(known_since(interaction), is_weak))
+            let mut marks = self.marks.get(&workspace.common_id(one)).into_iter().flatten();
+            marks.any(|mark| mark.rejects(since, is_weak))
         };
-        let erased: Vec<_> = interaction.identifiers.iter().filter(is_erased).collect();
-        let Some(strongest) = erased.first() else { return };
-        found.revisions.push(key, *strand, Edit::Erase);
-        if (*strongest != interaction.identifiers.anchor() || self.mixed.contains(&anchor))
-            && let Some(moved) = mention::without(workspace, row, &erased)
+        let mut erased: Vec<_> = interaction.identifiers.iter().filter(is_erased).collect();
+        if erased.first() == Some(&interaction.identifiers.anchor())
+            && !self.mixed.contains(&anchor)
         {
-            let IngestMessage { anchor, strand, interaction, .. } = moved.clone();
-            let id = InteractionId::of(MessageHash::of(interaction.message_id.as_str()), &strand);
-            let (slot, workspace, time) = (Slot::of(&anchor), workspace.id, interaction.time);
-            // Ingest would flag the id as reused, and knows no revocations of the message.
-            let exact =
-                Edit::Replace(Box::new(InteractionRow { interaction, strand, ..row.clone() }));
-            found.revisions.push(
-                &Key::Interaction { slot, workspace, anchor, time, row: id },
-                strand,
-                exact,
-            );
-            found.moved.push(moved);
+            return found.revisions.push(key, *strand, Edit::Erase);
+        }
+        let in_texts = in_texts(workspace, interaction, &|one| {
+            self.searched.get(&workspace.common_id(one)).is_some_and(|time| since <= *time)
+        });
+        erased.extend(&in_texts.identifiers);
+        if !erased.is_empty() {
+            found.replace(workspace, key, row, mention::without(workspace, row, &erased));
         }
     }
 }
 
+impl Found {
+    /// Replaces a message of others by what remains of it. With other identifiers, it moves.
+    fn replace(
+        &mut self,
+        workspace: &Workspace,
+        key: &Key,
+        old: &InteractionRow,
+        rest: Option<IngestMessage>,
+    ) {
+        let Some(rest) = rest else { return self.revisions.push(key, old.strand, Edit::Erase) };
+        let IngestMessage { anchor, strand, interaction, .. } = rest.clone();
+        let row = InteractionId::of(MessageHash::of(interaction.message_id.as_str()), &strand);
+        let (slot, workspace, time) = (Slot::of(&anchor), workspace.id, interaction.time);
+        let new_key = Key::Interaction { slot, workspace, anchor, time, row };
+        if new_key != *key {
+            self.revisions.push(key, old.strand, Edit::Erase);
+            self.moved.push(rest);
+        }
+        // Ingest would flag the id as reused, and knows no revocations of the message.
+        let exact = InteractionRow { interaction, strand, ..old.clone() };
+        self.revisions.push(&new_key, strand, Edit::Replace(Box::new(exact)));
+    }
+}
+
 /// The event time, or the receipt if the sender's clock was ahead.
-fn known_since(interaction: &Interaction) -> Timestamp {
+pub(super) fn known_since(interaction: &Interaction) -> Timestamp {
     // An export has only the day of a receipt.
     interaction.received.clamp(Timestamp(interaction.time.0 - FUTURE_MS), interaction.time)
 }

@@ -68,6 +68,7 @@ impl Node {
         let workspace = self.local.workspace(caller.workspace)?;
         let statement = self.statement(&workspace, statement)?;
         let (at, author, reason) = (now(), String::new(), String::new());
+        self.check_unerased(&workspace, &statement.ends(), at).await?;
         let fact = Fact { id: new_fact_id(at), statement, author, reason, at_ms: at.0 };
         self.query.preview(caller, fact).await
     }
@@ -108,7 +109,10 @@ impl Node {
         for (name, text) in [("author", &request.author), ("reason", &request.reason)] {
             bounded(name, text)?;
         }
-        if let FactStatement::RevokeMessage { .. } = &request.statement {
+        self.learn_of_erasures().await;
+        self.check_id_unerased(&workspace, id)?;
+        if let FactStatement::RevokeMessage { key, .. } = &request.statement {
+            self.check_unerased(&workspace, &[&identifier(&workspace, key)?], at).await?;
             // The locations of the message are read on this node.
             self.local.catch_up().await?;
         }
@@ -119,6 +123,7 @@ impl Node {
             reason: request.reason.clone(),
             at_ms: at.0,
         };
+        self.check_unerased(&workspace, &fact.statement.ends(), at).await?;
         let command = IdentityCommand::State { workspace: workspace.id, fact: fact.clone() };
         self.decide(&workspace, &command).await?;
         if let Statement::RevokeMessage(message) = &fact.statement {

@@ -123,6 +123,9 @@ impl Node {
     ) -> Result<(), Error> {
         self.local.check_space()?;
         let workspace = self.local.workspace(caller.workspace)?;
+        // The plan can be from before an erasure.
+        let named = Vec::from_iter(plan.links.iter().flat_map(|(link, _)| link.ends()));
+        self.check_unerased(&workspace, &named, Timestamp(plan.at_ms)).await?;
         let command = |(link, pair): &(Statement, DuplicateBody)| {
             let fact = run.fact(caller, link.clone(), pair.score, plan.at_ms);
             Ok(IdentityCommand::State { workspace: workspace.id, fact })

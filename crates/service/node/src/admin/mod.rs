@@ -2,6 +2,7 @@
 
 pub(crate) mod admission;
 mod cluster;
+mod erased;
 pub(crate) mod facts;
 mod keys;
 pub(crate) mod layout;

@@ -8,6 +8,7 @@
 //! - The profile is folded from the exported parts, so it reveals nothing that is left out.
 
 mod document;
+mod elsewhere;
 mod others;
 mod page;
 mod person;
@@ -23,14 +24,16 @@ use acquaint_api::profiles::{
 };
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_storage::KeyRange;
-use acquaint_storage::row::TransitionsRow;
+use acquaint_profile::{Interaction, Timestamp};
+use acquaint_storage::row::{InteractionRow, TransitionsRow};
+use acquaint_storage::{KeyRange, Read};
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
 use tokio::sync::oneshot;
 
 use self::document::{Document, Section};
 use self::others::Others;
+pub(crate) use self::others::unique_name;
 use self::person::{Person, for_each_interaction, for_each_row, named};
 use crate::export::chunks::{Chunks, Ended};
 use crate::query::AUDIT_FLUSH_TIMEOUT;
@@ -46,6 +49,14 @@ const TRUNCATED: &str = "The person has more than 4,096 identifiers. The interac
     further ones are only in the export of the workspace.";
 const INFERRED: &str = "Activity that is only presumed to be yours, such as on a shared device, \
     is left out, because it can be that of another person.";
+const AS_GUEST: &str = "This includes activity without a login that has your email address only \
+    among its properties, such as an order as a guest.";
+const MENTIONS: &str = "Records of other or unknown people have your email address or phone number \
+    among their properties or in a text. They are left out.";
+const UNSEARCHED: &str = "Records that have your email address or phone number only among their \
+    properties, such as an order as a guest, were not searched for: there are too many records.";
+const UNATTRIBUTED: &str = "An address or number in your records is shared with others, or our \
+    staff has blocked it. Records and decisions that name only this one are left out.";
 
 impl Query {
     /// All that is held on a person after all acknowledged writes, sent as by `export`.
@@ -62,15 +73,16 @@ impl Query {
         self.local.catch_up().await?;
         let operation = Operation::from(Action::ExportSubject).about(workspace.identifier_id(&key));
         let (with_audit, names) = (caller.may(Scope::AuditRead), names_sharers(caller));
-        let (find, found) = oneshot::channel();
+        let ((find, found), slots) = (oneshot::channel(), *self.local.slot_map());
         let write = move |context: ReadContext<'_>, mut chunks: Chunks<'_>| {
             let context = &context.naming_sharers(names);
-            let person = &Person::find(context, &key, query.inferred)?;
+            let person = &Person::find(context, &slots, &key, query.inferred)?;
             let others = Others::of(context, person)?;
             // This fails only if the request is gone.
             let _ = find.send(());
             let done = Document::begin(&mut chunks, &others, query.format).and_then(|document| {
-                Export { context, person, others: &others, document }.write(with_audit)
+                let (others, with_inferred) = (&others, query.inferred);
+                Export { context, person, others, document, with_inferred }.write(with_audit)
             });
             chunks.end(done)
         };
@@ -88,11 +100,12 @@ struct Export<'a, 'c> {
     person: &'a Person,
     others: &'a Others<'a>,
     document: Document<'a, 'c>,
+    with_inferred: bool,
 }
 
 impl Export<'_, '_> {
     fn write(mut self, with_audit: bool) -> Result<(), Ended> {
-        let Person { view, left_out, .. } = self.person;
+        let Person { view, left_out, elsewhere, .. } = self.person;
         if let Some(view) = view {
             self.profile(view)?;
         }
@@ -104,8 +117,15 @@ impl Export<'_, '_> {
             self.accesses()?;
         }
         let is_truncated = view.as_ref().is_some_and(|view| view.truncated);
-        let omissions =
-            [(*left_out > 0, INFERRED), (is_truncated, TRUNCATED), (!with_audit, WITHOUT_AUDIT)];
+        let omissions = [
+            (*left_out > 0, INFERRED),
+            (!self.with_inferred && !elsewhere.as_guest.is_empty(), AS_GUEST),
+            (elsewhere.has_mentions, MENTIONS),
+            (elsewhere.is_skipped, UNSEARCHED),
+            (self.others.has_unattributed, UNATTRIBUTED),
+            (is_truncated, TRUNCATED),
+            (!with_audit, WITHOUT_AUDIT),
+        ];
         let omissions = omissions.iter().filter(|(applies, _)| *applies);
         self.document.end(&SubjectSummaryBody {
             interactions,
@@ -141,10 +161,24 @@ impl Export<'_, '_> {
     fn interactions(&mut self) -> Result<u64, Ended> {
         let (disclosed, mut sources) = (self.context.disclosed_apart(), BTreeMap::new());
         self.document.section(Section::Interactions)?;
-        for_each_interaction(self.context, &self.person.parts, |one| {
-            *sources.entry(one.source.clone()).or_insert(0) += 1;
-            self.document.item(&render::interaction(&disclosed, one)?)
-        })?;
+        let (context, person) = (self.context, self.person);
+        let as_guest = person.elsewhere.as_guest.iter().rev().filter(|_| self.with_inferred);
+        let mut as_guest = as_guest.peekable();
+        // Writes the later messages as a guest, and then this one.
+        let mut write = |next: Option<&Interaction>| {
+            let mut item = |one: &Interaction| {
+                *sources.entry(one.source.clone()).or_insert(0) += 1;
+                self.document.item(&render::interaction(&disclosed, one)?)
+            };
+            let after = next.map_or(Timestamp::MIN, |next| next.time);
+            while let Some((_, key)) = as_guest.next_if(|(time, _)| *time > after) {
+                let row = context.view.get::<InteractionRow>(key)?;
+                row.iter().try_for_each(|row| item(&row.interaction))?;
+            }
+            next.into_iter().try_for_each(item)
+        };
+        for_each_interaction(context, &person.parts, |one| write(Some(one)))?;
+        write(None)?;
         self.document.section(Section::Sources)?;
         let count = sources.values().sum();
         for (name, interactions) in sources {

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use acquaint_access::{Mention, ThirdParties};
 use acquaint_api::ProfileKey;
 use acquaint_error::Error;
-use acquaint_identity::{EvidenceIdentifier, KeyId};
+use acquaint_identity::{EvidenceIdentifier, KeyId, Lookup};
 use acquaint_profile::{Kind, Value};
 
 use super::person::{Person, check_count, for_each_interaction, named, vertex};
@@ -31,6 +31,8 @@ pub(super) struct Others<'a> {
     person: &'a Person,
     identifiers: BTreeSet<Named>,
     texts: ThirdParties,
+    /// Whether an address or number of the person is shared or blocked, and has data of its own.
+    pub(super) has_unattributed: bool,
 }
 
 impl<'a> Others<'a> {
@@ -51,8 +53,11 @@ impl<'a> Others<'a> {
             check_count("identifiers", seen.len())
         })?;
         let (mut own, mut identifiers) = (BTreeSet::new(), BTreeSet::new());
+        let mut has_unattributed = false;
         for one in seen {
-            match vertex_of(context, &one.0, &one.1) {
+            let vertex = vertex_of(context, &one.0, &one.1);
+            has_unattributed |= vertex.map_or(Ok(false), |one| keeps_data(context, one))?;
+            match vertex {
                 Some(vertex) if person.is_other(context, vertex)? => identifiers.insert(one),
                 _ => own.insert(one.1),
             };
@@ -65,7 +70,7 @@ impl<'a> Others<'a> {
         }
         let others = identifiers.iter().map(|(_, value)| value.as_str());
         let texts = ThirdParties::new(own.iter().map(String::as_str), others);
-        Ok(Self { context, person, identifiers, texts })
+        Ok(Self { context, person, identifiers, texts, has_unattributed })
     }
 
     /// Whether an identifier in a fact is that of another person.
@@ -76,7 +81,16 @@ impl<'a> Others<'a> {
     /// Valid JSON without the identifiers. It is not parsed as a tree, which would round numbers.
     pub(super) fn removed_from(&self, mut json: &str) -> Result<String, Error> {
         let mut result = String::with_capacity(json.len());
+        // The names so far of each open object.
+        let mut objects = Vec::<BTreeSet<String>>::new();
         while let Some(start) = json.find(|c: char| c == '"' || c == '-' || c.is_ascii_digit()) {
+            for sign in json[..start].chars() {
+                match sign {
+                    '{' => objects.push(BTreeSet::new()),
+                    '}' => drop(objects.pop()),
+                    _ => {}
+                }
+            }
             result.push_str(&json[..start]);
             json = &json[start..];
             let (text, end) = if json.starts_with('"') {
@@ -87,7 +101,16 @@ impl<'a> Others<'a> {
                 let is_long = end >= DIGITS_MIN && json[..end].bytes().all(|c| c.is_ascii_digit());
                 (is_long.then(|| json[..end].to_owned()), end)
             };
-            match text.map(|text| self.changed(&text)).transpose()?.flatten() {
+            let mut changed = text.as_ref().map(|text| self.changed(text)).transpose()?.flatten();
+            if let (Some(names), Some(sent)) = (objects.last_mut(), text)
+                && json[end..].starts_with(':')
+            {
+                let name = changed.unwrap_or_else(|| sent.clone());
+                let name = unique_name(name, |name| names.contains(name));
+                changed = (name != sent).then(|| name.clone());
+                names.insert(name);
+            }
+            match changed {
                 Some(text) => result.push_str(&serde_json::to_string(&text).map_err(unwritten)?),
                 None => result.push_str(&json[..end]),
             }
@@ -120,6 +143,15 @@ impl<'a> Others<'a> {
     }
 }
 
+/// The name of a member, with a number if a replacement has made it equal to another one.
+pub(crate) fn unique_name(name: String, is_taken: impl Fn(&str) -> bool) -> String {
+    if !is_taken(&name) {
+        return name;
+    }
+    let mut numbered = (2..u32::MAX).map(|number| format!("{name} ({number})"));
+    numbered.find(|one| !is_taken(one)).unwrap_or_default()
+}
+
 fn name(context: &ReadContext<'_>, identifier: &EvidenceIdentifier) -> Named {
     (context.namespace(identifier.rank.0).to_owned(), identifier.canonical.clone())
 }
@@ -128,4 +160,16 @@ fn name(context: &ReadContext<'_>, identifier: &EvidenceIdentifier) -> Named {
 fn vertex_of(context: &ReadContext<'_>, namespace: &str, value: &str) -> Option<KeyId> {
     let (namespace, value) = (namespace.to_owned(), value.to_owned());
     context.vertex(&ProfileKey::Identifier { namespace, value }).ok()
+}
+
+/// Whether an identifier that names no customer has a fact, or interactions that belong to nobody.
+fn keeps_data(context: &ReadContext<'_>, vertex: KeyId) -> Result<bool, Error> {
+    Ok(match context.resolve(|resolver| resolver.lookup(vertex))? {
+        Lookup::Blocked { .. } => true,
+        Lookup::Shared { profile, .. } => {
+            let is_address = profile.members.iter().any(|one| !context.is_device(one.rank));
+            is_address && !context.extent(&profile)?.is_empty()
+        }
+        Lookup::Profile(_) | Lookup::Unknown => false,
+    })
 }

@@ -15,8 +15,9 @@ use acquaint_identity::{
 use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
-use acquaint_storage::{KeyRange, Order, Read, Slot};
+use acquaint_storage::{KeyRange, Order, Read, Slot, SlotMap};
 
+use super::elsewhere::Elsewhere;
 use crate::fold::astray;
 use crate::fold::extent::Part;
 use crate::timeline::Merge;
@@ -40,11 +41,14 @@ pub(super) struct Person {
     /// The number of inferred interactions that are not among them.
     pub(super) left_out: u64,
     pub(super) facts: Vec<FactRow>,
+    /// The messages that no identifier leads to.
+    pub(super) elsewhere: Elsewhere,
 }
 
 impl Person {
     pub(super) fn find(
         context: &ReadContext<'_>,
+        slots: &SlotMap,
         key: &ProfileKey,
         with_inferred: bool,
     ) -> Result<Self, Error> {
@@ -71,14 +75,19 @@ impl Person {
         if person.add_facts(context)? {
             person.add_revoked(context, &mut all)?;
         }
-        if let Some(error) = unknown.filter(|_| all.is_empty() && person.facts.is_empty()) {
+        person.elsewhere = Elsewhere::search(context, slots, (&person, key), &all)?;
+        let as_guest = person.elsewhere.as_guest.len() as u64;
+        let is_empty = all.is_empty() && person.facts.is_empty() && as_guest == 0;
+        if let Some(error) = unknown.filter(|_| is_empty) {
             return Err(error);
         }
         if with_inferred {
             person.parts = all;
+            return Ok(person);
         } else if all.len() > person.parts.len() {
             person.left_out = count(context, &all)?.saturating_sub(count(context, &person.parts)?);
         }
+        person.left_out += as_guest;
         Ok(person)
     }
 

@@ -84,10 +84,15 @@ fn form(key: &str, preview: &ErasurePreviewBody) -> Markup {
             @for one in &preview.identifiers {
                 li {
                     (identifier(&one.key))
-                    @if one.mode.is_none() { span.badge { "shared: others keep their data" } }
+                    @if one.has_fact {
+                        span.badge { "stays in an operator fact" }
+                    } @else if one.mode.is_none() {
+                        span.badge { "shared: others keep their data" }
+                    }
                 }
             }
         }
+        details { summary { "What stays" } (exceptions(&preview.exceptions)) }
         form.stack method="post" action=(Url::of("/erasures")) {
             (hidden("key", key))
             .controls {
@@ -190,9 +195,13 @@ pub(super) async fn receipt(service: &impl Service, id: &str) -> Outcome<Page> {
                 p { "Those about the time before the erasure are rejected. Others begin a new profile." }
             }
         }))
-        (card("Out of reach", html! { ul.rows { @for one in &body.exceptions { li { p { (sentence(one)) } } } } }))
+        (card("Out of reach", exceptions(&body.exceptions)))
     };
     Ok(Area::Erasures.page("Erasure", content))
+}
+
+fn exceptions(sentences: &[String]) -> Markup {
+    html! { ul.rows { @for one in sentences { li { p { (sentence(one)) } } } } }
 }
 
 fn steps(body: &ErasureBody) -> Markup {

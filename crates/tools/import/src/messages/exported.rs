@@ -6,9 +6,10 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{ExportedLine, FactBody};
 use acquaint_api::tracking::RejectReason;
-use acquaint_client::Client;
+use acquaint_client::{Client, ClientError};
 use serde::Serialize;
 
 use super::entry::{Entry, Reject};
@@ -22,7 +23,8 @@ pub struct Exported(Arc<Mutex<Found>>);
 #[derive(Default)]
 struct Found {
     profiles: u64,
-    facts: Vec<FactBody>,
+    /// The facts with their line numbers.
+    facts: Vec<(u64, FactBody)>,
 }
 
 /// The parts of an export that are no messages.
@@ -53,7 +55,7 @@ impl Exported {
             }
             ExportedLine::Profile => self.found().profiles += 1,
             ExportedLine::Fact(fact) => match serde_json::from_slice(fact) {
-                Ok(fact) => self.found().facts.push(fact),
+                Ok(fact) => self.found().facts.push((number, fact)),
                 Err(error) => {
                     let detail = format!("invalid fact: {error}");
                     let reject = Reject::new(number, RejectReason::InvalidMember, detail, text);
@@ -64,24 +66,41 @@ impl Exported {
         Some(Line::Kept)
     }
 
-    /// States the facts. `None` if the file was no export.
-    pub async fn restore(
+    /// States the facts, and passes on those that the node refuses. `None` if the file was no export.
+    pub(crate) async fn restore(
         &self,
         client: &Client,
         retries_max: u32,
+        mut reject: impl FnMut(Reject) -> std::io::Result<()>,
     ) -> Result<Option<Restored>, Error> {
         let Found { profiles, facts } = std::mem::take(&mut *self.found());
-        for fact in &facts {
-            with_retries(retries_max, || client.restore_fact(fact))
-                .await
-                .map_err(|source| Error::Fact { id: fact.id.clone(), source })?;
+        let mut restored = Restored { profiles, facts: 0 };
+        for (number, fact) in &facts {
+            let Err(source) = with_retries(retries_max, || client.restore_fact(fact)).await else {
+                restored.facts += 1;
+                continue;
+            };
+            let Some(reason) = reason(&source) else {
+                return Err(Error::Fact { id: fact.id.clone(), source });
+            };
+            let line = serde_json::json!({ "fact": fact }).to_string();
+            reject(Reject::new(*number, reason, source.to_string(), &line))?;
         }
-        let restored = Restored { profiles, facts: facts.len() as u64 };
         Ok((restored != Restored { profiles: 0, facts: 0 }).then_some(restored))
     }
 
     fn found(&self) -> MutexGuard<'_, Found> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The reason for which a fact is rejected. `None` if the other facts would fail too.
+fn reason(error: &ClientError) -> Option<RejectReason> {
+    match error.code()? {
+        ErrorCode::IdentifierBlocked => Some(RejectReason::Erased),
+        // The message of a `revoke_message` can have left with an erased person.
+        ErrorCode::InvalidRequest => Some(RejectReason::InvalidMember),
+        _ => None,
     }
 }
 

@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 use super::rejects::Rejects;
 use super::summary::Summary;
 use crate::error::Error;
-use crate::messages::{Entry, Item, Reject};
+use crate::messages::{Entry, Exported, Item, Reject};
 
 /// An upper bound of the bytes that a batch adds to its messages.
 const ENVELOPE_BYTES: usize = 1_024;
@@ -73,11 +73,12 @@ struct Answered {
     retries: u64,
 }
 
-/// Sends all messages of the source and returns the outcome. After each batch, `advance` receives
-/// the number of its lines.
+/// Sends all messages of the source, then the facts that `exported` has found in it, and returns
+/// the outcome. After each batch, `advance` receives the number of its lines.
 pub async fn load(
     client: &Client,
     source: impl Iterator<Item = Item> + Send + 'static,
+    exported: &Exported,
     options: &Options,
     mut rejects: Rejects,
     mut advance: impl FnMut(u64),
@@ -103,6 +104,11 @@ pub async fn load(
     }
     reading.await?.map_err(Error::Incomplete)?;
     summary.seconds = begun.elapsed().as_secs_f64();
+    let reject = |line| {
+        summary.rejected += 1;
+        rejects.write(&line)
+    };
+    summary.restored = exported.restore(client, options.retries_max, reject).await?;
     (summary.rejects_file, summary.notes_file) = rejects.finish()?;
     Ok(summary)
 }
@@ -325,8 +331,7 @@ mod tests {
     fn _an_import_can_be_spawned(client: Client, lines: Lines, rejects: Rejects) {
         tokio::spawn(async move {
             let exported = lines.exported();
-            load(&client, lines, &Options::default(), rejects, drop).await?;
-            exported.restore(&client, 0).await
+            load(&client, lines, &exported, &Options::default(), rejects, drop).await
         });
     }
 

@@ -1,0 +1,76 @@
+//! What an erasure leaves, in the sentences of its preview and its receipt. They name no identifier.
+
+use std::collections::BTreeMap;
+
+use acquaint_api::limits::{ERASURE_MESSAGES_MAX, ERASURE_TEXTS_MAX};
+use acquaint_profile::Namespaces;
+use acquaint_query::erased::SEARCHED_BYTES_MAX;
+use acquaint_storage::row::{ErasurePlan, ErasureSurvey, KeptIdentifier};
+
+const HASHES: &str = "Keyed hashes of the identifiers and hashes of the message ids are kept, to reject replays. Audit records keep these hashes and their times.";
+const COPIES: &str = "Copies outside the cluster and its backup are not reached: exports, rejects of imports, receivers of webhooks, and copies or earlier versions of backups.";
+const BLOCKS: &str = "Disk blocks that the file system has freed are not overwritten.";
+const FORGOTTEN: &str = "Unless its identifier is suppressed, a later message begins a new profile. So does a repeated message that has neither an id nor a time.";
+const SHARED: &str = "Identifiers that other customers use too are kept, with the interactions that identity does not attribute to the person.";
+
+/// For a plan without a survey.
+const NO_TEXTS: &str = "Texts that others wrote are not searched: messages and facts about other customers, blocked values in identity rules, and conditions of segments.";
+const OF_OPERATORS: &str = "Texts that operators wrote are not searched: facts about other customers, blocked values in identity rules, and conditions of segments.";
+const SEARCHED: &str = "The properties and texts of other messages are searched only for the email addresses and phone numbers that the request names or a server has sent. Names, postal addresses and logins in them are not found.";
+const REFUSALS: &str = "Keyed hashes of refused purposes are kept, if there are any, so that a grant of unknown age does not lift a refusal.";
+const LAGGING: &str = "A node that is cut off, or whose search index is far behind, shows the person until it has caught up.";
+
+const UNCOUNTED_TEXTS: &str = "This preview does not count the messages that have the person only among their properties or in a text. The erasure removes those of a guest, and takes the address out of the others.";
+const UNCOUNTED_REVOKED: &str = "This preview has read only a part of the revoked messages. The erasure reads all, and its receipt counts them.";
+
+/// The exceptions of a plan. `forgets` is whether one of its marks is no suppression.
+pub(super) fn of_plan(plan: &ErasurePlan, forgets: bool, namespaces: &Namespaces) -> Vec<String> {
+    let texts = if plan.survey.is_some() { OF_OPERATORS } else { NO_TEXTS };
+    let general = [HASHES, COPIES, texts, BLOCKS].into_iter();
+    let general =
+        general.chain(forgets.then_some(FORGOTTEN)).chain((plan.shared > 0).then_some(SHARED));
+    let surveyed = plan.survey.iter().flat_map(|survey| of_survey(survey, namespaces));
+    general.map(str::to_owned).chain(surveyed).collect()
+}
+
+/// What the counts of a preview lack.
+pub(super) fn of_preview(plan: &ErasurePlan, lacks_revoked: bool) -> impl Iterator<Item = String> {
+    let is_searched = plan.survey.as_ref().is_some_and(|survey| !survey.is_search_cut);
+    let texts = is_searched.then_some(UNCOUNTED_TEXTS);
+    texts.into_iter().chain(lacks_revoked.then_some(UNCOUNTED_REVOKED)).map(str::to_owned)
+}
+
+fn of_survey(survey: &ErasureSurvey, namespaces: &Namespaces) -> Vec<String> {
+    let mut sentences = Vec::new();
+    if let Some(kept) = counted(survey.kept.values(), namespaces) {
+        sentences.push(format!("Identifiers in the messages of the person that stay: {kept}. So do the other messages that have them, such as an order as a guest with a name and an address."));
+    }
+    if let Some(kept) = counted(survey.kept.values().filter(|one| one.has_fact), namespaces) {
+        sentences.push(format!("Identifiers that stay in operator facts, such as a block, with the reasons of these: {kept}."));
+    }
+    if let mentions @ 1.. = survey.mentions {
+        sentences.push(format!("Messages of other or unknown customers that name the person: {mentions}. They lose the identifier, and keep their other values, such as a name or a postal address."));
+    }
+    sentences.push(match survey.is_search_cut {
+        true => format!("The properties and texts of other messages are not all searched: the workspace exceeds {} MiB of interactions, or more than {ERASURE_TEXTS_MAX} of them have the person. A message that has the person only among its properties can stay, such as an order as a guest.", SEARCHED_BYTES_MAX >> 20),
+        false => SEARCHED.to_owned(),
+    });
+    if survey.lacks_messages {
+        sentences.push(format!("The ledger has the hashes of the latest {ERASURE_MESSAGES_MAX} messages. After a restore to a time before the others, a replay of these is rejected only by their times."));
+    }
+    sentences.extend([REFUSALS, LAGGING].map(str::to_owned));
+    sentences
+}
+
+/// The numbers by namespace, such as `1 email, 2 phone`. `None` without identifiers.
+fn counted<'a>(
+    kept: impl Iterator<Item = &'a KeptIdentifier>,
+    namespaces: &Namespaces,
+) -> Option<String> {
+    let mut counts = BTreeMap::<u8, u64>::new();
+    kept.for_each(|one| *counts.entry(one.rank).or_default() += 1);
+    let counts = Vec::from_iter(counts.into_iter().filter_map(|(rank, count)| {
+        Some(format!("{count} {}", namespaces.iter().nth(rank.into())?.name))
+    }));
+    (!counts.is_empty()).then(|| counts.join(", "))
+}

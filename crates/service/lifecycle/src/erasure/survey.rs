@@ -1,0 +1,217 @@
+//! Completes plans with what the graph does not attribute to their people.
+//!
+//! ```text
+//! revoked strands ─► identifiers that stay ─► hashes of the messages ─► texts of other messages
+//! ```
+//!
+//! A preview reads a bounded part of the revoked evidence, and no texts. The final plans of a batch
+//! share one pass through each.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::ops::ControlFlow;
+
+use acquaint_api::limits::{ERASURE_MESSAGES_MAX, ERASURE_TEXTS_MAX};
+use acquaint_error::Error;
+use acquaint_identity::{Day, RowPrefix, Scope};
+use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
+use acquaint_query::ReadContext;
+use acquaint_query::erased::{TextMention, is_searchable, search_texts};
+use acquaint_storage::row::{
+    ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier, MessagePrefix,
+};
+use acquaint_storage::{Key, Order, Read, SlotMap};
+
+use super::extent::{Extent, Strand};
+use super::kept;
+use super::plan::{FUTURE_MS, Person};
+use super::removal::known_since;
+use super::revoked::Revoked;
+use crate::rows;
+
+/// The facts and revoked strands that a preview reads.
+const PREVIEW_ROWS_MAX: usize = 4_096;
+
+/// Surveys the plan of a request.
+pub(super) fn of_request(
+    context: &ReadContext<'_>,
+    slots: &SlotMap,
+    person: &mut Person,
+) -> Result<(), Error> {
+    let revoked = Revoked::read(context, &Extent::of(&person.plan).marks, PREVIEW_ROWS_MAX)?;
+    person.lacks_revoked = revoked.is_cut;
+    for (identifier, kept) in survey(context, &mut person.plan, person.time, &revoked)? {
+        person.names.insert(identifier.id(&context.workspace.secret), (kept.rank, identifier));
+    }
+    if let Some(survey) = &mut person.plan.survey {
+        survey.is_search_cut = !is_searchable(context, slots)?;
+    }
+    Ok(())
+}
+
+/// Surveys final plans.
+pub(super) fn complete(
+    context: &ReadContext<'_>,
+    slots: &SlotMap,
+    rows: &mut [&mut ErasureRow],
+) -> Result<(), Error> {
+    let marks = rows.iter().flat_map(|row| Extent::of(&row.plan).marks).collect();
+    let revoked = Revoked::read(context, &marks, usize::MAX)?;
+    let is_searchable = is_searchable(context, slots)?;
+    for row in rows.iter_mut() {
+        survey(context, &mut row.plan, row.time, &revoked)?;
+        row.plan.survey.iter_mut().for_each(|survey| survey.is_search_cut = !is_searchable);
+    }
+    if is_searchable { search(context, rows) } else { Ok(()) }
+}
+
+/// Returns the identifiers that stay. A plan without a survey only gets its parts and counts.
+fn survey(
+    context: &ReadContext<'_>,
+    plan: &mut ErasurePlan,
+    time: Timestamp,
+    revoked: &Revoked,
+) -> Result<Vec<(Identifier, KeptIdentifier)>, Error> {
+    let foreign = revoked.add_to(context, plan)?;
+    let kept = kept::find(context, plan, revoked, foreign.doubtful)?;
+    let mut messages = Messages { context, time, latest: BinaryHeap::new() };
+    let (mut interactions, mut mentions) = (0, 0);
+    for part in &plan.parts {
+        interactions += messages.add(part.anchor, part.strand, &part.scope)?;
+    }
+    for (anchor, strand) in mentioning(context, plan, foreign.strands)? {
+        mentions += messages.add(anchor, Some(strand), &Scope::All)?;
+    }
+    plan.interactions = interactions;
+    plan.shared = plan.shared.max(kept.len() as u64);
+    if let Some(survey) = &mut plan.survey {
+        let ids = kept.iter().map(|(one, kept)| (context.workspace.common_id(one), *kept));
+        survey.kept.extend(ids);
+        plan.shared = survey.kept.len() as u64;
+        survey.mentions = mentions;
+        survey.lacks_messages = interactions + mentions > messages.latest.len() as u64;
+        survey.messages.clear();
+        for Reverse((_, anchor, message)) in messages.latest {
+            survey.messages.entry(anchor).or_default().insert(message);
+        }
+    }
+    Ok(kept)
+}
+
+/// The strands of others that have an identifier of the person.
+fn mentioning(
+    context: &ReadContext<'_>,
+    plan: &ErasurePlan,
+    revoked: Vec<Strand>,
+) -> Result<BTreeSet<Strand>, Error> {
+    let (extent, mut strands) = (Extent::of(plan), BTreeSet::from_iter(revoked));
+    for id in plan.own.keys() {
+        let Some(vertex) = rows::vertex_of(context, *id)? else { continue };
+        rows::each_evidence(context, RowPrefix::VertexEvidence(vertex), |place, _| {
+            let strand = (place.anchor, place.strand);
+            strands.extend((!extent.touches(strand)).then_some(strand));
+        })?;
+    }
+    Ok(strands)
+}
+
+/// The latest messages from before an erasure. A restore loses those first.
+struct Messages<'a> {
+    context: &'a ReadContext<'a>,
+    time: Timestamp,
+    latest: BinaryHeap<Reverse<(Timestamp, IdentifierId, MessagePrefix)>>,
+}
+
+impl Messages<'_> {
+    /// Adds those of a part, and returns their number.
+    fn add(
+        &mut self,
+        anchor: IdentifierId,
+        strand: Option<StrandId>,
+        scope: &Scope,
+    ) -> Result<u64, Error> {
+        let (view, workspace) = (&self.context.view, self.context.workspace.id);
+        let (mut count, mut ahead) = (0, Vec::new());
+        view.for_each(&rows::range(workspace, anchor, strand), Order::Ascending, |key, _| {
+            if let Ok(
+                Key::Interaction { slot, time, row, .. }
+                | Key::StrandInteraction { slot, time, row, .. },
+            ) = Key::decode(key)
+                && scope.contains(Day(time.day().0))
+            {
+                if time.0 > self.time.0 + FUTURE_MS {
+                    return ControlFlow::Break(());
+                } else if time > self.time {
+                    ahead.push((
+                        time,
+                        row,
+                        Key::Interaction { slot, workspace, anchor, time, row },
+                    ));
+                } else {
+                    count += 1;
+                    self.push(time, anchor, row.into());
+                }
+            }
+            ControlFlow::Continue(())
+        })?;
+        for (time, id, key) in ahead {
+            let row = view.get::<InteractionRow>(&key)?;
+            if row.is_some_and(|row| known_since(&row.interaction) <= self.time) {
+                count += 1;
+                self.push(time, anchor, id.into());
+            }
+        }
+        Ok(count)
+    }
+
+    fn push(&mut self, time: Timestamp, anchor: IdentifierId, message: MessagePrefix) {
+        self.latest.push(Reverse((time, anchor, message)));
+        if self.latest.len() > ERASURE_MESSAGES_MAX {
+            self.latest.pop();
+        }
+    }
+}
+
+/// Adds the messages that have a proven identifier only in their texts.
+fn search(context: &ReadContext<'_>, rows: &mut [&mut ErasureRow]) -> Result<(), Error> {
+    let extents = Vec::from_iter(rows.iter().map(|row| Extent::of(&row.plan)));
+    let (mut wanted, mut found) = (BTreeMap::<_, Vec<usize>>::new(), vec![0; rows.len()]);
+    for (index, extent) in extents.iter().enumerate() {
+        for id in extent.proven.iter().filter(|_| rows[index].plan.survey.is_some()) {
+            wanted.entry(*id).or_default().push(index);
+        }
+    }
+    if wanted.is_empty() {
+        return Ok(());
+    }
+    let id = |one: &Identifier| context.workspace.common_id(one);
+    search_texts(context, &|one| wanted.contains_key(&id(one)), &mut |mention| {
+        let (message, named) = (&mention.interaction, mention.found.identifiers.iter());
+        for index in BTreeSet::from_iter(named.filter_map(|one| wanted.get(&id(one))).flatten()) {
+            let (ErasureRow { plan, time, .. }, extent) = (&mut *rows[*index], &extents[*index]);
+            let is_other = known_since(message) <= *time
+                && !extent.has_day(mention.place, Day(message.time.day().0));
+            let Some(survey) = plan.survey.as_mut().filter(|_| is_other) else { continue };
+            found[*index] += 1;
+            if found[*index] > ERASURE_TEXTS_MAX {
+                survey.is_search_cut = true;
+            } else if mention.found.sender.iter().any(|one| extent.proven.contains(&id(one))) {
+                plan.interactions += 1;
+                add_as_guest(survey, &mention);
+            } else {
+                let is_counted =
+                    message.identifiers.iter().any(|one| extent.marks.contains(&id(one)));
+                survey.mentions += u64::from(!is_counted);
+                survey.texts.insert(mention.place);
+            }
+        }
+        Ok(())
+    })
+}
+
+fn add_as_guest(survey: &mut ErasureSurvey, mention: &TextMention) {
+    let Key::Interaction { anchor, row, .. } = mention.key else { return };
+    survey.texts.insert(mention.place);
+    survey.guest_messages.insert(row);
+    survey.messages.entry(anchor).or_default().insert(row.into());
+}

@@ -1,0 +1,36 @@
+//! What erasure, ingest and subject access share: a person's addresses in the texts of other
+//! messages, and whether an erased person has returned.
+
+mod filter;
+mod search;
+mod texts;
+
+use acquaint_error::Error;
+use acquaint_identity::{KeyId, Rank, Reader, RowPrefix};
+use acquaint_profile::Identifier;
+
+use crate::ReadContext;
+
+pub use filter::remove_from_texts;
+pub use search::{SEARCHED_BYTES_MAX, TextMention, is_searchable, search_texts};
+pub use texts::{InTexts, in_texts};
+
+impl ReadContext<'_> {
+    /// The rank and the vertex of an identifier of the workspace. The vertex need not exist.
+    pub fn place_in_graph(&self, identifier: &Identifier) -> Option<(Rank, KeyId)> {
+        let rank = Rank(self.workspace.namespaces.get(identifier.namespace.as_str())?.0);
+        Some((rank, self.serving_rules().rules.matching.key_of(rank, &identifier.value).vertex))
+    }
+
+    /// Whether a message that counts as evidence has this identifier, in any spelling.
+    pub fn has_evidence(&self, identifier: &Identifier) -> Result<bool, Error> {
+        let Some((_, vertex)) = self.place_in_graph(identifier) else { return Ok(false) };
+        Ok(!self.rows().scan(&RowPrefix::VertexEvidence(vertex), None, 1)?.is_empty())
+    }
+
+    /// Whether a namespace is that of devices or browsers.
+    pub fn is_device(&self, rank: Rank) -> bool {
+        let rule = self.serving_rules().rules.namespace(rank);
+        !rule.describes && !rule.exclusive
+    }
+}
