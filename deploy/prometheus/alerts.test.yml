@@ -373,6 +373,35 @@ tests:
       - eval_time: 35m
         expr: 'count(ALERTS{alertname="AcquaintBackupBehind", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintBackupProblem
+    interval: 1m
+    input_series:
+      - {series: "acquaint_backup_problem{instance=\"n1\"}", values: "0x9 1x15 0x15"}
+    promql_expr_test:
+      - eval_time: 12m
+        expr: 'count(ALERTS{alertname="AcquaintBackupProblem", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="AcquaintBackupProblem", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintBackupProblem", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintBackupLoss
+    interval: 1m
+    input_series:
+      - {series: "acquaint_backup_losses_total{instance=\"n1\"}", values: "0x9 1x30"}
+      - {series: "acquaint_backup_losses_total{instance=\"new\"}", values: "_x10 1x30"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintBackupLoss", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="AcquaintBackupLoss", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 2}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintBackupLoss", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintBackupGap
     interval: 1m
     input_series:

@@ -198,6 +198,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows no restore point of the last five minutes."
           runbook: docs/runbooks/backup-behind.md
+      - alert: AcquaintBackupProblem
+        expr: "acquaint_backup_problem > 0"
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows that a restore would fail, or be incomplete."
+          runbook: docs/runbooks/backup-problem.md
+      - alert: AcquaintBackupLoss
+        expr: "increase(acquaint_backup_losses_total[15m]) > 0 or (acquaint_backup_losses_total > 0 unless acquaint_backup_losses_total offset 15m)"
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found objects of the backup missing or damaged."
+          runbook: docs/runbooks/backup-loss.md
       # A gap can be found at a start, before the first scrape.
       - alert: AcquaintBackupGap
         expr: "increase(acquaint_backup_gaps_total[15m]) > 0 or (acquaint_backup_gaps_total > 0 unless acquaint_backup_gaps_total offset 15m)"

@@ -15,4 +15,9 @@ impl Client {
     pub async fn create_backup(&self) -> Result<BackupBody, ClientError> {
         self.read(self.authorized(Method::POST, &["v1", "cluster", "backup"])).await
     }
+
+    /// Declares that the backups which no node writes any more are deleted.
+    pub async fn forget_backup(&self) -> Result<BackupBody, ClientError> {
+        self.read(self.authorized(Method::DELETE, &["v1", "cluster", "backup"])).await
+    }
 }

@@ -2,9 +2,12 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod bucket;
 mod clusters;
 mod failures;
 pub(crate) mod layouts;
+mod ledgers;
+mod repairs;
 mod restores;
 mod s3;
 
@@ -187,6 +190,30 @@ pub(crate) async fn send(server: &Server, numbers: Range<u32>) {
     };
     let messages: Vec<Value> = numbers.map(message).collect();
     import(server, &messages, ImportOptions { batch_messages: 20, in_flight: 1 }).await;
+}
+
+/// Erases the customer `u-NUMBER` of [`send`], and returns the receipt once answers are free of them.
+async fn erase(server: &Server, number: u32) -> Value {
+    let request = json!({"keys": [format!("user_id:u-{number}")], "mode": "suppress"});
+    call(server, &format!("PUT /v1/erasures/e-{number}"), request).await;
+    until(server, "the erasure", async || receipt(server, number).await["status"] != "pending")
+        .await;
+    receipt(server, number).await
+}
+
+async fn receipt(server: &Server, number: u32) -> Value {
+    server.get(&format!("/v1/erasures/e-{number}")).await.1
+}
+
+/// Those of the first four customers of [`send`] whom a node knows.
+async fn known(server: &Server) -> Vec<u32> {
+    let mut known = Vec::new();
+    for number in 0..4 {
+        let (status, body) = server.get(&format!("/v1/profiles/user_id:u-{number}")).await;
+        assert!([200, 404].contains(&status), "{body}");
+        known.extend((status == 200).then_some(number));
+    }
+    known
 }
 
 pub(crate) async fn assert_same_exports(expected: &Server, found: &Server) {

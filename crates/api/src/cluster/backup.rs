@@ -24,9 +24,18 @@ pub struct BackupBody {
     /// The base that this node is writing, or is about to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub writing: Option<BaseProgressBody>,
-    /// The reason why the last base of this node failed.
+    /// The reason why the last base of this node failed, or why the present one waits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub base_error: Option<String>,
+    /// The reason why a restore would now fail, or lack erasures or recent writes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub problem: Option<String>,
+    /// The time at which the backup began anew, because its target was empty.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restarted: Option<String>,
+    /// Whether the writes of this node show that the bucket keeps versions of pruned objects.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub versioned: bool,
 }
 
 /// The uploaded part of a base.

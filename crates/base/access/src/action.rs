@@ -105,6 +105,7 @@ actions! {
     SetQuotas = "set_quotas",
     ReloadConfiguration = "reload_configuration",
     CreateBackup = "create_backup",
+    ForgetBackup = "forget_backup",
     AddReadReplica = "add_read_replica",
     PlanLayout = "plan_layout",
     ApplyLayout = "apply_layout",

@@ -117,6 +117,16 @@ fn surveys_of_erasures_are_frozen_and_wait_for_every_node() {
 }
 
 #[test]
+fn the_backup_is_frozen() {
+    let (url, key_file) = ("s3://bucket".into(), "backup.key".into());
+    let row = BackupRow { url, key_file, has_base: true, restarted: Some(TIME) };
+    check_file("SettingRow.v1.backup.txt", &[("backup", SettingRow::Backup(row.clone()))]);
+    let commands = [("set", Some(row)), ("forget", None)];
+    let commands = commands.map(|(name, row)| (name, RegistryCommand::SetBackup(row)));
+    check_file("RegistryCommand.v1.backup.txt", &commands);
+}
+
+#[test]
 fn the_other_groups_are_frozen() {
     let (workspace, anchor, strand) = (WORKSPACE, ID, STRAND);
     let fence = FenceRow(

@@ -94,6 +94,9 @@ impl Scrape {
         for (labels, _) in self.series("acquaint_worker_retrying").filter(|(_, is)| *is > 0.0) {
             problems.push(format!("the worker {} makes no progress", label(labels, "worker")));
         }
+        if self.sum("acquaint_backup_problem", "") > 0.0 {
+            problems.push("the backup has a problem: `acquaint backup status` names it".to_owned());
+        }
         if self.sum("acquaint_config_reload_failed", "") > 0.0 {
             problems.push("the configuration file was invalid at the last reload".to_owned());
         }

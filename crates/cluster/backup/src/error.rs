@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use object_store::client::HttpError;
+
 /// The reason why a backup cannot be written, read or restored.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -18,9 +20,12 @@ pub enum Error {
         /// The error of the operating system.
         cause: std::io::Error,
     },
-    /// The target does not respond, or refuses a request.
+    /// The target refuses a request.
     #[error("cannot use the target of the backup: {0}")]
     Target(String),
+    /// The target does not respond, or asks for a later attempt.
+    #[error("cannot use the target of the backup: {0}")]
+    Outage(String),
     /// The object with this name was sealed under another key.
     #[error("wrong key: the object {0} of the backup was encrypted with another one")]
     WrongKey(String),
@@ -56,6 +61,12 @@ impl Error {
         matches!(self, Self::Missing(_) | Self::Damaged { .. })
     }
 
+    /// Whether this is the loss of an object. Its name may lack the folder of the cluster.
+    pub(crate) fn is_loss_of(&self, object: &str) -> bool {
+        matches!(self, Self::Missing(name) | Self::Damaged { name, .. }
+            if name == object || name.split_once('/').is_some_and(|(_, rest)| rest == object))
+    }
+
     /// Adds to the loss of an object what can be done without it.
     pub(crate) fn advised(self, advice: &str) -> Self {
         if self.is_loss() { Self::Refused(format!("{self}; {advice}")) } else { self }
@@ -74,9 +85,13 @@ impl From<object_store::Error> for Error {
     fn from(error: object_store::Error) -> Self {
         // The message of a failed connection lacks its root cause.
         let first: &dyn std::error::Error = &error;
-        let root = std::iter::successors(Some(first), |error| error.source()).last();
-        let (message, root) = (error.to_string(), root.unwrap_or(first).to_string());
-        Self::Target(if message.contains(&root) { message } else { format!("{message}: {root}") })
+        let causes = || std::iter::successors(Some(first), |error| error.source());
+        let (message, root) = (error.to_string(), causes().last().unwrap_or(first).to_string());
+        let message = if message.contains(&root) { message } else { format!("{message}: {root}") };
+        // No wait makes a certificate trusted.
+        let is_outage =
+            causes().any(|cause| cause.is::<HttpError>()) && !root.contains("certificate");
+        if is_outage { Self::Outage(message) } else { Self::Target(message) }
     }
 }
 

@@ -8,8 +8,8 @@
 //! survivor ─► the rest of its logs ────────┴─► groups aligned ─► a node of a new cluster
 //! ```
 //!
-//! - The target has all state of the backup. No command and no row knows of it, so any node
-//!   continues it, and an unreachable target stops nothing else.
+//! - The target has the progress of the backup, so any node continues it, and an unreachable target
+//!   stops nothing else. The registry only knows that there is one.
 //! - Rows are copied as bytes, and entries are applied by the state machines of the groups. A new
 //!   kind of row or command needs no change here, unless it belongs to an anchors group and to no
 //!   slot (`offline/regroup.rs`).
@@ -27,11 +27,13 @@ mod target;
 pub use archive::verify::Verification;
 pub use archive::{Archive, BaseSummary};
 pub use error::Error;
+pub use offline::ledger::Reapplied;
 pub use offline::recover::{BEFORE_RECOVERY, Survivor, SurvivorGroup};
 pub use offline::restore::{RestoreOptions, Restored, restore};
 pub use offline::share::{NewNode, RestoredShare, Share};
 pub use offline::staging::RESTORING;
-pub use running::workers::{Archiver, BaseWriter};
+pub use running::workers::{Archiver, BaseWriter, Inspector};
 pub use running::{Backup, check_start};
 pub use target::Target;
 pub use target::key::BackupKey;
+pub use target::patience::{OUTAGE_MAX, Patience};

@@ -257,6 +257,8 @@ pub enum RegistryCommand {
         /// The purposes.
         opt_outs: acquaint_profile::reading::OptOuts,
     },
+    /// Records the backup of the cluster, or that it has none any more.
+    SetBackup(Option<crate::row::BackupRow>),
 }
 
 /// A change of the deliveries to a webhook.
@@ -388,6 +390,7 @@ impl Command for RegistryCommand {
             Self::Lifecycle(command) => command.since(),
             Self::SetLayout(_) | Self::PlanLayout(_) | Self::SetSite { .. } => LAYOUT_COMMANDS,
             Self::SetOptOuts { .. } => 6,
+            Self::SetBackup(_) => crate::row::BackupRow::COMMANDS,
         }
     }
 }

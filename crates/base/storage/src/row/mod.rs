@@ -6,6 +6,7 @@
 
 mod anchors;
 mod audit;
+mod backup;
 mod consensus;
 mod erasure_survey;
 mod experience;
@@ -24,6 +25,7 @@ pub use anchors::{
     StrandInteractionRow, StrandRow,
 };
 pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
+pub use backup::BackupRow;
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};
 pub use erasure_survey::{ErasureSurvey, KeptIdentifier, MessagePrefix};
 pub use experience::{

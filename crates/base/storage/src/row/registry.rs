@@ -173,6 +173,8 @@ pub enum SettingRow {
     /// The purposes of a workspace's opt-outs. The setting has the name
     /// [`super::opt_outs_setting`].
     OptOuts(acquaint_profile::reading::OptOuts),
+    /// The backup. The setting has the key [`super::BackupRow::key`].
+    Backup(super::BackupRow),
 }
 
 /// The privacy policy of a workspace.

@@ -1,9 +1,10 @@
-//! `acquaint backup`: creates a key or a base, lists a backup, and verifies it.
+//! `acquaint backup`: creates a key or a base, shows and lists a backup, and verifies it.
 //!
-//! Only `create` needs a running node.
+//! Only `create`, `status` and `forget` need a running node.
 
 pub(super) mod restore;
-mod source;
+pub(super) mod source;
+mod status;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -37,17 +38,24 @@ enum Command {
         file: PathBuf,
     },
     /// Let a node write a base now, and wait until it is complete
-    Create {
-        /// Print the state of the backup as JSON
-        #[arg(long)]
-        json: bool,
-        #[command(flatten)]
-        connection: Connection,
-    },
+    Create(Asking),
+    /// Show whether the backup can be restored; exit code 1 if not
+    Status(Asking),
+    /// Declare that backups which no node writes any more are deleted, so receipts can complete
+    Forget(Asking),
     /// List the bases, with the times that can be restored
     List(Reading),
     /// Read and check every object that a restore can need
     Verify(Reading),
+}
+
+#[derive(Debug, Args)]
+struct Asking {
+    /// Print the state of the backup as JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    connection: Connection,
 }
 
 #[derive(Debug, Args)]
@@ -63,7 +71,7 @@ struct Reading {
 
 impl Reading {
     async fn archives(&self) -> anyhow::Result<Vec<Archive>> {
-        let (config, _) = self.source.settings.layers(Vec::new()).load()?;
+        let (config, _) = self.source.place.settings.layers(Vec::new()).load()?;
         self.source.archives(config, Some(&self.connection)).await
     }
 }
@@ -71,7 +79,13 @@ impl Reading {
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command {
         Command::Key { file } => key(&file),
-        Command::Create { json, connection } => create(&connection, json).await,
+        Command::Create(Asking { json, connection }) => create(&connection, json).await,
+        Command::Status(Asking { json, connection }) => {
+            status::print(&connection.client()?.backup().await?, json)
+        }
+        Command::Forget(Asking { json, connection }) => {
+            status::print(&connection.client()?.forget_backup().await?, json).map(|_| Exit::Success)
+        }
         Command::List(arguments) => list(&arguments).await,
         Command::Verify(arguments) => verify(&arguments).await,
     }
@@ -105,17 +119,22 @@ async fn create(connection: &Connection, json: bool) -> anyhow::Result<Exit> {
     let (requested, mut progress) = (status.time.clone(), progress());
     let mut pause = Duration::from_millis(50);
     while let Some(written) = status.writing {
-        progress(format!("{}, {}", counted(written.rows, "row"), HumanBytes(written.bytes)));
+        progress(match &status.base_error {
+            Some(outage) => format!("{}; retrying", printable(outage)),
+            None => format!("{}, {}", counted(written.rows, "row"), HumanBytes(written.bytes)),
+        });
         tokio::time::sleep(pause).await;
         pause = PROGRESS_INTERVAL.min(pause * 3 / 2);
         status = client.backup().await?;
     }
     // The times have one length, so they sort as text.
-    let Some(time) = status.base.as_ref().filter(|time| **time >= requested) else {
+    let is_new = |time: &&String| **time >= requested && status.base_error.is_none();
+    let Some(time) = status.base.as_ref().filter(is_new) else {
         let reason = status.base_error.as_deref();
         let reason = reason.unwrap_or("the node has restarted, or --url leads to several nodes");
         bail!("the base is not complete: {}", printable(reason));
     };
+    status::warnings(&status).for_each(|warning| eprintln!("{}", printable(&warning)));
     match json {
         true => terminal::print_json(&status)?,
         false => terminal::print(&format!(

@@ -3,7 +3,9 @@
 use std::num::{NonZeroU16, NonZeroU64};
 use std::path::PathBuf;
 
-use acquaint_backup::{Archive, NewNode, RestoreOptions, Restored, RestoredShare, Share, restore};
+use acquaint_backup::{
+    Archive, NewNode, Reapplied, RestoreOptions, Restored, RestoredShare, Share, restore,
+};
 use acquaint_node::Timestamp;
 use clap::{Args, value_parser};
 
@@ -35,6 +37,9 @@ pub(crate) struct Arguments {
     /// Bring back people who were erased, and keys that were revoked or rotated, after the point
     #[arg(long)]
     without_ledger: bool,
+    /// Do without this lost object of the ledger, such as erasures/000000000007; repeatable
+    #[arg(long = "skip-object", value_name = "NAME", conflicts_with = "without_ledger")]
+    skipped: Vec<String>,
     #[command(flatten)]
     layout: NewLayout,
 }
@@ -101,10 +106,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         identity_groups,
         base,
         without_ledger,
+        skipped,
         layout,
     } = arguments;
-    let (config, settings) = source.settings.layers(Vec::new()).load()?;
-    let is_configured = source.settings.config.is_some()
+    let (config, settings) = source.place.settings.layers(Vec::new()).load()?;
+    let is_configured = source.place.settings.config.is_some()
         || settings.0.iter().any(|one| one.key == "anchors_groups" && one.origin != "default");
     let anchors_groups = anchors_groups.or(is_configured.then_some(config.anchors_groups));
     let share = layout.into_share(&config.cluster.peer_address)?;
@@ -120,6 +126,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         identity_groups_min,
         share,
         without_ledger,
+        skipped,
     };
     let mut progress = super::progress();
     let progress = move |done, all| progress(format!("{done} of {}", counted(all, "object")));
@@ -128,8 +135,28 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
+/// The lines about the erasures and the ends of keys that the data lacked.
+pub(crate) fn ledger_report(Reapplied { ended_keys, erasures, unread }: &Reapplied) -> String {
+    let mut text = String::new();
+    if *erasures > 0 {
+        let erasures = counted(*erasures, "later erasure");
+        text += &format!("! the node applies {erasures} before it serves\n");
+    }
+    for key in ended_keys {
+        text +=
+            &format!("! the key `{}` was revoked or rotated later, and stays so\n", printable(key));
+    }
+    if !unread.is_empty() {
+        text += "! the ledger of the backup was not read, or not all of it:\n";
+        text.extend(unread.iter().map(|reason| format!("    {}\n", printable(reason))));
+        text += "  people who were erased later can be back, and revoked keys can work again:\n  \
+                 repeat these erasures and revocations\n";
+    }
+    text
+}
+
 fn report(
-    Restored { cluster, time, anchors_groups, webhooks, ended_keys, erasures, share }: &Restored,
+    Restored { cluster, time, anchors_groups, webhooks, reapplied, share }: &Restored,
 ) -> String {
     let program = program();
     let mut text = format!(
@@ -138,18 +165,11 @@ fn report(
     );
     if *webhooks > 0 {
         let webhooks = counted(*webhooks, "webhook");
-        text += &format!("! disabled {webhooks}: `{program} webhook replay ID` enables one\n");
-    }
-    if *erasures > 0 {
         text += &format!(
-            "! the node applies {} before it serves\n",
-            counted(*erasures, "later erasure")
+            "! disabled {webhooks}: after those writes, `{program} webhook replay ID` enables one\n"
         );
     }
-    for key in ended_keys {
-        text +=
-            &format!("! the key `{}` was revoked or rotated later, and stays so\n", printable(key));
-    }
+    text += &ledger_report(reapplied);
     if let Some(RestoredShare { node, groups, warnings }) = share {
         text.extend(warnings.iter().map(|warning| format!("! {}\n", printable(warning))));
         let groups = Vec::from_iter(groups.iter().map(ToString::to_string)).join(", ");

@@ -67,7 +67,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         Command::TransferLeader(arguments) => members::transfer_leader(arguments).await,
         Command::Drain(arguments) => members::drain(arguments).await,
         Command::Compare(arguments) => compare::compare(arguments).await,
-        Command::Recover(arguments) => recover::recover(&arguments),
+        Command::Recover(arguments) => recover::recover(&arguments).await,
         Command::Workspaces(arguments) => workspaces::workspaces(arguments).await,
         Command::SetQuotas(arguments) => workspaces::set_quotas(arguments).await,
     }

@@ -11,7 +11,8 @@
 //!                        erasures/<number>               written if absent
 //! ```
 
-mod erasures;
+pub(crate) mod inspection;
+pub(crate) mod ledger;
 pub(crate) mod objects;
 mod prune;
 pub(crate) mod verify;
@@ -27,7 +28,7 @@ use crate::error::unless_lost;
 use crate::{Error, Target};
 
 /// The objects that are read at the same time.
-const READS_MAX: usize = 4;
+const READS_MAX: usize = 16;
 
 /// The backup of one cluster.
 #[derive(Clone)]
@@ -61,29 +62,64 @@ fn number(name: &str) -> Option<u64> {
     name.split('-').next().filter(|digits| digits.len() == 12)?.parse().ok()
 }
 
+/// The name of an object in its folder.
+fn whole(name: &str) -> Option<String> {
+    Some(name.to_owned())
+}
+
 impl Archive {
     /// The backup of the cluster of a node.
     pub(crate) fn of_node(target: Target, node: &NodeRow) -> Self {
         Self { target, cluster: HEXLOWER.encode(&node.cluster), generation: node.generation }
     }
 
-    /// The backups in a target, by generation.
-    pub(crate) async fn all(target: &Target) -> Result<Vec<Self>, Error> {
+    /// The folders of clusters in a target, by generation.
+    async fn all(target: &Target) -> Result<Vec<Self>, Error> {
         let archive = |folder: String| {
             let (generation, cluster) = folder.split_once('-')?;
             let (generation, cluster) = (generation.parse().ok()?, cluster.to_owned());
             let is_id = HEXLOWER.decode(cluster.as_bytes()).is_ok_and(|id| id.len() == 16);
             is_id.then(|| Self { target: target.clone(), cluster, generation })
         };
-        let mut all: Vec<Self> = target.folders().await?.into_iter().filter_map(archive).collect();
-        all.sort_by_key(|archive| archive.generation);
+        let mut all: Vec<Self> =
+            target.folders(None).await?.into_iter().filter_map(archive).collect();
+        all.sort_by_key(|archive| (archive.generation, archive.cluster.clone()));
         Ok(all)
+    }
+
+    /// The folders of the other clusters that can have the same customers. Two clusters that were
+    /// never restored have nothing in common.
+    pub(crate) async fn relatives(&self) -> Result<Vec<Self>, Error> {
+        let mut all = Self::all(&self.target).await?;
+        all.retain(|other| other.cluster != self.cluster && other.generation + self.generation > 0);
+        Ok(all)
+    }
+
+    /// Whether the folder has more than a ledger, which is all that a paused cluster writes.
+    pub(crate) async fn has_data(&self) -> Result<bool, Error> {
+        let folders = self.target.folders(Some(&self.name(""))).await?;
+        Ok(folders.iter().any(|folder| ["bases", "rows", "points", "entries"].contains(&&**folder)))
+    }
+
+    /// The generation of a cluster that takes over from all backups in the target.
+    pub(crate) async fn next_generation(&self) -> Result<u32, Error> {
+        let mut last = self.generation;
+        for other in self.relatives().await? {
+            if other.generation > last && other.has_data().await? {
+                last = other.generation;
+            }
+        }
+        Ok(last + 1)
     }
 
     /// The backups of the clusters whose ids begin with a text. There is at least one.
     pub async fn find(target: &Target, cluster: &str) -> Result<Vec<Self>, Error> {
-        let mut found = Self::all(target).await?;
-        found.retain(|archive| archive.cluster.starts_with(cluster));
+        let mut found = Vec::new();
+        for archive in Self::all(target).await? {
+            if archive.cluster.starts_with(cluster) && archive.has_data().await? {
+                found.push(archive);
+            }
+        }
         if found.is_empty() {
             let of = if cluster.is_empty() { "" } else { " of cluster " };
             return Err(Error::Refused(format!("{} has no backup{of}{cluster}", target.url)));
@@ -100,13 +136,24 @@ impl Archive {
         ));
         let Some(last) = found.pop() else { return Err(several) };
         for other in found {
-            let Some(&first) = last.bases().await?.first() else { return Err(several) };
-            let began = last.base(first).await?.point.time;
-            if other.generation == last.generation || other.head().await?.time > began {
+            let Some(began) = last.first_time().await? else { return Err(several) };
+            // A cluster that still runs would have written a lost head again.
+            let is_later = unless_lost(other.head().await)?.is_some_and(|head| head.time > began);
+            if other.generation == last.generation || is_later {
                 return Err(several);
             }
         }
         Ok(last)
+    }
+
+    /// The time of the oldest base with an intact manifest.
+    async fn first_time(&self) -> Result<Option<Timestamp>, Error> {
+        for number in self.bases().await? {
+            if let Some(base) = unless_lost(self.base(number).await)? {
+                return Ok(Some(base.point.time));
+            }
+        }
+        Ok(None)
     }
 
     /// The bases with an intact manifest, oldest first.
@@ -142,7 +189,8 @@ impl Archive {
     /// The number of the last point, or 0. The head is written after its point, so it can lag.
     pub(crate) async fn last_number(&self, head: Option<&Head>) -> Result<u64, Error> {
         let Some(mut last) = head.map(|head| head.point) else {
-            return Ok(self.target.list(&self.name("points"), number).await?.pop().unwrap_or(0));
+            let points = self.target.list(&self.name("points"), number).await?;
+            return Ok(points.into_keys().next_back().unwrap_or(0));
         };
         loop {
             match self.point(last + 1).await {
@@ -155,7 +203,7 @@ impl Archive {
 
     /// The numbers of the complete bases, oldest first.
     pub(crate) async fn bases(&self) -> Result<Vec<u64>, Error> {
-        self.target.list(&self.name("bases"), number).await
+        Ok(self.target.list(&self.name("bases"), number).await?.into_keys().collect())
     }
 
     /// The same, with the one that the head names, even if its manifest is lost.
@@ -203,7 +251,11 @@ impl Archive {
     }
 
     pub(crate) fn entries_name(&self, point: &Point, page: u32) -> String {
-        self.name(&format!("entries/{:012}-{:016x}-{page:06}", point.number, point.attempt))
+        self.attempt_name(point.number, point.attempt, page)
+    }
+
+    fn attempt_name(&self, point: u64, attempt: u64, page: u32) -> String {
+        self.name(&format!("entries/{point:012}-{attempt:016x}-{page:06}"))
     }
 
     pub(crate) fn base_name(&self, number: u64) -> String {
@@ -218,7 +270,11 @@ impl Archive {
         self.name(&format!("rows/{base:012}-{page:06}"))
     }
 
-    pub(crate) fn ledger_name(&self, point: &Point) -> String {
-        self.name(&format!("ledger/{:016x}", point.ledger))
+    pub(crate) fn ledger_name(&self, fingerprint: u64) -> String {
+        self.name(&format!("ledger/{fingerprint:016x}"))
+    }
+
+    pub(crate) fn erasures_name(&self, number: u64) -> String {
+        self.name(&format!("erasures/{number:012}"))
     }
 }

@@ -78,11 +78,11 @@ pub(crate) struct Entries(pub(crate) Vec<(GroupId, Vec<Bytes>)>);
 pub(crate) struct Ledger(pub(crate) Vec<Mark>);
 
 /// A decision in the ledger. New kinds go to the end.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Mark {
     /// A secret of an access key is revoked, or has an expiry.
     KeyEnded { digest: KeyDigest, revoked_ms: Option<i64>, expires_ms: Option<i64> },
-    /// The objects with erasures, up to this number.
+    /// The objects with erasures, up to this number. The point has their plans.
     Erasures { last: u64 },
 }
 

@@ -9,28 +9,39 @@ use std::ops::Range;
 
 use acquaint_profile::Timestamp;
 
-use super::{Archive, number};
+use super::objects::Base;
+use super::{Archive, number, whole};
 use crate::Error;
 use crate::error::unless_lost;
 
 impl Archive {
-    /// Prunes to the window that begins at `since`. `pruned` is the oldest base after the previous
-    /// call, which saves the listings until another one takes its place.
-    pub(crate) async fn prune(&self, since: Timestamp, pruned: &mut u64) -> Result<(), Error> {
-        let mut kept = None;
-        for candidate in self.bases().await? {
-            if candidate <= *pruned {
-                continue;
-            }
+    /// Prunes to a window that ends now. `pruned` is the base before which an earlier call
+    /// has deleted everything, which saves the listings until another one takes its place.
+    pub(crate) async fn prune(
+        &self,
+        window: Range<Timestamp>,
+        pruned: &mut Option<Base>,
+    ) -> Result<(), Error> {
+        let (bases, mut kept) = (self.bases().await?, None);
+        for &candidate in &bases {
             match unless_lost(self.base(candidate).await)? {
-                Some(base) if base.point.time > since => break,
+                // A fast clock has dated it, so its time says nothing about the later ones.
+                Some(base) if base.point.time > window.end => {}
+                Some(base) if base.point.time > window.start => break,
                 base => kept = base.or(kept),
             }
         }
+        // The target can have been replaced by another, with the same numbers.
+        let id = |base: &Base| (base.point.number, base.point.attempt);
+        let is_first = kept.as_ref().map(|kept| &kept.point.number) == bases.first();
+        if is_first && kept.as_ref().map(id) == pruned.as_ref().map(id) {
+            return Ok(());
+        }
+        *pruned = None;
         let Some(kept) = kept else { return Ok(()) };
         let first = kept.point.number;
-        let pages = self.target.list(&self.name("rows"), number).await?;
-        if pages.iter().filter(|base| **base == first).count() < kept.pages as usize {
+        let pages = self.target.list(&self.name("rows"), whole).await?;
+        if pages.keys().filter(|name| number(name) == Some(first)).count() < kept.pages as usize {
             return Err(Error::Refused(format!(
                 "cannot prune the backup: base {first} lacks objects; run `acquaint backup verify`"
             )));
@@ -46,7 +57,7 @@ impl Archive {
         self.delete("claims", 0..first).await?;
         self.delete("points", 0..after + 1).await?;
         self.delete("entries", 0..after + 1).await?;
-        *pruned = first;
+        *pruned = Some(kept);
         Ok(())
     }
 

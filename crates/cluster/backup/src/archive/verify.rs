@@ -2,11 +2,14 @@
 
 use acquaint_storage::codec;
 use acquaint_storage::row::EntryRow;
-use futures::StreamExt;
+use futures::{Stream, StreamExt};
 
 use super::Archive;
-use super::objects::{Entries, Erasures, Ledger, Point, Rows};
+use super::objects::{Entries, Erasures, Point, Rows};
 use crate::Error;
+
+/// The points whose entries are read ahead together.
+const BATCH_POINTS: usize = 256;
 
 /// The result of a verification.
 #[derive(Debug, Default)]
@@ -58,36 +61,46 @@ impl Archive {
         if found.bases == 0 {
             found.problems.push(self.no_base());
         }
-        let mut points = self.read((after + 1..=last).map(|number| self.point_name(number)));
-        let mut previous = None;
-        while let Some(point) = points.next().await {
-            let point = found.check(point)?;
-            if let Some(point) = &point {
-                found.points += 1;
-                self.verify_entries(previous, point, &mut found).await?;
+        let names = (after + 1..=last).map(|number| self.point_name(number));
+        let (mut batches, mut previous) = (self.read::<Point>(names).chunks(BATCH_POINTS), None);
+        while let Some(points) = batches.next().await {
+            let mut names = Vec::new();
+            for point in points.iter().flatten() {
+                names.extend((0..point.pages).map(|page| self.entries_name(point, page)));
             }
-            previous = point;
-            progress(found.objects);
+            let mut pages = self.read(names.into_iter());
+            for point in points {
+                let point = found.check(point)?;
+                if let Some(point) = &point {
+                    found.points += 1;
+                    self.verify_entries(previous, point, &mut pages, &mut found).await?;
+                }
+                previous = point;
+                progress(found.objects);
+            }
         }
-        let mut erasures = self.last_erasures().await?;
         if let Some(last) = previous {
-            let ledger = found.check(self.target.get::<Ledger>(self.ledger_name(&last)).await)?;
-            erasures = erasures.max(ledger.map_or(0, |ledger| ledger.erasures()));
+            found.check(self.ledger(&last).await)?;
         }
-        for number in 1..=erasures {
-            found.check(self.target.get::<Erasures>(self.erasures_name(number)).await)?;
+        let names = (1..=self.last_erasures().await?).map(|number| self.erasures_name(number));
+        let mut pages = self.read::<Erasures>(names);
+        while let Some(page) = pages.next().await {
+            found.check(page)?;
+            progress(found.objects);
         }
         Ok(found)
     }
 
+    /// Takes the pages of a point from `pages`.
     async fn verify_entries(
         &self,
         previous: Option<Point>,
         point: &Point,
+        pages: impl Stream<Item = Result<Entries, Error>> + Unpin,
         found: &mut Verification,
     ) -> Result<(), Error> {
         let mut reached = previous.filter(|one| one.chain == point.chain).map(|one| one.indexes);
-        let mut pages = self.read((0..point.pages).map(|page| self.entries_name(point, page)));
+        let mut pages = pages.take(point.pages as usize);
         while let Some(page) = pages.next().await {
             let (Some(Entries(page)), Some(indexes)) = (found.check(page)?, &mut reached) else {
                 reached = None;

@@ -17,7 +17,8 @@ impl Offline {
             if batch.contains(&Key::Workspace { id: row.workspace })?
                 && known.is_none_or(|known| !known.is_planned)
             {
-                batch.put(&row.key(), &ErasureRow { progress: ErasureProgress::default(), ..row });
+                let progress = ErasureProgress { is_in_ledger: true, ..ErasureProgress::default() };
+                batch.put(&row.key(), &ErasureRow { progress, ..row });
                 added += 1;
             }
         }
@@ -30,7 +31,9 @@ impl Offline {
         self.for_pages::<ErasureRow>(KeyRange::erasures(), |offline, rows| {
             let mut batch = offline.store.batch(GroupId::Registry);
             for (key, row) in rows.into_iter().filter(|(_, row)| !row.progress.is_complete()) {
-                batch.put(&key, &ErasureRow { progress: ErasureProgress::default(), ..row });
+                let is_in_ledger = row.progress.is_in_ledger;
+                let progress = ErasureProgress { is_in_ledger, ..ErasureProgress::default() };
+                batch.put(&key, &ErasureRow { progress, ..row });
             }
             Ok(batch.commit()?)
         })

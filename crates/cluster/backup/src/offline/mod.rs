@@ -6,6 +6,7 @@
 
 mod align;
 mod erasures;
+pub(crate) mod ledger;
 mod load;
 mod new_cluster;
 pub(crate) mod recover;

@@ -12,8 +12,9 @@ use acquaint_replica::members::{self, FIRST_NODE};
 use acquaint_replica::version::PROGRAM;
 use acquaint_storage::command::COMMANDS;
 use acquaint_storage::row::{
-    FeedCursor, FeedPosition, LayoutPlanRow, LayoutRow, MemberRow, MembersRow, MembershipRow,
-    NodeRow, OutboxRow, PeerProofRow, PositionRow, SettingRow, SiteRow, VoteRow, WatermarkRow,
+    BackupRow, FeedCursor, FeedPosition, LayoutPlanRow, LayoutRow, MemberRow, MembersRow,
+    MembershipRow, NodeRow, OutboxRow, PeerProofRow, PositionRow, SettingRow, SiteRow, VoteRow,
+    WatermarkRow,
 };
 use acquaint_storage::{
     GroupId, Key, KeyRange, LogBatch, LogMeta, Slot, SlotMap, StateMeta, codec,
@@ -93,6 +94,15 @@ impl Offline {
         Ok(())
     }
 
+    /// The new cluster inherits the backup of the old one, and has no base of its own yet.
+    fn inherit_backup(&self) -> Result<(), Error> {
+        let mut batch = self.store.batch(GroupId::Registry);
+        if let Some(row) = BackupRow::read(&batch)? {
+            batch.put(&BackupRow::key(), &SettingRow::Backup(BackupRow { has_base: false, ..row }));
+        }
+        Ok(batch.commit()?)
+    }
+
     /// Closes the store, and returns the id of its cluster.
     pub(super) fn form_cluster(
         mut self,
@@ -100,6 +110,7 @@ impl Offline {
         handover: &Handover,
     ) -> Result<String, Error> {
         self.repeat_erasures()?;
+        self.inherit_backup()?;
         self.replace_nodes(&cluster)?;
         let (store, slot_map) = (&self.store, cluster.slot_map);
         // The id of a later node is an index.

@@ -2,6 +2,7 @@
 //!
 //! - Every entry in its logs is applied. One that it does not know to be committed may have been
 //!   acknowledged nevertheless.
+//! - The ledgers of the backup have the erasures and the ends of keys that it has missed.
 //! - The work is done in a copy. The old store moves to [`BEFORE_RECOVERY`] at the end.
 
 use std::fs;
@@ -11,14 +12,17 @@ use acquaint_identity::RowKey;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_replica::members::members;
 use acquaint_replica::{FIRST_EPOCH, WORKSPACES_MAX, layout};
-use acquaint_storage::row::{NodeRow, PositionRow, SourceRow, StoredBytesRow, WorkspaceRow};
+use acquaint_storage::row::{
+    BackupRow, NodeRow, PositionRow, SourceRow, StoredBytesRow, WorkspaceRow,
+};
 use acquaint_storage::{GroupId, Key, KeyRange, LogMeta, Read, StateMeta, Store, codec};
 
 use super::new_cluster::{Handover, NewCluster};
 use super::staging::{DB, Staging, relocate};
 use super::{Offline, all_rows, anchors_groups, open_store};
-use crate::Error;
+use crate::archive::ledger::{Decisions, Dispensable};
 use crate::archive::objects::PAGE_BYTES;
+use crate::{Archive, Error, Reapplied, Target};
 
 /// The folder of a data directory with its content from before a recovery.
 pub const BEFORE_RECOVERY: &str = "before-recovery";
@@ -34,6 +38,12 @@ pub struct Survivor {
     pub groups: Vec<SurvivorGroup>,
     /// The arrival of the last message in the counts of the sources, which lag by a few seconds.
     pub last_message: Option<Timestamp>,
+    /// The backup that the cluster has recorded.
+    pub backup: Option<BackupRow>,
+    /// The content of the ledgers, once they are read.
+    decisions: Option<Decisions>,
+    /// The generation of the new cluster.
+    generation: u32,
 }
 
 /// The state of a group on the survivor.
@@ -93,11 +103,25 @@ impl Survivor {
                 last_message = last_message.max(Some(source.totals.last_seen));
             }
         }
-        Ok(Self { store, node, others, groups, last_message })
+        let (backup, generation) = (BackupRow::read(&store.view())?, node.generation + 1);
+        Ok(Self { store, node, others, groups, last_message, backup, decisions: None, generation })
     }
 
-    /// Recovers the node, and returns the id of its new cluster.
-    pub fn recover(self) -> Result<String, Error> {
+    /// Reads the ledgers of all generations for the recovery. Returns the reasons why parts of them
+    /// were not read.
+    pub async fn read_ledgers(&mut self, target: Target) -> Result<Vec<String>, Error> {
+        let archive = Archive::of_node(target, &self.node);
+        let mut decisions = archive.decisions(Dispensable::All).await?;
+        if !archive.has_data().await? {
+            let Archive { target, cluster, .. } = &archive;
+            decisions.unread.push(format!("{} has no backup of cluster {cluster}", target.url));
+        }
+        self.generation = archive.next_generation().await?;
+        Ok(self.decisions.insert(decisions).unread.clone())
+    }
+
+    /// Recovers the node. Returns the id of its new cluster, and the effect of the ledgers.
+    pub fn recover(mut self) -> Result<(String, Reapplied), Error> {
         let data_dir = self.store.path().to_owned();
         let before = data_dir.join(BEFORE_RECOVERY);
         if before.join(DB).exists() {
@@ -125,7 +149,8 @@ impl Survivor {
         offline.check_workspaces()?;
         offline.align_revocations()?;
         offline.align_evidence()?;
-        let cluster = NewCluster::single(self.node.slot_map, self.node.generation + 1);
+        let reapplied = offline.reapply(self.decisions.take().unwrap_or_default())?;
+        let cluster = NewCluster::single(self.node.slot_map, self.generation);
         let handover = Handover::after(&offline.applied);
         let cluster = offline.form_cluster(cluster, &handover)?;
         drop(self);
@@ -134,7 +159,7 @@ impl Survivor {
             relocate(name, &data_dir, &before)?;
         }
         staging.finish()?;
-        Ok(cluster)
+        Ok((cluster, reapplied))
     }
 }
 

@@ -3,16 +3,13 @@
 //! A lost object is an error that names what can still be restored. A restore never chooses an
 //! earlier point because of one.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use acquaint_profile::Timestamp;
 use acquaint_replica::delivery_of;
 use acquaint_storage::command::COMMANDS;
-use acquaint_storage::row::{
-    AccessKeyRow, DeliveryRow, ErasureRow, FeedCursor, WebhookFailure, WebhookRow,
-};
-use acquaint_storage::{GroupId, Key, KeyRange, Read, SlotMap, Store, codec};
+use acquaint_storage::row::{DeliveryRow, FeedCursor, WebhookFailure, WebhookRow};
+use acquaint_storage::{GroupId, Key, KeyRange, SlotMap, Store, codec};
 use futures::StreamExt;
 
 use super::load::{OTHER_BASE, Source, still_restorable};
@@ -20,12 +17,13 @@ use super::new_cluster::{Handover, NewCluster};
 use super::share::{RestoredShare, Share};
 use super::staging::{Staging, check_empty};
 use super::{all_rows, open_store};
-use crate::archive::objects::{Base, Ledger, Mark, Point};
+use crate::archive::ledger::{Decisions, Dispensable};
+use crate::archive::objects::{Base, Ledger, Point};
 use crate::error::unless_lost;
-use crate::{Archive, Error};
+use crate::{Archive, Error, Reapplied};
 
-const WITHOUT_LEDGER: &str =
-    "--without-ledger restores without the later revocations of keys and erasures";
+const WITHOUT_LEDGER: &str = "--skip-object with its name restores without its erasures or revocations of keys, and \
+     --without-ledger without any";
 
 /// The point to restore, and the form of the new cluster.
 #[derive(Clone, Debug, Default)]
@@ -46,6 +44,8 @@ pub struct RestoreOptions {
     pub share: Option<Share>,
     /// Whether later erasures and revocations of access keys are left out.
     pub without_ledger: bool,
+    /// The names of lost objects of the ledgers that are left out.
+    pub skipped: Vec<String>,
 }
 
 /// The result of a restore.
@@ -59,10 +59,8 @@ pub struct Restored {
     pub anchors_groups: u16,
     /// The number of webhooks, all of which are disabled.
     pub webhooks: u64,
-    /// The ids of the access keys that the ledger has ended.
-    pub ended_keys: BTreeSet<String>,
-    /// The number of erasures after the point. The node applies them before it serves.
-    pub erasures: u64,
+    /// The effect of the ledgers.
+    pub reapplied: Reapplied,
     /// The part of this node, if it has a share.
     pub share: Option<RestoredShare>,
 }
@@ -72,35 +70,36 @@ struct Plan {
     base: Base,
     points: Vec<Point>,
     time: Timestamp,
-    ledger: Ledger,
-    erasures: Vec<ErasureRow>,
+    decisions: Decisions,
+    generation: u32,
 }
 
-/// Restores a backup. `progress` gets the number of pages so far, and of all.
+/// Restores a backup. `progress` gets the number of objects so far, and of all: first for the
+/// points, then for their pages.
 pub async fn restore(
     archive: Archive,
     options: RestoreOptions,
-    progress: impl FnMut(u64, u64) + Send + 'static,
+    mut progress: impl FnMut(u64, u64) + Send + 'static,
 ) -> Result<Restored, Error> {
     check_empty(&options.data_dir)?;
-    let plan = plan(&archive, &options).await?;
+    let plan = plan(&archive, &options, &mut progress).await?;
     tokio::task::spawn_blocking(move || build(&archive, plan, &options, progress)).await?
 }
 
 fn build(
     archive: &Archive,
-    Plan { base, points, time, ledger, erasures }: Plan,
+    Plan { base, points, time, decisions, generation }: Plan,
     options: &RestoreOptions,
     progress: impl FnMut(u64, u64),
 ) -> Result<Restored, Error> {
-    let (map, generation) = (new_map(base.slot_map, options)?, archive.generation + 1);
+    let map = new_map(base.slot_map, options)?;
     let end = points.last().unwrap_or(&base.point);
     let (cluster, share) = match &options.share {
         None => (NewCluster::single(map, generation), None),
         Some(share) => {
-            let mut content =
-                vec![codec::encode(&base), codec::encode(end), codec::encode(&ledger)];
-            content.extend(erasures.iter().map(codec::encode));
+            let keys = codec::encode(&Ledger(decisions.keys.clone()));
+            let mut content = vec![codec::encode(&base), codec::encode(end), keys];
+            content.extend(decisions.erasures.iter().map(codec::encode));
             let (cluster, share) = share.plan(map, generation, &content.concat())?;
             (cluster, Some(share))
         }
@@ -120,13 +119,12 @@ fn build(
     if anchors_groups != base.slot_map.anchors_groups {
         offline.regroup(&cluster)?;
     }
-    let ended_keys = apply_ledger(ledger, &offline.store)?;
-    let erasures = offline.add_erasures(erasures)?;
+    let reapplied = offline.reapply(decisions)?;
     offline.pause_retention()?;
     let webhooks = disable_webhooks(&offline.store, end.time)?;
     let cluster = offline.form_cluster(cluster, &handover)?;
     staging.finish()?;
-    Ok(Restored { cluster, time, anchors_groups, webhooks, ended_keys, erasures, share })
+    Ok(Restored { cluster, time, anchors_groups, webhooks, reapplied, share })
 }
 
 /// The groups of the new cluster. A node that joins expects the first version of the map.
@@ -143,7 +141,11 @@ fn new_map(old: SlotMap, options: &RestoreOptions) -> Result<SlotMap, Error> {
         .with_identity_groups(wanted))
 }
 
-async fn plan(archive: &Archive, options: &RestoreOptions) -> Result<Plan, Error> {
+async fn plan(
+    archive: &Archive,
+    options: &RestoreOptions,
+    progress: impl FnMut(u64, u64),
+) -> Result<Plan, Error> {
     let head = match (archive.head().await, options.at) {
         (head, Some(_)) => unless_lost(head)?,
         (head, None) => Some(head.map_err(|error| error.advised("--at restores without it"))?),
@@ -155,7 +157,7 @@ async fn plan(archive: &Archive, options: &RestoreOptions) -> Result<Plan, Error
     };
     let base = newest_base(archive, bases, at).await?;
     let last = archive.last_number(head.as_ref()).await?.max(base.point.number);
-    let points = points_until(archive, &base, last, at).await?;
+    let points = points_until(archive, &base, last, at, progress).await?;
     let end = points.last().unwrap_or(&base.point);
     if end.commands > COMMANDS {
         return Err(Error::Refused(format!(
@@ -164,15 +166,14 @@ async fn plan(archive: &Archive, options: &RestoreOptions) -> Result<Plan, Error
             end.commands
         )));
     }
-    let (mut ledger, mut erasures) = (Ledger(Vec::new()), Vec::new());
-    if !options.without_ledger {
-        let advise = |error: Error| error.advised(WITHOUT_LEDGER);
-        ledger = last_ledger(archive, end, last).await.map_err(advise)?;
-        erasures = archive.erasures(ledger.erasures()).await.map_err(advise)?;
-    }
+    let decisions = match options.without_ledger {
+        true => Decisions { unread: vec!["--without-ledger".to_owned()], ..Decisions::default() },
+        false => decisions(archive, end, &options.skipped).await?,
+    };
+    let generation = archive.next_generation().await?;
     let head = head.filter(|head| head.point == end.number);
     let time = head.map_or(end.time, |head| head.time.min(at));
-    Ok(Plan { base, points, time, ledger, erasures })
+    Ok(Plan { base, points, time, decisions, generation })
 }
 
 async fn newest_base(archive: &Archive, bases: Vec<u64>, at: Timestamp) -> Result<Base, Error> {
@@ -195,6 +196,7 @@ async fn points_until(
     base: &Base,
     last: u64,
     at: Timestamp,
+    mut progress: impl FnMut(u64, u64),
 ) -> Result<Vec<Point>, Error> {
     let mut read =
         archive.read::<Point>((base.after + 1..=last).map(|one| archive.point_name(one)));
@@ -207,6 +209,7 @@ async fn points_until(
         }
         let is_last = point.number >= base.point.number && point.time == at;
         points.push(point);
+        progress(points.len() as u64, last - base.after);
         if is_last {
             break;
         }
@@ -214,31 +217,11 @@ async fn points_until(
     Ok(points)
 }
 
-/// The ledger of the last point that is intact.
-async fn last_ledger(archive: &Archive, restored: &Point, last: u64) -> Result<Ledger, Error> {
-    for number in (restored.number + 1..=last).rev() {
-        if let Some(point) = unless_lost(archive.point(number).await)? {
-            return archive.target.get(archive.ledger_name(&point)).await;
-        }
-    }
-    archive.target.get(archive.ledger_name(restored)).await
-}
-
-/// Returns the ids of the keys that the ledger has changed.
-fn apply_ledger(ledger: Ledger, store: &Store) -> Result<BTreeSet<String>, Error> {
-    let (mut batch, mut ended) = (store.batch(GroupId::Registry), BTreeSet::new());
-    for mark in ledger.0 {
-        let Mark::KeyEnded { digest, revoked_ms, expires_ms } = mark else { continue };
-        let key = Key::AccessKey { digest };
-        if let Some(row) = batch.get::<AccessKeyRow>(&key)?
-            && (row.revoked_ms, row.expires_ms) != (revoked_ms, expires_ms)
-        {
-            ended.insert(row.id.clone());
-            batch.put(&key, &AccessKeyRow { revoked_ms, expires_ms, ..row });
-        }
-    }
-    batch.commit()?;
-    Ok(ended)
+/// The decisions that a point may lack.
+async fn decisions(archive: &Archive, end: &Point, skipped: &[String]) -> Result<Decisions, Error> {
+    let included = unless_lost(archive.ledger(end).await)?.map_or(0, |ledger| ledger.erasures());
+    let found = archive.decisions(Dispensable::Only { names: skipped, included }).await;
+    found.map_err(|error| error.advised(WITHOUT_LEDGER))
 }
 
 /// Disables every webhook, so that a drill does not reach the receivers. Returns their number.

@@ -89,7 +89,7 @@ impl Share {
         let groups = slot_map.groups().into_iter().zip(hosts).collect();
         let layout =
             LayoutRow { version: 1, replicas: self.replicas, bytes_per_second_max: 0, groups };
-        let inputs = format!("{:?}", (PROGRAM, &self.name, &addresses, &layout));
+        let inputs = format!("{:?}", (PROGRAM, generation, &self.name, &addresses, &layout));
         let hash = digest(&SHA256, &[inputs.as_bytes(), content].concat());
         let id = *hash.as_ref().first_chunk().expect("a hash has 32 bytes");
         let cluster =

@@ -21,14 +21,11 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
 use super::Backup;
-use crate::Error;
 use crate::archive::objects::{Base, PAGE_BYTES, Point, Rows};
+use crate::{Error, OUTAGE_MAX, Patience, Target};
 
 /// The size of archived entries below which their replay is no reason for a new base.
 const REPLAY_BYTES_MIN: u64 = 256 << 20;
-
-/// The repetitions of a page, so that a short outage does not waste a long upload.
-const PAGE_RETRIES_MAX: u32 = 5;
 
 /// Whether the backup needs a new base: after a gap, an upgrade, the interval, or a long log.
 pub(super) fn is_due(newest: Option<&Base>, last: &Point, config: &BackupConfig) -> bool {
@@ -41,7 +38,25 @@ pub(super) fn is_due(newest: Option<&Base>, last: &Point, config: &BackupConfig)
 }
 
 impl Backup {
+    /// Writes a base, and checks that it can be restored. The status shows each outage meanwhile.
     pub(super) async fn write_base(self: &Arc<Self>) -> Result<(), Error> {
+        let state = Arc::clone(&self.state);
+        let patience = Patience::new(OUTAGE_MAX, move |error, _| {
+            state.lock().base_error = Some(error.to_string());
+        });
+        // Each page has its own repetitions, so that an outage does not waste a long upload.
+        let target = self.archive()?.target.clone().with_patience(patience.clone());
+        patience.repeat(|| self.upload_base(&target)).await?;
+        let name_in_head = || async {
+            let _turn = self.turn.lock().await;
+            self.append(self.read_end().await?, false).await
+        };
+        patience.repeat(name_in_head).await?;
+        patience.repeat(|| self.inspect()).await?;
+        self.state.lock().loss.clone().map_or(Ok(()), |loss| Err(Error::Refused(loss)))
+    }
+
+    async fn upload_base(self: &Arc<Self>, target: &Target) -> Result<(), Error> {
         let (archive, before) = (self.archive()?, self.claim_point().await?);
         let ((viewed, indexes), (read, pages)) = (oneshot::channel(), mpsc::channel(1));
         let backup = Arc::clone(self);
@@ -57,17 +72,15 @@ impl Backup {
         let (number, slot_map) = (point.number, *self.local.slot_map());
         let mut base =
             Base { after: before.number, point, indexes, slot_map, pages: 0, rows: 0, bytes: 0 };
-        if let Err(error) = self.upload_rows(pages, &mut base).await.and(reader.await?) {
+        if let Err(error) = self.upload_rows(target, pages, &mut base).await.and(reader.await?) {
             // If this fails too, the pages are pruned with the window.
             let _ = archive.delete("rows", number..number + 1).await;
             return Err(error);
         }
         let Base { rows, bytes, .. } = base;
-        archive.target.put(&archive.base_name(number), base).await?;
+        target.put(&archive.base_name(number), base).await?;
         tracing::info!(base = number, rows, bytes, "a base of the backup is complete");
-        let _turn = self.turn.lock().await;
-        // The head names the base from now on.
-        self.append(self.read_end().await?, false).await.map(drop)
+        Ok(())
     }
 
     /// Sends the indexes of a view, then its rows. It ends early if the upload has ended.
@@ -99,19 +112,9 @@ impl Backup {
         Ok(())
     }
 
-    async fn upload_page(&self, name: &str, page: Rows) -> Result<u64, Error> {
-        let target = &self.archive()?.target;
-        for retry in 0..PAGE_RETRIES_MAX {
-            match target.put(name, page.clone()).await {
-                Err(Error::Target(_)) => tokio::time::sleep(Duration::from_secs(1 << retry)).await,
-                done => return done,
-            }
-        }
-        target.put(name, page).await
-    }
-
     async fn upload_rows(
         &self,
+        target: &Target,
         mut pages: mpsc::Receiver<Rows>,
         base: &mut Base,
     ) -> Result<(), Error> {
@@ -123,12 +126,13 @@ impl Backup {
             next = Instant::now() + pace;
             base.rows += page.0.len() as u64;
             let name = archive.rows_name(base.point.number, base.pages);
-            let bytes = self.upload_page(&name, page).await?;
+            let bytes = target.put(&name, page).await?;
             self.metrics.uploaded_bytes.inc_by(bytes);
             base.bytes += bytes;
             base.pages += 1;
-            self.state.lock().writing =
-                Some(BaseProgressBody { rows: base.rows, bytes: base.bytes });
+            let mut state = self.state.lock();
+            state.writing = Some(BaseProgressBody { rows: base.rows, bytes: base.bytes });
+            state.base_error = None;
         }
         Ok(())
     }

@@ -4,28 +4,31 @@ use acquaint_storage::row::{ErasureRow, FeedCursor};
 
 use super::Backup;
 use crate::Error;
-use crate::archive::objects::Erasures;
+use crate::archive::objects::{Base, Erasures};
+use crate::error::unless_lost;
+
+/// The attempts to add to the ledger while other nodes do so.
+const ATTEMPTS_MAX: usize = 16;
 
 impl Backup {
-    /// Whether erasures go into a ledger. A paused backup gets them when it begins.
-    pub fn takes_erasures(&self) -> bool {
-        self.archive.is_some() && !self.state.lock().is_paused
+    /// Whether this node has a target. The cluster can have a backup even if it has not.
+    pub fn has_target(&self) -> bool {
+        self.archive.is_some()
     }
 
-    /// Adds plans to the ledger. Returns false if the backup has no restore point yet.
-    pub async fn add_erasures(&self, rows: Vec<ErasureRow>) -> Result<bool, Error> {
+    /// Adds plans to the ledger, also while the backup is paused.
+    pub async fn add_erasures(&self, rows: Vec<ErasureRow>) -> Result<(), Error> {
         let archive = self.archive()?;
         let mut number = self.last_erasures().await? + 1;
-        // The first object of a paused cluster would make it look like a successor.
-        if number == 1 && archive.last_number(None).await? == 0 {
-            return Ok(false);
-        }
-        while !archive.target.create(&archive.erasures_name(number), Erasures(rows.clone())).await?
-        {
+        for _ in 0..ATTEMPTS_MAX {
+            if archive.target.create(&archive.erasures_name(number), Erasures(rows.clone())).await?
+            {
+                self.note_erasures(number);
+                return Ok(());
+            }
             number = archive.last_erasures().await?.max(number) + 1;
         }
-        self.state.lock().erasures = Some(number);
-        Ok(true)
+        Err(Error::Refused("cannot add to the ledger: other nodes keep coming first".to_owned()))
     }
 
     /// The number of the last object with erasures that this node knows.
@@ -33,24 +36,40 @@ impl Backup {
         if let Some(known) = self.state.lock().erasures {
             return Ok(known);
         }
-        let listed = self.archive()?.last_erasures().await?;
-        Ok(*self.state.lock().erasures.get_or_insert(listed))
+        Ok(self.note_erasures(self.archive()?.last_erasures().await?))
+    }
+
+    /// Notes that an object with erasures has this number. Returns the highest known one.
+    pub(super) fn note_erasures(&self, number: u64) -> u64 {
+        let mut state = self.state.lock();
+        let last = state.erasures.map_or(number, |known| known.max(number));
+        *state.erasures.insert(last)
     }
 
     /// Whether the target has nothing from before these log indexes. Only the leader knows it.
     pub fn has_only_since(&self, indexes: &FeedCursor) -> bool {
         let includes =
             |oldest: &FeedCursor| indexes.groups().all(|(group, index)| oldest.at(group) >= index);
-        self.archive.is_none() || self.state.lock().oldest.as_ref().is_some_and(includes)
+        self.state.lock().oldest.as_ref().is_some_and(includes)
     }
 
     /// Notes the base before which everything is pruned.
-    pub(super) async fn set_oldest(&self, base: u64) -> Result<(), Error> {
+    pub(super) async fn set_oldest(&self, pruned: Option<&Base>) -> Result<(), Error> {
         let is_awaited = self.local.workspaces().erasures().any_open(|one| one.backups.is_none());
-        if base > 0 && is_awaited && !self.has_predecessor().await? {
-            let indexes = self.archive()?.base(base).await?.indexes;
-            self.state.lock().oldest = Some(indexes);
+        let mut oldest = None;
+        if let Some(pruned) = pruned.filter(|_| is_awaited)
+            && !self.has_predecessor().await?
+        {
+            let (archive, oldest) = (self.archive()?, oldest.insert(pruned.indexes.clone()));
+            // Another node can have begun a base earlier, and numbered it later.
+            for number in archive.bases().await? {
+                let Some(base) = unless_lost(archive.base(number).await)? else { continue };
+                for (group, index) in base.indexes.groups() {
+                    oldest.set(group, oldest.at(group).min(index));
+                }
+            }
         }
+        self.state.lock().oldest = oldest;
         Ok(())
     }
 }

@@ -1,6 +1,6 @@
 //! The metrics of the backup.
 
-use prometheus::{IntCounter, IntGauge, Registry};
+use prometheus::{IntCounter, IntGauge, PullingGauge, Registry};
 
 /// The metrics. A node without a backup has them too.
 pub(super) struct Metrics {
@@ -10,10 +10,19 @@ pub(super) struct Metrics {
     pub(super) base_time: IntGauge,
     pub(super) uploaded_bytes: IntCounter,
     pub(super) gaps: IntCounter,
+    pub(super) losses: IntCounter,
 }
 
 impl Metrics {
-    pub(super) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
+    pub(super) fn new(
+        registry: &Registry,
+        has_problem: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> Result<Self, prometheus::Error> {
+        registry.register(Box::new(PullingGauge::new(
+            "acquaint_backup_problem",
+            "1 while a restore would fail, or lack erasures or recent writes.",
+            Box::new(move || has_problem().into()),
+        )?))?;
         let gauge = |name, help| {
             let gauge = IntGauge::new(name, help)?;
             registry.register(Box::new(gauge.clone())).map(|()| gauge)
@@ -39,6 +48,10 @@ impl Metrics {
             uploaded_bytes: counter(
                 "acquaint_backup_uploaded_bytes_total",
                 "Compressed rows and log entries that this node has uploaded.",
+            )?,
+            losses: counter(
+                "acquaint_backup_losses_total",
+                "Times that this node has found objects of the backup missing or damaged.",
             )?,
             gaps: counter(
                 "acquaint_backup_gaps_total",

@@ -3,6 +3,7 @@
 //! - The leader of the registry writes the points and the scheduled bases. Any node writes a
 //!   requested base.
 //! - Every node reads the end of the backup, and keeps the later log entries for a new leader.
+//! - Every node also compares the target with the registry, and repairs it.
 //! - Under a layout, rows and entries of other nodes pass through the writer a page at a time.
 
 mod base;
@@ -10,6 +11,9 @@ mod erasures;
 mod logs;
 mod metrics;
 mod point;
+mod record;
+mod repair;
+mod state;
 pub(crate) mod workers;
 
 use std::sync::Arc;
@@ -22,12 +26,14 @@ use acquaint_consensus::{LogHold, Topic};
 use acquaint_profile::Timestamp;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::GroupId;
-use acquaint_storage::row::FeedCursor;
+use acquaint_storage::row::{BackupRow, FeedCursor};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use self::logs::LogService;
 use self::metrics::Metrics;
+use self::repair::Known;
+use self::state::State;
 use crate::archive::objects::{Base, Point};
 use crate::error::unless_lost;
 use crate::offline::staging;
@@ -42,26 +48,13 @@ pub struct Backup {
     config: BackupConfig,
     archive: Option<Archive>,
     metrics: Metrics,
-    state: Mutex<State>,
+    state: Arc<Mutex<State>>,
+    /// What the inspections have read. Held during one.
+    known: tokio::sync::Mutex<Known>,
     /// Held while this node reads or moves the end of the backup.
     turn: tokio::sync::Mutex<()>,
     /// Notified when a base may be needed.
     wake: Notify,
-}
-
-#[derive(Default)]
-struct State {
-    restorable: Option<Timestamp>,
-    base: Option<Timestamp>,
-    is_paused: bool,
-    is_requested: bool,
-    is_base_due: bool,
-    writing: Option<BaseProgressBody>,
-    base_error: Option<String>,
-    /// The number of the last object with erasures, once it is known.
-    erasures: Option<u64>,
-    /// The indexes of the base before which the target has nothing.
-    oldest: Option<FeedCursor>,
 }
 
 /// The end of the backup in the target.
@@ -94,12 +87,17 @@ impl Backup {
     /// Reads the key, and keeps all log entries until the end of the backup is known.
     pub fn open(local: &Arc<LocalReplica>) -> Result<Self, acquaint_error::Error> {
         let config = local.config().backup.clone();
+        let state = Arc::new(Mutex::new(State::new(&config)));
+        let (own, shared) = (Arc::downgrade(local), Arc::clone(&state));
+        let has_problem =
+            move || own.upgrade().is_some_and(|local| state::problem(&shared, &local).is_some());
         let backup = Self {
             local: Arc::clone(local),
             archive: target(&config)?.map(|target| Archive::of_node(target, local.row())),
             config,
-            metrics: Metrics::new(local.counters().registry())?,
-            state: Mutex::default(),
+            metrics: Metrics::new(local.counters().registry(), has_problem)?,
+            state,
+            known: tokio::sync::Mutex::default(),
             turn: tokio::sync::Mutex::default(),
             wake: Notify::new(),
         };
@@ -113,6 +111,8 @@ impl Backup {
 
     /// The state of the backup. This does not wait for the target.
     pub fn status(&self) -> BackupBody {
+        let problem = state::problem(&self.state, &self.local);
+        let row = self.row().ok().flatten();
         let state = self.state.lock();
         BackupBody {
             url: self.config.url.clone(),
@@ -123,12 +123,16 @@ impl Backup {
             base: state.base.map(|time| time.to_string()),
             writing: state.writing.or(state.is_requested.then(BaseProgressBody::default)),
             base_error: state.base_error.clone(),
+            problem,
+            restarted: row.and_then(|row| row.restarted).map(|time| time.to_string()),
+            versioned: self.archive.as_ref().is_some_and(|archive| archive.target.has_versions()),
         }
     }
 
     /// Requests a base that is later than the returned status.
     pub fn request(&self) -> Result<BackupBody, acquaint_error::Error> {
         self.archive()?;
+        self.state.lock().base_error = None;
         let status = self.status();
         self.state.lock().is_requested = true;
         self.wake.notify_one();
@@ -137,10 +141,22 @@ impl Backup {
 
     /// Archives the last entries of a stopping node, if the target responds in time.
     pub async fn close(self: &Arc<Self>) {
-        if self.leads() && self.state.lock().restorable.is_some() {
+        let has_begun = {
+            let state = self.state.lock();
+            state.restorable.is_some() || state.is_paused
+        };
+        if self.leads() && has_begun {
+            let last = async {
+                self.advance().await?;
+                self.repair_ledger().await
+            };
             // After a failure, the next leader or the next start archives them.
-            let _ = tokio::time::timeout(LAST_POINT_TIMEOUT, self.advance()).await;
+            let _ = tokio::time::timeout(LAST_POINT_TIMEOUT, last).await;
         }
+    }
+
+    fn row(&self) -> Result<Option<BackupRow>, Error> {
+        Ok(BackupRow::read(&self.local.store().view())?)
     }
 
     fn archive(&self) -> Result<&Archive, acquaint_error::Error> {
@@ -156,22 +172,36 @@ impl Backup {
     async fn advance(self: &Arc<Self>) -> Result<(), Error> {
         let _turn = self.turn.lock().await;
         let end = self.read_end().await?;
-        // A drill with the configuration of production must not look like its successor.
-        let is_paused = end.number == 0 && self.has_predecessor().await?;
-        self.set_paused(is_paused);
-        if self.leads() && !is_paused {
-            self.append(end, false).await?;
-        } else {
+        let is_paused = self.is_paused(&end).await?;
+        if !self.leads() {
             // Another leader adds to them.
             self.state.lock().erasures = None;
+        } else if is_paused {
+            self.add_ended_keys().await?;
+        } else {
+            self.append(end, false).await?;
         }
         Ok(())
     }
 
-    /// Whether the target has the backup of an earlier generation.
+    /// Whether the cluster waits for a request, and writes only its ledger meanwhile. A drill with
+    /// the configuration of production must not look like its successor.
+    async fn is_paused(&self, end: &End) -> Result<bool, Error> {
+        let is_new = end.number == 0 && !self.row()?.is_some_and(|row| row.has_base);
+        let is_paused = is_new && self.has_predecessor().await?;
+        self.set_paused(is_paused);
+        Ok(is_paused)
+    }
+
+    /// Whether the target has the backup of an earlier generation, or of another restore of it.
     async fn has_predecessor(&self) -> Result<bool, Error> {
         let own = self.archive()?;
-        Ok(Archive::all(&own.target).await?.iter().any(|other| other.generation < own.generation))
+        for other in own.relatives().await? {
+            if other.generation <= own.generation && other.has_data().await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     fn set_paused(&self, is_paused: bool) {
@@ -199,9 +229,11 @@ impl Backup {
     fn publish(&self, end: &End) {
         self.hold_logs(end.point.as_ref().map(|point| &point.indexes));
         let mut state = self.state.lock();
+        state.follow(end);
         state.base = end.base.as_ref().map(|base| base.point.time);
         state.restorable = match (&end.base, &end.point) {
             (None, _) => None,
+            _ if state.loss.is_some() => None,
             (Some(base), Some(point)) if base.point.chain == point.chain => {
                 end.time.max(Some(point.time))
             }
@@ -211,10 +243,8 @@ impl Backup {
         let seconds = |time: Option<Timestamp>| time.map_or(0, |time| time.0 / 1_000);
         self.metrics.point_time.set(seconds(state.restorable));
         self.metrics.base_time.set(seconds(state.base));
-        state.is_base_due = end
-            .point
-            .as_ref()
-            .is_some_and(|point| base::is_due(end.base.as_ref(), point, &self.config));
+        let is_due = |point| base::is_due(end.base.as_ref(), point, &self.config);
+        state.is_base_due = state.loss.is_some() || end.point.as_ref().is_some_and(is_due);
         if state.is_base_due {
             self.wake.notify_one();
         }

@@ -4,7 +4,7 @@
 //! the anchors, then the registry. Identity then has no evidence that the anchors lack, and the
 //! registry has every workspace.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_access::now;
@@ -16,6 +16,7 @@ use bytes::Bytes;
 use super::{Backup, End, logs};
 use crate::Error;
 use crate::archive::objects::{Claim, Entries, Head, Ledger, Mark, PAGE_BYTES, Point};
+use crate::error::unless_lost;
 
 /// The attempts to add a point while other nodes add theirs.
 const ATTEMPTS_MAX: usize = 16;
@@ -52,6 +53,8 @@ impl Backup {
         is_forced: bool,
     ) -> Result<Option<Point>, Error> {
         let (archive, time) = (self.archive()?, now());
+        // Before the cut, so that the point has the plans in these objects.
+        let last = self.last_erasures().await?;
         let indexes = self.cut().await?;
         let previous = match end.point {
             Some(last) => self.continues(&last, &indexes).await?.then_some(last),
@@ -62,9 +65,7 @@ impl Backup {
             Ok::<_, Error>((backup.ledger()?, proposals::allowed(backup.local.store())?))
         });
         let (mut ledger, commands) = read.await??;
-        if self.local.workspaces().erasures().any_open(|one| one.is_in_ledger) {
-            ledger.0.push(Mark::Erasures { last: self.last_erasures().await? });
-        }
+        ledger.0.extend((last > 0).then_some(Mark::Erasures { last }));
         let number = end.number + 1;
         let mut point = Point {
             number,
@@ -78,11 +79,15 @@ impl Backup {
             commands,
             ledger: archive.target.key.fingerprint(&codec::encode(&ledger)),
         };
-        if is_forced || previous.as_ref().is_none_or(|previous| previous.ledger != point.ledger) {
-            archive.target.put(&archive.ledger_name(&point), ledger).await?;
+        let writes_ledger =
+            is_forced || previous.as_ref().is_none_or(|previous| previous.ledger != point.ledger);
+        if writes_ledger {
+            archive.target.put(&archive.ledger_name(point.ledger), ledger).await?;
         }
         match previous {
-            Some(previous) if previous.indexes == point.indexes && !is_forced => point = previous,
+            Some(previous) if previous.indexes == point.indexes && !writes_ledger => {
+                point = previous
+            }
             Some(previous) => self.upload_entries(previous, &mut point).await?,
             None => {}
         }
@@ -91,7 +96,9 @@ impl Backup {
         {
             return Ok(None);
         }
-        if point.chain == number && number > 1 {
+        if number == 1 {
+            self.record_first_point().await?;
+        } else if point.chain == number {
             self.metrics.gaps.inc();
             let since = end.time.map(tracing::field::display);
             tracing::warn!(since, "the backup has a gap, and continues with a new base");
@@ -140,6 +147,28 @@ impl Backup {
             checksums.extend(checksum.map(|checksum| (group, checksum)));
         }
         Ok(checksums)
+    }
+
+    /// Writes the ended keys of a paused cluster, if it has ended one that no other ledger has.
+    pub(super) async fn add_ended_keys(self: &Arc<Self>) -> Result<(), Error> {
+        let archive = self.archive()?;
+        let ledger = self.local.run_blocking(self, |backup| backup.ledger()).await??;
+        let fingerprint = archive.target.key.fingerprint(&codec::encode(&ledger));
+        if self.state.lock().paused_keys == Some(fingerprint) {
+            return Ok(());
+        }
+        let mut known = BTreeSet::new();
+        for other in archive.relatives().await? {
+            match unless_lost(other.last_ledger().await) {
+                Err(Error::WrongKey(_)) => {}
+                found => known.extend(found?.into_iter().flat_map(|ledger| ledger.0)),
+            }
+        }
+        if !ledger.0.iter().all(|mark| known.contains(mark)) {
+            archive.target.put(&archive.ledger_name(fingerprint), ledger).await?;
+        }
+        self.state.lock().paused_keys = Some(fingerprint);
+        Ok(())
     }
 
     fn ledger(&self) -> Result<Ledger, Error> {

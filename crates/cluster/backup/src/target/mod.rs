@@ -1,20 +1,29 @@
 //! The target of a backup: sealed objects in a directory or a bucket.
 
 pub(crate) mod key;
+pub(crate) mod patience;
 mod s3;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::{fs, io};
 
 use acquaint_config::BackupUrl;
 use acquaint_storage::codec::{self, Stored, VALUE_BYTES_MAX};
+use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, future};
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
-use object_store::{ObjectStore, ObjectStoreExt, PutMode};
+use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt, PutMode, PutResult};
 use tokio::task::spawn_blocking;
 
+use self::patience::Patience;
 use crate::{BackupKey, Error};
+
+/// The attempts to create an object while the target reports a conflict and has no such object.
+const CONFLICTS_MAX: usize = 4;
 
 /// A place for the backups of clusters, with their key.
 #[derive(Clone)]
@@ -22,6 +31,22 @@ pub struct Target {
     store: Arc<dyn ObjectStore>,
     pub(crate) url: BackupUrl,
     pub(crate) key: BackupKey,
+    patience: Patience,
+    has_versions: Arc<AtomicBool>,
+}
+
+/// What a listing says about an object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Listed {
+    pub(crate) bytes: u64,
+    /// The time of its last change, by the clock of the target.
+    pub(crate) changed_us: i64,
+}
+
+impl Listed {
+    fn of(object: &ObjectMeta) -> Self {
+        Self { bytes: object.size, changed_us: object.last_modified.timestamp_micros() }
+    }
 }
 
 impl Target {
@@ -38,7 +63,18 @@ impl Target {
                 Arc::new(PrefixStore::new(s3::bucket(bucket)?, prefix))
             }
         };
-        Ok(Self { store, url, key })
+        Ok(Self { store, url, key, patience: Patience::none(), has_versions: Arc::default() })
+    }
+
+    /// The same target, whose reads and uploads outlast an outage.
+    #[must_use]
+    pub fn with_patience(self, patience: Patience) -> Self {
+        Self { patience, ..self }
+    }
+
+    /// Whether the last write has shown that the bucket keeps replaced and deleted objects.
+    pub(crate) fn has_versions(&self) -> bool {
+        self.has_versions.load(Ordering::Relaxed)
     }
 
     /// Writes an object, and returns its size.
@@ -47,10 +83,10 @@ impl Target {
         name: &str,
         value: T,
     ) -> Result<u64, Error> {
-        let sealed = self.seal(name, value).await?;
-        let bytes = sealed.len() as u64;
-        self.store.put(&name.into(), sealed.into()).await?;
-        Ok(bytes)
+        let (path, sealed) = (Path::from(name), Bytes::from(self.seal(name, value).await?));
+        let put = || async { Ok(self.store.put(&path, sealed.clone().into()).await?) };
+        self.note_version(&self.patience.repeat(put).await?);
+        Ok(sealed.len() as u64)
     }
 
     /// Writes an object unless there is one with this name. Returns whether it did.
@@ -59,11 +95,31 @@ impl Target {
         name: &str,
         value: T,
     ) -> Result<bool, Error> {
-        let sealed = self.seal(name, value).await?;
-        match self.store.put_opts(&name.into(), sealed.into(), PutMode::Create.into()).await {
-            Ok(_) => Ok(true),
-            Err(object_store::Error::AlreadyExists { .. }) => Ok(false),
-            Err(error) => Err(error.into()),
+        let (path, sealed) = (Path::from(name), Bytes::from(self.seal(name, value).await?));
+        for _ in 0..CONFLICTS_MAX {
+            match self.store.put_opts(&path, sealed.clone().into(), PutMode::Create.into()).await {
+                Ok(_) => return Ok(true),
+                Err(object_store::Error::AlreadyExists { .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+            // S3 also reports a conflict if nothing was written, or if a lost response was ours.
+            match self.read(name).await {
+                Ok(found) => return Ok(found == sealed),
+                Err(Error::Missing(_)) => {}
+                Err(Error::Damaged { .. }) => return Ok(false),
+                Err(error) => return Err(error),
+            }
+        }
+        Err(Error::Outage(format!("each attempt to write {name} has met a conflict")))
+    }
+
+    fn note_version(&self, written: &PutResult) {
+        let has_version = written.version.as_ref().is_some_and(|id| !["", "null"].contains(&&**id));
+        if !self.has_versions.swap(has_version, Ordering::Relaxed) && has_version {
+            tracing::warn!(
+                "the bucket of the backup keeps versions, also of pruned data: let noncurrent \
+                 versions expire"
+            );
         }
     }
 
@@ -78,43 +134,59 @@ impl Target {
 
     /// Reads an object.
     pub(crate) async fn get<T: Stored + Send + 'static>(&self, name: String) -> Result<T, Error> {
-        let found = match self.store.get(&name.as_str().into()).await {
-            Err(object_store::Error::NotFound { .. }) => return Err(Error::Missing(name)),
-            found => found?,
-        };
-        if found.meta.size > VALUE_BYTES_MAX as u64 {
-            return Err(Error::Damaged { name, reason: "it is too large" });
-        }
-        let (key, sealed) = (self.key.clone(), found.bytes().await?);
+        let (key, sealed) = (self.key.clone(), self.patience.repeat(|| self.read(&name)).await?);
         spawn_blocking(move || Ok(codec::decode(&key.open(&name, &sealed)?)?)).await?
     }
 
-    /// The folders at the top.
-    pub(crate) async fn folders(&self) -> Result<Vec<String>, Error> {
-        let listed = self.store.list_with_delimiter(None).await?;
-        Ok(listed.common_prefixes.iter().map(Path::to_string).collect())
+    async fn read(&self, name: &str) -> Result<Bytes, Error> {
+        let found = match self.store.get(&name.into()).await {
+            Err(object_store::Error::NotFound { .. }) => return Err(Error::Missing(name.into())),
+            found => found?,
+        };
+        if found.meta.size > VALUE_BYTES_MAX as u64 {
+            return Err(Error::Damaged { name: name.to_owned(), reason: "it is too large" });
+        }
+        Ok(found.bytes().await?)
     }
 
-    /// The parsed names in a folder, sorted.
+    /// The names of the folders in a folder, or at the top.
+    pub(crate) async fn folders(&self, within: Option<&str>) -> Result<Vec<String>, Error> {
+        let within = within.map(Path::from);
+        let list = || async { Ok(self.store.list_with_delimiter(within.as_ref()).await?) };
+        let listed = self.patience.repeat(list).await?.common_prefixes;
+        Ok(listed.iter().filter_map(Path::filename).map(str::to_owned).collect())
+    }
+
+    /// The objects of a folder, by their parsed names.
     pub(crate) async fn list<T: Ord>(
         &self,
         folder: &str,
         parse: fn(&str) -> Option<T>,
-    ) -> Result<Vec<T>, Error> {
-        let (mut objects, mut found) = (self.store.list(Some(&folder.into())), Vec::new());
-        while let Some(object) = objects.try_next().await? {
-            found.extend(object.location.filename().and_then(parse));
-        }
-        found.sort();
-        Ok(found)
+    ) -> Result<BTreeMap<T, Listed>, Error> {
+        let list = || async {
+            let (mut objects, mut found) = (self.store.list(Some(&folder.into())), BTreeMap::new());
+            while let Some(object) = objects.try_next().await? {
+                let name = object.location.filename().and_then(parse);
+                found.extend(name.map(|name| (name, Listed::of(&object))));
+            }
+            Ok(found)
+        };
+        self.patience.repeat(list).await
     }
 
-    /// Deletes the objects of a folder whose names are selected.
+    /// Deletes the objects of a folder whose names are selected, and their interrupted uploads.
     pub(crate) async fn delete(
         &self,
         folder: &str,
-        is_selected: impl Fn(&str) -> bool + Send + 'static,
+        is_selected: impl Fn(&str) -> bool + Clone + Send + 'static,
     ) -> Result<(), Error> {
+        if let BackupUrl::Directory(root) = &self.url {
+            let (path, is_selected) = (root.join(folder), is_selected.clone());
+            let delete = move || {
+                delete_uploads(&path, is_selected).map_err(Error::io("delete uploads in", &path))
+            };
+            spawn_blocking(delete).await??;
+        }
         let all = self.store.list(Some(&folder.into())).map_ok(|object| object.location);
         let selected =
             all.try_filter(move |path| future::ready(path.filename().is_some_and(&is_selected)));
@@ -128,4 +200,27 @@ impl Target {
         }
         Ok(())
     }
+}
+
+/// An upload to a directory is the file `NAME#1` until it is complete. The library neither lists
+/// nor deletes such files, and a crash leaves them.
+fn delete_uploads(folder: &std::path::Path, is_selected: impl Fn(&str) -> bool) -> io::Result<()> {
+    let is_absent = |error: &io::Error| error.kind() == io::ErrorKind::NotFound;
+    let files = match fs::read_dir(folder) {
+        Err(error) if is_absent(&error) => return Ok(()),
+        files => files?,
+    };
+    for file in files {
+        let file = file?;
+        if file
+            .file_name()
+            .to_string_lossy()
+            .split_once('#')
+            .is_some_and(|(name, _)| is_selected(name))
+        {
+            fs::remove_file(file.path())
+                .or_else(|error| if is_absent(&error) { Ok(()) } else { Err(error) })?;
+        }
+    }
+    Ok(())
 }

@@ -3,9 +3,11 @@
 //! `object_store` gets its HTTP client and its hashes from here. Its own client would enable HTTP/2
 //! for every other user of `reqwest`, such as webhooks, and its default hashes need aws-lc.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use http::StatusCode;
 use http_body_util::BodyExt;
 use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey as Setting};
 use object_store::client::{
@@ -26,15 +28,15 @@ const REQUEST_TIME_MAX: Duration = Duration::from_secs(60);
 /// The repetitions of a failed request, which take a few seconds together.
 const RETRIES_MAX: usize = 6;
 
+/// The part of the body of an error that is shown.
+const ERROR_BYTES_MAX: usize = 512;
+
 /// The bucket with this name. This sends no request.
 pub(super) fn bucket(name: &str) -> Result<AmazonS3, Error> {
-    let builder = AmazonS3Builder::from_env();
+    let variables = std::env::vars_os()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
+    let builder = settings(variables);
     check(&builder)?;
-    acquaint_tls::install_default_provider();
-    let client =
-        || reqwest::Client::builder().connect_timeout(CONNECT_TIME_MAX).timeout(REQUEST_TIME_MAX);
-    // A machine without any authority can still use plain HTTP.
-    let client = client().build().or_else(|_| client().tls_certs_only([]).build());
     let retry = RetryConfig {
         max_retries: RETRIES_MAX,
         retry_timeout: REQUEST_TIME_MAX,
@@ -43,9 +45,47 @@ pub(super) fn bucket(name: &str) -> Result<AmazonS3, Error> {
     let builder = builder
         .with_bucket_name(name)
         .with_retry(retry)
-        .with_http_connector(Http(client.map_err(|error| Error::Target(error.to_string()))?))
+        .with_http_connector(Http(client()?))
         .with_crypto_provider(Arc::new(Ring));
     Ok(builder.build()?)
+}
+
+/// The settings in the variables. Uploads have a checksum, which Object Lock requires, unless
+/// `AWS_CHECKSUM_ALGORITHM` is `none`.
+fn settings(variables: impl Iterator<Item = (String, String)>) -> AmazonS3Builder {
+    let (mut builder, mut checksum) = (AmazonS3Builder::new(), "sha256".to_owned());
+    for (name, value) in variables.filter(|(name, _)| name.starts_with("AWS_")) {
+        match name.to_ascii_lowercase().parse() {
+            Ok(Setting::Checksum) => checksum = value.to_ascii_lowercase(),
+            Ok(setting) => builder = builder.with_config(setting, value),
+            Err(_) => {}
+        }
+    }
+    if checksum == "none" { builder } else { builder.with_config(Setting::Checksum, checksum) }
+}
+
+fn client() -> Result<reqwest::Client, Error> {
+    acquaint_tls::install_default_provider();
+    let client = || {
+        reqwest::Client::builder()
+            .user_agent(concat!("acquaint/", env!("CARGO_PKG_VERSION")))
+            .connect_timeout(CONNECT_TIME_MAX)
+            .timeout(REQUEST_TIME_MAX)
+    };
+    let built = match std::env::var_os("AWS_CA_BUNDLE").filter(|path| !path.is_empty()) {
+        Some(path) => client().tls_certs_only(authorities(path.as_ref())?).build(),
+        // A machine without any authority can still use plain HTTP.
+        None => client().build().or_else(|_| client().tls_certs_only([]).build()),
+    };
+    built.map_err(|error| Error::Target(error.to_string()))
+}
+
+fn authorities(path: &Path) -> Result<Vec<reqwest::Certificate>, Error> {
+    let text = std::fs::read(path).map_err(Error::io("read AWS_CA_BUNDLE", path))?;
+    let found = reqwest::Certificate::from_pem_bundle(&text).ok();
+    found.filter(|found| !found.is_empty()).ok_or_else(|| {
+        Error::Target(format!("AWS_CA_BUNDLE {} has no certificate in PEM", path.display()))
+    })
 }
 
 /// Requires a source of credentials, without which the library would ask the metadata service of a
@@ -97,8 +137,18 @@ impl HttpService for Http {
         let failed =
             |error: reqwest::Error| HttpError::new(HttpErrorKind::Request, error.without_url());
         let request = request.map(reqwest::Body::wrap).try_into().map_err(failed)?;
-        let response: http::Response<reqwest::Body> =
-            self.0.execute(request).await.map_err(failed)?.into();
+        let mut response = self.0.execute(request).await.map_err(failed)?;
+        let status = response.status();
+        // The library hides the status in its errors, so an outage is told from a refusal here.
+        if status.is_server_error() && status != StatusCode::NOT_IMPLEMENTED
+            || [StatusCode::TOO_MANY_REQUESTS, StatusCode::REQUEST_TIMEOUT].contains(&status)
+        {
+            let body = response.chunk().await.ok().flatten().unwrap_or_default();
+            let body = String::from_utf8_lossy(&body[..body.len().min(ERROR_BYTES_MAX)]);
+            let cause = std::io::Error::other(format!("status {status}: {}", body.trim()));
+            return Err(HttpError::new(HttpErrorKind::Request, cause));
+        }
+        let response: http::Response<reqwest::Body> = response.into();
         Ok(response.map(|body| HttpResponseBody::new(body.map_err(failed))))
     }
 }
@@ -153,6 +203,17 @@ impl HmacContext for Hashing<hmac::Context, hmac::Tag> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn uploads_have_a_checksum_unless_it_is_turned_off() {
+        let checksum = |value: Option<&str>| {
+            let variable = value.map(|value| ("AWS_CHECKSUM_ALGORITHM".into(), value.into()));
+            settings(variable.into_iter()).get_config_value(&Setting::Checksum)
+        };
+        assert_eq!(checksum(None).as_deref(), Some("sha256"));
+        assert_eq!(checksum(Some("CRC64NVME")).as_deref(), Some("crc64nvme"));
+        assert_eq!(checksum(Some("none")), None);
+    }
 
     /// No client is built here.
     #[test]

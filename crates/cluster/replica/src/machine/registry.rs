@@ -10,8 +10,8 @@ use acquaint_identity::Source;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{LifecycleCommand, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{
-    AllChanged, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow, SourceRow,
-    StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting,
+    AllChanged, BackupRow, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow,
+    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting,
 };
 use acquaint_storage::{Batch, Error, Key, NameHash, Read, SlotMap, codec};
 use bytes::Bytes;
@@ -97,6 +97,13 @@ impl Machine for RegistryMachine {
             RegistryCommand::SetLayout(row) => super::layout::set(row, batch)?,
             RegistryCommand::PlanLayout(row) => super::layout::set_plan(row, batch),
             RegistryCommand::SetSite { node, site } => super::layout::set_site(node, site, batch)?,
+            RegistryCommand::SetBackup(row) => {
+                match row {
+                    Some(row) => batch.put(&BackupRow::key(), &SettingRow::Backup(row)),
+                    None => batch.delete(&BackupRow::key()),
+                }
+                RegistryOutcome::Done
+            }
             RegistryCommand::Forget { node } => members::forget(node, batch)?,
             RegistryCommand::AllowCommands(version) => members::allow_commands(version, batch)?,
             RegistryCommand::SetOrderSources { workspace, names } => {

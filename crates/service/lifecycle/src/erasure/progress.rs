@@ -12,7 +12,7 @@ use acquaint_identity::{Reader, RowKey};
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::members::{FIRST_NODE, members};
 use acquaint_replica::{Progress, Worker, scrubs};
-use acquaint_storage::row::{ErasureProgress, ErasureRow, FeedCursor, ScrubRow};
+use acquaint_storage::row::{BackupRow, ErasureProgress, ErasureRow, FeedCursor, ScrubRow};
 use acquaint_storage::{Graph, GroupId, View};
 
 use super::eraser::BATCH_ERASURES;
@@ -63,6 +63,8 @@ pub(super) struct Milestones {
     scrubs: Scrubs,
     /// The applied indexes, unless identity has pending work or rows of earlier rules.
     settled: Option<FeedCursor>,
+    /// Whether the cluster has recorded a backup, of which this node may know nothing else.
+    has_backup: bool,
 }
 
 impl Milestones {
@@ -72,7 +74,8 @@ impl Milestones {
             progress.cleared.clone_from(&self.settled);
         }
         self.scrubs.apply(progress);
-        if progress.cleared.as_ref().is_some_and(|cleared| backup.has_only_since(cleared)) {
+        let has_none = !self.has_backup && !backup.has_target();
+        if progress.cleared.as_ref().is_some_and(|at| has_none || backup.has_only_since(at)) {
             progress.backups.get_or_insert_with(now);
         }
     }
@@ -127,7 +130,8 @@ impl Lifecycle {
             // Not the end of the feed: the copy of a remote one can lack the removal.
             let groups = replica.consensus().groups();
             let settled = is_settled.then(|| groups.map(|one| (one.id(), one.shown())).collect());
-            Ok(Milestones { scrubs: Scrubs::read(view)?, settled })
+            let has_backup = BackupRow::read(view)?.is_some();
+            Ok(Milestones { scrubs: Scrubs::read(view)?, settled, has_backup })
         })
         .await
     }
@@ -180,14 +184,13 @@ impl Lifecycle {
     }
 
     fn lacks_ledger(&self, progress: &ErasureProgress) -> bool {
-        !progress.is_in_ledger && progress.backups.is_none() && self.backup.takes_erasures()
+        !progress.is_in_ledger && progress.backups.is_none() && self.backup.has_target()
     }
 
     /// Writes plans beside the backup, so that a restore applies them.
     pub(super) async fn add_to_ledger(&self, rows: &mut [ErasureRow]) -> Result<(), Error> {
-        if rows.iter().any(|row| self.lacks_ledger(&row.progress))
-            && self.backup.add_erasures(rows.to_vec()).await?
-        {
+        if rows.iter().any(|row| self.lacks_ledger(&row.progress)) {
+            self.backup.add_erasures(rows.to_vec()).await?;
             rows.iter_mut().for_each(|row| row.progress.is_in_ledger = true);
         }
         Ok(())

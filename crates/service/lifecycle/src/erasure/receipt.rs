@@ -7,7 +7,7 @@ use acquaint_api::erasure::{
 use acquaint_error::Error;
 use acquaint_profile::{Namespaces, Timestamp};
 use acquaint_query::ReadContext;
-use acquaint_storage::row::{ErasurePlan, ErasureProgress, ErasureRow};
+use acquaint_storage::row::{BackupRow, ErasurePlan, ErasureProgress, ErasureRow};
 use data_encoding::BASE64URL_NOPAD;
 use ring::hkdf;
 use ring::signature::{Ed25519KeyPair, KeyPair};
@@ -60,6 +60,7 @@ pub(super) struct Receipts {
     workspace: String,
     namespaces: Namespaces,
     scrubs: Scrubs,
+    backup: Option<BackupRow>,
     key: Ed25519KeyPair,
 }
 
@@ -76,6 +77,7 @@ impl Receipts {
             workspace: context.workspace.name.clone(),
             namespaces: context.workspace.namespaces.clone(),
             scrubs: Scrubs::read(&context.view)?,
+            backup: BackupRow::read(&context.view)?,
             key: Ed25519KeyPair::from_seed_unchecked(&seed).map_err(unsigned)?,
         })
     }
@@ -113,6 +115,8 @@ impl Receipts {
             signature: String::new(),
             id: row.id,
         };
+        let of_backup = self.backup.iter().flat_map(|one| backup_exceptions(one, &row.progress));
+        body.exceptions.extend(of_backup);
         let encode = |bytes: &[u8]| BASE64URL_NOPAD.encode(bytes);
         let payload = serde_json::to_vec(&body).map_err(unsigned)?;
         let signed = format!("{}.{}", encode(br#"{"alg":"EdDSA"}"#), encode(&payload));
@@ -128,6 +132,21 @@ fn exceptions(row: &ErasureRow, nodes: &[ErasureNodeBody], namespaces: &Namespac
         format!("Node {node} left the cluster before its scrub. Its data directory can still have the person.")
     });
     general.into_iter().chain(removed).collect()
+}
+
+/// What the backup of the cluster leaves open for an erasure.
+fn backup_exceptions(backup: &BackupRow, progress: &ErasureProgress) -> Vec<String> {
+    let is_unconfirmed =
+        progress.answers.is_some() && progress.backups.is_none() && !progress.is_in_ledger;
+    let unconfirmed = is_unconfirmed.then(|| {
+        "The ledger of the backup has not confirmed this erasure. Until it does, a restore can bring the person back.".to_owned()
+    });
+    let restarted =
+        backup.restarted.filter(|time| progress.backups.is_none_or(|done| done > *time));
+    let restarted = restarted.map(|time| {
+        format!("The backup began anew in an empty target at {time}. If the earlier backup still exists, it can have the person, and lack this erasure.")
+    });
+    unconfirmed.into_iter().chain(restarted).collect()
 }
 
 fn unsigned(error: impl std::fmt::Display) -> Error {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acquaint_audit::{AuditPruner, AuditWriter};
-use acquaint_backup::{Archiver, BaseWriter};
+use acquaint_backup::{Archiver, BaseWriter, Inspector};
 use acquaint_config::Config;
 use acquaint_consensus::Options;
 use acquaint_duplicates::MatcherKeeper;
@@ -157,6 +157,7 @@ impl Node {
         if self.local.config().backup.is_enabled() {
             self.start_worker(Archiver::new(&self.backup));
             self.start_worker(BaseWriter::new(&self.backup));
+            self.start_worker(Inspector::new(&self.backup));
         }
         self.set_ready();
         Ok(())

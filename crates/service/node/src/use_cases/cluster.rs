@@ -129,6 +129,11 @@ impl ClusterAccess {
         self.change(Action::CreateBackup, async { self.node.backup.request() })
     }
 
+    /// Records that the backups which no node writes any more are deleted.
+    pub fn forget_backup(&self) -> Running<'_, BackupBody> {
+        self.change(Action::ForgetBackup, self.node.backup.forget())
+    }
+
     /// Reads the configuration of this node again.
     pub fn reload(&self) -> Running<'_, ReloadBody> {
         self.change(Action::ReloadConfiguration, async { self.node.reload() })

@@ -33,3 +33,17 @@ pub(crate) async fn read(cluster: ClusterAccess) -> Result<Json<BackupBody>, Fai
 pub(crate) async fn create(cluster: ClusterAccess) -> Result<Json<BackupBody>, Failure> {
     Ok(Json(cluster.create_backup().await?))
 }
+
+/// Declare that the backups which no node writes any more are deleted.
+///
+/// Receipts of erasures then neither wait for them nor name them. No object is deleted.
+#[utoipa::path(
+    delete,
+    path = "/v1/cluster/backup",
+    operation_id = "forget_backup",
+    tag = "cluster",
+    responses((status = 200, description = "The state of the backup.", body = BackupBody)),
+)]
+pub(crate) async fn forget(cluster: ClusterAccess) -> Result<Json<BackupBody>, Failure> {
+    Ok(Json(cluster.forget_backup().await?))
+}

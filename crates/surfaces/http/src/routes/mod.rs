@@ -141,7 +141,7 @@ pub(crate) fn administrative() -> OpenApiRouter<App> {
         .routes(routes!(layout::read_layout))
         .routes(routes!(layout::plan_layout))
         .routes(routes!(layout::apply_layout))
-        .routes(routes!(backup::read, backup::create))
+        .routes(routes!(backup::read, backup::create, backup::forget))
         .routes(routes!(scrub::read_scrub, scrub::begin_scrub))
         .routes(routes!(cluster::workspaces))
         .routes(routes!(cluster::set_quotas))

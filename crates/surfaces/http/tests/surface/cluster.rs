@@ -31,6 +31,7 @@ async fn only_administrators_see_the_cluster() {
             "POST /v1/cluster/compare",
             "GET /v1/cluster/backup",
             "POST /v1/cluster/backup",
+            "DELETE /v1/cluster/backup",
             "GET /v1/cluster/workspaces",
             "PUT /v1/cluster/workspaces/shop/quotas",
         ] {

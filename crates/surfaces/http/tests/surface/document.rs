@@ -7,6 +7,7 @@ use crate::{Surface, TOKEN};
 /// Every route of the product. A route that is added is added here, in the docs, and in the
 /// document.
 const ROUTES: &[&str] = &[
+    "DELETE /v1/cluster/backup",
     "DELETE /v1/cluster/nodes/{node}",
     "DELETE /v1/duplicates/runs/{id}",
     "DELETE /v1/erasures/{id}/suppression",

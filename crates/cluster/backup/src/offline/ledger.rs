@@ -1,0 +1,52 @@
+//! Applies the ledgers to the rows of a restore or a recovery.
+
+use std::collections::BTreeSet;
+
+use acquaint_storage::row::AccessKeyRow;
+use acquaint_storage::{GroupId, Key, Read};
+
+use super::Offline;
+use crate::Error;
+use crate::archive::ledger::Decisions;
+use crate::archive::objects::Mark;
+
+/// The decisions that the rows lacked, and that the ledgers have put into force again.
+#[derive(Clone, Debug, Default)]
+pub struct Reapplied {
+    /// The ids of the access keys that have ended.
+    pub ended_keys: BTreeSet<String>,
+    /// The number of erasures. The node applies them before it serves.
+    pub erasures: u64,
+    /// The reasons why ledgers, or parts of them, were not read.
+    pub unread: Vec<String>,
+}
+
+impl Offline {
+    pub(super) fn reapply(&self, decisions: Decisions) -> Result<Reapplied, Error> {
+        let Decisions { keys, erasures, unread } = decisions;
+        Ok(Reapplied {
+            ended_keys: self.end_keys(keys)?,
+            erasures: self.add_erasures(erasures)?,
+            unread,
+        })
+    }
+
+    /// Gives each key the earliest end that any ledger has. Returns the ids of the changed ones.
+    fn end_keys(&self, marks: Vec<Mark>) -> Result<BTreeSet<String>, Error> {
+        let earliest = |one: Option<i64>, other| one.into_iter().chain(other).min();
+        let (mut batch, mut ended) = (self.store.batch(GroupId::Registry), BTreeSet::new());
+        for mark in marks {
+            let Mark::KeyEnded { digest, revoked_ms, expires_ms } = mark else { continue };
+            let key = Key::AccessKey { digest };
+            let Some(row) = batch.get::<AccessKeyRow>(&key)? else { continue };
+            let revoked_ms = earliest(row.revoked_ms, revoked_ms);
+            let expires_ms = earliest(row.expires_ms, expires_ms);
+            if (row.revoked_ms, row.expires_ms) != (revoked_ms, expires_ms) {
+                ended.insert(row.id.clone());
+                batch.put(&key, &AccessKeyRow { revoked_ms, expires_ms, ..row });
+            }
+        }
+        batch.commit()?;
+        Ok(ended)
+    }
+}
