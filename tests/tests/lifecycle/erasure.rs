@@ -82,7 +82,7 @@ async fn the_partner_keeps_all_and_the_person_nothing() {
     assert!(send(&server, &own).await.iter().all(|verdict| verdict != "accepted"));
     kept.extend(on_tablet("robert", 0));
     send(&server, &kept).await;
-    assert_same_rows(&mut node_with(&kept).await, &mut server, " seen ").await;
+    assert_same_rows(&mut model_of(&server, &kept).await, &mut server, " seen ").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

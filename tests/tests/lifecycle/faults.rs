@@ -48,7 +48,7 @@ async fn an_erasure_continues_after_each_kill_nine() {
             server.restart().await;
         }
     }
-    assert_same_rows(&mut node_with(&kept).await, &mut server, " seen ").await;
+    assert_same_rows(&mut model_of(&server, &kept).await, &mut server, " seen ").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -72,7 +72,7 @@ async fn a_new_leader_finishes_and_the_old_one_returns_without_the_person() {
     leader.restart().await;
     assert!(!is_known(leader, "user_id:ada").await);
     assert_eq!(send(leader, &all[..1]).await, ["erased"]);
-    assert_same_exports(&node_with(&kept).await, leader).await;
+    assert_same_exports(&model_of(leader, &kept).await, leader).await;
     succeeds(at(leader, "cluster compare"));
 }
 

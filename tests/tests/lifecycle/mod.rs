@@ -1,10 +1,12 @@
-//! Erasure and retention. The reference is a node that never had the removed messages.
+//! Erasure and retention. The reference is a node that never had the removed messages, and has
+//! the safeguards in their place.
 
 #![allow(clippy::unwrap_used)]
 
 mod erasure;
 mod exceptions;
 mod faults;
+mod others;
 mod retention;
 mod returns;
 
@@ -18,6 +20,18 @@ async fn node_with(messages: &[Value]) -> Server {
     let server = Server::start(&OPTIONS).await;
     send(&server, messages).await;
     server
+}
+
+/// A node with these messages, and with the safeguards of another one.
+async fn model_of(server: &Server, messages: &[Value]) -> Server {
+    let model = node_with(messages).await;
+    for line in String::from_utf8(server.export().await).unwrap().lines() {
+        let fact = line.parse::<Value>().unwrap()["fact"].take();
+        if fact["kind"] == "safeguard" {
+            call(&model, &format!("PUT /v1/facts/{}", fact["id"].as_str().unwrap()), fact).await;
+        }
+    }
+    model
 }
 
 /// Sends messages. Returns the reason of each rejection, and the verdict on each other message.

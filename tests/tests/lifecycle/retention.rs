@@ -9,7 +9,7 @@ fn consent(days: i64, granted: bool, mut members: Value) -> Value {
     event("Consent Updated", days, members)
 }
 
-fn sweep(server: &Server, periods: &str) -> Value {
+pub(super) fn sweep(server: &Server, periods: &str) -> Value {
     let body = succeeds(at(server, &format!("retention set {periods} --yes --wait --json")));
     body.parse::<Value>().unwrap()["counts"].take()
 }

@@ -51,6 +51,9 @@ pub struct ErasurePreviewBody {
     /// The data that would stay, and what the amounts lack.
     #[serde(default)]
     pub exceptions: Vec<String>,
+    /// The first 100 safeguards that keep others from merging, or from gaining interactions.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub safeguards: Vec<crate::profiles::SafeguardBody>,
 }
 
 /// An identifier of the person.

@@ -15,6 +15,7 @@ mod profile;
 mod query;
 mod rebuild;
 mod rules;
+mod safeguard;
 mod score;
 mod subject;
 mod summary;
@@ -40,6 +41,7 @@ pub use profile::{
 pub use query::{ProfileQuery, TimelineQuery};
 pub use rebuild::{RebuildBody, RebuildRequest};
 pub use rules::{BuildingBody, EpochBody, RulesBody, RulesRequest, RulesTextBody};
+pub use safeguard::{KeptPeriodBody, SafeguardBody, SafeguardEffect};
 pub use score::Thousandths;
 pub use subject::{
     SubjectAccessBody, SubjectBody, SubjectFactBody, SubjectFormat, SubjectQuery,

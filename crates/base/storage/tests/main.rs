@@ -8,6 +8,7 @@ mod frozen;
 mod frozen_layout;
 mod frozen_lifecycle;
 mod frozen_opt_outs;
+mod frozen_safeguards;
 mod frozen_segments;
 mod graph;
 mod inspect;

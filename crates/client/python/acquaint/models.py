@@ -382,6 +382,7 @@ class ErasurePreviewBody(_ErasurePreviewBody, total=False):
     """The preview of an erasure."""
 
     exceptions: list[str]  # The data that would stay, and what the amounts lack.
+    safeguards: list[SafeguardBody]
 
 
 class _ErasureRequest(TypedDict):
@@ -500,6 +501,13 @@ class FactStatement7(_FactStatement7, total=False):
     effect: Optional[RevocationBody]
 
 
+class FactStatement8(TypedDict):
+    """A decision stays, although its evidence was erased or has expired."""
+
+    kind: Literal["safeguard"]
+    safeguard: SafeguardBody  # The decision.
+
+
 class _ForecastBody(TypedDict):
     customers: int  # The customers with an order.
     parameters: dict[str, float]  # The parameters `r`, `alpha`, `a` and `b`, for times in weeks.
@@ -615,6 +623,17 @@ JourneyStepBody = TypedDict(
     },
     total=True,
 )
+
+
+class _KeptPeriodBody(TypedDict):
+    owner: str  # An identifier of the owner.
+
+
+class KeptPeriodBody(_KeptPeriodBody, total=False):
+    """Days on which an asset keeps its owner."""
+
+    first: Optional[str]  # The first day, unless the period has no beginning.
+    last: Optional[str]  # The last day, unless the period has no end.
 
 
 _LastScoreBody = TypedDict(
@@ -1138,6 +1157,19 @@ class RevocationBody(TypedDict):
     refusalsKept: int  # The number of refusals of the source.
 
 
+class _SafeguardBody(TypedDict):
+    effect: SafeguardEffect  # The decision.
+    keys: list[str]  # The identifiers, as `namespace:value`.
+
+
+class SafeguardBody(_SafeguardBody, total=False):
+    """A decision of identity that stays, although the evidence that caused it is removed."""
+
+    follows: Optional[str]  # Of `strand`: the identifier that decides.
+    periods: list[KeptPeriodBody]  # Of `owners`: the days that have an owner, in order.
+    until: Optional[str]
+
+
 class ScoreExplanation(TypedDict):
     """The explanation of a score: ten times the points of the words, and the recency."""
 
@@ -1551,7 +1583,7 @@ ErrorCode = Literal[
 # The statement of a fact.
 FactStatement = Union[
     FactStatement1, FactStatement2, FactStatement3, FactStatement4, FactStatement5, FactStatement6,
-    FactStatement7,
+    FactStatement7, FactStatement8,
 ]
 Matching = Literal["exact", "similar", "partial"]
 # The kind of a matter.
@@ -1573,6 +1605,10 @@ RejectReason = Literal[
     "invalid_json", "not_an_object", "too_large", "unknown_type", "invalid_member", "missing_event",
     "missing_identifier", "invalid_message_id", "invalid_identifier", "too_many_identifiers",
     "value_over_bound", "invalid_time", "not_allowed", "erased", "expired",
+]
+# The decision that a safeguard keeps.
+SafeguardEffect = Literal[
+    "apart", "together", "foreign", "shared", "hub", "owners", "anonymous", "strand",
 ]
 # The state of a segment.
 SegmentState = Literal["disabled", "building", "ready"]

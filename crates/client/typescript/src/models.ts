@@ -548,6 +548,8 @@ export interface components {
             identifiers: components["schemas"]["ErasedIdentifierBody"][];
             /** @description The ids of the profiles. */
             profiles: string[];
+            /** @description The first 100 safeguards that keep others from merging, or from gaining interactions. */
+            safeguards?: components["schemas"]["SafeguardBody"][];
             /** @description The keys of the request without a profile. Their later messages are rejected too. */
             unknown: string[];
         };
@@ -653,6 +655,11 @@ export interface components {
             kind: "revoke_statements";
             /** @description The name of the key, such as that of an agent. */
             source: string;
+        } | {
+            /** @enum {string} */
+            kind: "safeguard";
+            /** @description The decision. */
+            safeguard: components["schemas"]["SafeguardBody"];
         };
         /** @description A fitted BG/NBD model of orders. */
         ForecastBody: {
@@ -828,6 +835,15 @@ export interface components {
             from: string;
             /** @description The later stage. */
             to: string;
+        };
+        /** @description Days on which an asset keeps its owner. */
+        KeptPeriodBody: {
+            /** @description The first day, unless the period has no beginning. */
+            first?: string | null;
+            /** @description The last day, unless the period has no end. */
+            last?: string | null;
+            /** @description An identifier of the owner. */
+            owner: string;
         };
         /** @description The last answer to a survey. */
         LastScoreBody: {
@@ -1637,6 +1653,27 @@ export interface components {
              */
             refusalsKept: number;
         };
+        /**
+         * @description A decision of identity that stays, although the evidence that caused it is removed. It is stored
+         *     with keyed hashes, and shown with the identifiers that remain.
+         */
+        SafeguardBody: {
+            /** @description The decision. */
+            effect: components["schemas"]["SafeguardEffect"];
+            /** @description Of `strand`: the identifier that decides. */
+            follows?: string | null;
+            /** @description The identifiers, as `namespace:value`. Empty if the caller may not read them. */
+            keys: string[];
+            /** @description Of `owners`: the days that have an owner, in order. */
+            periods?: components["schemas"]["KeptPeriodBody"][];
+            /** @description Of `owners` and `anonymous`: the last day whose owner is fixed, `YYYY-MM-DD`. */
+            until?: string | null;
+        };
+        /**
+         * @description The decision that a safeguard keeps.
+         * @enum {string}
+         */
+        SafeguardEffect: "apart" | "together" | "foreign" | "shared" | "hub" | "owners" | "anonymous" | "strand";
         /** @description The explanation of a score: ten times the points of the words, and the recency. */
         ScoreExplanation: {
             /**
@@ -2257,6 +2294,7 @@ export type InteractionBody = components['schemas']['InteractionBody'];
 export type JourneyBody = components['schemas']['JourneyBody'];
 export type JourneyStageBody = components['schemas']['JourneyStageBody'];
 export type JourneyStepBody = components['schemas']['JourneyStepBody'];
+export type KeptPeriodBody = components['schemas']['KeptPeriodBody'];
 export type LastScoreBody = components['schemas']['LastScoreBody'];
 export type LifetimeValueBody = components['schemas']['LifetimeValueBody'];
 export type LookupAnswer = components['schemas']['LookupAnswer'];
@@ -2302,6 +2340,8 @@ export type RetentionCounts = components['schemas']['RetentionCounts'];
 export type RetentionPolicy = components['schemas']['RetentionPolicy'];
 export type RetentionPreviewBody = components['schemas']['RetentionPreviewBody'];
 export type RevocationBody = components['schemas']['RevocationBody'];
+export type SafeguardBody = components['schemas']['SafeguardBody'];
+export type SafeguardEffect = components['schemas']['SafeguardEffect'];
 export type ScoreExplanation = components['schemas']['ScoreExplanation'];
 export type SearchBody = components['schemas']['SearchBody'];
 export type SeenBody = components['schemas']['SeenBody'];

@@ -18,7 +18,7 @@ use crate::drain::{self, finish};
 use crate::intake::{facts, sources};
 use crate::model::{
     BuildCursor, Cause, Effects, FactId, FactRow, KeyId, Reader, RowKey, RowPrefix, RowValue,
-    Rules, SourceId, Stage, StrandId,
+    Rules, SourceId, Stage, Statement, StrandId,
 };
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
@@ -202,7 +202,8 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
 /// Applies a fact in the state of its row: in force, or withdrawn. Facts about sources only move
 /// evidence, which the build sees by itself.
 fn apply_fact<E>(graph: &mut Graph<'_, E>, row: &FactRow, work: &mut Worklist) -> Result<(), E> {
-    if row.fact.statement.ends().is_empty() {
+    let statement = &row.fact.statement;
+    if statement.ends().is_empty() && !matches!(statement, Statement::Safeguard(_)) {
         return Ok(());
     }
     let known = graph.fact(row.fact.id)?;

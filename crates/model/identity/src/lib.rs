@@ -27,6 +27,7 @@
 //!   under its *anchor*, the strongest of them.
 //! - A *hub* is a vertex with more neighbours in a namespace than one person or household has. Its
 //!   links to them stop.
+//! - A *safeguard* is a fact of hashes that takes the place of erased or expired evidence.
 //!
 //! # Rooms
 //!
@@ -40,6 +41,7 @@
 //! | `people` | the partition of people: regions, constraints, staff and shared mailboxes |
 //! | `ownership` | the owners of assets, and the attribution of interactions |
 //! | `query` | lookups, explanations, subgraphs, changes of profiles |
+//! | `removal` | the safeguards that a removal of evidence needs |
 //! | `rules_file` | rules as people write them, and their differences |
 
 mod drain;
@@ -51,6 +53,7 @@ mod ownership;
 mod people;
 mod preview;
 mod query;
+mod removal;
 mod resolver;
 mod rules_file;
 mod store;
@@ -62,17 +65,20 @@ pub use model::{
     CoOccurrenceRow, Contradiction, Contribution, DAYS_MAX, Day, DayRange, EXTENT_ROWS_MAX,
     Effects, EpochsRow, Evidence, EvidenceIdentifier, Explanation, ExtentRow, FACTS_PER_VERTEX_MAX,
     Fact, FactId, FactRow, HubSide, IDENTIFIERS_SHOWN_MAX, IdentifierId, IdentifierRow, InvalidId,
-    KeyId, KeyPattern, LAYER_MAX, LinkRow, LinkRule, LoginRow, Lookup, Matching, MatchingFunction,
-    MatchingKey, MatchingRow, MatchingTable, Member, MemberIdentifier, MemberRow, NamespaceRule,
-    OwnershipPeriod, PendingRow, Placement, ProfileChange, ProfileRow, ProfileView, Rank, Reader,
-    Reason, Refusal, Refused, RetiringEpoch, RevokedMessage, RevokedRow, RowKey, RowPrefix,
-    RowValue, Rules, RulesRow, SHARERS_SHOWN_MAX, SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX,
-    SUBGRAPH_VERTICES_PER_RANK_MAX, Scope, Sharing, Sighting, SortedMap, Source, SourceId, Stage,
-    Statement, Step, Stopped, StrandId, StrandPart, Subgraph, SubgraphVertex, TRAIT_VALUES_MAX,
-    TraitKind, TraitRow, Trust, Undo, ValueId, VertexRow,
+    KeptOwners, KeyId, KeyPattern, LAYER_MAX, LinkRow, LinkRule, LoginRow, Lookup, Matching,
+    MatchingFunction, MatchingKey, MatchingRow, MatchingTable, Member, MemberIdentifier, MemberRow,
+    NamespaceRule, OwnershipPeriod, PendingRow, Placement, ProfileChange, ProfileRow, ProfileView,
+    Rank, Reader, Reason, Refusal, Refused, RetiringEpoch, RevokedMessage, RevokedRow, RowKey,
+    RowPrefix, RowValue, Rules, RulesRow, SAFEGUARDS_PER_VERTEX_MAX, SHARERS_SHOWN_MAX,
+    SUBGRAPH_REFUSED_MAX, SUBGRAPH_VERTICES_MAX, SUBGRAPH_VERTICES_PER_RANK_MAX, Safeguard,
+    SafeguardsRow, Scope, Sharing, Sighting, SortedMap, Source, SourceId, Stage, Statement, Step,
+    Stopped, StrandId, StrandPart, Subgraph, SubgraphVertex, TRAIT_VALUES_MAX, TraitKind, TraitRow,
+    Trust, Undo, ValueId, VertexRow,
 };
 pub use names::{Agreement, MailboxName, NameFields, NameRules, PersonName};
+pub use ownership::periods::PERIODS_MAX;
 pub use preview::Preview;
+pub use removal::{Removal, Safeguarding};
 pub use resolver::Resolver;
 pub use rules_file::{RULES_BYTES_MAX, RuleChange, RulesError, STANDARD_RULES};
 pub use store::Memory;

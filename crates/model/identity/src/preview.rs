@@ -9,11 +9,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::{
-    Fact, IdentifierId, Lookup, ProfileView, Reader, Refusal, RowKey, RowPrefix, RowValue, Rules,
-};
+use crate::model::{Fact, IdentifierId, Lookup, ProfileView, Reader, Refusal, Rules};
 use crate::resolver::Resolver;
-use crate::store::rows::Rows;
+use crate::store::draft::Draft;
 
 /// The steps that follow a fact in a preview, at most.
 const STEPS_MAX: usize = 8;
@@ -49,12 +47,12 @@ impl Preview {
         // A step would also run the tasks of other commands, which are no effect of the fact.
         let is_idle = present.pending(1)?.is_empty();
         let mut steps_left = if is_idle { STEPS_MAX } else { 0 };
-        let mut draft = Draft { stored, writes: Rows::default() };
+        let mut draft = Draft::over(stored);
         let mut ids = BTreeSet::new();
         loop {
             ids.extend(effects.changes.iter().flat_map(|change| change.old.union(&change.new)));
             ids.extend(effects.members);
-            effects.writes.into_iter().for_each(|(key, value)| draft.writes.insert(key, value));
+            draft.apply(effects.writes);
             if !effects.pending || steps_left == 0 {
                 break;
             }
@@ -100,37 +98,4 @@ fn difference(profiles: &Profiles, others: &Profiles) -> Vec<ProfileView> {
         })
     };
     profiles.values().filter(differs).cloned().collect()
-}
-
-/// Stored rows, with writes that stay in memory. A write without a value deletes its row.
-struct Draft<'a, R> {
-    stored: &'a R,
-    writes: Rows<Option<RowValue>>,
-}
-
-impl<R: Reader> Reader for Draft<'_, R> {
-    type Error = R::Error;
-
-    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, R::Error> {
-        self.writes.get(key).map_or_else(|| self.stored.get(key), |written| Ok(written.clone()))
-    }
-
-    fn scan(
-        &self,
-        prefix: &RowPrefix,
-        after: Option<&RowKey>,
-        limit: usize,
-    ) -> Result<Vec<(RowKey, RowValue)>, R::Error> {
-        let writes = || self.writes.range(prefix, after);
-        let deleted = writes().filter(|(_, value)| value.is_none()).count();
-        let stored = self.stored.scan(prefix, after, limit.saturating_add(deleted))?;
-        let mut rows: BTreeMap<RowKey, RowValue> = stored.into_iter().collect();
-        for (key, value) in writes() {
-            match value {
-                Some(value) => rows.insert(*key, value.clone()),
-                None => rows.remove(key),
-            };
-        }
-        Ok(rows.into_iter().take(limit).collect())
-    }
 }

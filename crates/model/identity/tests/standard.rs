@@ -16,7 +16,7 @@ fn check(name: &str, namespaces: &[(&str, bool)]) {
     let crate_dir = std::env::var("CARGO_MANIFEST_DIR").expect("cargo tells where the crate is");
     let path = Path::new(&crate_dir).join(format!("tests/standard/{name}.json"));
     // The test of differences has those of the newest algorithm.
-    let rules = Rules::parse_first("", namespaces).unwrap();
+    let rules = Rules::parse_as(acquaint_identity::Algorithm::First, "", namespaces).unwrap();
     if std::env::var_os("ACQUAINT_TEST_WRITE").is_some() {
         let text = serde_json::to_string_pretty(&rules).unwrap();
         std::fs::write(&path, text + "\n").unwrap();

@@ -32,8 +32,13 @@ pub fn is_expired(
     if as_order == as_other {
         return as_order;
     }
+    if is_about_order(workspace, interaction) { as_order } else { as_other }
+}
+
+/// Whether an interaction has the period of orders.
+pub fn is_about_order(workspace: &Workspace, interaction: &Interaction) -> bool {
     let role = Reading::of(interaction, &workspace.story.aliases).role;
-    if matches!(role, Role::Order(_)) || interaction.is_purchase() { as_order } else { as_other }
+    matches!(role, Role::Order(_)) || interaction.is_purchase()
 }
 
 /// Removes all but the identifiers and the statements: traits, preferences, consents, an opt-out, a

@@ -8,6 +8,7 @@
 //!
 //! - The leader of the registry selects the rows, and commands name each of them.
 //! - Every step can be repeated, so a new leader continues from the rows of the registry.
+//! - Safeguards take the place of evidence before it goes, so nobody else gains anything.
 //! - A profile remains the fold of the stored interactions.
 //!
 //! `docs/internals/erasure.md` gives the reasons.
@@ -19,6 +20,7 @@ mod metrics;
 mod retention;
 mod reviser;
 mod rows;
+mod safeguards;
 mod scrub;
 
 pub use erasure::eraser::Eraser;

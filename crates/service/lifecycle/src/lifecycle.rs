@@ -28,6 +28,8 @@ pub struct Lifecycle {
     pub(crate) metrics: Metrics,
     /// The work of this node on a round of the scrub.
     pub(crate) scrubbing: Mutex<Option<String>>,
+    /// The turn of a removal of evidence.
+    pub(crate) removing: tokio::sync::Mutex<()>,
 }
 
 impl Lifecycle {
@@ -49,6 +51,7 @@ impl Lifecycle {
             backup: Arc::clone(backup),
             metrics: Metrics::new(local.counters().registry())?,
             scrubbing: Mutex::default(),
+            removing: tokio::sync::Mutex::default(),
         })
     }
 

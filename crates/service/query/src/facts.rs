@@ -20,7 +20,9 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
     let mut list = FactsBody { facts: Vec::new(), truncated: false };
     let mut after = None;
     for _ in 0..ROWS_MAX / PAGE_ROWS {
-        let rows = context.resolve(|resolver| resolver.facts(after, PAGE_ROWS))?;
+        let mut rows = context.resolve(|resolver| resolver.facts(after, PAGE_ROWS))?;
+        // Safeguards follow all facts of operators.
+        rows.retain(|row| !row.fact.id.is_of_safeguard());
         for row in rows.iter().filter(|row| row.undone.is_none()) {
             if list.facts.len() == FACTS_MAX || context.is_half_spent() {
                 return Ok(FactsBody { truncated: true, ..list });
@@ -52,6 +54,12 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody,
             Statement::Revoke(source) => FactStatement::Revoke { source: source.0.clone() },
             Statement::RevokeStatements(source) => {
                 FactStatement::RevokeStatements { source: source.0.clone(), effect: None }
+            }
+            Statement::Safeguard(safeguard) => {
+                let gone = || Error::Inconsistent("a safeguard has no identifier".into());
+                FactStatement::Safeguard {
+                    safeguard: context.safeguard(safeguard)?.ok_or_else(gone)?,
+                }
             }
             Statement::RevokeMessage(revoked) => FactStatement::RevokeMessage {
                 key: key(&revoked.identifier),

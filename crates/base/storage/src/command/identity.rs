@@ -180,7 +180,10 @@ impl IdentityCommand {
 
 /// The command version in which programs learned each version of the identity algorithm, beginning
 /// with version 1. An epoch is therefore built by a new version only if every node can compute it.
-const ALGORITHMS: [u16; 2] = [1, 4];
+const ALGORITHMS: [u16; 3] = [1, 4, 6];
+
+/// The first command version with safeguards.
+pub const SAFEGUARD_COMMANDS: u16 = 6;
 
 fn since_algorithm(version: u32) -> u16 {
     let index = usize::try_from(version).ok().and_then(|version| version.checked_sub(1));
@@ -199,6 +202,9 @@ impl Command for IdentityCommand {
             Self::State {
                 fact: Fact { statement: Statement::RevokeStatements(_), .. }, ..
             } => 2,
+            Self::State { fact: Fact { statement: Statement::Safeguard(_), .. }, .. } => {
+                SAFEGUARD_COMMANDS
+            }
             Self::EraseFact { .. } => 4,
             Self::Observe { .. }
             | Self::Overtake { .. }

@@ -16,7 +16,9 @@ pub use anchors::{
     REEMIT_STRANDS_MAX, REVOCATIONS_MAX, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, ReemitStrands,
     RevokeMessage, RevokeStatements, StrandPlace,
 };
-pub use identity::{IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal};
+pub use identity::{
+    IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
+};
 pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
     AuditLimits, AuditRecord, COMMANDS, DeliveryChange, LAYOUT_COMMANDS, NODES_MAX,

@@ -32,6 +32,8 @@ pub(crate) const EXTENT: u8 = b's';
 const PENDING_COUNT: u8 = b't';
 pub(crate) const CLAIM: u8 = b'u';
 pub(crate) const MAIL: u8 = b'v';
+const SAFEGUARD_COUNT: u8 = b'w';
+const SAFEGUARDS: u8 = b'x';
 
 const FIRST_NAME: u8 = b'f';
 const BIRTH_DATE: u8 = b'g';
@@ -47,7 +49,7 @@ pub(super) const OF_VERTEX: [u8; 11] =
 
 /// Whether every command with evidence reads the table with this letter.
 pub(crate) fn is_table_of_every_command(table: &u8) -> bool {
-    [EPOCHS, PENDING_COUNT, REVOKED].contains(table)
+    [EPOCHS, PENDING_COUNT, REVOKED, SAFEGUARD_COUNT].contains(table)
 }
 
 /// Appends a graph key.
@@ -94,6 +96,8 @@ pub(crate) fn write(key: &RowKey, to: KeyWriter) -> KeyWriter {
         RowKey::Mail { vertex, rank, neighbour } => {
             join(MAIL, &[&vertex.0, &[rank.0], &neighbour.0])
         }
+        RowKey::SafeguardCount => join(SAFEGUARD_COUNT, &[]),
+        RowKey::Safeguards { vertex } => join(SAFEGUARDS, &[&vertex.0]),
     }
 }
 
@@ -190,6 +194,8 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<RowKey, &'static str> {
             let (vertex, rank) = (KeyId(reader.array()?), Rank(reader.u8()?));
             RowKey::Mail { vertex, rank, neighbour: KeyId(reader.array()?) }
         }
+        SAFEGUARD_COUNT => RowKey::SafeguardCount,
+        SAFEGUARDS => RowKey::Safeguards { vertex: KeyId(part()?) },
         _ => return Err("unknown table of the identity graph"),
     };
     reader.end()?;

@@ -92,9 +92,11 @@ fn of_graph(row: &RowKey) -> Treatment {
         | RowKey::Claim { .. }
         | RowKey::Mail { .. } => Treatment::Recomputed,
         RowKey::Fact { .. } => Treatment::Blanked,
-        RowKey::Pending { .. } => Treatment::Hashes,
-        RowKey::Rules { .. } | RowKey::Revoked { .. } | RowKey::Epochs | RowKey::PendingCount => {
-            Treatment::Impersonal
-        }
+        RowKey::Pending { .. } | RowKey::Safeguards { .. } => Treatment::Hashes,
+        RowKey::Rules { .. }
+        | RowKey::Revoked { .. }
+        | RowKey::Epochs
+        | RowKey::PendingCount
+        | RowKey::SafeguardCount => Treatment::Impersonal,
     }
 }

@@ -24,6 +24,9 @@ pub(super) fn preview(body: &ErasurePreviewBody) -> String {
         let treatment = one.mode.map_or(kept, |mode| mode.as_str());
         text += &format!("  {} ({treatment})\n", printable(&one.key));
     }
+    for safeguard in &body.safeguards {
+        text += &format!("  safeguard: {}\n", printable(&safeguard.says()));
+    }
     for key in &body.unknown {
         text += &format!("! {} has no profile: check its spelling\n", printable(key));
     }

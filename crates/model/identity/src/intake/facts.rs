@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::intake::references::{add_reference, remove_reference};
+use crate::intake::safeguards;
 use crate::model::{
     EvidenceIdentifier, FACTS_PER_VERTEX_MAX, Fact, FactId, FactRow, KeyId, Placement, Refusal,
     RevokedRow, RowKey, Source, Stage, Statement, Undo, VertexRow,
@@ -37,6 +38,11 @@ pub(crate) fn apply<E>(
             return Ok(Err(Refusal::TooManyFacts));
         }
     }
+    if let Statement::Safeguard(safeguard) = &fact.statement
+        && safeguards::is_full(graph, safeguard)?
+    {
+        return Ok(Err(Refusal::TooManyFacts));
+    }
     include(graph, fact, work).map(Ok)
 }
 
@@ -64,10 +70,21 @@ pub(crate) fn include<E>(
         add_reference(graph, end, false, work)?;
         count_fact(graph, vertex, fact, true, work)?;
     }
-    if let Statement::Revoke(source) = &fact.statement {
-        set_revoked(graph, source, fact.id, true, work)?;
+    count_without_ends(graph, fact, true, work)
+}
+
+/// Adds a fact that names no identifier, or removes it.
+fn count_without_ends<E>(
+    graph: &mut Graph<'_, E>,
+    fact: &Fact,
+    counts: bool,
+    work: &mut Worklist,
+) -> Result<(), E> {
+    match &fact.statement {
+        Statement::Revoke(source) => set_revoked(graph, source, fact.id, counts, work),
+        Statement::Safeguard(one) => safeguards::count(graph, (fact.id, one), counts, work),
+        _ => Ok(()),
     }
-    Ok(())
 }
 
 /// Withdraws a fact, or refuses the withdrawal with the reason.
@@ -87,9 +104,7 @@ pub(crate) fn withdraw<E>(
         count_fact(graph, vertex, &row.fact, false, work)?;
         remove_reference(graph, end, false, work)?;
     }
-    if let Statement::Revoke(source) = &row.fact.statement {
-        set_revoked(graph, source, id, false, work)?;
-    }
+    count_without_ends(graph, &row.fact, false, work)?;
     let row = FactRow { undone: Some(undo.clone()), ..Arc::unwrap_or_clone(row) };
     graph.put(RowKey::Fact { fact: id }, row);
     Ok(Ok(()))
@@ -118,7 +133,10 @@ fn count_fact<E>(
         Statement::MustLink(..) | Statement::NeverLink(..) => {
             row.facts.remove(&fact.id);
         }
-        Statement::Revoke(_) | Statement::RevokeMessage(_) | Statement::RevokeStatements(_) => {}
+        Statement::Revoke(_)
+        | Statement::RevokeMessage(_)
+        | Statement::RevokeStatements(_)
+        | Statement::Safeguard(_) => {}
     }
     exclusion::classify(graph, vertex, work)?;
     let Some(row) = graph.vertex(vertex)? else {

@@ -7,4 +7,5 @@ pub(crate) mod evidence_counts;
 pub(crate) mod facts;
 pub(crate) mod logins;
 mod references;
+pub(crate) mod safeguards;
 pub(crate) mod sources;

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::intake::safeguards;
 use crate::model::{
     EvidenceIdentifier, IdentifierRow, KeyId, MatchingKey, ProfileRow, RowKey, Scope, SortedMap,
     Stage, VertexRow,
@@ -85,7 +86,7 @@ fn create_vertex<E>(
     graph.put(RowKey::Profile { root: vertex }, profile);
     invalidate::vertex_changed(graph, vertex, work)?;
     work.touch(vertex);
-    Ok(())
+    safeguards::vertex_created(graph, vertex, work)
 }
 
 /// Removes a reference to an identifier. The last one removes it, and its vertex with the last

@@ -12,16 +12,19 @@ pub enum Algorithm {
     /// Version 2. It recognises mistyped first names and logins that act for others, records
     /// refused owners, excludes owners by facts, and keeps browsers up to their cap.
     Second = 2,
+    /// Version 3. A must-link of people keeps all that was joined to them, and a login that could
+    /// be either of two people at a mailbox joins neither.
+    Third = 3,
 }
 
 impl Algorithm {
     /// The version of new workspaces.
-    pub const NEWEST: Self = Self::Second;
+    pub const NEWEST: Self = Self::Third;
 
     /// The version with this number, if this program has it.
     #[must_use]
     pub fn of(number: u32) -> Option<Self> {
-        [Self::First, Self::Second].into_iter().find(|known| known.number() == number)
+        [Self::First, Self::Second, Self::Third].into_iter().find(|known| known.number() == number)
     }
 
     /// The number in rules files and stored epochs.

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{EvidenceIdentifier, FactId, IdentifierId, Source, StrandId};
+use crate::model::{EvidenceIdentifier, FactId, IdentifierId, Safeguard, Source, StrandId};
 
 /// The limit of facts per vertex. It bounds the number of facts that a repair reads.
 pub const FACTS_PER_VERTEX_MAX: usize = 64;
@@ -32,6 +32,8 @@ pub enum Statement {
     /// No interaction of the source counts, except for its refusals. The anchors groups take them
     /// back; this is the record.
     RevokeStatements(Source),
+    /// A decision stays, although the evidence that caused it is removed.
+    Safeguard(Safeguard),
 }
 
 /// A revoked message.
@@ -52,7 +54,10 @@ impl Statement {
         match self {
             Self::MustLink(a, b) | Self::NeverLink(a, b) => vec![a, b],
             Self::Block(a) | Self::Split(a) => vec![a],
-            Self::Revoke(_) | Self::RevokeMessage(_) | Self::RevokeStatements(_) => Vec::new(),
+            Self::Revoke(_)
+            | Self::RevokeMessage(_)
+            | Self::RevokeStatements(_)
+            | Self::Safeguard(_) => Vec::new(),
         }
     }
 }

@@ -16,6 +16,7 @@ mod placement;
 mod reader;
 mod row_key;
 mod rules;
+mod safeguard;
 mod sorted_map;
 mod stage;
 mod subgraph;
@@ -41,6 +42,7 @@ pub use reader::Reader;
 pub use row_key::{RowKey, RowPrefix, TraitKind};
 pub(crate) use rules::Reach;
 pub use rules::{NamespaceRule, Rules, Sharing};
+pub use safeguard::{KeptOwners, SAFEGUARDS_PER_VERTEX_MAX, Safeguard, SafeguardsRow};
 pub use sorted_map::SortedMap;
 pub use stage::{LAYER_MAX, Stage};
 pub use subgraph::{

@@ -69,6 +69,10 @@ pub enum RowKey {
     /// A device in which a mail to the vertex was opened, or the receiver of such a mail. It is
     /// stored as a link is.
     Mail { vertex: KeyId, rank: Rank, neighbour: KeyId },
+    /// The number of safeguards in force.
+    SafeguardCount,
+    /// The safeguards in force about a vertex, which need not exist.
+    Safeguards { vertex: KeyId },
 }
 
 impl RowKey {

@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{
     BuildCursor, Class, Day, Evidence, EvidenceIdentifier, FactId, FactRow, IdentifierId, KeyId,
-    MatchingRow, Member, Placement, Rank, Reason, RowKey, Rules, Scope, SortedMap, Source,
-    StrandPart, Trust,
+    MatchingRow, Member, Placement, Rank, Reason, RowKey, Rules, SafeguardsRow, Scope, SortedMap,
+    Source, StrandPart, Trust,
 };
 
 /// A vertex of the graph.
@@ -337,6 +337,10 @@ pub enum RowValue {
     PendingCount(u64),
     /// The days of a login.
     Login(Arc<LoginRow>),
+    /// The number of safeguards, at least one.
+    SafeguardCount(u64),
+    /// The safeguards of a vertex.
+    Safeguards(Arc<SafeguardsRow>),
 }
 
 /// Converts each kind of row into a value.
@@ -375,6 +379,7 @@ value! {
     Epochs(EpochsRow),
     Extent(ExtentRow),
     Login(LoginRow),
+    Safeguards(SafeguardsRow),
 }
 
 /// The members of a profile in one row, so that a lookup reads no range.

@@ -8,13 +8,14 @@
 use std::collections::BTreeSet;
 
 use crate::model::{
-    AttributionRow, Class, KeyId, Placement, Rank, RowKey, RowPrefix, Scope, Sharing, SortedMap,
-    StrandId,
+    AttributionRow, Class, KeyId, Placement, Rank, RowKey, RowPrefix, Rules, Scope, Sharing,
+    SortedMap, StrandId, VertexRow,
 };
 use crate::ownership::membership::{
     attributes_per_strand, has_no_owner, member_key, member_row, scopes_by_owner,
 };
 use crate::people::traits::first_names;
+use crate::store::bonds::End;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -120,31 +121,39 @@ fn find_holders<E>(
         graph.vertices_of(first).into_iter().map(|(vertex, rank)| (rank, vertex)).collect();
     by_rank.sort();
     let names: BTreeSet<&String> = evidence.iter().flat_map(|e| e.first_names.keys()).collect();
-    let mut holders = SortedMap::new();
+    let vertices = by_rank.iter().map(|(_, vertex)| *vertex).collect();
+    let holders = match graph.safeguards(anchor_vertex)?.followed_by(&vertices) {
+        Some(vertex) => {
+            let owners = graph.vertex(vertex)?.and_then(|row| owners(row, vertex, anchor_vertex));
+            owners.unwrap_or_else(|| SortedMap::from([(vertex, Scope::All)]))
+        }
+        None => first_holders(graph, &by_rank, anchor_vertex, &names)?,
+    };
+    Ok(Some(AttributionRow { anchor: first.anchor, anchor_vertex, vertices, holders }))
+}
+
+/// The holders of a strand according to the first of its vertices that has any.
+fn first_holders<E>(
+    graph: &mut Graph<'_, E>,
+    strand: &[(Rank, KeyId)],
+    anchor: KeyId,
+    names: &BTreeSet<&String>,
+) -> Result<SortedMap<KeyId, Scope>, E> {
     let mut contact = None;
-    for (rank, vertex) in &by_rank {
-        if is_about_customer(graph, *vertex, &by_rank)? {
-            contact = household_contact(graph, &by_rank)?;
+    for (rank, vertex) in strand {
+        if is_about_customer(graph, *vertex, strand)? {
+            contact = household_contact(graph, strand)?;
             continue;
         }
         // The device is that of the person who typed.
-        if contact.is_some() && rules.is_device(*rank) {
+        if contact.is_some() && graph.rules.is_device(*rank) {
             continue;
         }
-        if let Some(found) = holders_by(graph, *vertex, anchor_vertex, &names)? {
-            holders = found;
-            break;
+        if let Some(holders) = holders_by(graph, *vertex, anchor, names)? {
+            return Ok(holders);
         }
     }
-    if holders.is_empty() {
-        holders.insert(contact.unwrap_or(anchor_vertex), Scope::All);
-    }
-    Ok(Some(AttributionRow {
-        anchor: first.anchor,
-        anchor_vertex,
-        vertices: by_rank.into_iter().map(|(_, vertex)| vertex).collect(),
-        holders,
-    }))
+    Ok(SortedMap::from([(contact.unwrap_or(anchor), Scope::All)]))
 }
 
 /// The strongest contact of a strand that several people share. A strand about one of them stays
@@ -176,13 +185,17 @@ fn is_about_customer<E>(
         return Ok(false);
     };
     Ok(strand.iter().any(|(rank, vertex)| {
-        let is_foreign = match &row.class {
-            Class::Staff { own } => !own.contains(vertex),
-            Class::Proxy { foreign, .. } if foreign.contains(vertex) => true,
-            _ => rules.is_busy(row) && rules.is_hub(row, *rank),
-        };
-        *vertex != login && rules.namespace(*rank).describes && is_foreign
+        *vertex != login && rules.namespace(*rank).describes && serves(row, (*vertex, *rank), rules)
     }))
+}
+
+/// Whether a login gave a vertex for one of its customers.
+pub(crate) fn serves(login: &VertexRow, (vertex, rank): End, rules: &Rules) -> bool {
+    match &login.class {
+        Class::Staff { own } => !own.contains(&vertex),
+        Class::Proxy { foreign, .. } if foreign.contains(&vertex) => true,
+        _ => rules.is_busy(login) && rules.is_hub(login, rank),
+    }
 }
 
 /// The holders of a strand according to one of its vertices.
@@ -210,16 +223,20 @@ fn holders_by<E>(
     if row.owner_name.as_ref().is_some_and(is_foreign) {
         return Ok(None);
     }
+    Ok(owners(&row, vertex, anchor))
+}
+
+/// The owners of a vertex, each with the days on which a strand with it is theirs.
+fn owners(row: &VertexRow, vertex: KeyId, anchor: KeyId) -> Option<SortedMap<KeyId, Scope>> {
     if let Placement::ByDay { periods, .. } = &row.placement {
         let mut holders = scopes_by_owner(periods);
         // The anchor keeps the days without another owner.
         let others = periods.iter().filter(|period| period.owner != anchor);
         let days = others.map(|period| period.days).collect();
         holders.insert(anchor, Scope::Except(days));
-        return Ok(Some(holders));
+        return Some(holders);
     }
-    let holder = row.placement.holder(vertex);
-    Ok(holder.map(|holder| SortedMap::from([(holder, Scope::All)])))
+    row.placement.holder(vertex).map(|holder| SortedMap::from([(holder, Scope::All)]))
 }
 
 /// The only sharer of an asset with a first name of the strand.

@@ -4,6 +4,8 @@
 pub(crate) mod attribution;
 pub(crate) mod exclusion;
 pub(crate) mod kept_browsers;
+mod kept_owners;
 pub(crate) mod membership;
 pub(crate) mod owner;
+pub(crate) mod periods;
 pub(crate) mod refused_owners;

@@ -18,32 +18,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::model::{
-    Class, Day, DayRange, KeyId, LinkRow, OwnershipPeriod, Placement, Rank, Reason, RowValue,
-    Rules, Sharing, Stage, Trust, VertexRow,
+    Class, Day, KeyId, LinkRow, Placement, Rank, Reason, RowValue, Rules, SafeguardsRow, Stage,
+    Trust, VertexRow,
 };
-use crate::ownership::exclusion;
 use crate::ownership::kept_browsers::is_left_out;
 use crate::ownership::membership::{
-    day_ranges, detach, has_no_owner, profile_root, set_placement, sync_member_rows, write_profile,
+    detach, has_no_owner, profile_root, set_placement, sync_member_rows, write_profile,
 };
+use crate::ownership::periods::{CandidateOwner, choose_placement, shared_by, sort_owners};
 use crate::ownership::refused_owners::{self, Refusals};
+use crate::ownership::{exclusion, kept_owners};
 use crate::people::candidates::remove_candidates;
 use crate::people::traits::{first_names, people_despite_slips};
 use crate::store::bonds::Bonds;
 use crate::store::graph::Graph;
 use crate::worklist::{Worklist, neighbours};
-
-/// The limit of periods of an asset that changes hands from day to day; the latest are kept. The
-/// tablet of a couple has fewer in three years.
-const PERIODS_MAX: usize = 512;
-
-/// A possible owner of an asset.
-struct CandidateOwner {
-    /// The strongest vertex of this person among those that the asset was seen with.
-    holder: KeyId,
-    /// The days on which the asset was seen with the person.
-    days: BTreeSet<Day>,
-}
 
 /// Decides who owns an asset.
 pub(crate) fn assign_owner<E>(
@@ -60,25 +49,21 @@ pub(crate) fn assign_owner<E>(
     if row.is_isolated() {
         return make_own_profile(graph, asset, work);
     }
-    if graph.rules.is_public(&row) {
+    let safeguards = graph.safeguards(asset)?;
+    if graph.rules.is_public(&row) || safeguards.is_hub() {
         let unowned = Placement::Unowned { sharers: BTreeSet::new() };
         return set_placement(graph, asset, unowned, work);
     }
     let Surroundings { near, same_layer, refused, has_several_names, .. } =
         owner_candidates(graph, asset, &row)?;
-    let sharing = graph.rules.namespace(row.rank).sharing;
-    for ((credibility, source), neighbours) in near {
-        let owners = owners(graph, (asset, &row), neighbours)?;
-        if !owners.is_empty() {
-            // Other assets of the layer follow this one only if its owner depends on none of them.
-            let direct = source < Source::SameLayer && credibility == Credibility::Stated;
-            let placement = choose_placement(owners, direct, sharing, graph.rules);
-            // A row that is still shared would be copied to be changed.
-            drop(row);
-            return set_placement(graph, asset, placement, work);
-        }
+    if let Some(placement) = by_neighbours(graph, (asset, &row), near, &safeguards)? {
+        // A row that is still shared would be copied to be changed.
+        drop(row);
+        return set_placement(graph, asset, placement, work);
     }
-    if has_several_names {
+    let stays_shared =
+        safeguards.is_shared() || safeguards.owners().is_some_and(|kept| kept.is_shared);
+    if has_several_names || stays_shared {
         // It would join the people whom their mailbox keeps apart, as the id of an import does.
         return set_placement(graph, asset, Placement::Unowned { sharers: BTreeSet::new() }, work);
     }
@@ -101,6 +86,33 @@ pub(crate) fn assign_owner<E>(
         work.add(Stage::grouping(layer), asset);
     }
     Ok(())
+}
+
+/// The placement according to the first neighbours that have owners. `None` without any owner.
+fn by_neighbours<E>(
+    graph: &mut Graph<'_, E>,
+    (asset, row): (KeyId, &VertexRow),
+    near: Neighbours,
+    safeguards: &SafeguardsRow,
+) -> Result<Option<Placement>, E> {
+    let sharing = graph.rules.namespace(row.rank).sharing;
+    for ((credibility, source), neighbours) in near {
+        let owners = owners(graph, (asset, row), &neighbours)?;
+        if owners.is_empty() {
+            continue;
+        }
+        // Other assets of the layer follow this one only if its owner depends on none of them.
+        let direct = source < Source::SameLayer && credibility == Credibility::Stated;
+        if safeguards.is_shared() {
+            return Ok(Some(shared_by(&owners, direct)));
+        }
+        let Some(kept) = safeguards.owners() else {
+            return Ok(Some(choose_placement(&owners, direct, sharing, graph.rules)));
+        };
+        let linked = neighbours.iter().filter_map(|(vertex, row, _)| row.placement.holder(*vertex));
+        return kept_owners::placement(graph, kept, (owners, &linked.collect()), (direct, sharing));
+    }
+    Ok(None)
 }
 
 /// Gives an asset a profile of its own.
@@ -278,7 +290,7 @@ type Claim = (Option<(Rank, KeyId)>, BTreeSet<Day>);
 fn owners<E>(
     graph: &mut Graph<'_, E>,
     (asset, asset_row): (KeyId, &VertexRow),
-    neighbours: Vec<(KeyId, Arc<VertexRow>, Arc<LinkRow>)>,
+    neighbours: &[(KeyId, Arc<VertexRow>, Arc<LinkRow>)],
 ) -> Result<Vec<CandidateOwner>, E> {
     let mut by_root: BTreeMap<KeyId, Claim> = BTreeMap::new();
     // A customer who books for another stays the owner of their own device.
@@ -289,7 +301,7 @@ fn owners<E>(
         })
     };
     let is_device = graph.rules.is_device(asset_row.rank);
-    for (vertex, row, link) in &neighbours {
+    for (vertex, row, link) in neighbours {
         if is_device && is_booked(vertex, link) {
             continue;
         }
@@ -317,7 +329,7 @@ fn owners<E>(
             Some(CandidateOwner { holder, days })
         })
         .collect();
-    owners.sort_by_key(|owner| (Reverse(owner.days.len()), owner.holder));
+    sort_owners(&mut owners);
     Ok(owners)
 }
 
@@ -341,85 +353,6 @@ pub(crate) fn linking_neighbour<E>(
         }
     }
     Ok(None)
-}
-
-/// Chooses the placement of an asset among its possible owners, of which there is at least one.
-fn choose_placement(
-    owners: Vec<CandidateOwner>,
-    direct: bool,
-    sharing: Sharing,
-    rules: &Rules,
-) -> Placement {
-    let days = |owner: &CandidateOwner| u64::try_from(owner.days.len()).unwrap_or(u64::MAX);
-    let rest: u64 = owners[1..].iter().map(days).sum();
-    let owner = owners[0].holder;
-    if days(&owners[0]) >= rest.saturating_mul(rules.owner_dominance.into()) {
-        return Placement::Owned { owner, direct };
-    }
-    if let Some(periods) = handed_on(&owners, rules) {
-        return Placement::ByDay { periods, handed_on: true };
-    }
-    let periods = match sharing {
-        Sharing::ByName => Vec::new(),
-        Sharing::ByDay => exclusive_days(&owners),
-    };
-    if periods.is_empty() {
-        // The names of sharers decide about strands. Only sharers who were seen with the asset
-        // itself count: a change of their names enqueues it.
-        let sharers = owners.iter().map(|owner| owner.holder);
-        return Placement::Unowned { sharers: sharers.filter(|_| direct).collect() };
-    }
-    Placement::ByDay { periods, handed_on: false }
-}
-
-/// The periods of an asset that was handed on: each owner was seen with it on several days, all of
-/// them after the last day of the previous owner. A period lasts until the next one begins.
-fn handed_on(owners: &[CandidateOwner], rules: &Rules) -> Option<Vec<OwnershipPeriod>> {
-    let mut times = Vec::new();
-    for owner in owners {
-        let (first, last) = (owner.days.first()?, owner.days.last()?);
-        if u32::try_from(owner.days.len()).unwrap_or(u32::MAX) < rules.handed_on_days_min {
-            return None;
-        }
-        times.push((*first, *last, owner.holder));
-    }
-    times.sort();
-    if times.windows(2).any(|pair| pair[0].1 >= pair[1].0) {
-        return None;
-    }
-    let mut periods: Vec<OwnershipPeriod> = Vec::new();
-    for (first, _, owner) in times {
-        if let Some(before) = periods.last_mut() {
-            before.days.last = Day(first.0 - 1);
-        }
-        let first = if periods.is_empty() { Day(0) } else { first };
-        let days = DayRange { first, last: Day(u32::MAX) };
-        periods.push(OwnershipPeriod { days, owner });
-    }
-    Some(periods)
-}
-
-/// The periods on which exactly one of the owners was seen with the asset.
-fn exclusive_days(owners: &[CandidateOwner]) -> Vec<OwnershipPeriod> {
-    let mut seen: BTreeMap<Day, BTreeSet<KeyId>> = BTreeMap::new();
-    for owner in owners {
-        for day in &owner.days {
-            seen.entry(*day).or_default().insert(owner.holder);
-        }
-    }
-    let mut periods = Vec::new();
-    for owner in owners {
-        let alone = seen
-            .iter()
-            .filter(|(_, on_day)| on_day.len() == 1 && on_day.contains(&owner.holder))
-            .map(|(day, _)| *day);
-        let owner = owner.holder;
-        periods.extend(day_ranges(alone).into_iter().map(|days| OwnershipPeriod { days, owner }));
-    }
-    periods.sort();
-    // The oldest periods beyond the limit count as unowned.
-    periods.drain(..periods.len().saturating_sub(PERIODS_MAX));
-    periods
 }
 
 /// Enqueues the assets whose owner may have changed together with a vertex.

@@ -26,7 +26,11 @@ pub(crate) fn recount<E>(
         return Ok(());
     };
     let mut co_occurring = BTreeSet::new();
-    if !rules.names_people(row.rank) && !row.is_isolated() && !rules.is_public(&row) {
+    if !rules.names_people(row.rank)
+        && !row.is_isolated()
+        && !rules.is_public(&row)
+        && !graph.safeguards(asset)?.is_hub()
+    {
         let is_people = |rules: &Rules, rank| rules.names_people(rank);
         let mut people = Vec::new();
         for person in neighbours::neighbours(graph, asset, is_people)? {

@@ -4,13 +4,16 @@
 //! - It is a function of the links and names of the mailbox, and of the names of its logins.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::model::{Class, Day, KeyId, LinkRow, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow};
+use crate::model::{
+    Algorithm, Class, Day, KeyId, LinkRow, RowKey, RowPrefix, Rules, Stage, Trust, VertexRow,
+};
 use crate::ownership::membership::{has_no_owner, sync_member_rows};
 use crate::people::traits::{
-    WeightedValue, first_names, has_too_many, is_none_dominant, names_and_dates, owner_name,
-    people, people_despite_slips,
+    WeightedValue, has_too_many, is_none_dominant, names_and_dates, owner_name, people,
+    people_despite_slips,
 };
 use crate::store::bonds::End;
 use crate::store::graph::Graph;
@@ -19,11 +22,15 @@ use crate::worklist::{Worklist, invalidate};
 /// The limit of logins that are read for one mailbox. One with more belongs to everybody.
 const LOGINS_READ_MAX: u32 = 256;
 
+/// The limit of distinct names that are compared for a login without one.
+const NAMES_COMPARED_MAX: usize = 16;
+
 /// A login that was seen with a mailbox.
 struct Login {
     vertex: KeyId,
     link: Arc<LinkRow>,
     names: Vec<WeightedValue>,
+    birth_dates: Vec<WeightedValue>,
     /// The last day on which the login was seen anywhere.
     last_seen: Option<Day>,
     /// Whether it was used on one day and with no other mailbox, as by a guest of a shop.
@@ -49,7 +56,8 @@ pub(crate) fn classify<E>(
     // One login needs no comparison, so a change of it does not lead here.
     let guests = if logins.len() > 1 { u32::try_from(guests).unwrap_or(u32::MAX) } else { 0 };
     let rules = graph.rules;
-    let is_shared = rules.is_placeholder(&row) || has_too_many(&row);
+    let is_shared =
+        rules.is_placeholder(&row) || has_too_many(&row) || graph.safeguards(mailbox)?.is_shared();
     let known: Vec<(KeyId, Option<String>)> =
         logins.iter().map(|login| (login.vertex, main_name(&login.names))).collect();
     // With several birth dates, similar names are those of relatives.
@@ -170,10 +178,12 @@ fn login<E>(
     let people = row.neighbours.iter().filter(|(rank, _)| rules.names_people(**rank));
     let people: u32 = people.map(|(_, count)| *count).sum();
     let used = graph.login(vertex)?.map(|row| row.login_use()).unwrap_or_default();
+    let (names, birth_dates) = names_and_dates(graph, vertex, &row)?;
     Ok(Some(Login {
         vertex,
         link,
-        names: first_names(graph, vertex, &row)?,
+        names,
+        birth_dates,
         last_seen: used.last_day,
         is_guest: people == 1 && used.is_single_day,
     }))
@@ -187,6 +197,7 @@ fn by_logins<E>(
 ) -> Result<Class, E> {
     let rules = graph.rules;
     let is_one_login = logins.len() < 2;
+    let doubtful = doubtful(&logins, names, rules);
     let (guests, regular): (Vec<Login>, Vec<Login>) =
         logins.into_iter().partition(|login| login.is_guest);
     if is_one_login || regular.len() > 1 && are_aliases(graph, &regular)? {
@@ -194,9 +205,13 @@ fn by_logins<E>(
     }
     // People register again more often than they hand on a mailbox. A verified message speaks for
     // its own login only, so it cannot succeed another one.
-    if row.trust() != Trust::Verified && is_succession(&regular, rules) {
+    let is_clear = |login: &&Login| !doubtful.contains(&login.vertex);
+    if row.trust() != Trust::Verified
+        && regular.iter().all(|login| is_clear(&login))
+        && is_succession(&regular, rules)
+    {
         let mut logins: Vec<&Login> = regular.iter().collect();
-        for guest in &guests {
+        for guest in guests.iter().filter(is_clear) {
             let is_same = logins.iter().all(|login| are_one_person(login, guest, names, rules));
             if is_same {
                 logins.push(guest);
@@ -215,6 +230,42 @@ fn by_logins<E>(
         return Ok(Class::Dominated { by: rivals[0].vertex });
     }
     Ok(Class::Shared)
+}
+
+/// The logins that could be either of two people at the mailbox: they lack the name, or the birth
+/// date, by which the two differ.
+fn doubtful(logins: &[Login], of_mailbox: &[WeightedValue], rules: &Rules) -> BTreeSet<KeyId> {
+    if rules.algorithm < Algorithm::Third || logins.len() < 2 {
+        return BTreeSet::new();
+    }
+    let most = of_mailbox.iter().map(|(_, days)| *days).max().unwrap_or(0);
+    let given = of_mailbox.iter().filter(|(_, days)| days.saturating_mul(2) >= most);
+    let is_doubtful = |login: &&Login| {
+        let alike = || logins.iter().filter(|other| may_be_one(login, other, rules));
+        let has_two_names = || {
+            let mut names: BTreeSet<String> =
+                alike().filter_map(|one| main_name(&one.names)).collect();
+            // Names without a login only count beside that of a login: anybody can type an address.
+            if !names.is_empty() {
+                names.extend(given.clone().map(|(name, _)| name.clone()));
+            }
+            let names = names.into_iter().take(NAMES_COMPARED_MAX).map(|name| (name, 1));
+            people_despite_slips(&names.collect::<Vec<_>>(), rules).len() > 1
+        };
+        let has_two_dates = || {
+            let dates = alike().filter_map(|one| main_name(&one.birth_dates));
+            dates.collect::<BTreeSet<_>>().len() > 1
+        };
+        login.names.is_empty() && has_two_names() || login.birth_dates.is_empty() && has_two_dates()
+    };
+    logins.iter().filter(is_doubtful).map(|login| login.vertex).collect()
+}
+
+/// Whether neither the names nor the birth dates of two logins contradict each other.
+fn may_be_one(a: &Login, b: &Login, rules: &Rules) -> bool {
+    let is_of_b = |(date, _): &WeightedValue| b.birth_dates.iter().any(|(other, _)| date == other);
+    (a.birth_dates.is_empty() || b.birth_dates.is_empty() || a.birth_dates.iter().any(is_of_b))
+        && have_one_name(&a.names, &b.names, rules)
 }
 
 /// Whether a server sent aliases that make all of them one person.

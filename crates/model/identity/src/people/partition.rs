@@ -7,6 +7,9 @@
 //! ```
 //!
 //! - It is a pure function of the region.
+//! - From algorithm 3 on, a must-link of two people joins their *groups* and leaves their
+//!   *components* apart. The predicates compare components, so the fact causes no refusal, and the
+//!   profile has all that was joined to either of them.
 //! - Vertex ids are keyed hashes, so that the order by id is a fair and unpredictable tie-break.
 //!
 //! # Why a region is enough
@@ -19,7 +22,9 @@
 
 use std::cmp::Reverse;
 
-use crate::model::{Class, Fact, FactId, LinkRule, Reason, Rules, Statement, Trust, VertexRow};
+use crate::model::{
+    Algorithm, Class, Fact, FactId, LinkRule, Reason, Rules, Statement, Trust, VertexRow,
+};
 use crate::people::component::{Component, MergeAttempt};
 use crate::people::region::{Bond, Edge, Region, Vertex};
 
@@ -56,13 +61,35 @@ pub(crate) struct Partition {
     pub(crate) stable: Vec<bool>,
 }
 
-/// A partition under construction: a union-find structure over components.
+/// Disjoint sets of indexes. Each has the next index on the way to the top of its set.
+struct Forest(Vec<usize>);
+
+impl Forest {
+    fn find(&mut self, index: usize) -> usize {
+        let mut top = index;
+        while self.0[top] != top {
+            self.0[top] = self.0[self.0[top]];
+            top = self.0[top];
+        }
+        top
+    }
+
+    fn tops(&mut self, a: usize, b: usize) -> (usize, usize) {
+        (self.find(a), self.find(b))
+    }
+}
+
+/// A partition under construction.
 struct PartitionBuilder<'a> {
     region: &'a Region,
     rules: &'a Rules,
-    /// The next index on the way to the one that holds the component.
-    parent: Vec<usize>,
+    /// The vertices that the predicates see as one.
+    component_of: Forest,
     components: Vec<Option<Component<'a>>>,
+    /// The vertices that form one profile: a component, or several that must-links join.
+    group_of: Forest,
+    /// By the top of a group: whether a server mentioned any of its vertices.
+    is_stated: Vec<bool>,
     /// Pairs of vertices that a fact keeps apart.
     separations: Vec<(usize, usize, FactId)>,
     accepted: Vec<Accepted>,
@@ -80,27 +107,21 @@ pub(crate) fn partition(region: &Region, rules: &Rules) -> Partition {
     let mut builder = PartitionBuilder {
         region,
         rules,
-        parent: (0..count).collect(),
+        component_of: Forest((0..count).collect()),
         components: components.collect(),
+        group_of: Forest((0..count).collect()),
+        is_stated: region.vertices.iter().map(|one| one.row.trust() == Trust::Server).collect(),
         separations: Vec::new(),
         accepted: Vec::new(),
         refused: Vec::new(),
     };
     builder.apply_facts();
+    builder.keep_together();
     builder.apply_links();
     builder.finish()
 }
 
 impl PartitionBuilder<'_> {
-    fn find(&mut self, index: usize) -> usize {
-        let mut top = index;
-        while self.parent[top] != top {
-            self.parent[top] = self.parent[self.parent[top]];
-            top = self.parent[top];
-        }
-        top
-    }
-
     /// Applies the operator facts. The later fact wins: an earlier one that contradicts it is
     /// overruled.
     fn apply_facts(&mut self) {
@@ -112,24 +133,47 @@ impl PartitionBuilder<'_> {
             let [from, to] = ends[..] else {
                 continue;
             };
-            let (a, b) = (self.find(from), self.find(to));
+            let (a, b) = self.group_of.tops(from, to);
+            if a == b {
+                continue;
+            }
             if matches!(fact.statement, Statement::NeverLink(..)) {
-                if a != b {
-                    self.separations.push((from, to, fact.id));
+                self.separations.push((from, to, fact.id));
+            } else if let Some(never) = separating(&self.separations, &mut self.group_of, (a, b)) {
+                self.refused.push(RefusedEdge { from, to, reason: Reason::Overruled(never) });
+            } else {
+                if !self.keeps_components(from, to) {
+                    self.join_components(from, to);
                 }
-            } else if a != b {
-                match self.separating_fact(a, b) {
-                    Some(never) => self.refused.push(RefusedEdge {
-                        from,
-                        to,
-                        reason: Reason::Overruled(never),
-                    }),
-                    None => {
-                        self.join(a, b, Accepted { from, to, rule: LinkRule::MustLink(fact.id) })
-                    }
-                }
+                self.join_groups(Accepted { from, to, rule: LinkRule::MustLink(fact.id) });
             }
         }
+    }
+
+    /// Joins the people whom safeguards keep together, as must-links that every fact overrules.
+    fn keep_together(&mut self) {
+        let (region, rules) = (self.region, self.rules);
+        let can_join = |index: usize| {
+            let row = &region.vertices[index].row;
+            rules.names_people(row.rank) && !row.is_isolated()
+        };
+        for &(from, to, fact) in &region.together {
+            let groups = self.group_of.tops(from, to);
+            if can_join(from)
+                && can_join(to)
+                && separating(&self.separations, &mut self.group_of, groups).is_none()
+            {
+                self.join_groups(Accepted { from, to, rule: LinkRule::MustLink(fact) });
+            }
+        }
+    }
+
+    /// Whether a must-link leaves the components apart. An asset joins its person instead, or it
+    /// would bring in all who share it.
+    fn keeps_components(&self, a: usize, b: usize) -> bool {
+        let is_person =
+            |index: usize| self.rules.names_people(self.region.vertices[index].row.rank);
+        self.rules.algorithm >= Algorithm::Third && is_person(a) && is_person(b)
     }
 
     /// Accepts or refuses every edge, the strongest first.
@@ -140,7 +184,7 @@ impl PartitionBuilder<'_> {
             (!self.is_stated(edge), self.tier(edge), days(edge), edge.low, edge.high)
         });
         for edge in edges {
-            let (a, b) = (self.find(edge.low), self.find(edge.high));
+            let (a, b) = self.component_of.tops(edge.low, edge.high);
             if a == b {
                 continue;
             }
@@ -149,7 +193,8 @@ impl PartitionBuilder<'_> {
                 Some(reason) => self.refused.push(RefusedEdge { from, to, reason }),
                 None => {
                     let rule = self.rule(edge);
-                    self.join(a, b, Accepted { from, to, rule });
+                    self.join_components(from, to);
+                    self.join_groups(Accepted { from, to, rule });
                 }
             }
         }
@@ -185,18 +230,27 @@ impl PartitionBuilder<'_> {
 
     /// The first predicate that keeps the components of an edge apart.
     fn refusal(&mut self, a: usize, b: usize, edge: &Edge) -> Option<Reason> {
-        if let Some(never) = self.separating_fact(a, b) {
+        let is_alias = matches!(&edge.bond, Bond::Link(link) if link.aliases > 0);
+        let groups = self.group_of.tops(edge.low, edge.high);
+        let safeguards = if is_alias { &[][..] } else { &self.region.apart };
+        let never = separating(&self.separations, &mut self.group_of, groups)
+            .or_else(|| separating(safeguards, &mut self.group_of, groups));
+        if let Some(never) = never {
             return Some(Reason::NeverLink(never));
         }
         let vertices = &self.region.vertices;
         let (low, high) = (&vertices[edge.low], &vertices[edge.high]);
-        let is_alias = matches!(&edge.bond, Bond::Link(link) if link.aliases > 0);
         if !is_alias {
             let reason = class_refusal(low, high, self.rules)
                 .or_else(|| class_refusal(high, low, self.rules));
             if reason.is_some() {
                 return reason;
             }
+        }
+        // A public key must not join the customers of servers, not even through a must-link.
+        let are_stated = self.is_stated[groups.0] && self.is_stated[groups.1];
+        if are_stated && groups.0 != groups.1 && !self.is_stated(edge) {
+            return Some(Reason::PublicSource);
         }
         let people = |row: &VertexRow| self.rules.names_people(row.rank);
         let attempt = MergeAttempt {
@@ -215,20 +269,19 @@ impl PartitionBuilder<'_> {
         self.components[a].as_ref()?.refuses(self.components[b].as_ref()?, &attempt, self.rules)
     }
 
-    /// The fact that keeps two components apart; of several, the latest.
-    fn separating_fact(&mut self, a: usize, b: usize) -> Option<FactId> {
-        for at in 0..self.separations.len() {
-            let (from, to, fact) = self.separations[at];
-            let ends = (self.find(from), self.find(to));
-            if ends == (a, b) || ends == (b, a) {
-                return Some(fact);
-            }
+    /// Joins the groups at the ends of a link, unless a must-link has done so.
+    fn join_groups(&mut self, accepted: Accepted) {
+        let (a, b) = self.group_of.tops(accepted.from, accepted.to);
+        if a != b {
+            self.group_of.0[b] = a;
+            self.is_stated[a] |= self.is_stated[b];
+            self.accepted.push(accepted);
         }
-        None
     }
 
-    /// Joins two components by an accepted link.
-    fn join(&mut self, a: usize, b: usize, accepted: Accepted) {
+    /// Joins the components of two vertices, which are different ones.
+    fn join_components(&mut self, from: usize, to: usize) {
+        let (a, b) = self.component_of.tops(from, to);
         let size = |component: &Option<Component<'_>>| {
             component.as_ref().map_or(0, |one| one.members.len())
         };
@@ -239,19 +292,27 @@ impl PartitionBuilder<'_> {
         {
             larger.absorb(smaller);
         }
-        self.parent[small] = large;
-        self.accepted.push(accepted);
+        self.component_of.0[small] = large;
     }
 
     fn finish(mut self) -> Partition {
         let components = std::mem::take(&mut self.components);
-        let mut groups = Vec::new();
-        let mut stable = Vec::new();
+        let mut group_of = vec![0; components.len()];
+        let (mut groups, mut stable) = (Vec::<Vec<usize>>::new(), Vec::new());
+        let mut numbers: Vec<Option<usize>> = vec![None; components.len()];
         for component in components.into_iter().flatten() {
-            stable.push(component.is_consistent());
-            groups.push(component.members);
+            match &mut numbers[self.group_of.find(component.members[0])] {
+                Some(number) => {
+                    stable[*number] = false;
+                    groups[*number].extend(component.members);
+                }
+                number => {
+                    *number = Some(groups.len());
+                    stable.push(component.is_consistent());
+                    groups.push(component.members);
+                }
+            }
         }
-        let mut group_of = vec![0; self.parent.len()];
         for (number, members) in groups.iter_mut().enumerate() {
             members.sort_unstable();
             for index in members {
@@ -268,6 +329,19 @@ impl PartitionBuilder<'_> {
         refused.retain(|edge| group_of[edge.from] != group_of[edge.to]);
         Partition { group_of, groups, accepted: self.accepted, refused, stable }
     }
+}
+
+/// The first of these facts that keeps two groups apart.
+fn separating(
+    facts: &[(usize, usize, FactId)],
+    groups: &mut Forest,
+    (a, b): (usize, usize),
+) -> Option<FactId> {
+    let separates = |(from, to, _): &&(usize, usize, FactId)| {
+        let ends = groups.tops(*from, *to);
+        a != b && (ends == (a, b) || ends == (b, a))
+    };
+    facts.iter().find(separates).map(|(_, _, fact)| *fact)
 }
 
 fn days(edge: &Edge) -> Reverse<usize> {

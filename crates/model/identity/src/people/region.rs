@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::model::{CoOccurrenceRow, FactRow, KeyId, LinkRow, Placement, Rules, VertexRow};
+use crate::model::{CoOccurrenceRow, FactId, FactRow, KeyId, LinkRow, Placement, Rules, VertexRow};
 use crate::people::traits::WeightedValue;
 
 /// The set of vertices that a partition divides into profiles.
@@ -80,6 +80,10 @@ pub(crate) struct Region {
     pub(crate) edges: Vec<Edge>,
     /// The operator facts between its vertices, each with the indexes of its vertices.
     pub(crate) facts: Vec<(Arc<FactRow>, Vec<usize>)>,
+    /// The pairs of vertices that a safeguard keeps apart, by their indexes.
+    pub(crate) apart: Vec<(usize, usize, FactId)>,
+    /// Those that one keeps together.
+    pub(crate) together: Vec<(usize, usize, FactId)>,
     /// The roots of the core profiles. All their edges are in the region.
     pub(crate) core: BTreeSet<KeyId>,
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::model::{
     CoOccurrenceRow, FactId, FactRow, KeyId, LinkRow, Placement, Rank, RowKey, RowPrefix, RowValue,
-    Statement, VertexRow,
+    Safeguard, Statement, VertexRow,
 };
 use crate::ownership::kept_browsers::is_left_out;
 use crate::people::region::{Bond, Edge, Region, Universe, Vertex};
@@ -133,6 +133,11 @@ impl RegionReader {
             }
         }
         self.read_facts(graph, &mut read)?;
+        for safeguard in graph.safeguards(vertex)?.facts.values() {
+            if let Safeguard::Together(a, b) = safeguard {
+                read.connected.extend([*a, *b]);
+            }
+        }
         Ok(read)
     }
 
@@ -287,6 +292,20 @@ impl RegionReader {
         }
         for (low, vertex) in vertices.iter().enumerate() {
             let read = &self.read[vertex];
+            for (fact, safeguard) in &graph.safeguards(*vertex)?.facts {
+                let pair = |b: &KeyId| region.index_of(*b).map(|high| (low, high, *fact));
+                match safeguard {
+                    Safeguard::Apart(a, b) if a == vertex => {
+                        let found = pair(b);
+                        region.apart.extend(found);
+                    }
+                    Safeguard::Together(a, b) if a == vertex => {
+                        let found = pair(b);
+                        region.together.extend(found);
+                    }
+                    _ => {}
+                }
+            }
             for (other, link) in &read.links {
                 if let Some(high) = region.index_of(*other) {
                     let bond = Bond::Link(link.clone());

@@ -75,6 +75,7 @@ pub(crate) fn classify<E>(
     if class == Class::Plain || row.kiosks == 0 {
         class = proxy::class(graph, login, plain, is_unnamed)?.unwrap_or(class);
     }
+    let class = with_foreign(class, graph.safeguards(login)?.foreign());
     if row.class != class {
         let has_other_names = is_proxy(&row.class) || is_proxy(&class);
         if let Some(row) = graph.vertex_mut(login)? {
@@ -87,6 +88,16 @@ pub(crate) fn classify<E>(
         }
     }
     Ok(())
+}
+
+/// The class of a login that also gave these contacts for others.
+fn with_foreign(class: Class, contacts: BTreeSet<KeyId>) -> Class {
+    match class {
+        class if contacts.is_empty() => class,
+        Class::Staff { own } => Class::Staff { own: &own - &contacts },
+        Class::Proxy { foreign, traits } => Class::Proxy { foreign: &foreign | &contacts, traits },
+        _ => Class::Proxy { foreign: contacts, traits: BTreeSet::new() },
+    }
 }
 
 /// Whether a login goes by the names of several people, as if it typed them for others. Two names

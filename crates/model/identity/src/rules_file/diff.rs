@@ -206,12 +206,12 @@ mod tests {
         check(
             "algorithm = 1",
             &[
-                "algorithm: 2 → 1",
+                "algorithm: 3 → 1",
                 "email.neighbours_max.anonymous_id: 1000 → 500",
                 "user_id.neighbours_max.anonymous_id: 1000 → 500",
             ],
         );
-        assert!(Rules::parse("algorithm = 3", &NAMESPACES).is_err());
+        assert!(Rules::parse("algorithm = 4", &NAMESPACES).is_err());
     }
 
     #[test]

@@ -88,12 +88,16 @@ impl Rules {
         Self::parse_for(None, text, namespaces)
     }
 
-    /// The same for the first algorithm, whichever the file names.
+    /// The same for one algorithm, whichever the file names.
     ///
     /// # Errors
     /// As for [`parse`](Self::parse).
-    pub fn parse_first(text: &str, namespaces: &[(&str, bool)]) -> Result<Self, RulesError> {
-        Self::parse_for(Some(Algorithm::First), text, namespaces)
+    pub fn parse_as(
+        algorithm: Algorithm,
+        text: &str,
+        namespaces: &[(&str, bool)],
+    ) -> Result<Self, RulesError> {
+        Self::parse_for(Some(algorithm), text, namespaces)
     }
 
     fn parse_for(

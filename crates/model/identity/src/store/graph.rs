@@ -7,16 +7,18 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use crate::model::{
     AttributionRow, CoOccurrenceRow, Effects, Evidence, EvidenceIdentifier, ExtentRow, FactId,
     FactRow, IdentifierId, IdentifierRow, KeyId, LinkRow, LoginRow, MatchingKey, ProfileRow, Rank,
-    Reader, RevokedRow, RowKey, RowPrefix, RowValue, Rules, SourceId, StrandId, TraitKind,
-    TraitRow, ValueId, VertexRow,
+    Reader, RevokedRow, RowKey, RowPrefix, RowValue, Rules, SafeguardsRow, SourceId, StrandId,
+    TraitKind, TraitRow, ValueId, VertexRow,
 };
 use crate::store::bonds::{Bonds, End};
 use crate::store::rows::{IdMap, Rows};
+
+static NO_SAFEGUARDS: LazyLock<Arc<SafeguardsRow>> = LazyLock::new(Arc::default);
 
 /// A vertex row in memory.
 struct HeldVertex {
@@ -53,6 +55,8 @@ pub(crate) struct Graph<'a, E> {
     pending_before: Cell<Option<u64>>,
     /// The revocations of sources before the command. Most commands have one source.
     revoked_before: RefCell<IdMap<SourceId, Option<Arc<RevokedRow>>>>,
+    /// The number of safeguards before the command, once it was read.
+    safeguards_before: Cell<Option<u64>>,
 }
 
 /// Extracts the row of one kind from a value. Storage decodes a value by its key, so another kind
@@ -79,6 +83,7 @@ impl<'a, E> Graph<'a, E> {
             read: Cell::new(0),
             pending_before: Cell::new(None),
             revoked_before: RefCell::default(),
+            safeguards_before: Cell::new(None),
         }
     }
 
@@ -442,6 +447,25 @@ impl<'a, E> Graph<'a, E> {
         };
         self.pending_before.set(Some(rows));
         Ok(rows)
+    }
+
+    pub(crate) fn safeguard_count(&self) -> Result<u64, E> {
+        let count = |row| if let Some(RowValue::SafeguardCount(count)) = row { count } else { 0 };
+        if let Some(written) = self.writes.get(&RowKey::SafeguardCount) {
+            return Ok(count(written.clone()));
+        }
+        if self.safeguards_before.get().is_none() {
+            self.safeguards_before.set(Some(count(self.reader.get(&RowKey::SafeguardCount)?)));
+        }
+        Ok(self.safeguards_before.get().unwrap_or(0))
+    }
+
+    /// The safeguards of a vertex. Without any in the graph, the budget is that of programs that
+    /// do not know them.
+    pub(crate) fn safeguards(&self, vertex: KeyId) -> Result<Arc<SafeguardsRow>, E> {
+        let key = RowKey::Safeguards { vertex };
+        let row = if self.safeguard_count()? > 0 { self.get(&key)? } else { None };
+        Ok(row!(row, Safeguards).unwrap_or_else(|| Arc::clone(&NO_SAFEGUARDS)))
     }
 
     pub(crate) fn fact(&self, fact: FactId) -> Result<Option<Arc<FactRow>>, E> {

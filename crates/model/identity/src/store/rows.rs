@@ -191,10 +191,12 @@ fn table_and_id(key: &RowKey) -> (usize, [u8; 16]) {
         RowKey::PendingCount => (18, [0; 16]),
         RowKey::Claim { vertex, .. } => (19, vertex.0),
         RowKey::Mail { vertex, .. } => (20, vertex.0),
+        RowKey::SafeguardCount => (21, [0; 16]),
+        RowKey::Safeguards { vertex } => (22, vertex.0),
     }
 }
 
-const TABLES: usize = 21;
+const TABLES: usize = 23;
 
 /// Whether the keys of a range begin with different ids, so that it covers the whole table.
 fn is_whole_table(prefix: &RowPrefix) -> bool {

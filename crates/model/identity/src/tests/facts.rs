@@ -1,7 +1,7 @@
 //! Operator facts overrule evidence, and the later fact wins.
 
-use crate::tests::{World, fact, must, never, rules, seen, vertex};
-use crate::{Explanation, LinkRule, Reason, Refusal};
+use crate::tests::{World, fact, from_scratch, must, never, rules, seen, vertex};
+use crate::{Algorithm, Explanation, LinkRule, Reason, Refusal, Rules};
 
 #[test]
 fn never_link_splits_and_undo_joins_again() {
@@ -35,11 +35,29 @@ fn must_link_joins_two_accounts() {
 }
 
 #[test]
-fn must_link_moves_what_another_account_held() {
-    let mut world = World::new(rules());
-    world.observe(&[seen("u1 e1", &[1]), seen("u2 e2", &[1])]);
-    world.fact(&fact(1, 10, must("u1", "e2")));
-    assert_eq!(world.profiles(), "u1 e1 e2 | u2");
+fn must_link_joins_whole_profiles_unless_a_never_link_parts_them() {
+    let evidence = [seen("u1 e1", &[1]), seen("u2 e2", &[1])];
+    let facts = [fact(1, 10, must("u1", "e2")), fact(2, 5, never("u1", "u2"))];
+    assert_eq!(from_scratch(&rules(), &evidence, &facts[..1]).profiles(), "u1 u2 e1 e2");
+    assert_eq!(from_scratch(&rules(), &evidence, &facts).profiles(), "u1 e1 e2 | u2");
+    let second = Rules { algorithm: Algorithm::Second, ..rules() };
+    assert_eq!(from_scratch(&second, &evidence, &facts[..1]).profiles(), "u1 e1 e2 | u2");
+}
+
+#[test]
+fn must_link_keeps_the_logins_that_a_mailbox_joined() {
+    let evidence = [seen("u11 e1", &[1]), seen("u12 e1", &[9]), seen("u13", &[20])];
+    for end in ["u11", "u12", "e1"] {
+        let world = from_scratch(&rules(), &evidence, &[fact(1, 10, must(end, "u13"))]);
+        assert_eq!(world.profiles(), "u11 u12 u13 e1");
+    }
+}
+
+#[test]
+fn must_link_gives_a_shared_asset_to_one_person() {
+    let evidence = [seen("u1 d1", &[1]), seen("u2 d1", &[1, 2, 3])];
+    let world = from_scratch(&rules(), &evidence, &[fact(1, 10, must("u1", "d1"))]);
+    assert_eq!(world.profiles(), "u1 d1 | u2");
 }
 
 #[test]

@@ -63,7 +63,7 @@ const NEW_DAY: &str = "PendingCount, 1 of Evidence, Revoked, Trait";
 fn new_customers_share_their_reads() {
     let customers = [stated("u1 e1 a1", &[1]), stated("u2 e2 a2", &[1]), stated("u2 p2", &[1])];
     let reads = reads(&World::new(rules()), &customers);
-    assert_eq!(reads, "PendingCount, 3 of Evidence, 7 of Vertex, Revoked");
+    assert_eq!(reads, "PendingCount, 3 of Evidence, 7 of Vertex, Revoked, SafeguardCount");
 }
 
 #[test]

@@ -130,7 +130,9 @@ impl Lifecycle {
         }
         // The tracker repeats a failed attempt, and reports its error.
         let _ = timeout(LEDGER_WAIT, self.add_to_ledger(&mut rows)).await;
+        let turn = self.safeguard_erasures(workspace, &rows).await?;
         self.remove(workspace, rows.clone()).await?;
+        self.end_turn(turn).await?;
         self.trim_outboxes().await?;
         tokio::join!(self.wait_for_search(), tokio::time::sleep(LAST_TRACES));
         self.blank_traces(workspace, rows.clone()).await?;

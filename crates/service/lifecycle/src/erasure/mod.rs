@@ -56,13 +56,14 @@ impl Lifecycle {
             .audit
             .audited_read(&without_reason(caller), operation, self.person(caller, keys))
             .await?;
-        let Person { plan, names, unknown, lacks_revoked, .. } = person;
+        let Person { plan, names, unknown, lacks_revoked, time, .. } = person;
         let workspace = self.local.workspace(caller.workspace)?;
         let forgets = request.mode == ErasureMode::Forget
             || plan.own.values().any(|own| !own.is_suppressible);
         let mut exceptions = exceptions::of_plan(&plan, forgets, &workspace.namespaces);
         exceptions.extend(exceptions::of_preview(&plan, lacks_revoked));
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
+        let safeguards = self.preview_safeguards(caller, (plan.clone(), time), may_read).await?;
         let mut names = Vec::from_iter(names.into_iter().filter(|_| may_read));
         names.sort_by(|(_, one), (_, other)| one.cmp(other));
         let identifiers = names.into_iter().map(|(id, (_, name))| ErasedIdentifierBody {
@@ -81,6 +82,7 @@ impl Lifecycle {
             unknown,
             counts: receipt::counts(&plan),
             exceptions,
+            safeguards,
         })
     }
 

@@ -1,7 +1,7 @@
 //! Decides on the expired interactions of one anchor, newest first.
 //!
 //! An expired interaction is removed, unless it has a statement that no later expired one repeats,
-//! or a link on which a refusal can depend. It is then reduced.
+//! or a link on which a refusal or a kept order can depend. It is then reduced.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,9 +16,11 @@ use acquaint_storage::command::Edit;
 use acquaint_storage::row::{InteractionRow, RetentionRow, RollupRow, StrandRow};
 use acquaint_storage::{Key, KeyRange, NameHash, Order, Read, RollupId, Slot};
 
+use super::orders::KeptOrders;
 use crate::erasure::plan::is_device;
 use crate::reviser::Revisions;
 use crate::rows;
+use crate::safeguards::Expired;
 
 /// The entries in each map of an anchor. Beyond them, repetitions are kept and links not counted.
 const KNOWN_MAX: usize = 100_000;
@@ -41,8 +43,16 @@ pub(super) struct AnchorSweep {
     kept: BTreeSet<NameHash>,
     /// The strands with several identifiers, and whether an interaction of each stays.
     links: BTreeMap<StrandId, bool>,
-    /// Whether the last requested profile has a refusal.
-    refuses: Option<(acquaint_identity::IdentifierId, bool)>,
+    /// The customer of the last link.
+    customer: Option<Customer>,
+}
+
+/// The reasons of a customer to keep links.
+struct Customer {
+    id: acquaint_identity::IdentifierId,
+    /// Whether they have a refusal, or may have one.
+    refuses: bool,
+    orders: KeptOrders,
 }
 
 impl AnchorSweep {
@@ -66,7 +76,7 @@ impl AnchorSweep {
             before: None,
             kept,
             links,
-            refuses: None,
+            customer: None,
         })
     }
 
@@ -74,7 +84,7 @@ impl AnchorSweep {
     pub(super) fn advance(
         &mut self,
         context: &ReadContext<'_>,
-        found: &mut Revisions,
+        (found, expired): (&mut Revisions, &mut Expired),
         counts: &mut RetentionCounts,
     ) -> Result<bool, Error> {
         let (view, workspace, horizon) = (&context.view, context.workspace.id, Some(self.horizon));
@@ -91,6 +101,9 @@ impl AnchorSweep {
                 match edit {
                     Edit::Replace(_) => counts.reduced += 1,
                     Edit::Expire | Edit::Erase => counts.removed += 1,
+                }
+                if edit == Edit::Expire {
+                    expired.push(key, row);
                 }
                 self.is_changed = true;
                 found.push(key, row.strand, edit);
@@ -120,7 +133,8 @@ impl AnchorSweep {
         old: &InteractionRow,
     ) -> Result<Option<Edit>, Error> {
         let is_reduced = old.interaction.flags.contains(Flags::REDUCED);
-        if !(self.is_idle
+        // An order has its own period, whoever has placed it.
+        if !(self.is_idle && !expiry::is_about_order(context.workspace, &old.interaction)
             || is_reduced
             || expiry::is_expired(context.workspace, &self.retention, &old.interaction))
         {
@@ -157,7 +171,7 @@ impl AnchorSweep {
         if identifiers.len() > 1 && self.is_first((origin, row.contribution.day)) && !stays {
             let is_importing =
                 is_reduced && self.retention.as_of.0 - row.interaction.received.0 < IMPORT_MS;
-            stays = is_importing || self.carries_refusal(context, &row)?;
+            stays = is_importing || self.is_needed(context, &row)?;
         }
         Ok(match stays {
             true => (row != *old).then(|| Edit::Replace(Box::new(row))),
@@ -172,9 +186,9 @@ impl AnchorSweep {
         self.kept.insert(NameHash::of(&format!("{content:?}")))
     }
 
-    /// Whether the end of this day's link could part a customer from a refusal, or give them the
-    /// grant of another person.
-    fn carries_refusal(
+    /// Whether the end of this day's link could part a customer from a refusal or a kept order, or
+    /// give them the grant of another person.
+    fn is_needed(
         &mut self,
         context: &ReadContext<'_>,
         row: &InteractionRow,
@@ -206,12 +220,12 @@ impl AnchorSweep {
         let sources = context.view.get::<StrandRow>(&key)?.unwrap_or_default().sources;
         let days =
             sources.get(&row.interaction.source).into_iter().flat_map(|evidence| &evidence.days);
-        let is_needed =
+        let is_decisive =
             is_contested || days.rev().take(LINK_DAYS).any(|day| *day == row.contribution.day);
-        Ok(is_needed && self.has_refusal(context, row)?)
+        Ok(is_decisive && self.customer_needs(context, row)?)
     }
 
-    fn has_refusal(
+    fn customer_needs(
         &mut self,
         context: &ReadContext<'_>,
         row: &InteractionRow,
@@ -220,15 +234,29 @@ impl AnchorSweep {
         let Some(id) = Attribution::default().of(context, self.anchor, row.strand, day)? else {
             return Ok(false);
         };
-        if let Some((_, refuses)) = self.refuses.filter(|(known, _)| *known == id) {
-            return Ok(refuses);
+        if self.customer.as_ref().is_none_or(|known| known.id != id) {
+            self.customer = Customer::of(context, id, &self.retention)?;
         }
-        let Some(profile) = context.customer(id)? else { return Ok(false) };
+        let Some(customer) = &self.customer else { return Ok(false) };
+        Ok(customer.refuses || customer.orders.need(context, &row.interaction)?)
+    }
+}
+
+impl Customer {
+    fn of(
+        context: &ReadContext<'_>,
+        id: acquaint_identity::IdentifierId,
+        retention: &RetentionRow,
+    ) -> Result<Option<Self>, Error> {
+        let Some(profile) = context.customer(id)? else { return Ok(None) };
         let folded = context.fold(&profile)?;
         let is_known = is_complete(&profile, &folded) && !profile.pending;
         let refuses = !is_known || folded.profile.rollup.refused().next().is_some();
-        self.refuses = Some((id, refuses));
-        Ok(refuses)
+        let orders = match refuses {
+            true => KeptOrders::default(),
+            false => KeptOrders::of(context, &profile, retention.horizon(retention.orders_days))?,
+        };
+        Ok(Some(Self { id, refuses, orders }))
     }
 }
 

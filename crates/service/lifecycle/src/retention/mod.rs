@@ -1,6 +1,7 @@
 //! The requests about retention.
 
 mod anchor;
+mod orders;
 mod sweep;
 pub(crate) mod sweeper;
 

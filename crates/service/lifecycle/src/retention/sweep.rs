@@ -11,6 +11,7 @@ use acquaint_storage::{Key, KeyRange, Order, Read, Slot};
 use super::anchor::AnchorSweep;
 use crate::reviser::Revisions;
 use crate::rows::PAGE_ROWS;
+use crate::safeguards::Expired;
 
 /// The reads of one view.
 const VIEW_READS: usize = 512;
@@ -46,15 +47,18 @@ impl Sweep {
         self.row.slot >= Slot::COUNT
     }
 
-    /// Finds the next changes.
-    pub(super) fn advance(&mut self, context: &ReadContext<'_>) -> Result<Revisions, Error> {
-        let mut found = Revisions::default();
+    /// Finds the next changes, and the evidence that goes with them.
+    pub(super) fn advance(
+        &mut self,
+        context: &ReadContext<'_>,
+    ) -> Result<(Revisions, Expired), Error> {
+        let (mut found, mut expired) = (Revisions::default(), Expired::default());
         // The next strands of the slot. Each read of a remote group takes a network round.
         let mut strands = Vec::<(Key, StrandRow)>::new().into_iter();
         for _ in 0..VIEW_READS {
             let Some(slot) = Slot::new(self.row.slot).filter(|_| !found.is_full()) else { break };
             if let Some(anchor) = &mut self.anchor {
-                if anchor.advance(context, &mut found, &mut self.counts)? {
+                if anchor.advance(context, (&mut found, &mut expired), &mut self.counts)? {
                     self.anchor = None;
                 }
                 continue;
@@ -76,6 +80,6 @@ impl Sweep {
             }
             self.after = Some((key, anchor));
         }
-        Ok(found)
+        Ok((found, expired))
     }
 }

@@ -44,11 +44,13 @@ impl RetentionSweeper {
             if lifecycle.local.workspace(workspace)?.retention != Some(row) {
                 return lifecycle.finish_revisions(workspace, strands).await;
             }
-            let found;
-            (found, sweep) = lifecycle
+            let (found, expired);
+            ((found, expired), sweep) = lifecycle
                 .read(workspace, move |context| Ok((sweep.advance(context)?, sweep)))
                 .await?;
+            let turn = lifecycle.safeguard_expiry(workspace, expired).await?;
             strands.extend(lifecycle.revise(workspace, found).await?);
+            lifecycle.end_turn(turn).await?;
             // It leaves half of the time to requests.
             tokio::time::sleep(step.elapsed()).await;
         }

@@ -87,7 +87,9 @@ impl Node {
             FactStatement::Block { key }
             | FactStatement::Split { key }
             | FactStatement::RevokeMessage { key, .. } => vec![key],
-            FactStatement::Revoke { .. } | FactStatement::RevokeStatements { .. } => {
+            FactStatement::Revoke { .. }
+            | FactStatement::RevokeStatements { .. }
+            | FactStatement::Safeguard { .. } => {
                 return Ok(action.on(&id.to_string()).about([ALL_CUSTOMERS]));
             }
         };
@@ -124,6 +126,11 @@ impl Node {
             at_ms: at.0,
         };
         self.check_unerased(&workspace, &fact.statement.ends(), at).await?;
+        if id.is_of_safeguard() != matches!(fact.statement, Statement::Safeguard(_)) {
+            let message =
+                "invalid fact: a safeguard comes from an export, and has an id of its own kind";
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
         let command = IdentityCommand::State { workspace: workspace.id, fact: fact.clone() };
         self.decide(&workspace, &command).await?;
         if let Statement::RevokeMessage(message) = &fact.statement {
@@ -276,6 +283,9 @@ impl Node {
                 bounded("source", source)?;
                 Ok(Statement::RevokeStatements(Source(stored_source(source).to_owned())))
             }
+            FactStatement::Safeguard { safeguard } => {
+                self.safeguard(workspace, safeguard).map(Statement::Safeguard)
+            }
             FactStatement::Revoke { source } => {
                 bounded("source", source)?;
                 Ok(Statement::Revoke(Source(source.clone())))
@@ -304,7 +314,9 @@ impl Node {
 pub(super) fn customers(statement: &Statement) -> Vec<IdentifierId> {
     let id = |identifier: &EvidenceIdentifier| IdentifierId(identifier.id.0);
     match statement {
-        Statement::Revoke(_) | Statement::RevokeStatements(_) => vec![ALL_CUSTOMERS],
+        Statement::Revoke(_) | Statement::RevokeStatements(_) | Statement::Safeguard(_) => {
+            vec![ALL_CUSTOMERS]
+        }
         Statement::RevokeMessage(message) => vec![id(&message.identifier)],
         other => other.ends().into_iter().map(id).collect(),
     }
@@ -331,7 +343,7 @@ pub(crate) fn bounded(name: &str, text: &str) -> Result<(), Error> {
 }
 
 /// The identifier that a fact names. No message needs to contain it yet.
-fn identifier(workspace: &Workspace, text: &str) -> Result<EvidenceIdentifier, Error> {
+pub(super) fn identifier(workspace: &Workspace, text: &str) -> Result<EvidenceIdentifier, Error> {
     let refused =
         |error: acquaint_profile::Error| Error::refused(ErrorCode::InvalidKey, error.to_string());
     let Ok(ProfileKey::Identifier { namespace, value }) = text.parse() else {

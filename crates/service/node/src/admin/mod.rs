@@ -13,4 +13,5 @@ mod reload;
 mod revoke;
 mod revoke_statements;
 mod rules;
+mod safeguards;
 mod workspaces;

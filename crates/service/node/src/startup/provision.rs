@@ -13,7 +13,7 @@ use acquaint_config::{
     AuditReadsConfig, OrdersConfig, QuotasConfig, Secret, TrustClass, WorkspaceConfig, names,
 };
 use acquaint_error::Error;
-use acquaint_identity::{Rules, RulesError, RulesRow, Trust};
+use acquaint_identity::{Algorithm, Rules, RulesError, RulesRow, Trust};
 use acquaint_profile::{
     IdentitySecret, Namespaces, OrderRules, Region, WorkspaceId, WorkspaceSecret,
 };
@@ -267,14 +267,20 @@ async fn define_rules(
             at_ms: now().0,
         },
     };
-    let mut command = define(first_rules(configured, namespaces)?);
-    if command.since() > allowed(node.local.store())? {
+    let wanted = first_rules(configured, namespaces)?;
+    let (mut algorithm, mut command) = (wanted.algorithm, define(wanted.clone()));
+    while command.since() > allowed(node.local.store())?
+        && let Some(earlier) = Algorithm::of(algorithm.number() - 1)
+    {
+        (algorithm, command) = (earlier, define(with_algorithm(earlier, configured, namespaces)?));
+    }
+    if algorithm != wanted.algorithm {
         tracing::warn!(
             workspace = %configured.name,
-            "the workspace begins with identity algorithm 1, since not every node has a later one: \
-             after the upgrade, change it with `acquaint identity apply`"
+            "the workspace begins with identity algorithm {}, since not every node has a later one: \
+             after the upgrade, change it with `acquaint identity apply`",
+            algorithm.number()
         );
-        command = define(with_first_algorithm(configured, namespaces)?);
     }
     match node.local.propose(group, &command).await? {
         IdentityOutcome::Defined => Ok(()),
@@ -368,11 +374,12 @@ fn first_rules(configured: &WorkspaceConfig, namespaces: &Namespaces) -> Result<
 }
 
 /// The same as an earlier program compiles them.
-fn with_first_algorithm(
+fn with_algorithm(
+    algorithm: Algorithm,
     configured: &WorkspaceConfig,
     namespaces: &Namespaces,
 ) -> Result<Rules, Error> {
-    Rules::parse_first(configured.rules_text(), &names(namespaces))
+    Rules::parse_as(algorithm, configured.rules_text(), &names(namespaces))
         .map_err(|error| invalid_rules(configured, &error))
 }
 
@@ -395,7 +402,8 @@ fn warn_of_other_rules(
     let changes = serving_rules.rules.changes_to(&rules);
     // A new program alone is no change of the file.
     if let Some(first) = changes.first()
-        && *serving_rules.rules != with_first_algorithm(configured, namespaces)?
+        && *serving_rules.rules
+            != with_algorithm(serving_rules.rules.algorithm, configured, namespaces)?
     {
         let file = file.path().display();
         tracing::warn!(

@@ -4,7 +4,7 @@
 use acquaint_node::Node;
 use acquaint_replica::members::FIRST_COMMANDS;
 use acquaint_replica::proposals::allowed;
-use acquaint_storage::command::COMMANDS;
+use acquaint_storage::command::{COMMANDS, LAYOUT_COMMANDS};
 use serde_json::{Value, json};
 
 use super::cluster::Cluster;
@@ -27,7 +27,17 @@ async fn algorithm(node: &Node) -> Option<u32> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_cluster_has_the_newest_algorithm() {
     let cluster = Cluster::start(1).await;
-    assert_eq!(algorithm(&cluster.nodes[0]).await, Some(2));
+    assert_eq!(algorithm(&cluster.nodes[0]).await, Some(3));
+    cluster.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_with_an_earlier_program_has_the_newest_algorithm_of_that_one() {
+    let cluster = Cluster::start_with(1, [LAYOUT_COMMANDS, COMMANDS, COMMANDS]).await;
+    let node = &cluster.nodes[1];
+    assert_eq!(algorithm(node).await, Some(2));
+    let early = node.build_rules(&caller(node), &request("algorithm = 3")).await.unwrap_err();
+    assert!(early.to_string().contains("a newer version on every node"), "{early}");
     cluster.shutdown().await;
 }
 

@@ -13,7 +13,7 @@ use super::steps::settle;
 use super::support::{IDENTITY, assert_same, caller, ingest, lookup, open, state};
 
 /// A later version of the algorithm, which only exists in these tests.
-pub(crate) const LATER: u32 = 3;
+pub(crate) const LATER: u32 = acquaint_identity::Algorithm::NEWEST.number() + 1;
 
 /// Its keys: addresses with different tags are different mailboxes.
 pub(crate) struct LaterKeys(pub(crate) MatchingSettings);
@@ -76,7 +76,7 @@ async fn a_new_version_needs_no_message_again() {
 
 #[test]
 fn an_unknown_version_is_refused() {
-    let row = MatchingRow { version: 4, settings: Vec::new() };
+    let row = MatchingRow { version: 40, settings: Vec::new() };
     let error = matching::function(&row).unwrap_err().to_string();
-    assert!(error.contains("version 4") && error.contains("start a newer program"), "{error}");
+    assert!(error.contains("version 40") && error.contains("start a newer program"), "{error}");
 }

@@ -20,6 +20,7 @@
 
 pub(crate) mod chunks;
 pub(crate) mod evidence;
+mod safeguards;
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -27,7 +28,7 @@ use std::ops::ControlFlow;
 use acquaint_access::{Disclosed, now};
 use acquaint_api::profiles::{ExportLine, WithheldBody};
 use acquaint_error::Error;
-use acquaint_identity::{IdentifierId, KeyId};
+use acquaint_identity::{IdentifierId, KeyId, Statement};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, Order, Slot, codec};
 
@@ -133,6 +134,11 @@ impl<'a> Export<'a> {
             };
             after = Some(last.fact.id);
             for row in page.iter().filter(|row| row.undone.is_none()) {
+                if let Statement::Safeguard(safeguard) = &row.fact.statement
+                    && self.context.safeguard(safeguard)?.is_none()
+                {
+                    continue;
+                }
                 let fact = facts::body(&self.context, row)?;
                 self.chunks.line(&ExportLine::Fact(Box::new(fact)))?;
             }

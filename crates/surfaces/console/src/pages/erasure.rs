@@ -93,6 +93,9 @@ fn form(key: &str, preview: &ErasurePreviewBody) -> Markup {
             }
         }
         details { summary { "What stays" } (exceptions(&preview.exceptions)) }
+        @for safeguard in &preview.safeguards {
+            p.notice { "Safeguard: " (text(&safeguard.says())) "." }
+        }
         form.stack method="post" action=(Url::of("/erasures")) {
             (hidden("key", key))
             .controls {

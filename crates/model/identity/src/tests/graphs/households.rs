@@ -1,12 +1,17 @@
 //! Scripts in which logins give the contacts of others, names are mistyped, and operators exclude
 //! owners. The general scripts rarely have enough names for this.
 
+use std::collections::BTreeSet;
+
 use crate::tests::graphs::convergence::hardly_any;
 use crate::tests::graphs::random::Random;
 use crate::tests::graphs::script::{Event, Script};
-use crate::tests::graphs::seeds::for_seeds;
-use crate::tests::{fact, mailed, named, never, seen, trusted};
-use crate::{Evidence, Trust};
+use crate::tests::graphs::seeds::{each_seed, for_seeds};
+use crate::tests::graphs::told;
+use crate::tests::{
+    World, fact, from_scratch, mailed, must, named, never, rules, seen, trusted, vertex,
+};
+use crate::{Evidence, KeyId, RowValue, Trust};
 
 const NAMES: [&str; 6] = ["anna|holt", "ben|holt", "natalie", "cleo", "anan|holt", "natlaie"];
 
@@ -69,4 +74,61 @@ fn households_converge() {
     // The name of the test is read from the type of the closure.
     #[allow(clippy::redundant_closure)]
     for_seeds(300, |random| household(random));
+}
+
+/// Must-links between people join their profiles, and change no other profile of people.
+#[test]
+fn a_merge_keeps_all_that_was_joined() {
+    each_seed(200, |random| {
+        let evidence = (0..14).map(|_| trusted(Trust::Server, random.evidence()));
+        let mut world = from_scratch(&rules(), &evidence.collect::<Vec<_>>(), &[]);
+        let people = |world: &World| {
+            let rows = world.memory.rows().filter_map(|(_, row)| match row {
+                RowValue::Profile(row) => Some(row.vertices.clone()),
+                _ => None,
+            });
+            let names =
+                ["u", "e", "s"].map(|kind| (0..4).map(move |at| vertex(&format!("{kind}{at}"))));
+            let all: BTreeSet<KeyId> = names.into_iter().flatten().collect();
+            rows.filter(|vertices| vertices.is_subset(&all)).collect::<BTreeSet<_>>()
+        };
+        for number in 0..3 {
+            let ends =
+                [["u", "e"][random.below(2)], "u"].map(|kind| format!("{kind}{}", random.below(4)));
+            let [a, b] = [&ends[0], &ends[1]].map(|end| vertex(end));
+            let (joined, mut expected): (BTreeSet<_>, BTreeSet<_>) =
+                people(&world).into_iter().partition(|one| one.contains(&a) || one.contains(&b));
+            if a != b {
+                expected.insert(joined.into_iter().flatten().chain([a, b]).collect());
+                world.fact(&fact(number, 1, must(&ends[0], &ends[1])));
+                assert_eq!(people(&world), expected);
+            }
+        }
+    });
+}
+
+/// Whichever vertex ids decide the order, and whether they came once or one after the other.
+#[test]
+fn a_login_that_could_be_either_of_two_people_joins_neither() {
+    let differences = [["arthur", "ernest"], ["1970-01-01", "1980-02-02"]];
+    let days = [["1", "1", "1"], ["1", "2", "3"], ["1,2", "7,8", "4,5"], ["1,2", "7,8", "4"]];
+    for ([one, other], [first, second, third]) in
+        differences.into_iter().flat_map(|pair| days.map(|days| (pair, days)))
+    {
+        for [a, b, c] in [[1, 2, 3], [1, 3, 2], [2, 1, 3], [2, 3, 1], [3, 1, 2], [3, 2, 1]] {
+            let script = format!(
+                "see u{a} e1 @{first} {one}\nsee u{b} e1 @{second} {other}\nsee u{c} e1 @{third}"
+            );
+            let profiles = told(&script).profiles();
+            assert!(
+                profiles.split(" | ").any(|one| one == format!("u{c}")),
+                "{script}\n{profiles}"
+            );
+            assert!(one != "arthur" || profiles == "e1 | u1 | u2 | u3", "{script}\n{profiles}");
+        }
+    }
+    assert_eq!(
+        told("see u1 e1 @1 arthur\nsee u2 e1 @1 arthur\nsee u3 e1 @1").profiles(),
+        "u1 u2 u3 e1"
+    );
 }

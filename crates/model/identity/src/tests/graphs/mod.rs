@@ -19,6 +19,7 @@ mod hubs;
 mod oracle;
 mod random;
 mod released;
+mod removals;
 mod reported;
 mod run;
 mod script;

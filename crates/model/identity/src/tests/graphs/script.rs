@@ -216,6 +216,7 @@ fn said(statement: &Statement) -> String {
         Statement::Split(a) => format!("split {}", a.canonical),
         Statement::RevokeStatements(source) => format!("revoke-statements {}", source.0),
         Statement::Revoke(source) => format!("revoke {}", source.0),
+        Statement::Safeguard(safeguard) => format!("{safeguard:?}"),
         Statement::RevokeMessage(_) => unreachable!("it is for the anchors, not for the graph"),
     }
 }

@@ -46,7 +46,7 @@ fn compiled(workspace: &Workspace, old: &LegacyIdentity, epoch: u32) -> Result<R
     };
     let kept = old.rules.range(epoch..).next();
     let (_, old) = kept.ok_or_else(|| invalid("its rules are missing".to_owned()))?;
-    let rules = Rules::parse_first(&old.text, &names(&workspace.namespaces));
+    let rules = Rules::parse_as(Algorithm::First, &old.text, &names(&workspace.namespaces));
     Ok(RulesRow {
         rules: rules.map_err(|error| invalid(error.to_string()))?,
         matching: matching::of(workspace, Algorithm::First),

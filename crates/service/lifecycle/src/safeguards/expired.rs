@@ -1,0 +1,90 @@
+//! The changes that a step of retention will make to the evidence.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_error::Error;
+use acquaint_identity::{Contribution, Day, Removal, RowPrefix, RowValue};
+use acquaint_profile::Timestamp;
+use acquaint_query::ReadContext;
+use acquaint_storage::command::StrandPlace;
+use acquaint_storage::row::InteractionRow;
+use acquaint_storage::{InteractionId, Key, KeyRange, Order, Read};
+
+use super::without;
+use crate::rows;
+
+/// The interactions of a strand that are read for the days that remain. A day of which none is
+/// among them counts as removed.
+const ROWS_MAX: usize = 1_024;
+
+/// Interactions that are about to be removed, by strand.
+#[derive(Default)]
+pub(crate) struct Expired(BTreeMap<StrandPlace, OfStrand>);
+
+#[derive(Default)]
+struct OfStrand {
+    rows: BTreeSet<(Timestamp, InteractionId)>,
+    /// Their days as evidence. That of a public key is the day of the receipt.
+    days: BTreeSet<Day>,
+}
+
+impl Expired {
+    pub(crate) fn push(&mut self, key: &Key, row: &InteractionRow) {
+        if let Key::Interaction { anchor, time, row: id, .. } = *key {
+            let of_strand = self.0.entry(StrandPlace { anchor, strand: row.strand }).or_default();
+            of_strand.rows.insert((time, id));
+            of_strand.days.insert(row.contribution.day);
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn removal(&self, context: &ReadContext<'_>) -> Result<Removal, Error> {
+        let mut removal = Removal::default();
+        for (place, expired) in &self.0 {
+            let others = expired.others(context, *place)?;
+            let of_strand = RowPrefix::EvidenceOf(acquaint_identity::StrandId(place.strand.0));
+            rows::each_of_graph(context, of_strand, |_, row| {
+                let RowValue::Evidence(evidence) = row else { return Ok(()) };
+                let mut rest = without(&evidence, |day| expired.days.contains(&day));
+                for (_, contribution) in others.iter().filter(|(of, _)| *of == evidence.source.0) {
+                    rest.add(contribution);
+                }
+                removal.remaining.extend((rest != *evidence).then_some(rest));
+                Ok(())
+            })?;
+        }
+        Ok(removal)
+    }
+}
+
+impl OfStrand {
+    /// The sources and contributions of the interactions that remain of these days.
+    fn others(
+        &self,
+        context: &ReadContext<'_>,
+        StrandPlace { anchor, strand }: StrandPlace,
+    ) -> Result<Vec<(String, Contribution)>, Error> {
+        let workspace = context.workspace.id;
+        let from = self.rows.first().map(|(time, _)| time.day().start());
+        let to = self.days.last().map(|day| acquaint_profile::Day(day.0 + 1).start());
+        let range = KeyRange::strand_interactions_between(workspace, &anchor, &strand, from, to);
+        let mut keys = Vec::new();
+        for key in context.view.scan_keys(&range, Order::Ascending, ROWS_MAX)? {
+            if let Key::StrandInteraction { slot, time, row, .. } = Key::decode(&key)?
+                && !self.rows.contains(&(time, row))
+            {
+                keys.push(Key::Interaction { slot, workspace, anchor, time, row });
+            }
+        }
+        let mut others = Vec::new();
+        for keys in keys.chunks(rows::PAGE_ROWS) {
+            let rows = context.view.multi_get::<InteractionRow>(keys)?.into_iter().flatten();
+            let counted = rows.filter(|row| row.revoked_by.is_empty());
+            others.extend(counted.map(|row| (row.interaction.source, row.contribution)));
+        }
+        Ok(others)
+    }
+}
