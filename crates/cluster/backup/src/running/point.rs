@@ -96,9 +96,10 @@ impl Backup {
         {
             return Ok(None);
         }
-        if number == 1 {
-            self.record_first_point().await?;
-        } else if point.chain == number {
+        if end.base.is_none() {
+            self.record_restart().await?;
+        }
+        if point.chain == number && number > 1 {
             self.metrics.gaps.inc();
             let since = end.time.map(tracing::field::display);
             tracing::warn!(since, "the backup has a gap, and continues with a new base");

@@ -35,9 +35,12 @@ impl Backup {
         if known.as_ref() == Some(&row) { Ok(()) } else { self.save(row).await }
     }
 
-    /// Follows the first point in a target. If there was a base, it is lost, or lies elsewhere.
-    pub(super) async fn record_first_point(&self) -> Result<(), Error> {
+    /// Records that the target has no base any more, if so. They are lost, or lie elsewhere.
+    pub(super) async fn record_restart(&self) -> Result<(), Error> {
         let Some(known) = self.row()?.filter(|row| row.has_base) else { return Ok(()) };
+        if !self.archive()?.bases().await?.is_empty() {
+            return Ok(());
+        }
         self.metrics.losses.inc();
         tracing::warn!("the target of the backup was empty, and the backup begins anew");
         self.save(BackupRow { has_base: false, restarted: Some(now()), ..known }).await

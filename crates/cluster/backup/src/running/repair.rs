@@ -98,9 +98,11 @@ impl Backup {
         let last = listed.keys().copied().fold(named, u64::max);
         self.read_erasures(&listed, &mut known).await?;
         let lost = Vec::from_iter((1..=last).filter(|one| !known.erasures.contains_key(one)));
-        self.state.lock().is_ledger_incomplete |= !lost.is_empty();
-        // The registry has every plan before the ledger has it.
-        self.local.barrier().await?;
+        if !lost.is_empty() {
+            self.state.lock().is_ledger_incomplete = true;
+            // The registry has had every plan of a lost object, but this replica may lag.
+            self.local.barrier().await?;
+        }
         let mut lacking = self.lacking_erasures(&known, last);
         let mut added = 0;
         while !lacking.is_empty() {
