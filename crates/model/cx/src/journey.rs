@@ -1,8 +1,11 @@
 //! The stages of a customer. They are replayed from the history, so an import has them too.
 
+use std::rc::Rc;
+
 use acquaint_profile::Timestamp;
 
 use crate::Moment;
+use crate::work::{WORK_MAX, Work};
 
 /// The instants at which the stage of one customer is evaluated.
 const STEPS_MAX: usize = 2_048;
@@ -46,17 +49,27 @@ impl<'a> Moment<'a> {
     pub(crate) fn journey(&self) -> &Journey<'a> {
         self.journey.get_or_init(|| {
             let (mut journey, seen) = (Journey::default(), self.customer.profile.rollup.seen);
-            let mut next = seen.first;
+            let (mut next, work) = (seen.first, Rc::new(Work::new()));
             for step in 1..=STEPS_MAX {
                 let Some(time) = next.filter(|time| self.has_passed(*time)) else { break };
-                let past = self.customer.as_of(time);
-                journey.enter(time, past.stage_name());
+                let mut past = self.customer.as_of(time);
+                past.work = Rc::clone(&work);
+                let Some(stage) = work.whole(|| past.stage_name()) else {
+                    journey.truncated = true;
+                    break;
+                };
+                journey.enter(time, stage);
                 (next, journey.truncated) = (past.next_change(), step == STEPS_MAX);
             }
             // The present also knows what a truncated history lacks.
             let changed = journey.changes.last().map(|last| last.0);
             if let Some(time) = changed.max(seen.last).max(seen.first) {
-                journey.enter(time, self.stage_name());
+                // The stage does not depend on what segments have spent.
+                self.work.allow(WORK_MAX / 4);
+                match self.work.whole(|| self.stage_name()) {
+                    Some(stage) => journey.enter(time, stage),
+                    None => journey.truncated = true,
+                }
             }
             journey
         })

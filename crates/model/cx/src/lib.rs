@@ -27,6 +27,7 @@ mod population;
 mod settings;
 mod span;
 mod stock;
+mod work;
 
 pub use condition::{Condition, Data, customer_measures};
 pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
@@ -41,3 +42,4 @@ pub use number::Number;
 pub use population::{By, Contribution, Figure, Measure, Outcome, Question, Sum};
 pub use settings::Settings;
 pub use stock::{Stock, stock};
+pub use work::WORK_MAX;

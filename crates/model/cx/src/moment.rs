@@ -6,12 +6,14 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use acquaint_profile::{Day, Timestamp};
 
 use crate::Customer;
 use crate::journey::Journey;
 use crate::span::Span;
+use crate::work::Work;
 
 /// A customer at one time.
 pub struct Moment<'a> {
@@ -19,7 +21,9 @@ pub struct Moment<'a> {
     /// Code that reads it also asks `has_passed` for the instant at which the result changes.
     pub(crate) at: Timestamp,
     pub(crate) is_past: bool,
-    pub(crate) memberships: RefCell<BTreeMap<&'a str, bool>>,
+    /// The results of segments. None if one is undecided.
+    pub(crate) memberships: RefCell<BTreeMap<&'a str, Option<bool>>>,
+    pub(crate) work: Rc<Work>,
     pub(crate) journey: OnceCell<Journey<'a>>,
     next: Cell<Option<Timestamp>>,
 }
@@ -32,6 +36,7 @@ impl Customer<'_> {
             at: now,
             is_past: false,
             memberships: RefCell::default(),
+            work: Rc::new(Work::new()),
             journey: OnceCell::new(),
             next: Cell::new(None),
         }
@@ -48,6 +53,16 @@ impl Moment<'_> {
     /// The earliest instant at which time alone can change a result that was asked for so far.
     pub fn next_change(&self) -> Option<Timestamp> {
         self.next.get()
+    }
+
+    /// Whether a condition that was asked for so far needed more work than its budget had.
+    pub fn is_over_budget(&self) -> bool {
+        self.work.has_refused()
+    }
+
+    /// The units of work that conditions have needed so far.
+    pub fn work(&self) -> usize {
+        self.work.spent()
     }
 
     pub(crate) fn has_passed(&self, instant: Timestamp) -> bool {

@@ -1,6 +1,6 @@
 //! The meaning of conditions, and the instants at which they change.
 
-use acquaint_cx::{Definitions, ROUTINE_MAX};
+use acquaint_cx::{Definitions, ROUTINE_MAX, WORK_MAX};
 use acquaint_profile::{Interaction, Timestamp, Trust};
 use serde_json::{Value as Json, json};
 
@@ -134,6 +134,27 @@ fn clicks_hide_no_other_event() {
     ]});
     with_customer(&sent, &Definitions::default().with("tested", condition(&when)), |customer| {
         assert!(customer.is_truncated() && customer.at(Timestamp(NOW)).is_member("tested"));
+    });
+}
+
+#[test]
+fn work_beyond_the_budget_leaves_a_segment_undecided() {
+    let search = |ms: i64| message(NOW - ms, "Searched", json!({"text": "é".repeat(10_000)}));
+    let sent = Vec::from_iter((0..120).map(search));
+    let never = |leaves| {
+        let test = json!({"text": {"starts_with": "a", "fold": true}});
+        condition(&json!({"all": vec![json!({"did_not": "Searched", "where": test}); leaves]}))
+    };
+    let definitions = Definitions::default()
+        .with("cheap", never(8))
+        .with("costly", never(64))
+        .with("opposite", condition(&json!({"not": {"in_segment": "costly"}})))
+        .with("other", condition(&json!({"did": "Searched"})));
+    with_customer(&sent, &definitions, |customer| {
+        let moment = customer.at(Timestamp(NOW));
+        let results = ["cheap", "costly", "opposite", "other"].map(|name| moment.membership(name));
+        assert_eq!(results, [Some(true), None, None, Some(true)]);
+        assert!(moment.is_over_budget() && moment.work() <= WORK_MAX);
     });
 }
 

@@ -63,7 +63,7 @@ impl Type {
 pub(crate) struct Comparison {
     pub(crate) required: Vec<Test>,
     pub(crate) excluded: Vec<Test>,
-    folds_case: bool,
+    pub(crate) folds_case: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -179,6 +179,7 @@ impl Comparison {
 
     pub(crate) fn normal<'v>(&self, value: &'v Value) -> Cow<'v, Value> {
         let text = match value.as_str() {
+            Some(text) if self.folds_case && text.is_ascii() => text.to_ascii_lowercase(),
             // Upper case first, so that `ß` equals `SS`.
             Some(text) if self.folds_case => {
                 text.to_uppercase().chars().flat_map(char::to_lowercase).nfc().collect()

@@ -6,15 +6,31 @@ use crate::Moment;
 use crate::condition::{Comparison, Test};
 use crate::number::compare;
 use crate::span::{DAY_MS, Span, instant};
+use crate::work::ITEM_WORK;
 
 impl Comparison {
     pub(super) fn holds(&self, values: &[Value], moment: &Moment<'_>) -> bool {
         let mut has_match = self.required.is_empty();
-        for value in values.iter().map(|value| self.normal(value)) {
-            if self.excluded.iter().any(|test| test.passes(&value, moment)) {
+        let tests = self.required.len() + self.excluded.len();
+        for value in values {
+            let text = value.as_str().unwrap_or_default();
+            if !moment.work.pay((ITEM_WORK + text.len()) * tests) {
                 return false;
             }
-            has_match |= self.required.iter().all(|test| test.passes(&value, moment));
+            let (shared, own);
+            let value = if text.is_ascii() {
+                own = self.normal(value);
+                &*own
+            } else {
+                shared =
+                    moment.work.form(text, self.folds_case, || self.normal(value).into_owned());
+                let Some(form) = &shared else { return false };
+                &**form
+            };
+            if self.excluded.iter().any(|test| test.passes(value, moment)) {
+                return false;
+            }
+            has_match |= self.required.iter().all(|test| test.passes(value, moment));
         }
         has_match
     }

@@ -8,6 +8,7 @@ use super::Observed;
 use crate::condition::{Events, Name, Take};
 use crate::customer::{Event, ORDER_COMPLETED};
 use crate::span::Span;
+use crate::work::ITEM_WORK;
 use crate::{Moment, Number};
 
 impl Events {
@@ -15,6 +16,11 @@ impl Events {
         let mut events = moment.events(&self.name.plain, self.within);
         if let Some(span) = self.not_within {
             events = moment.split(events, span, |event| event.time).0;
+        }
+        let is_counted =
+            self.takes_any() && self.take == Take::Count && self.before.or(self.after).is_none();
+        if !is_counted && !moment.work.pay(events.len() * ITEM_WORK) {
+            return Observed::default();
         }
         let mut selected = events.iter().copied().filter(|event| self.selects(event, moment));
         let last = selected.clone().next_back();

@@ -11,6 +11,7 @@ use crate::Moment;
 use crate::condition::{Condition, Leaf, Node, Source, items};
 use crate::customer::Event;
 use crate::span::Span;
+use crate::work::{ITEM_WORK, SEGMENT_WORK};
 
 /// The result of a condition, leaf by leaf.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,17 +78,27 @@ impl Node {
 }
 
 impl Moment<'_> {
-    /// Whether the customer is in a segment.
+    /// Whether the customer is in a segment. An undecided one has no member.
     pub fn is_member(&self, name: &str) -> bool {
+        self.membership(name) == Some(true)
+    }
+
+    /// The same, or None if the segment needs more work than the budget has.
+    pub fn membership(&self, name: &str) -> Option<bool> {
+        self.work.allow(SEGMENT_WORK);
+        self.decide(name)
+    }
+
+    fn decide(&self, name: &str) -> Option<bool> {
         let Some((name, when)) = self.customer.definitions.segments().get_key_value(name) else {
-            return false;
+            return Some(false);
         };
         if let Some(known) = self.memberships.borrow().get(name.as_str()) {
             return *known;
         }
         // Two changes at once can make a cycle that neither check has seen. This ends it.
-        self.memberships.borrow_mut().insert(name, false);
-        let holds = self.holds(when);
+        self.memberships.borrow_mut().insert(name, Some(false));
+        let holds = self.work.whole(|| self.holds(when));
         self.memberships.borrow_mut().insert(name, holds);
         holds
     }
@@ -120,8 +131,27 @@ impl Moment<'_> {
     }
 
     fn evaluate(&self, leaf: &Leaf) -> (bool, Observed) {
-        let observed = self.observe(leaf);
+        let is_paid = self.work.pay(ITEM_WORK) && self.work.pay(self.work_of(&leaf.source));
+        let observed = if is_paid { self.observe(leaf) } else { Observed::default() };
         (leaf.test.holds(&observed.values, self) != leaf.is_negated, observed)
+    }
+
+    /// The work to find the values of a source. Events and comparisons pay for themselves.
+    fn work_of(&self, source: &Source) -> usize {
+        let profile = self.customer.profile;
+        match source {
+            Source::Trait(path) => {
+                let named = profile.traits().find(|(name, _)| *name == path.head());
+                named.map_or(0, |(_, entry)| entry.value.size_bytes())
+            }
+            Source::Group(_) => {
+                profile.groups().map(|(_, one)| Value::Map(one.value.clone()).size_bytes()).sum()
+            }
+            Source::Channel(..) | Source::Emotion(..) | Source::Measure(..) => {
+                self.customer.events.len() * ITEM_WORK / 4
+            }
+            _ => 0,
+        }
     }
 
     fn observe(&self, leaf: &Leaf) -> Observed {
@@ -175,7 +205,13 @@ impl Moment<'_> {
                 Observed::of(value, since.flatten())
             }
             Source::Stage => Observed::of(self.stage_name().map(text), None),
-            Source::Segment(name) => flag(self.is_member(name), None),
+            Source::Segment(name) => {
+                let is_member = self.decide(name);
+                if is_member.is_none() {
+                    self.work.refuse();
+                }
+                flag(is_member == Some(true), None)
+            }
         }
     }
 
