@@ -78,7 +78,7 @@ async fn the_partner_keeps_all_and_the_person_nothing() {
     let is_gone =
         |one: &Value| one["kind"] == "gone" && one["old"].as_array().unwrap().contains(&id);
     assert!(changes["changes"].as_array().unwrap().iter().any(is_gone), "{changes}");
-    until(&server, "the end of the membership", async || kinds(&server).await == ["ended"]).await;
+    until(&server, "the end of the membership", async || kinds(&server).await == ["exited"]).await;
     assert!(send(&server, &own).await.iter().all(|verdict| verdict != "accepted"));
     kept.extend(on_tablet("robert", 0));
     send(&server, &kept).await;

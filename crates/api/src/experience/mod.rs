@@ -18,10 +18,11 @@ pub use measure::{
     MeasuresBody, PopulationQuery, TouchpointBody,
 };
 pub use segment::{
-    ConditionBody, CountBody, MembersBody, MembersQuery, MembershipBody, PersonaBody, SegmentBody,
-    SegmentMemberBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
+    ConditionBody, CountBody, EvaluationBound, MembersBody, MembersQuery, MembershipBody,
+    PersonaBody, SegmentBody, SegmentMemberBody, SegmentRequest, SegmentState, SegmentsBody,
+    TriggerBody,
 };
 pub use transition::{
-    SubscriptionRequest, TransitionBody, TransitionCause, TransitionKind, TransitionsBody,
-    TransitionsQuery,
+    SubscriptionRequest, TransitionBody, TransitionCause, TransitionKind, TransitionReason,
+    TransitionsBody, TransitionsQuery,
 };

@@ -40,7 +40,7 @@ pub struct TriggerBody {
     /// Whether only the first entry of a customer fires.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
-    /// Whether a new or changed definition, a rebuild and an import of history fire too.
+    /// Whether a new or changed definition and an import of history fire too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub backfill: bool,
 }
@@ -76,6 +76,39 @@ pub struct SegmentBody {
     /// response is incomplete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub building: Option<u16>,
+    /// The bounds that the evaluation has reached.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bounds: Vec<EvaluationBound>,
+}
+
+/// A bound of the evaluation of customers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum EvaluationBound {
+    /// A customer has more interactions than an evaluation reads.
+    CustomerInteractions,
+    /// The condition needs more work for a customer than the budget has. This customer is no
+    /// member.
+    CustomerWork,
+    /// The workspace has used up its turn, so that changed customers wait.
+    WorkspaceTurn,
+    /// A preview has ended at the limit of its sample.
+    Sample,
+}
+
+impl EvaluationBound {
+    /// A sentence for people.
+    pub fn says(self) -> &'static str {
+        match self {
+            Self::CustomerInteractions => {
+                "a customer has more interactions than an evaluation reads"
+            }
+            Self::CustomerWork => "a customer exceeds the budget of work, and counts as no member",
+            Self::WorkspaceTurn => "changed customers wait for the next turn of the workspace",
+            Self::Sample => "the preview has ended at the limit of its sample",
+        }
+    }
 }
 
 /// The state of a segment.
@@ -130,9 +163,12 @@ pub struct MembersBody {
     /// Whether `total` is an estimate from a sample. Only in a preview.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub sampled: bool,
-    /// Whether some customers have more interactions than an evaluation reads.
+    /// Whether some customers have more interactions, or need more work, than an evaluation allows.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub truncated: bool,
+    /// The bounds that the evaluation has reached.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bounds: Vec<EvaluationBound>,
     /// The position that the page includes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
@@ -174,9 +210,12 @@ pub struct MembershipBody {
     /// The earliest time at which the result can change without a message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_change: Option<String>,
-    /// Whether the customer has more interactions than an evaluation reads.
+    /// Whether the customer has more interactions, or needs more work, than an evaluation allows.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub truncated: bool,
+    /// The bounds that the evaluation has reached.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bounds: Vec<EvaluationBound>,
 }
 
 /// The result of a single condition.

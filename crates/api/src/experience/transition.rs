@@ -56,6 +56,12 @@ pub struct TransitionBody {
     pub cause: TransitionCause,
     /// Whether it is a trigger. Act only on these.
     pub fired: bool,
+    /// The reason why it is no trigger. Transitions of earlier releases can lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<TransitionReason>,
+    /// Whether only the audience has changed, as by a consent. A copy of the members skips it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub audience_only: bool,
     /// A position with which a read includes the cause.
     #[schema(value_type = String)]
     pub position: Position,
@@ -66,9 +72,9 @@ pub struct TransitionBody {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum TransitionKind {
-    /// The customer has become a member.
+    /// The customer has become a member, or a member has granted the consent.
     Entered,
-    /// The customer is no member any more.
+    /// The customer is no member any more, has withdrawn the consent, or is erased.
     Exited,
     /// A member has this id after a merge or a split. It never fires.
     Inherited,
@@ -102,7 +108,7 @@ pub enum TransitionCause {
     Definition,
     /// Messages about the past.
     Import,
-    /// A rebuild, a restore, a revocation, or other rules of the workspace.
+    /// A rebuild, a restore, an erasure, retention, a revocation, or other rules of the workspace.
     Rebuild,
 }
 
@@ -116,6 +122,45 @@ impl TransitionCause {
             Self::Definition => "definition",
             Self::Import => "import",
             Self::Rebuild => "rebuild",
+        }
+    }
+}
+
+/// The reason why a transition is no trigger.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum TransitionReason {
+    /// The customer has not granted the `purpose` of the trigger.
+    NoConsent,
+    /// The last entry that fired is within the `cooldown`.
+    Cooldown,
+    /// An entry has fired before, and the trigger has `once`.
+    Once,
+    /// A definition or an import has caused it, and the trigger lacks `backfill`.
+    NoBackfill,
+    /// An erasure, retention, a rebuild or a restore has caused it.
+    Maintenance,
+    /// The segment is disabled.
+    Disabled,
+    /// No entry has fired under this profile id.
+    NoEntry,
+    /// Only the profile id of a member has changed.
+    IdChanged,
+}
+
+impl TransitionReason {
+    /// The name in JSON.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::NoConsent => "no_consent",
+            Self::Cooldown => "cooldown",
+            Self::Once => "once",
+            Self::NoBackfill => "no_backfill",
+            Self::Maintenance => "maintenance",
+            Self::Disabled => "disabled",
+            Self::NoEntry => "no_entry",
+            Self::IdChanged => "id_changed",
         }
     }
 }

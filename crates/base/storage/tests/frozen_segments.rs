@@ -1,10 +1,10 @@
 //! The frozen bytes of the keys, rows and commands of segments.
 
 use acquaint_profile::IdentifierId;
-use acquaint_storage::Key;
 use acquaint_storage::command::RegistryCommand;
 use acquaint_storage::row::MembershipCause::*;
 use acquaint_storage::row::*;
+use acquaint_storage::{Key, codec};
 
 use crate::frozen::{check, check_file, frozen};
 use crate::samples::{self, TIME, WORKSPACE};
@@ -43,15 +43,19 @@ fn segments_are_frozen() {
         forecast: None,
     };
     let transitions = [Message, Time, Identity, Succession, Definition, Import, Rebuild]
-        .map(|cause| Transition { segment: 1, is_member: true, cause, fired: false });
+        .map(|cause| Transition::new(1, true, cause));
     let customers = vec![CustomerTransitions {
         profile,
         previous: vec![profile],
         transitions: transitions.into(),
     }];
-    let rows = vec![TransitionsRow { time: TIME, revision: 5, position: "p".into(), customers }];
-    let standing = Standing { since: Some(TIME), fired: None, is_muted: true };
-    let standings = vec![(profile, StandingsRow([(1, standing)].into()))];
+    let recorded = TransitionsRow { time: TIME, revision: 5, position: "p".into(), customers };
+    let standing = Standing { since: Some(TIME), fired: None, audience: Audience::Muted };
+    let standing = StandingsRow { segments: [(1, standing)].into(), ..StandingsRow::default() };
+    let rows = vec![FirstTransitionsRow::from(recorded.clone())];
+    let standings = vec![(profile, FirstStandingsRow::from(standing.clone()))];
+    assert_eq!(codec::decode::<TransitionsRow>(&codec::encode(&rows[0])).unwrap(), recorded);
+    assert_eq!(codec::decode::<StandingsRow>(&codec::encode(&standings[0].1)).unwrap(), standing);
     let (webhook, subscription) =
         (samples::registry::webhook(), SubscriptionRow(["*".into()].into()));
     check(&[("transitions", rows[0].clone())]);
@@ -70,4 +74,29 @@ fn segments_are_frozen() {
         ),
     ];
     check_file("RegistryCommand.v1.segments.txt", &commands);
+}
+
+#[test]
+fn audiences_are_frozen() {
+    use Audience::*;
+    use Silence::*;
+    let (workspace, profile) = (WORKSPACE, IdentifierId([7; 16]));
+    let silences = [Consent, Cooldown, Once, Backfill, Maintenance, Disabled, NoEntry];
+    let transitions = silences.map(|silence| Transition {
+        silence: Some(silence),
+        is_of_audience: true,
+        ..Transition::new(1, true, Message)
+    });
+    let customer =
+        CustomerTransitions { profile, previous: Vec::new(), transitions: transitions.into() };
+    let row =
+        TransitionsRow { time: TIME, revision: 5, position: "p".into(), customers: vec![customer] };
+    let places = [Outside, Entered, Quiet, Covered, Muted, Unknown];
+    let places = places.map(|audience| Standing { since: Some(TIME), fired: None, audience });
+    let standing = StandingsRow { segments: (1..).zip(places).collect(), merged: [profile].into() };
+    check(&[("transitions", row.clone())]);
+    check(&[("standings", standing.clone())]);
+    let (rows, standings) = (vec![row], vec![(profile, standing)]);
+    let record = RegistryCommand::RecordAudiences { workspace, after: 300, rows, standings };
+    check_file("RegistryCommand.v1.audiences.txt", &[("record", record)]);
 }

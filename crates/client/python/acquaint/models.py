@@ -848,11 +848,12 @@ class _MembersBody(TypedDict):
 class MembersBody(_MembersBody, total=False):
     """A page of the customers of a segment or of a measure."""
 
+    bounds: list[EvaluationBound]  # The bounds that the evaluation has reached.
     building: Optional[int]
     next: Optional[str]  # The token of the next page, if there is one.
     position: Optional[str]  # The position that the page includes.
     sampled: bool  # Whether `total` is an estimate from a sample.
-    truncated: bool  # Whether some customers have more interactions than an evaluation reads.
+    truncated: bool
 
 
 class _MembershipBody(TypedDict):
@@ -865,8 +866,9 @@ class _MembershipBody(TypedDict):
 class MembershipBody(_MembershipBody, total=False):
     """The reason why a customer is a member of a segment, or is none."""
 
+    bounds: list[EvaluationBound]  # The bounds that the evaluation has reached.
     nextChange: Optional[str]  # The earliest time at which the result can change without a message.
-    truncated: bool  # Whether the customer has more interactions than an evaluation reads.
+    truncated: bool
 
 
 class MergeHoldBody(TypedDict):
@@ -1217,6 +1219,7 @@ class _SegmentBody(TypedDict):
 class SegmentBody(_SegmentBody, total=False):
     """A segment."""
 
+    bounds: list[EvaluationBound]  # The bounds that the evaluation has reached.
     building: Optional[int]
     says: str  # A description for people.
 
@@ -1476,7 +1479,9 @@ class _TransitionBody(TypedDict):
 class TransitionBody(_TransitionBody, total=False):
     """A change of the members of a segment."""
 
+    audienceOnly: bool  # Whether only the audience has changed, as by a consent.
     previousIds: list[str]  # The profile ids from which the customer was merged or split.
+    reason: Optional[TransitionReason]
 
 
 class TransitionsBody(TypedDict):
@@ -1490,7 +1495,7 @@ class TransitionsBody(TypedDict):
 class TriggerBody(TypedDict, total=False):
     """The transitions of a segment that fire: only these reach webhooks."""
 
-    backfill: bool
+    backfill: bool  # Whether a new or changed definition and an import of history fire too.
     cooldown: Optional[str]
     once: bool  # Whether only the first entry of a customer fires.
     purpose: Optional[str]  # The consent that a customer must have granted.
@@ -1580,6 +1585,8 @@ ErrorCode = Literal[
     "unavailable", "audit_unavailable", "disk_low", "internal", "erasure_not_found",
     "erasure_conflict",
 ]
+# A bound of the evaluation of customers.
+EvaluationBound = Literal["customer_interactions", "customer_work", "workspace_turn", "sample"]
 # The statement of a fact.
 FactStatement = Union[
     FactStatement1, FactStatement2, FactStatement3, FactStatement4, FactStatement5, FactStatement6,
@@ -1624,6 +1631,11 @@ TraitBody = Union[SourcedTrait, Any]
 TransitionCause = Literal["message", "time", "identity", "definition", "import", "rebuild"]
 # The kind of a transition.
 TransitionKind = Literal["entered", "exited", "inherited", "ended"]
+# The reason why a transition is no trigger.
+TransitionReason = Literal[
+    "no_consent", "cooldown", "once", "no_backfill", "maintenance", "disabled", "no_entry",
+    "id_changed",
+]
 # The outcome of a message.
 VerdictKind = Literal["accepted", "duplicate", "rejected"]
 # The reason why a field is withheld.

@@ -596,6 +596,11 @@ export interface components {
             message: string;
             successors?: components["schemas"]["Successors"] | null;
         };
+        /**
+         * @description A bound of the evaluation of customers.
+         * @enum {string}
+         */
+        EvaluationBound: "customer_interactions" | "customer_work" | "workspace_turn" | "sample";
         /** @description The settings and the forecast of a workspace. */
         ExperienceBody: {
             forecast?: components["schemas"]["ForecastBody"] | null;
@@ -1153,6 +1158,8 @@ export interface components {
         };
         /** @description A page of the customers of a segment or of a measure. */
         MembersBody: {
+            /** @description The bounds that the evaluation has reached. */
+            bounds?: components["schemas"]["EvaluationBound"][];
             /**
              * Format: int32
              * @description The progress in thousandths while the node is still evaluating customers. Until then, the
@@ -1172,11 +1179,13 @@ export interface components {
              * @description The number of customers on all pages.
              */
             total: number;
-            /** @description Whether some customers have more interactions than an evaluation reads. */
+            /** @description Whether some customers have more interactions, or need more work, than an evaluation allows. */
             truncated?: boolean;
         };
         /** @description The reason why a customer is a member of a segment, or is none. */
         MembershipBody: {
+            /** @description The bounds that the evaluation has reached. */
+            bounds?: components["schemas"]["EvaluationBound"][];
             /** @description The single conditions of the definition. */
             conditions: components["schemas"]["ConditionBody"][];
             /** @description The profile id. */
@@ -1187,7 +1196,7 @@ export interface components {
             nextChange?: string | null;
             /** @description The name of the segment. */
             segment: string;
-            /** @description Whether the customer has more interactions than an evaluation reads. */
+            /** @description Whether the customer has more interactions, or needs more work, than an evaluation allows. */
             truncated?: boolean;
         };
         /** @description A reason for which a person has to decide, whatever the score. */
@@ -1732,6 +1741,8 @@ export interface components {
         };
         /** @description A segment. */
         SegmentBody: {
+            /** @description The bounds that the evaluation has reached. */
+            bounds?: components["schemas"]["EvaluationBound"][];
             /**
              * Format: int32
              * @description The progress in thousandths while the node is still evaluating customers. Until then, the
@@ -2090,6 +2101,8 @@ export interface components {
         TraitBody: components["schemas"]["SourcedTrait"] | unknown;
         /** @description A change of the members of a segment. */
         TransitionBody: {
+            /** @description Whether only the audience has changed, as by a consent. A copy of the members skips it. */
+            audienceOnly?: boolean;
             /** @description The cause. */
             cause: components["schemas"]["TransitionCause"];
             /** @description Whether it is a trigger. Act only on these. */
@@ -2104,6 +2117,7 @@ export interface components {
             previousIds?: string[];
             /** @description The profile id. */
             profileId: string;
+            reason?: components["schemas"]["TransitionReason"] | null;
             /** @description The name of the segment. */
             segment: string;
             /** @description The time at which it was recorded. */
@@ -2120,6 +2134,11 @@ export interface components {
          * @enum {string}
          */
         TransitionKind: "entered" | "exited" | "inherited" | "ended";
+        /**
+         * @description The reason why a transition is no trigger.
+         * @enum {string}
+         */
+        TransitionReason: "no_consent" | "cooldown" | "once" | "no_backfill" | "maintenance" | "disabled" | "no_entry" | "id_changed";
         /** @description A page of transitions. */
         TransitionsBody: {
             /** @description The transitions, oldest first. */
@@ -2131,7 +2150,7 @@ export interface components {
         };
         /** @description The transitions of a segment that fire: only these reach webhooks. */
         TriggerBody: {
-            /** @description Whether a new or changed definition, a rebuild and an import of history fire too. */
+            /** @description Whether a new or changed definition and an import of history fire too. */
             backfill?: boolean;
             /** @description The shortest time between two entries of a customer that fire, such as `7d`. */
             cooldown?: string | null;
@@ -2281,6 +2300,7 @@ export type ErasureStatus = components['schemas']['ErasureStatus'];
 export type ErasureStepBody = components['schemas']['ErasureStepBody'];
 export type ErrorCode = components['schemas']['ErrorCode'];
 export type ErrorDetail = components['schemas']['ErrorDetail'];
+export type EvaluationBound = components['schemas']['EvaluationBound'];
 export type ExperienceBody = components['schemas']['ExperienceBody'];
 export type FacetValue = components['schemas']['FacetValue'];
 export type FactStatement = components['schemas']['FactStatement'];
@@ -2377,6 +2397,7 @@ export type TraitBody = components['schemas']['TraitBody'];
 export type TransitionBody = components['schemas']['TransitionBody'];
 export type TransitionCause = components['schemas']['TransitionCause'];
 export type TransitionKind = components['schemas']['TransitionKind'];
+export type TransitionReason = components['schemas']['TransitionReason'];
 export type TransitionsBody = components['schemas']['TransitionsBody'];
 export type TriggerBody = components['schemas']['TriggerBody'];
 export type Verdict = components['schemas']['Verdict'];

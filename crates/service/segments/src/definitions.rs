@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Experience, Operation, Workspace, now};
+use acquaint_access::{Action, Caller, Disclosure, Experience, Operation, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
@@ -16,8 +16,9 @@ use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{ExperienceRow, SegmentRow};
 use serde_json::Value;
 
+use crate::masks::{description, redact};
 use crate::population::Population;
-use crate::rows::encode;
+use crate::rows::{WorkspaceProgress, encode};
 use crate::segments::{duration_ms, invalid};
 use crate::{Segments, forecast};
 
@@ -35,11 +36,11 @@ impl Segments {
             let mut all = with_stock(&experience.row);
             all.retain(|name, _| experience.shows(name, disclosure));
             let totals = population.totals(&all.values().collect::<Vec<_>>())?;
-            let segments = all.into_iter().zip(totals).map(|((name, row), total)| {
-                let building = population.building_of(row.revision);
-                body(name, row, total, building)
-            });
-            Ok(SegmentsBody { segments: segments.collect() })
+            let segments = all
+                .into_iter()
+                .zip(totals)
+                .map(|((name, row), total)| population.segment_body(name, row, total));
+            Ok(SegmentsBody { segments: segments.collect::<Result<_, _>>()? })
         };
         self.read_population(caller, Action::ReadSegments, None, read).await
     }
@@ -53,9 +54,8 @@ impl Segments {
         let name = name.to_owned();
         let read = move |population: &Population<'_>| {
             let row = readable(population.context, &name)?;
-            let (total, building) =
-                (population.totals(&[&row])?[0], population.building_of(row.revision));
-            Ok(body(name, row, total, building))
+            let total = population.totals(&[&row])?[0];
+            population.segment_body(name, row, total)
         };
         self.read_population(caller, Action::ReadSegments, None, read).await
     }
@@ -77,7 +77,7 @@ impl Segments {
         let progress = progress.unwrap_or_default();
         let building = progress.building(row.revision);
         let total = progress.members.get(&row.id).filter(|_| building.is_none());
-        Ok(body(name.to_owned(), row, total.copied().unwrap_or(0), building))
+        Ok(body(name.to_owned(), row, total.copied().unwrap_or(0), building, &progress))
     }
 
     /// Deletes a segment. A stock segment returns to its disabled definition.
@@ -104,6 +104,12 @@ impl Segments {
         let mut body = experience_body(&workspace.experience);
         // The forecast counts the orders of all customers.
         body.forecast.take_if(|_| !caller.purposes.is_empty());
+        // The condition of a stage can name an address. The settings need no single purpose.
+        let purposes = caller.purposes.iter().map(|name| caller.clone().for_purpose(Some(name)));
+        for reader in purposes.flatten().chain(caller.purposes.is_empty().then(|| caller.clone())) {
+            let disclosure = Disclosure::to(&reader, &workspace)?;
+            redact(&mut body.settings, &disclosure.of_customer(&workspace, [], true));
+        }
         self.audit.audited_read(caller, Action::ReadSegments, async { Ok(body) }).await
     }
 
@@ -213,6 +219,8 @@ fn put(
     let old = old.filter(|old| old.id > 0);
     let is_new = old.as_ref().is_none_or(|old| old.when != row.when);
     let is_switched = old.as_ref().is_some_and(|old| old.is_enabled != row.is_enabled);
+    // Another purpose is another audience.
+    let is_switched = is_switched || old.as_ref().is_some_and(|old| old.purpose != row.purpose);
     row.id = old.map_or(next.revision, |old| old.id);
     row.version += u32::from(is_new);
     next.segments.insert(name.to_owned(), row);
@@ -327,7 +335,27 @@ pub(crate) fn invalid_segment(message: impl ToString) -> Error {
     Error::refused(ErrorCode::InvalidSegment, message.to_string())
 }
 
-fn body(name: String, row: SegmentRow, total: u64, building: Option<u16>) -> SegmentBody {
+impl Population<'_> {
+    fn segment_body(
+        &self,
+        name: String,
+        row: SegmentRow,
+        total: u64,
+    ) -> Result<SegmentBody, Error> {
+        let (says, building) =
+            (description(self.context, &row.says)?, self.building_of(row.revision));
+        Ok(body(name, SegmentRow { says, ..row }, total, building, &self.progress))
+    }
+}
+
+fn body(
+    name: String,
+    row: SegmentRow,
+    total: u64,
+    building: Option<u16>,
+    progress: &WorkspaceProgress,
+) -> SegmentBody {
+    let bounds = if row.is_enabled { progress.bounds(Some(&row)) } else { Vec::new() };
     let SegmentRow { version, says, when, is_enabled, purpose, cooldown, once, backfill, .. } = row;
     let state = match building {
         _ if !is_enabled => SegmentState::Disabled,
@@ -343,6 +371,7 @@ fn body(name: String, row: SegmentRow, total: u64, building: Option<u16>) -> Seg
         state,
         total,
         building: building.filter(|_| is_enabled),
+        bounds,
     }
 }
 

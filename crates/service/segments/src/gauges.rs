@@ -7,10 +7,10 @@ use acquaint_access::Workspace;
 use acquaint_cx::Figure;
 use acquaint_error::Error;
 use acquaint_follower::with_niceness;
-use acquaint_profile::Day;
+use acquaint_profile::{Day, WorkspaceId};
 use acquaint_query::ReadContext;
 use acquaint_replica::{Progress, Worker, signed};
-use acquaint_storage::command::RegistryCommand;
+use acquaint_storage::row::TransitionsRow;
 use prometheus::GaugeVec;
 
 use crate::Segments;
@@ -59,13 +59,12 @@ impl Segments {
         }
     }
 
-    pub(crate) fn count_transitions(&self, command: &RegistryCommand) {
-        let RegistryCommand::RecordTransitions { workspace, rows, .. } = command else { return };
-        let Some(workspace) = self.local.workspaces().get(*workspace) else { return };
+    pub(crate) fn count_transitions(&self, workspace: WorkspaceId, rows: &[TransitionsRow]) {
+        let Some(workspace) = self.local.workspaces().get(workspace) else { return };
         let all = rows.iter().flat_map(|row| &row.customers).flat_map(|own| &own.transitions);
         for one in all.filter(|one| one.fired) {
             if let Some((name, _)) =
-                workspace.experience.enabled().find(|(_, row)| row.id == one.segment)
+                workspace.experience.row.segments.iter().find(|(_, row)| row.id == one.segment)
             {
                 let labels = [workspace.name.as_str(), name, kind_and_cause(one).0.as_str()];
                 self.gauges.transitions.with_label_values(&labels).inc();

@@ -13,6 +13,7 @@ use acquaint_profile::{Day, Timestamp};
 use acquaint_query::json_number;
 
 use crate::Segments;
+use crate::masks::USUAL_CHANNELS;
 use crate::members::page_of;
 use crate::population::Population;
 use crate::segments::{duration_ms, invalid};
@@ -177,7 +178,10 @@ impl Population<'_> {
         let mut outcomes: Vec<_> = sums.into_iter().map(Sum::finish).collect();
         for (question, outcome) in questions.iter().zip(&mut outcomes) {
             if self.context.disclosure().hides_identifiers()
-                && matches!(question.by, Some(By::Touchpoint | By::Survey | By::Agent))
+                && matches!(
+                    question.by,
+                    Some(By::Channel | By::Touchpoint | By::Survey | By::Agent)
+                )
             {
                 self.hide_identifiers(outcome);
             }
@@ -194,6 +198,7 @@ impl Population<'_> {
         outcome.groups.retain(|(name, figure)| {
             let mut declared = settings["touchpoint"].as_array().into_iter().flatten();
             declared.any(|one| one["name"] == name.as_str())
+                || USUAL_CHANNELS.contains(&name.as_str())
                 || figure.customers >= SHARERS_MIN && disclosed.text(name) == name.as_str()
         });
         outcome.hidden_groups += (before - outcome.groups.len()) as u64;

@@ -3,16 +3,17 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use acquaint_access::{Action, Caller, Disclosed, with_sections};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
-    ConditionBody, CountBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
-    SegmentMemberBody, SegmentRequest,
+    ConditionBody, CountBody, EvaluationBound, MembersBody, MembersQuery, MembershipBody,
+    PersonaBody, SegmentMemberBody, SegmentRequest,
 };
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX};
 use acquaint_api::profiles::Section;
-use acquaint_cx::{Condition, Customer, Definitions};
+use acquaint_cx::{Condition, Customer, Definitions, WORK_MAX};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS, ProfileId};
@@ -21,8 +22,9 @@ use serde_json::Value;
 
 use crate::Segments;
 use crate::definitions::{check_namespaces, condition, invalid_segment, readable};
-use crate::evaluator::recorder::{standings_of, stored};
+use crate::masks::description;
 use crate::population::Population;
+use crate::profile_id::{standings_of, stored};
 
 /// The customers that a preview evaluates, and the members that it lists.
 const PREVIEW_CUSTOMERS: u64 = 5_000;
@@ -32,6 +34,9 @@ const PERSONA_MEMBERS: u64 = 500;
 const PERSONA_ENTRIES: usize = 10;
 /// The interactions after which a preview or a persona reads no further customer.
 const SAMPLE_INTERACTIONS: u64 = 200_000;
+/// The same for the work of their conditions, and for their time.
+const SAMPLE_WORK: usize = 4 * WORK_MAX;
+const SAMPLE_TIME: Duration = Duration::from_secs(10);
 /// The longest name in a list.
 const NAME_CHARACTERS_MAX: usize = 200;
 
@@ -73,13 +78,20 @@ impl Segments {
             let reads = with_sections(known.reads(&condition), &context.workspace.story.aliases);
             disclosure.require_data(disclosure.shows_data(&reads), "the condition")?;
             let (definitions, mut ids) = (known.with(&name, condition), Vec::new());
+            let mut is_undecided = false;
             let (sample, is_all) =
                 population.sample(&definitions, PREVIEW_CUSTOMERS, |id, customer, _| {
-                    ids.extend(customer.at(population.at).is_member(&name).then_some(id));
+                    let moment = customer.at(population.at);
+                    ids.extend(moment.is_member(&name).then_some(id));
+                    is_undecided |= moment.is_over_budget();
+                    moment.work()
                 })?;
             let found = ids.len() as u64;
             let total = if is_all { found } else { found * population.total()? / sample };
-            let page = population.page(&ids, PREVIEW_MEMBERS, total)?;
+            let mut page = population.page(&ids, PREVIEW_MEMBERS, total)?;
+            page.truncated |= is_undecided;
+            page.bounds.extend(is_undecided.then_some(EvaluationBound::CustomerWork));
+            page.bounds.extend((!is_all).then_some(EvaluationBound::Sample));
             Ok(MembersBody { next: None, sampled: !is_all, ..page })
         };
         self.read_population(caller, Action::ReadMembers, None, read).await
@@ -100,8 +112,11 @@ impl Segments {
             let definitions = &context.workspace.experience.definitions;
             let (sample, _) =
                 population.sample(definitions, PERSONA_MEMBERS, |_, customer, disclosed| {
-                    let own = customer.at(population.at).measures();
-                    channels.extend(own.channels.into_iter().next().map(|(name, _)| name));
+                    let moment = customer.at(population.at);
+                    let own = moment.measures();
+                    channels.extend(
+                        own.channels.first().map(|(name, _)| disclosed.text(name).into_owned()),
+                    );
                     categories.extend(
                         own.categories.iter().map(|(name, _)| disclosed.text(name).into_owned()),
                     );
@@ -110,10 +125,12 @@ impl Segments {
                     for (survey, last) in [("nps", own.nps), ("csat", own.csat), ("ces", own.ces)] {
                         answers.extend(last.map(|last| format!("{survey} {}", last.class)));
                     }
+                    moment.work()
                 })?;
             let [channels, categories, friction, answers] =
                 [channels, categories, friction, answers].map(most_frequent);
-            let says = population.segment.as_ref().map(|row| row.says.clone()).unwrap_or_default();
+            let says =
+                description(context, population.segment.as_ref().map_or("", |row| &row.says))?;
             let (total, building) = (population.total()?, population.building());
             Ok(PersonaBody {
                 segment,
@@ -155,13 +172,22 @@ impl Segments {
                     condition: leaf.condition,
                     since: leaf.since.map(|time| time.to_string()),
                 });
+                // An explanation also evaluates the leaves that do not decide.
+                let (is_over, is_truncated) = (moment.is_over_budget(), customer.is_truncated());
+                let member =
+                    if is_over { customer.at(at).is_member(&segment) } else { explained.holds };
+                let bounds = [
+                    is_truncated.then_some(EvaluationBound::CustomerInteractions),
+                    is_over.then_some(EvaluationBound::CustomerWork),
+                ];
                 MembershipBody {
                     id: id_text(view.canonical),
                     segment,
-                    member: explained.holds,
+                    member,
                     conditions: conditions.collect(),
                     next_change: moment.next_change().map(|time| time.to_string()),
-                    truncated: customer.is_truncated(),
+                    truncated: is_truncated || is_over,
+                    bounds: bounds.into_iter().flatten().collect(),
                 }
             })?;
             let message = "the customer has not granted the consent that the purpose needs";
@@ -188,16 +214,20 @@ impl Population<'_> {
     }
 
     /// Evaluates the first customers: a fair sample, because ids are hashes. Returns their number,
-    /// and whether they were all.
+    /// and whether they were all. `visit` returns its work.
     fn sample(
         &self,
         definitions: &Definitions,
         customers_max: u64,
-        mut visit: impl FnMut(IdentifierId, &Customer<'_>, &Disclosed<'_>),
+        mut visit: impl FnMut(IdentifierId, &Customer<'_>, &Disclosed<'_>) -> usize,
     ) -> Result<(u64, bool), Error> {
         let (mut customers, mut interactions, mut is_all) = (0, 0, true);
+        let (mut work, began) = (0, Instant::now());
         self.for_each(None, |id, _| {
-            is_all = customers < customers_max && interactions < SAMPLE_INTERACTIONS;
+            is_all = customers < customers_max
+                && interactions < SAMPLE_INTERACTIONS
+                && work < SAMPLE_WORK
+                && (customers == 0 || began.elapsed() < SAMPLE_TIME);
             if is_all && let Some(view) = self.context.customer(id)? {
                 customers += 1;
                 evaluated(
@@ -205,7 +235,7 @@ impl Population<'_> {
                     &view,
                     definitions,
                     &mut interactions,
-                    |customer, disclosed| visit(id, customer, disclosed),
+                    |customer, disclosed| work += visit(id, customer, disclosed),
                 )?;
             }
             Ok(is_all)
@@ -221,13 +251,15 @@ impl Population<'_> {
         total: u64,
     ) -> Result<MembersBody, Error> {
         let members = ids.iter().take(limit).filter_map(|id| self.member(*id).transpose());
+        let bounds = self.progress.bounds(self.segment.as_ref());
         Ok(MembersBody {
             members: members.collect::<Result<_, _>>()?,
             total,
             next: (ids.len() > limit).then(|| id_text(ids[limit - 1])),
             building: self.building(),
             sampled: false,
-            truncated: self.progress.truncated > 0,
+            truncated: bounds.iter().any(|bound| *bound != EvaluationBound::WorkspaceTurn),
+            bounds,
             position: self.position.clone(),
         })
     }
@@ -239,7 +271,8 @@ impl Population<'_> {
         let mut body = SegmentMemberBody { id: id_text(context.noted(id)), ..Default::default() };
         if let Some(segment) = &self.segment {
             let standings = standings_of(&context.view, context.workspace.id, id)?;
-            body.since = standings.0.get(&segment.id).and_then(|own| Some(own.since?.to_string()));
+            body.since =
+                standings.segments.get(&segment.id).and_then(|own| Some(own.since?.to_string()));
         }
         let Some(view) = context.customer(id)? else { return Ok(Some(body)) };
         let folded = context.fold(&view)?;

@@ -122,6 +122,11 @@ impl Segments {
         self.local.wake_followers();
     }
 
+    /// Ends each turn of a workspace at once, for tests of the backlog.
+    pub fn simulate_short_turns(&self) {
+        self.results.has_short_turns.store(true, Ordering::Relaxed);
+    }
+
     pub(crate) fn now(&self) -> Timestamp {
         self.results.simulated.lock().unwrap_or_else(acquaint_access::now)
     }

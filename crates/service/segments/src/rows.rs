@@ -6,10 +6,15 @@
 //! | `w` workspace | [`WorkspaceProgress`] |
 //! | `c` workspace, profile id | [`CustomerRow`], then its [`Contribution`] |
 //! | `t` workspace, time, profile id | nothing: a timer |
+//! | `d` workspace, profile id | a customer who waits for the next turn of the workspace |
+//! | `q` workspace, time, profile id | nothing: the place of such a customer in the backlog |
+//!
+//! A row gains members at its end. In the row of an earlier program, they are zero or empty.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use acquaint_api::experience::EvaluationBound;
 use acquaint_cx::Contribution;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
@@ -25,6 +30,19 @@ pub(crate) const FORMAT: u32 = 1;
 /// The folder in the data directory.
 pub(crate) const FOLDER: &str = "experience";
 pub(crate) const HEAD: &[u8] = b"h";
+/// The members that a row has gained since the first one of this format. Zero takes one byte.
+const LATER_MEMBERS: [u8; 3] = [0; 3];
+
+/// A key with its new value, or with none to delete it.
+pub(crate) type Write = (Vec<u8>, Option<Vec<u8>>);
+
+/// A list of customers in the order of time.
+#[derive(Clone, Copy)]
+#[repr(u8)]
+pub(crate) enum Timeline {
+    Timers = b't',
+    Backlog = b'q',
+}
 
 /// The data that the rows were derived from.
 #[derive(Serialize, Deserialize)]
@@ -58,6 +76,12 @@ pub(crate) struct WorkspaceProgress {
     pub(crate) truncated: u64,
     /// The number of members by the id of the segment.
     pub(crate) members: BTreeMap<u32, u64>,
+    /// The same for the customers who exceed the budget of work.
+    pub(crate) undecided: BTreeMap<u32, u64>,
+    /// The start of the first step, in milliseconds since 1970.
+    pub(crate) began_ms: i64,
+    /// No customer of the backlog has waited longer. None if it is empty.
+    pub(crate) backlog: Option<Timestamp>,
 }
 
 /// The place of a scan of all customers.
@@ -82,7 +106,18 @@ impl WorkspaceProgress {
     }
 
     pub(crate) fn is_due(&self, at: Timestamp) -> bool {
-        self.timer.is_some_and(|timer| timer <= at)
+        self.timer.into_iter().chain(self.backlog).any(|time| time <= at)
+    }
+
+    /// The bounds that the results of a segment, or of all customers, have reached.
+    pub(crate) fn bounds(&self, segment: Option<&SegmentRow>) -> Vec<EvaluationBound> {
+        let is_undecided = segment.is_some_and(|segment| self.undecided.contains_key(&segment.id));
+        let bounds = [
+            (self.truncated > 0).then_some(EvaluationBound::CustomerInteractions),
+            is_undecided.then_some(EvaluationBound::CustomerWork),
+            self.backlog.map(|_| EvaluationBound::WorkspaceTurn),
+        ];
+        bounds.into_iter().flatten().collect()
     }
 
     /// Adds a customer to the sums, or with -1 subtracts it.
@@ -93,6 +128,7 @@ impl WorkspaceProgress {
             add(&mut self.truncated);
         }
         row.segments.iter().for_each(|segment| add(self.members.entry(*segment).or_default()));
+        row.undecided.iter().for_each(|segment| add(self.undecided.entry(*segment).or_default()));
     }
 }
 
@@ -118,12 +154,28 @@ pub(crate) struct CustomerRow {
     pub(crate) interactions: u64,
     /// The number of interactions that were no history, and the last receipt of one.
     pub(crate) live: (u64, i64),
+    /// The cause of the last change in the audience of each segment.
+    pub(crate) admissions: BTreeMap<u32, MembershipCause>,
+    /// The segments that need more work than the budget has.
+    pub(crate) undecided: BTreeSet<u32>,
+    /// It has no data that an erasure up to this time removes, in milliseconds since 1970.
+    pub(crate) known_ms: i64,
 }
 
 impl CustomerRow {
     /// Whether it is a member under the present definition.
     pub(crate) fn is_in(&self, segment: &SegmentRow) -> bool {
         self.revision >= segment.revision && self.segments.contains(&segment.id)
+    }
+
+    /// Whether it has the consent that the trigger of a segment needs.
+    pub(crate) fn has_consent(&self, segment: &SegmentRow, at: Timestamp) -> bool {
+        segment.purpose.as_ref().is_none_or(|purpose| self.has_granted(purpose, at))
+    }
+
+    /// Whether it was in the audience of a segment when it was evaluated.
+    pub(crate) fn was_in_audience(&self, segment: &SegmentRow) -> bool {
+        self.segments.contains(&segment.id) && self.has_consent(segment, Timestamp::MIN)
     }
 
     pub(crate) fn has_granted(&self, purpose: &str, at: Timestamp) -> bool {
@@ -146,7 +198,7 @@ impl<'a> Encoded<'a> {
     }
 
     pub(crate) fn row(self) -> Result<CustomerRow, Error> {
-        decode(self.0)
+        decode_extended(self.0)
     }
 
     pub(crate) fn contribution(self) -> Result<Contribution, Error> {
@@ -173,13 +225,17 @@ impl Rows<'_> {
         self.key(b'c', &id.0)
     }
 
-    pub(crate) fn timer_key(&self, time: Timestamp, id: IdentifierId) -> Vec<u8> {
-        self.key(b't', &[&time.0.to_be_bytes()[..], &id.0].concat())
+    pub(crate) fn waiting_key(&self, id: IdentifierId) -> Vec<u8> {
+        self.key(b'd', &id.0)
+    }
+
+    pub(crate) fn timed_key(&self, list: Timeline, time: Timestamp, id: IdentifierId) -> Vec<u8> {
+        self.key(list as u8, &[&time.0.to_be_bytes()[..], &id.0].concat())
     }
 
     pub(crate) fn progress(&self) -> Result<WorkspaceProgress, Error> {
         let bytes = self.view.get(&self.progress_key())?;
-        Ok(bytes.map(|bytes| decode(&bytes)).transpose()?.unwrap_or_default())
+        Ok(bytes.map(|bytes| decode_extended(&bytes)).transpose()?.unwrap_or_default())
     }
 
     pub(crate) fn customer(&self, id: IdentifierId) -> Result<Option<CustomerRow>, Error> {
@@ -198,13 +254,14 @@ impl Rows<'_> {
         })
     }
 
-    /// Visits the timers from a time on, until `visit` returns false.
-    pub(crate) fn timers(
+    /// Visits a list from a time on, until `visit` returns false.
+    pub(crate) fn timed(
         &self,
+        list: Timeline,
         from: Timestamp,
         mut visit: impl FnMut(Timestamp, IdentifierId) -> bool,
     ) -> Result<(), Error> {
-        self.view.for_each(&self.key(b't', &[]), &from.0.to_be_bytes(), |key, _| {
+        self.view.for_each(&self.key(list as u8, &[]), &from.0.to_be_bytes(), |key, _| {
             let (time, id) = key.split_first_chunk().ok_or_else(|| damaged("short key"))?;
             let id = IdentifierId(id.try_into().map_err(damaged)?);
             Ok(flow(visit(Timestamp(i64::from_be_bytes(*time)), id)))
@@ -224,6 +281,11 @@ pub(crate) fn encode(value: &impl Serialize) -> Result<Vec<u8>, Error> {
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
     let config = bincode::config::standard().with_limit::<{ 64 << 20 }>();
     Ok(bincode::serde::decode_from_slice(bytes, config).map_err(damaged)?.0)
+}
+
+/// Decodes a row that has gained members.
+fn decode_extended<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
+    decode(bytes).or_else(|_| decode(&[bytes, &LATER_MEMBERS].concat()))
 }
 
 pub(crate) fn damaged(error: impl ToString) -> Error {

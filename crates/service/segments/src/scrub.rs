@@ -19,7 +19,10 @@ impl Segments {
             // There are no workspaces while the store is opened again.
             done.cursor.covers(&position.groups)
                 && !done.workspaces.is_empty()
-                && done.workspaces.values().all(|progress| !progress.is_stale)
+                && done
+                    .workspaces
+                    .values()
+                    .all(|progress| !progress.is_stale && progress.backlog.is_none())
         };
         let store = self.results.store.lock().clone();
         match store.filter(|_| is_current) {

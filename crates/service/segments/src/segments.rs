@@ -1,6 +1,6 @@
 //! The state that the evaluator and the requests share.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
@@ -60,6 +60,8 @@ pub(crate) struct Results {
     pub(crate) evaluated: watch::Sender<Evaluated>,
     /// The time of a simulated clock.
     pub(crate) simulated: Mutex<Option<Timestamp>>,
+    /// Whether a test has given the turns of workspaces no time.
+    pub(crate) has_short_turns: AtomicBool,
     /// Held while this node changes definitions.
     pub(crate) defining: tokio::sync::Mutex<()>,
 }
@@ -69,6 +71,8 @@ pub(crate) struct Results {
 pub(crate) struct Evaluated {
     pub(crate) cursor: FeedCursor,
     pub(crate) workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
+    /// The workspaces that this node leads, and whose customers it has not all compared yet.
+    pub(crate) unrecorded: BTreeSet<WorkspaceId>,
     /// The start of the last step that left neither a change nor a timer waiting.
     pub(crate) caught_up: Option<Instant>,
 }

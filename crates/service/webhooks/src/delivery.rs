@@ -12,6 +12,7 @@
 //!   a customer therefore arrive in order.
 //! - A message is in the registry before it is sent, so a new leader repeats it with the same id
 //!   and body. While a node of the cluster does not know this command, it is only in memory.
+//! - Triggers are checked before each attempt. A message can therefore lose some, or all of them.
 //! - The status 410 disables a webhook. It keeps its message and its progress.
 //! - If the changes after the progress are deleted, the webhook receives one change of everything.
 
@@ -27,7 +28,7 @@ use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
 use acquaint_query::{ChangesPage, ReadContext, changes};
 use acquaint_replica::{Progress, WORKSPACES_MAX, Worker, delivery_of, proposals};
-use acquaint_segments::NextMessage;
+use acquaint_segments::{Attempt, NextMessage};
 use acquaint_storage::command::{
     Command, DeliveryChange, RegistryCommand, RegistryOutcome, WebhookReport,
 };
@@ -213,6 +214,13 @@ impl Delivery {
             }
             (None, None) => return self.find_message(webhooks, webhook).await,
         };
+        let Some(body) = webhooks.segments.sendable(self.workspace, body, Attempt::InOrder).await?
+        else {
+            self.unrecorded = None;
+            let report =
+                WebhookReport { sent: end, failure: webhook.failure, ..WebhookReport::default() };
+            return self.report(webhooks, report, Next::Now).await;
+        };
         let message = Message { id, body };
         match send(webhooks, &webhook, &state, &message).await {
             Ok(()) => {
@@ -238,6 +246,7 @@ impl Delivery {
                 self.unrecorded = Some((webhook.sent, message));
                 Ok(Next::Now)
             }
+            NextMessage::Later => Ok(Next::After(GATHER_TIME)),
             NextMessage::None(end, more) => {
                 let next = if more { Next::Now } else { Next::News(news) };
                 if end == webhook.sent || !more && self.recorded.elapsed() <= PROGRESS_INTERVAL {
@@ -262,10 +271,7 @@ impl Delivery {
         let subscription =
             webhooks.local.store().view().get(&Key::Subscription { workspace, webhook })?;
         if let Some(segments) = subscription {
-            let read = move |webhooks: &Arc<Webhooks>| {
-                webhooks.segments.triggers((workspace, webhook), &segments, &after)
-            };
-            return webhooks.local.run_blocking(webhooks, read).await?;
+            return webhooks.segments.next_triggers((workspace, webhook), segments, after).await;
         }
         let page = self.read(webhooks, after).await?;
         let end = page.cursor.clone();
@@ -362,8 +368,13 @@ impl Delivery {
         number: u64,
         letter: DeadLetterRow,
     ) -> Result<Next, Error> {
-        let message = Message { id: letter.id, body: letter.body };
-        let failure = send(webhooks, webhook, state, &message).await.err();
+        let body = webhooks.segments.sendable(self.workspace, letter.body, Attempt::Replay).await?;
+        let failure = match body {
+            Some(body) => {
+                send(webhooks, webhook, state, &Message { id: letter.id, body }).await.err()
+            }
+            None => None,
+        };
         if let Some(refused) = &failure
             && self.disables(webhooks, webhook, refused).await?
         {

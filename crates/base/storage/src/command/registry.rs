@@ -10,8 +10,9 @@ use crate::{
     AuditClass, KeyDigest, SlotMap,
     row::{
         AccessKeyRow, AuditRow, DeadLetterRow, ExperienceRow, FeedCursor, FirstAccessKeyRow,
-        MemberRow, PendingMessage, QuotasRow, SourceRow, StandingsRow, StoryRules, SubscriptionRow,
-        TransitionsRow, WebhookFailure, WebhookRow, WebhookSecret, WorkspaceRow, stored,
+        FirstStandingsRow, FirstTransitionsRow, MemberRow, PendingMessage, QuotasRow, SourceRow,
+        StandingsRow, StoryRules, SubscriptionRow, TransitionsRow, WebhookFailure, WebhookRow,
+        WebhookSecret, WorkspaceRow, stored,
     },
 };
 
@@ -222,9 +223,9 @@ pub enum RegistryCommand {
         /// The number that the last transitions must have.
         after: u64,
         /// The transitions.
-        rows: Vec<TransitionsRow>,
+        rows: Vec<FirstTransitionsRow>,
         /// The new standings by profile id.
-        standings: Vec<(IdentifierId, StandingsRow)>,
+        standings: Vec<(IdentifierId, FirstStandingsRow)>,
     },
     /// Adds a webhook for the triggers of segments.
     SubscribeWebhook {
@@ -259,6 +260,17 @@ pub enum RegistryCommand {
     },
     /// Records the backup of the cluster, or that it has none any more.
     SetBackup(Option<crate::row::BackupRow>),
+    /// Does the same as [`RecordTransitions`](Self::RecordTransitions), with the audiences.
+    RecordAudiences {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The number that the last transitions must have.
+        after: u64,
+        /// The transitions.
+        rows: Vec<TransitionsRow>,
+        /// The new standings by profile id.
+        standings: Vec<(IdentifierId, StandingsRow)>,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -327,6 +339,8 @@ pub struct AuditLimits {
 pub const COMMANDS: u16 = 6;
 /// The first command version with layouts.
 pub const LAYOUT_COMMANDS: u16 = 5;
+/// The first command version with the audiences of segments.
+pub const AUDIENCE_COMMANDS: u16 = 6;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -391,6 +405,7 @@ impl Command for RegistryCommand {
             Self::SetLayout(_) | Self::PlanLayout(_) | Self::SetSite { .. } => LAYOUT_COMMANDS,
             Self::SetOptOuts { .. } => 6,
             Self::SetBackup(_) => crate::row::BackupRow::COMMANDS,
+            Self::RecordAudiences { .. } => AUDIENCE_COMMANDS,
         }
     }
 }

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::stored;
+use super::{FirstStandingsRow, FirstTransitionsRow, stored};
+use crate::Error;
+use crate::codec::{Stored, decode_first};
 
 /// The segments, the settings and the forecast of a workspace.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,13 +57,18 @@ pub struct SegmentRow {
     pub cooldown: Option<(String, i64)>,
     /// Whether only the first entry fires.
     pub once: bool,
-    /// Whether every cause fires.
+    /// Whether a definition and an import fire too.
     pub backfill: bool,
 }
 
-/// The result of all recorded transitions of a profile id, by the id of the segment.
+/// The result of all recorded transitions of a profile id.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StandingsRow(pub BTreeMap<u32, Standing>);
+pub struct StandingsRow {
+    /// The standings by the id of the segment.
+    pub segments: BTreeMap<u32, Standing>,
+    /// The earlier profile ids of the customer under which an entry waits for its exit.
+    pub merged: BTreeSet<IdentifierId>,
+}
 
 /// The result of the recorded transitions of a profile id in one segment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,8 +77,26 @@ pub struct Standing {
     pub since: Option<Timestamp>,
     /// The time of the last entry that fired.
     pub fired: Option<Timestamp>,
-    /// Whether a cooldown has held the entry back, so that the exit does not fire either.
-    pub is_muted: bool,
+    /// What receivers know of it.
+    pub audience: Audience,
+}
+
+/// The place of a profile id in the audience of a segment: its members who have the consent.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Audience {
+    /// It is no member, or lacks the consent.
+    #[default]
+    Outside,
+    /// Its entry has fired, so its exit fires whatever the cause is.
+    Entered,
+    /// Its entry was no news. A receiver can have it from the list of members.
+    Quiet,
+    /// The entry has fired under another id, which gets the exit.
+    Covered,
+    /// A cooldown has held the entry back, so the exit does not fire either.
+    Muted,
+    /// It is a member in a row of version 1, which does not say whether the entry has fired.
+    Unknown,
 }
 
 /// Transitions that were recorded together.
@@ -109,6 +134,40 @@ pub struct Transition {
     pub cause: MembershipCause,
     /// Whether it is a trigger.
     pub fired: bool,
+    /// The reason why it is none.
+    pub silence: Option<Silence>,
+    /// Whether only the audience has changed. `is_member` is then about the audience.
+    pub is_of_audience: bool,
+    /// Whether the customer is gone, so that only the profile id may be sent.
+    pub is_anonymous: bool,
+}
+
+impl Transition {
+    /// A change of the members that has not fired.
+    #[must_use]
+    pub fn new(segment: u32, is_member: bool, cause: MembershipCause) -> Self {
+        let (fired, is_of_audience, is_anonymous) = (false, false, false);
+        Self { segment, is_member, cause, fired, silence: None, is_of_audience, is_anonymous }
+    }
+}
+
+/// The reason why a transition has not fired.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Silence {
+    /// The customer lacks the consent.
+    Consent,
+    /// The last entry is too recent.
+    Cooldown,
+    /// An earlier entry has fired.
+    Once,
+    /// The cause fires only with `backfill`.
+    Backfill,
+    /// Erasure, retention, a rebuild or a restore has caused it.
+    Maintenance,
+    /// The segment is disabled.
+    Disabled,
+    /// No entry has fired under this id.
+    NoEntry,
 }
 
 /// The cause of a transition.
@@ -135,4 +194,24 @@ pub enum MembershipCause {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SubscriptionRow(pub BTreeSet<String>);
 
-stored!(StandingsRow, TransitionsRow, SubscriptionRow);
+stored!(SubscriptionRow);
+
+/// Version 1 had no audiences.
+impl Stored for StandingsRow {
+    const NAME: &'static str = "StandingsRow";
+    const VERSION: u8 = 2;
+
+    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
+        decode_first::<Self, FirstStandingsRow>(version, body).map(Self::from)
+    }
+}
+
+/// Version 1 had only changes of the members, without the reasons of silence.
+impl Stored for TransitionsRow {
+    const NAME: &'static str = "TransitionsRow";
+    const VERSION: u8 = 2;
+
+    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
+        decode_first::<Self, FirstTransitionsRow>(version, body).map(Self::from)
+    }
+}

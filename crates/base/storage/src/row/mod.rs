@@ -11,6 +11,7 @@ mod consensus;
 mod erasure_survey;
 mod experience;
 mod feed;
+mod first_transitions;
 mod identity;
 mod layout;
 mod lifecycle;
@@ -29,13 +30,14 @@ pub use backup::BackupRow;
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};
 pub use erasure_survey::{ErasureSurvey, KeptIdentifier, MessagePrefix};
 pub use experience::{
-    CustomerTransitions, ExperienceRow, MembershipCause, SegmentRow, Standing, StandingsRow,
-    SubscriptionRow, Transition, TransitionsRow,
+    Audience, CustomerTransitions, ExperienceRow, MembershipCause, SegmentRow, Silence, Standing,
+    StandingsRow, SubscriptionRow, Transition, TransitionsRow,
 };
 pub use feed::{
     AddedInteractions, AllChanged, CursorError, FactSections, FeedChange, FeedChangeRow,
     FeedCursor, FeedEntryRow,
 };
+pub use first_transitions::{FirstStandingsRow, FirstTransitionsRow};
 pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 pub use lifecycle::{

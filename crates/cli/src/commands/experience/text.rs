@@ -1,14 +1,13 @@
 //! Measures, journeys and segments as tables. An incomplete result ends with a note.
 
 use acquaint_api::experience::{
-    CommentsBody, ForecastBody, JourneyBody, MeasureBody, MeasuresBody, MembersBody,
-    MembershipBody, PersonaBody, SegmentBody, SegmentState, SegmentsBody, TransitionsBody,
+    CommentsBody, EvaluationBound, ForecastBody, JourneyBody, MeasureBody, MeasuresBody,
+    MembersBody, MembershipBody, PersonaBody, SegmentBody, SegmentState, SegmentsBody,
+    TransitionsBody,
 };
 use acquaint_context::{condition_text, measure_caveats, measure_text};
 
 use crate::terminal::{counted, grouped, minute, printable, table};
-
-const TRUNCATED: &str = "note: a customer has more interactions than an evaluation reads\n";
 
 fn building(thousandths: Option<u16>) -> String {
     let note =
@@ -147,7 +146,15 @@ pub(super) fn segment(one: &SegmentBody) -> String {
         one.trigger.backfill.then(|| "fires for stored history".to_owned()),
     ];
     let lines = lines.iter().flatten().map(|line| format!("  {}\n", printable(line)));
-    format!("{}: {}\n{}", one.name, size(one), lines.collect::<String>())
+    let notes = notes(false, &one.bounds);
+    format!("{}: {}\n{}{notes}", one.name, size(one), lines.collect::<String>())
+}
+
+/// A line for each reached bound. An earlier release only says whether it has truncated.
+fn notes(is_truncated: bool, bounds: &[EvaluationBound]) -> String {
+    let unnamed =
+        (is_truncated && bounds.is_empty()).then_some(&EvaluationBound::CustomerInteractions);
+    bounds.iter().chain(unnamed).map(|bound| format!("note: {}\n", bound.says())).collect()
 }
 
 pub(super) fn members(page: &MembersBody) -> String {
@@ -159,7 +166,7 @@ pub(super) fn members(page: &MembersBody) -> String {
     let mut text =
         format!("{}{about}{}\n", rows.unwrap_or_default(), counted(page.total, "customer"));
     text.extend(page.next.as_ref().map(|next| format!("continue with --page {next}\n")));
-    text.extend(page.truncated.then_some(TRUNCATED));
+    text += &notes(page.truncated, &page.bounds);
     text + &building(page.building)
 }
 
@@ -194,14 +201,17 @@ pub(super) fn membership(body: &MembershipBody) -> String {
     text.push_str(&table(["condition", "result", "value", "since"], rows));
     let until = body.next_change.as_deref().map(minute);
     text.extend(until.map(|time| format!("without a message, this holds at least until {time}\n")));
-    text.extend(body.truncated.then_some(TRUNCATED));
-    text
+    text + &notes(body.truncated, &body.bounds)
 }
 
 pub(super) fn transitions(page: &TransitionsBody) -> String {
     let lines = page.changes.iter().map(|one| {
         let (time, kind, cause) = (minute(&one.since), one.kind.as_str(), one.cause.as_str());
-        let fired = if one.fired { ", fired" } else { "" };
+        let fired = match one.reason {
+            _ if one.fired => ", fired".to_owned(),
+            Some(reason) => format!(", not fired: {}", reason.as_str().replace('_', " ")),
+            None => String::new(),
+        };
         format!("{time}  {} {kind} {} ({cause}{fired})\n", one.profile_id, one.segment)
     });
     lines.collect()

@@ -2,18 +2,15 @@
 //!
 //! A new row names its revision, so the late command of an earlier leader changes nothing.
 
-use std::collections::BTreeSet;
-
 use acquaint_consensus::At;
-use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
+use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::command::{LifecycleCommand, RegistryOutcome, Trace};
 use acquaint_storage::row::{
-    DeadLetterRow, DeliveryRow, ErasureRow, MembershipCause, RetentionRow, ScrubRow, SettingRow,
-    SourceRow, Standing, StandingsRow, Transition, TransitionsRow,
+    DeadLetterRow, DeliveryRow, ErasureRow, RetentionRow, ScrubRow, SettingRow, SourceRow,
 };
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
-use super::audit;
+use super::{audit, segments};
 
 /// An erasure before and after a command.
 pub(super) type Saved = (Option<ErasureRow>, ErasureRow);
@@ -115,24 +112,10 @@ fn blank(workspace: WorkspaceId, trace: Trace, batch: &mut Batch<'_>) -> Result<
             audit::blank_reason(workspace, class, time, id, batch)?
         }
         Trace::Standings(profile) => {
-            let key = Key::Standings { workspace, profile };
-            let mut row: StandingsRow = batch.get(&key)?.unwrap_or_default();
-            // The recorder ends a membership, so that copies of the segment learn of it.
-            row.0.retain(|_, standing| {
-                *standing = Standing { since: standing.since, ..Standing::default() };
-                standing.since.is_some()
-            });
-            match row.0.is_empty() {
-                true => batch.delete(&key),
-                false => batch.put(&key, &row),
-            }
+            segments::blank_standings(&Key::Standings { workspace, profile }, batch)?
         }
         Trace::Transitions(number, profiles) => {
-            let key = Key::Transitions { workspace, number };
-            if let Some(mut row) = batch.get(&key)? {
-                blank_transitions(&mut row, &profiles);
-                batch.put(&key, &row);
-            }
+            segments::blank_transitions(&Key::Transitions { workspace, number }, &profiles, batch)?
         }
         Trace::WebhookMessage { webhook, number: Some(number), body, .. } => {
             let key = Key::DeadLetter { workspace, webhook, number };
@@ -150,21 +133,4 @@ fn blank(workspace: WorkspaceId, trace: Trace, batch: &mut Batch<'_>) -> Result<
         }
     }
     Ok(())
-}
-
-/// Hides the entries of these profile ids. Their exits become the kind `ended`, which a reader who
-/// has seen the entry needs. All transitions keep their places, which are a part of their ids.
-fn blank_transitions(row: &mut TransitionsRow, profiles: &BTreeSet<IdentifierId>) {
-    for customer in &mut row.customers {
-        customer.previous.retain(|id| !profiles.contains(id));
-        if !profiles.contains(&customer.profile) {
-            continue;
-        }
-        for transition in &mut customer.transitions {
-            // No segment has the id 0.
-            let segment = if transition.is_member { 0 } else { transition.segment };
-            let cause = MembershipCause::Succession;
-            *transition = Transition { segment, is_member: false, cause, fired: false };
-        }
-    }
 }

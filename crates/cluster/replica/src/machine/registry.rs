@@ -181,7 +181,13 @@ impl Machine for RegistryMachine {
             }
             RegistryCommand::RecordTransitions { workspace, after, rows, standings } => {
                 self.feed.wake(workspace);
-                segments::record(workspace, after, &rows, &standings, batch)?
+                let time = rows.first().map(|row| row.time);
+                segments::record(workspace, after, time, &rows, &standings, batch)?
+            }
+            RegistryCommand::RecordAudiences { workspace, after, rows, standings } => {
+                self.feed.wake(workspace);
+                let time = rows.first().map(|row| row.time);
+                segments::record(workspace, after, time, &rows, &standings, batch)?
             }
             RegistryCommand::Lifecycle(command) => {
                 lifecycle::apply(at, command, &mut self.saved.lock(), batch)?

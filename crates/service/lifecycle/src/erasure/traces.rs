@@ -142,21 +142,35 @@ fn of_webhooks(context: &ReadContext<'_>, ids: &Ids) -> Result<Vec<Trace>, Error
     Ok(traces)
 }
 
-/// The body of a webhook's message without message ids, and without the triggers of these profile
-/// ids. `None` if it has neither.
-fn blanked(body: &str, ids: &Ids) -> Option<String> {
-    let mut body: Value = serde_json::from_str(body).ok()?;
-    let (mut had_samples, mut triggers) = (false, Vec::new());
+/// The body of a webhook's message without message ids, and without the entries of these profile
+/// ids. Their exits keep only the profile id. `None` if nothing changes.
+fn blanked(text: &str, ids: &Ids) -> Option<String> {
+    let before: Value = serde_json::from_str(text).ok()?;
+    let (mut body, mut triggers) = (before.clone(), Vec::new());
     body.pointer_mut("/data/changes")?.as_array_mut()?.retain_mut(|change| {
-        had_samples |=
-            change.as_object_mut().and_then(|all| all.remove("sampleMessageIds")).is_some();
-        let profile = change["profileId"].as_str().and_then(|id| id.parse::<ProfileId>().ok());
-        let is_erased = profile.is_some_and(|id| ids.contains_key(&id.0));
-        triggers.extend(is_erased.then(|| change["id"].clone()));
-        !is_erased
+        let is_erased = is_of_erased(change, ids) == Some(true);
+        let Some(members) = change.as_object_mut() else { return true };
+        members.remove("sampleMessageIds");
+        if is_erased {
+            members.remove("previousIds");
+            triggers.push(change["id"].clone());
+        }
+        !is_erased || change["kind"] == "exited"
     });
     if let Some(Value::Array(events)) = body.get_mut("batch") {
-        events.retain(|event| !triggers.contains(&event["messageId"]));
+        events.retain_mut(|event| {
+            let is_erased = triggers.contains(&event["messageId"]);
+            if is_erased {
+                (event["userId"], event["anonymousId"]) = (Value::Null, Value::Null);
+            }
+            !is_erased || event["event"] == "Audience Exited"
+        });
     }
-    (had_samples || !triggers.is_empty()).then(|| body.to_string())
+    (body != before).then(|| body.to_string())
+}
+
+/// Whether a trigger is about an erased person, and not about their return.
+fn is_of_erased(change: &Value, ids: &Ids) -> Option<bool> {
+    let profile: ProfileId = change["profileId"].as_str()?.parse().ok()?;
+    Some(Timestamp::parse_rfc3339(change["since"].as_str()?).ok()? <= *ids.get(&profile.0)?)
 }

@@ -72,7 +72,8 @@ impl ExperienceJson {
                 (asked.emotion && shows_emotion).then(|| emotion(&all.emotion, disclosed));
             json.measures = asked.measures.then(|| measures(&all, disclosure, disclosed));
         }
-        (json.is_truncated, json.valid_until) = (customer.is_truncated(), moment.next_change());
+        json.is_truncated = customer.is_truncated() || moment.is_over_budget();
+        json.valid_until = moment.next_change();
         Ok(json)
     }
 }
@@ -113,7 +114,8 @@ fn measures(
     }
     if disclosure.shows_data(&[Data::Interactions]) {
         body.last_asked = all.last_asked.map(|time| time.to_string());
-        body.preferred_channel = all.channels.first().map(|(name, _)| name.clone());
+        body.preferred_channel =
+            all.channels.first().map(|(name, _)| disclosed.text(name).into_owned());
         let counts = [
             ("open_cases", all.open_cases),
             ("open_promises", all.open_promises),

@@ -207,7 +207,8 @@ impl Export<'_, '_> {
         self.document.section(Section::Transitions)?;
         for_each_row(self.context, &KeyRange::transitions(workspace.id), |row: TransitionsRow| {
             let own = row.customers.iter().filter(|one| self.person.ids.contains(&one.profile));
-            own.flat_map(|one| &one.transitions).try_for_each(|transition| {
+            let all = own.flat_map(|one| &one.transitions);
+            all.filter(|one| !one.is_of_audience).try_for_each(|transition| {
                 let mut segments = workspace.experience.row.segments.iter();
                 let segment = segments.find(|(_, segment)| segment.id == transition.segment);
                 self.document.item(&SubjectTransitionBody {

@@ -2,6 +2,7 @@
 //!
 //! It compares two evaluations, and does not ask what led to the second. A message therefore fires
 //! also if a scan or a timer reaches its customer before the feed does.
+//! Whatever erasure, retention or other identity rules have done is a rebuild.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,9 +11,11 @@ use acquaint_feed::{Feed, NextChange};
 use acquaint_identity::{Cause, IdentifierId};
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;
-use acquaint_storage::row::{ExperienceRow, FeedChange, MembershipCause};
+use acquaint_storage::row::{ExperienceRow, FeedChange, MembershipCause, SegmentRow};
+use serde::{Deserialize, Serialize};
 
-use crate::rows::CustomerRow;
+use crate::evaluator::maintenance::News;
+use crate::rows::{CustomerRow, WorkspaceProgress};
 
 /// The changes of identity that one step reads, and the profile ids that it keeps of them.
 const CHANGES_ENOUGH: usize = 100_000;
@@ -21,10 +24,47 @@ const IDS_ENOUGH: usize = 4_096;
 const PREVIOUS_MAX: usize = 32;
 
 /// The profiles that a profile was merged or split from.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Origin {
     pub(crate) ids: BTreeSet<IdentifierId>,
     is_by_operator: bool,
+    is_by_maintenance: bool,
+}
+
+impl Origin {
+    fn add(&mut self, other: &Self) {
+        self.is_by_operator |= other.is_by_operator;
+        self.is_by_maintenance |= other.is_by_maintenance;
+        self.ids.extend(other.ids.iter().take(PREVIOUS_MAX - self.ids.len()));
+    }
+}
+
+/// The merges and splits of a customer since the last evaluation.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Ancestry {
+    origin: Option<Origin>,
+    /// The rows of the other previous ids.
+    others: BTreeMap<IdentifierId, CustomerRow>,
+}
+
+impl Ancestry {
+    pub(crate) fn new(origin: Origin, others: BTreeMap<IdentifierId, CustomerRow>) -> Self {
+        Self { origin: Some(origin), others }
+    }
+
+    /// Adds earlier merges and splits of the customer with this id.
+    pub(crate) fn add(&mut self, id: IdentifierId, earlier: Self) {
+        if let Some(origin) = &earlier.origin {
+            self.origin.get_or_insert_default().add(origin);
+        }
+        let others = earlier.others.into_iter().filter(|(other, _)| *other != id);
+        self.others.extend(others.take(PREVIOUS_MAX - self.others.len()));
+    }
+
+    /// The previous ids other than this one. None without a merge or a split.
+    pub(crate) fn previous(&self, id: IdentifierId) -> Option<Vec<IdentifierId>> {
+        Some(self.origin.as_ref()?.ids.iter().copied().filter(|other| *other != id).collect())
+    }
 }
 
 /// The merges and splits up to the view of an evaluation, which is ahead of the feed's cursor.
@@ -37,7 +77,11 @@ pub(crate) struct Lineage {
 
 impl Lineage {
     /// Reads those after a log index, and advances it.
-    pub(crate) fn read(context: &ReadContext<'_>, index: &mut u64) -> Result<Self, Error> {
+    pub(crate) fn read(
+        context: &ReadContext<'_>,
+        index: &mut u64,
+        is_being_erased: impl Fn(IdentifierId) -> bool,
+    ) -> Result<Self, Error> {
         let (mut lineage, group) = (Self::default(), context.workspace.identity_group);
         let (feed, after) = (Feed::new(vec![group]), [(group, *index)].into_iter().collect());
         *index = feed.end(&context.view)?.at(group);
@@ -50,12 +94,15 @@ impl Lineage {
             read += changes.len() + 1;
             for change in changes.into_iter().filter(|change| !change.old.is_empty()) {
                 let is_by_operator = matches!(change.cause, Cause::Fact(_) | Cause::Undo(_));
-                let mut origin = Origin { ids: BTreeSet::new(), is_by_operator };
+                // An erasure also withdraws the facts about its person.
+                let is_by_maintenance =
+                    matches!(change.cause, Cause::Retracted(_) | Cause::Rules(_))
+                        || matches!(change.cause, Cause::Fact(fact) if fact.is_of_safeguard())
+                        || change.old.iter().any(|id| is_being_erased(*id));
+                let mut origin = Origin { ids: BTreeSet::new(), is_by_operator, is_by_maintenance };
                 for id in &change.old {
-                    let earlier = lineage.origins.remove(id);
-                    origin.is_by_operator |= earlier.as_ref().is_some_and(|one| one.is_by_operator);
-                    let ids = earlier.map_or_else(|| [*id].into(), |earlier| earlier.ids);
-                    origin.ids.extend(ids.into_iter().take(PREVIOUS_MAX - origin.ids.len()));
+                    let first = || Origin { ids: [*id].into(), ..Origin::default() };
+                    origin.add(&lineage.origins.remove(id).unwrap_or_else(first));
                 }
                 lineage.origins.extend(change.new.iter().map(|id| (*id, origin.clone())));
                 lineage.ids.extend(change.old.union(&change.new));
@@ -73,77 +120,115 @@ impl Lineage {
 pub(crate) struct Before<'a> {
     /// The row of the same id.
     pub(crate) own: Option<&'a CustomerRow>,
-    /// Those of its other previous ids.
-    pub(crate) others: Vec<CustomerRow>,
-    pub(crate) origin: Option<&'a Origin>,
-    /// The revision of the last complete scan. After one, a customer without any row is new.
-    pub(crate) built: Option<u32>,
-    /// The receipt before which a message is no news, in milliseconds since 1970.
-    pub(crate) not_before: i64,
+    pub(crate) ancestry: &'a Ancestry,
+    /// After a complete scan, a customer without any row is new.
+    pub(crate) progress: &'a WorkspaceProgress,
+    pub(crate) news: News,
 }
 
 impl Before<'_> {
     fn rows(&self) -> impl Iterator<Item = &CustomerRow> {
-        self.own.into_iter().chain(&self.others)
+        self.own.into_iter().chain(self.ancestry.others.values())
     }
 
-    fn cause(&self, new: &CustomerRow, at: Timestamp, history_ms: i64) -> MembershipCause {
-        let is_known = self.rows().next().is_some();
-        let has_message = new.live.0 > self.rows().map(|row| row.live.0).sum()
-            || new.live.1 > self.rows().map(|row| row.live.1).max().unwrap_or(0);
-        let has_grown = new.interactions > self.rows().map(|row| row.interactions).sum();
+    /// The cause of the differences to a new row. `received_ms` is the customer's last receipt.
+    pub(crate) fn cause(
+        &self,
+        new: &CustomerRow,
+        received_ms: i64,
+        at: Timestamp,
+        history_ms: i64,
+    ) -> MembershipCause {
+        use MembershipCause::{Identity, Import, Message, Rebuild, Time};
+        let (origin, is_known) = (self.ancestry.origin.as_ref(), self.rows().next().is_some());
+        if !is_known && self.progress.built.is_none() {
+            return if new.live.1 > self.progress.began_ms { Message } else { Rebuild };
+        }
+        let further_live = new.live.0.saturating_sub(self.rows().map(|row| row.live.0).sum());
+        let interactions: u64 = self.rows().map(|row| row.interactions).sum();
+        let has_lost = new.interactions < interactions + further_live;
+        let has_gained = self.rows().all(|row| new.interactions > row.interactions);
+        // The feed reports removed evidence like new evidence. But a removal merges nobody.
+        let is_removal = self.news.is_maintained
+            && origin.is_none_or(|one| !one.is_by_operator)
+            && (has_lost || origin.is_some() && !has_gained);
+        if is_removal || origin.is_some_and(|one| one.is_by_maintenance) {
+            return Rebuild;
+        }
+        // Maintenance also moves old messages to a customer.
+        let is_fresh = new.live.1 >= self.news.since_ms;
+        let has_message = is_fresh
+            && (further_live > 0
+                || new.live.1 > self.rows().map(|row| row.live.1).max().unwrap_or(0));
+        let (has_grown, may_be_import) =
+            (new.interactions > interactions, received_ms >= self.news.since_ms);
         // Identity can merge a step after the message that has caused it.
-        let is_recent = !has_grown && at.0 - new.live.1 <= history_ms;
-        match self.origin.filter(|_| is_known) {
-            _ if !is_known && self.built.is_none() => MembershipCause::Rebuild,
-            Some(origin) if origin.is_by_operator || has_message || is_recent => {
-                MembershipCause::Identity
-            }
-            Some(_) => MembershipCause::Import,
-            // Other identity rules also move old messages to a customer.
-            None if has_message && new.live.1 >= self.not_before => MembershipCause::Message,
-            None if has_grown && !has_message => MembershipCause::Import,
-            None if self.own.and_then(|own| own.timer).is_some_and(|timer| timer <= at) => {
-                MembershipCause::Time
-            }
-            None => MembershipCause::Rebuild,
+        let is_recent = is_fresh && !has_grown && at.0 - new.live.1 <= history_ms;
+        match origin.filter(|_| is_known) {
+            Some(origin) if origin.is_by_operator || has_message || is_recent => Identity,
+            Some(_) if may_be_import => Import,
+            Some(_) => Rebuild,
+            None if has_message => Message,
+            None if has_grown && may_be_import => Import,
+            None if self.own.and_then(|own| own.timer).is_some_and(|timer| timer <= at) => Time,
+            None => Rebuild,
         }
     }
 
-    /// Gives a new row the causes of its segments.
+    /// Gives a new row the causes of its segments and of their audiences.
     pub(crate) fn explain(
         &self,
         new: &mut CustomerRow,
         definitions: &ExperienceRow,
-        at: Timestamp,
-        history_ms: i64,
+        cause: MembershipCause,
     ) {
-        let cause = self.cause(new, at, history_ms);
-        let revision = self.rows().map(|row| row.revision).min();
         for segment in definitions.segments.values() {
-            let id = segment.id;
-            let is_member = new.segments.contains(&id);
-            let was_member = self.rows().any(|row| row.segments.contains(&id));
-            let was_own = self.own.is_some_and(|own| own.segments.contains(&id));
-            if is_member == was_member && is_member == was_own {
-                if let Some(own) = self.own {
-                    new.causes.extend(own.causes.get_key_value(&id));
-                    new.forfeited.extend(own.forfeited.get(&id));
-                }
-                continue;
+            let (id, is_redefined) = (segment.id, self.is_redefined(segment, new, cause));
+            let cause = if is_redefined { MembershipCause::Definition } else { cause };
+            let is_member = |row: &CustomerRow| row.segments.contains(&id);
+            if let Some(cause) = self.change(new, is_member, cause) {
+                new.causes.insert(id, cause);
+                new.forfeited
+                    .extend((!is_member(new) && !self.own.is_some_and(is_member)).then_some(id));
+            } else if let Some(own) = self.own {
+                new.causes.extend(own.causes.get_key_value(&id));
+                new.forfeited.extend(own.forfeited.get(&id));
             }
-            let is_redefined = match revision {
-                Some(revision) => revision < segment.revision,
-                None if cause == MembershipCause::Message => new.live.1 <= segment.changed_ms,
-                None => self.built.is_some_and(|built| built < segment.revision),
+            let admission = match self.change(new, |row| row.was_in_audience(segment), cause) {
+                // The trigger can have another purpose.
+                None if is_redefined && is_member(new) => Some(cause),
+                None => self.own.and_then(|own| own.admissions.get(&id).copied()),
+                changed => changed,
             };
-            let cause = match is_member == was_member {
-                true => MembershipCause::Succession,
-                false if is_redefined => MembershipCause::Definition,
-                false => cause,
-            };
-            new.causes.insert(id, cause);
-            new.forfeited.extend((!is_member && !was_own).then_some(id));
+            new.admissions.extend(admission.map(|cause| (id, cause)));
+        }
+    }
+
+    /// The cause of the change in a set of customers, if there is one.
+    fn change(
+        &self,
+        new: &CustomerRow,
+        is_in: impl Fn(&CustomerRow) -> bool,
+        cause: MembershipCause,
+    ) -> Option<MembershipCause> {
+        match is_in(new) {
+            now if now != self.rows().any(&is_in) => Some(cause),
+            now if now != self.own.is_some_and(&is_in) => Some(MembershipCause::Succession),
+            _ => None,
+        }
+    }
+
+    fn is_redefined(
+        &self,
+        segment: &SegmentRow,
+        new: &CustomerRow,
+        cause: MembershipCause,
+    ) -> bool {
+        match (self.rows().map(|row| row.revision).min(), self.progress.built) {
+            (Some(revision), _) => revision < segment.revision,
+            _ if cause == MembershipCause::Message => new.live.1 <= segment.changed_ms,
+            (None, Some(built)) => built < segment.revision,
+            (None, None) => self.progress.began_ms <= segment.changed_ms,
         }
     }
 }

@@ -3,8 +3,11 @@
 //! - A customer is evaluated from stored data alone, so a step can be repeated, and a new build
 //!   gives the same members and measures.
 //! - Rows, timers, sums and progress are one write.
+//! - Beside other workspaces, a step has a turn. Changed customers after its end join a backlog.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
 
 use acquaint_access::{Workspace, now};
 use acquaint_error::Error;
@@ -16,15 +19,17 @@ use acquaint_replica::STOPPING;
 use acquaint_storage::DerivedStore;
 
 use crate::Segments;
-use crate::evaluator::cause::{Before, Lineage};
-use crate::rows::{CustomerRow, Encoded, Rows, Scan, WorkspaceProgress, encode};
+use crate::evaluator::backlog::Waiting;
+use crate::evaluator::cause::{Ancestry, Before, Lineage};
+use crate::evaluator::maintenance::{Maintenance, News};
+use crate::rows::{CustomerRow, Encoded, Rows, Scan, Timeline, WorkspaceProgress, Write, encode};
 
 /// The customers of a scan in one step, and those of timers. New messages wait for them.
 const CUSTOMERS_MAX: usize = 256;
 /// The rows that the second part of a scan examines in one step.
 const ROWS_MAX: usize = 8_192;
-/// The time that a message can take from its receipt to its profile.
-const ARRIVAL_MS_MAX: i64 = 10_000;
+/// The time after which a step lets the other workspaces go on.
+const TURN: Duration = Duration::from_millis(200);
 
 struct Evaluation<'a> {
     segments: &'a Segments,
@@ -35,8 +40,16 @@ struct Evaluation<'a> {
     lineage: Lineage,
     at: Timestamp,
     history_ms: i64,
+    news: News,
+    /// The start of the step by the real clock.
+    began: Timestamp,
+    /// The end of its turn. None if there is no other workspace.
+    deadline: Option<Instant>,
+    /// Whether the step has begun with a backlog.
+    has_backlog: bool,
+    /// The ids that were evaluated, or added to the backlog.
     evaluated: BTreeSet<IdentifierId>,
-    writes: Vec<(Vec<u8>, Option<Vec<u8>>)>,
+    writes: Vec<Write>,
 }
 
 /// Does a step. Returns the new progress and the evaluated ids.
@@ -45,6 +58,7 @@ pub(crate) fn step(
     store: &DerivedStore,
     workspace: &Workspace,
     mut changes: WorkspaceChanges,
+    maintenance: &mut Maintenance,
     is_end_of_feed: bool,
 ) -> Result<(WorkspaceProgress, BTreeSet<IdentifierId>), Error> {
     let began = now();
@@ -55,48 +69,75 @@ pub(crate) fn step(
         let end = segments.local.replica().feed.end(&context.view)?;
         progress.lineage = end.at(workspace.identity_group);
     }
+    if progress.began_ms == 0 {
+        progress.began_ms = began.0;
+    }
     let is_stale = std::mem::take(&mut changes.all) || progress.edition == 0;
     if is_stale || progress.revision != revision {
         progress.is_stale |= is_stale;
         progress.edition += 1;
         (progress.revision, progress.scan) = (revision, Some(Scan::Profiles(None)));
     }
+    maintenance.look(segments, workspace.id)?;
+    let news = maintenance.news(&progress);
+    let is_being_erased = |id| {
+        let erased = news.is_maintained.then(|| segments.erased(workspace.id, id)).flatten();
+        erased.is_some_and(|erased| erased.is_pending)
+    };
     let mut step = Evaluation {
         segments,
         context,
         rows,
-        lineage: Lineage::read(context, &mut progress.lineage)?,
+        lineage: Lineage::read(context, &mut progress.lineage, is_being_erased)?,
+        has_backlog: progress.backlog.is_some(),
         progress,
         at: segments.now(),
         history_ms: i64::from(segments.local.config().experience.history_seconds) * 1_000,
+        news,
+        began,
+        deadline: end_of_turn(segments),
         evaluated: BTreeSet::new(),
         writes: Vec::new(),
     };
     // First, because evaluations set new timers.
     let mut ids = step.take_timers()?;
     ids.append(&mut step.lineage.ids);
+    step.work_off_backlog()?;
     changes.for_each_profile(context, |profile| match profile {
-        ChangedProfile::Customer(view) => step.evaluate(view.canonical, Some(&view)),
-        ChangedProfile::Ended(id) => step.evaluate(IdentifierId(id.0.0), None),
+        ChangedProfile::Customer(view) => step.follow(view.canonical, Some(&view)),
+        ChangedProfile::Ended(id) => step.follow(IdentifierId(id.0.0), None),
     })?;
-    step.evaluate_all(ids)?;
+    for id in &ids - &step.evaluated {
+        step.follow(id, context.customer(id)?.as_ref())?;
+    }
+    // A scan has a turn of its own, so that it also ends under load.
+    step.deadline = end_of_turn(segments);
     step.scan_profiles()?;
     step.scan_rows()?;
     let Evaluation { rows, mut progress, evaluated, mut writes, .. } = step;
     progress.members.retain(|_, members| *members > 0);
-    if is_end_of_feed && !progress.is_stale {
+    progress.undecided.retain(|_, customers| *customers > 0);
+    if is_end_of_feed && !progress.is_stale && progress.backlog.is_none() {
         progress.current_ms = began.0;
+        maintenance.catch_up(began);
     }
     writes.push((rows.progress_key(), Some(encode(&progress)?)));
     store.write(writes)?;
     Ok((progress, evaluated))
 }
 
+fn end_of_turn(segments: &Segments) -> Option<Instant> {
+    match segments.results.has_short_turns.load(Ordering::Relaxed) {
+        true => Some(Instant::now()),
+        false => (segments.local.workspaces().all().len() > 1).then(|| Instant::now() + TURN),
+    }
+}
+
 impl Evaluation<'_> {
     fn take_timers(&mut self) -> Result<BTreeSet<IdentifierId>, Error> {
         let mut due = BTreeSet::new();
         if let Some(first) = self.progress.timer.take_if(|timer| *timer <= self.at) {
-            self.rows.timers(first, |time, id| {
+            self.rows.timed(Timeline::Timers, first, |time, id| {
                 if time <= self.at && due.len() < CUSTOMERS_MAX {
                     due.insert(id);
                 } else {
@@ -108,16 +149,74 @@ impl Evaluation<'_> {
         Ok(due)
     }
 
+    fn is_late(&self) -> bool {
+        self.deadline.is_some_and(|deadline| Instant::now() >= deadline)
+    }
+
+    fn work_off_backlog(&mut self) -> Result<(), Error> {
+        let Some(first) = self.progress.backlog.take() else { return Ok(()) };
+        let mut waiting = Vec::new();
+        self.rows.timed(Timeline::Backlog, first, |time, id| {
+            waiting.push((time, id));
+            waiting.len() <= ROWS_MAX
+        })?;
+        for (place, (time, id)) in waiting.into_iter().enumerate() {
+            if place == ROWS_MAX || place > 0 && self.is_late() {
+                self.progress.backlog = Some(time);
+                break;
+            }
+            self.evaluate(id, self.context.customer(id)?.as_ref())?;
+        }
+        Ok(())
+    }
+
+    /// Evaluates a changed id, or adds it to the backlog. The row of an ended one goes at once.
+    fn follow(&mut self, id: IdentifierId, view: Option<&ProfileView>) -> Result<(), Error> {
+        if view.is_none() || !self.is_late() {
+            return self.evaluate(id, view);
+        }
+        if self.evaluated.insert(id) {
+            let known = self.waiting(id)?;
+            let since = known.as_ref().map_or(self.at, |known| known.since);
+            let waiting = Waiting { since, ancestry: self.ancestry(id, known)? };
+            self.writes.extend(waiting.put(&self.rows, id)?);
+            self.progress.backlog = self.progress.backlog.into_iter().chain([since]).min();
+        }
+        Ok(())
+    }
+
+    fn waiting(&self, id: IdentifierId) -> Result<Option<Waiting>, Error> {
+        if self.has_backlog { self.rows.waiting(id) } else { Ok(None) }
+    }
+
+    /// The merges and splits of this step, and those for which their customers still wait.
+    fn ancestry(&self, id: IdentifierId, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
+        let mut ancestry = waiting.map(|waiting| waiting.ancestry).unwrap_or_default();
+        let Some(origin) = self.lineage.origins.get(&id) else { return Ok(ancestry) };
+        let mut others = BTreeMap::new();
+        for other in origin.ids.iter().copied().filter(|other| *other != id) {
+            others.extend(self.rows.customer(other)?.map(|row| (other, row)));
+            if let Some(waiting) = self.waiting(other)? {
+                ancestry.add(id, waiting.ancestry);
+            }
+        }
+        ancestry.add(id, Ancestry::new(origin.clone(), others));
+        Ok(ancestry)
+    }
+
     fn scan_profiles(&mut self) -> Result<(), Error> {
         let Some(Scan::Profiles(after)) = self.progress.scan else { return Ok(()) };
         let page = self.context.resolve(|resolver| resolver.profiles(after, CUSTOMERS_MAX))?;
+        self.progress.scan = Some(Scan::Rows(None));
         for view in &page {
             if self.context.is_customer(view)? {
                 self.evaluate(view.canonical, Some(view))?;
             }
+            self.progress.scan = Some(Scan::Profiles(Some(view.root)));
+            if self.is_late() {
+                break;
+            }
         }
-        let next = page.last().map(|last| Scan::Profiles(Some(last.root)));
-        self.progress.scan = next.or(Some(Scan::Rows(None)));
         Ok(())
     }
 
@@ -131,17 +230,16 @@ impl Evaluation<'_> {
                 (read == ROWS_MAX || missed.len() == CUSTOMERS_MAX).then_some(Scan::Rows(Some(id)));
             Ok(next.is_none())
         })?;
-        self.evaluate_all(missed)?;
+        for id in missed {
+            self.evaluate(id, self.context.customer(id)?.as_ref())?;
+            if self.is_late() {
+                next = Some(Scan::Rows(Some(id)));
+                break;
+            }
+        }
         self.progress.scan = next;
         if next.is_none() {
             (self.progress.built, self.progress.is_stale) = (Some(self.progress.revision), false);
-        }
-        Ok(())
-    }
-
-    fn evaluate_all(&mut self, ids: BTreeSet<IdentifierId>) -> Result<(), Error> {
-        for id in &ids - &self.evaluated {
-            self.evaluate(id, self.context.customer(id)?.as_ref())?;
         }
         Ok(())
     }
@@ -154,15 +252,17 @@ impl Evaluation<'_> {
         if !self.evaluated.insert(id) {
             return Ok(());
         }
-        let old = self.rows.customer(id)?;
-        let new = view.map(|view| self.row_of(view, old.as_ref())).transpose()?;
+        let (old, waiting) = (self.rows.customer(id)?, self.waiting(id)?);
+        self.writes.extend(waiting.iter().flat_map(|waiting| waiting.delete(&self.rows, id)));
+        let new = view.map(|view| self.row_of(view, old.as_ref(), &self.ancestry(id, waiting)?));
+        let new = new.transpose()?;
         let (new, bytes) = new.unzip();
         let timer = |row: &Option<CustomerRow>| row.as_ref().and_then(|row| row.timer);
         for (row, sign, value) in [(&old, -1, None), (&new, 1, Some(Vec::new()))] {
             let Some(row) = row else { continue };
             self.progress.count(row, sign);
             if let Some(time) = row.timer.filter(|_| timer(&old) != timer(&new)) {
-                self.writes.push((self.rows.timer_key(time, id), value));
+                self.writes.push((self.rows.timed_key(Timeline::Timers, time, id), value));
             }
         }
         self.progress.timer = self.progress.timer.into_iter().chain(timer(&new)).min();
@@ -175,10 +275,12 @@ impl Evaluation<'_> {
         &self,
         view: &ProfileView,
         own: Option<&CustomerRow>,
+        ancestry: &Ancestry,
     ) -> Result<(CustomerRow, Vec<u8>), Error> {
         let (experience, folded) = (&self.context.workspace.experience, self.context.fold(view)?);
-        let mut live = (0, 0);
+        let (mut live, mut received_ms) = ((0, 0), 0);
         let note = |one: &Interaction| {
+            received_ms = one.received.0.max(received_ms);
             if one.received.0 - one.time.0 <= self.history_ms && !one.message_id.is(MessageId::LINE)
             {
                 live = (live.0 + 1, one.received.0.max(live.1));
@@ -188,38 +290,45 @@ impl Evaluation<'_> {
             self.context.past(view, &folded, &experience.definitions, Depth::Notable, note)?;
         let customer = past.customer();
         let moment = customer.at(self.at);
-        let segments = experience.enabled().filter(|(name, _)| moment.is_member(name));
-        let segments = segments.map(|(_, segment)| segment.id).collect();
-        let contribution = moment.contribution();
         let granted = folded.profile.consents().filter(|held| {
             is_complete(view, &folded) && folded.profile.has_granted(held.subject, self.at)
         });
-        let origin = self.lineage.origins.get(&view.canonical);
-        let others =
-            origin.iter().flat_map(|origin| &origin.ids).filter(|id| **id != view.canonical);
-        let previous: Vec<_> = others.copied().collect();
-        let others = previous.iter().filter_map(|id| self.rows.customer(*id).transpose());
-        let WorkspaceProgress { revision, edition, built, is_stale, current_ms, .. } =
-            self.progress;
-        let not_before = if is_stale { current_ms - ARRIVAL_MS_MAX } else { 0 };
-        let before =
-            Before { own, others: others.collect::<Result<_, _>>()?, origin, built, not_before };
+        let previous = ancestry.previous(view.canonical);
         let mut row = CustomerRow {
-            revision,
-            edition,
-            timer: moment.next_change(),
+            revision: self.progress.revision,
+            edition: self.progress.edition,
             is_truncated: customer.is_truncated(),
-            segments,
-            previous: own.filter(|_| origin.is_none()).map_or(previous, |own| own.previous.clone()),
+            previous: previous.or_else(|| Some(own?.previous.clone())).unwrap_or_default(),
             consents: granted
                 .map(|held| (held.subject.clone(), held.entry.value.expires()))
                 .collect(),
             interactions: folded.profile.rollup.seen.count,
             live,
+            known_ms: self.known_ms(view.canonical, received_ms),
             ..CustomerRow::default()
         };
-        before.explain(&mut row, &experience.row, self.at, self.history_ms);
+        for (name, segment) in experience.enabled() {
+            let membership = moment.membership(name);
+            row.segments.extend((membership == Some(true)).then_some(segment.id));
+            row.undecided.extend(membership.is_none().then_some(segment.id));
+        }
+        let contribution = moment.contribution();
+        // The end of a consent is an exit from an audience.
+        let ends = row.consents.iter().filter_map(|(_, end)| *end);
+        row.timer = ends.chain(moment.next_change()).min();
+        let before = Before { own, ancestry, progress: &self.progress, news: self.news };
+        let cause = before.cause(&row, received_ms, self.at, self.history_ms);
+        before.explain(&mut row, &experience.row, cause);
         let bytes = Encoded::write(&row, &contribution)?;
         Ok((row, bytes))
+    }
+
+    /// The time of the last erasure that a new row is free of, or a later one.
+    fn known_ms(&self, id: IdentifierId, received_ms: i64) -> i64 {
+        match self.segments.erased(self.rows.workspace, id) {
+            // Only a message after the request shows that the person has returned.
+            Some(erased) if erased.is_pending || erased.time > self.began => received_ms.max(1),
+            _ => self.began.0,
+        }
     }
 }

@@ -1,14 +1,19 @@
 //! The worker that keeps the local results up to date, and records their transitions.
 
+mod backlog;
 mod cause;
+mod differences;
 mod evaluation;
-pub(crate) mod recorder;
+mod maintenance;
+mod recorder;
+mod standing;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_follower::{Followed, Follower, with_niceness};
@@ -17,6 +22,7 @@ use acquaint_replica::{Progress, Worker};
 use acquaint_storage::{DerivedStore, Error as StorageError};
 
 use crate::Segments;
+use crate::evaluator::maintenance::Maintenance;
 use crate::evaluator::recorder::Recorder;
 use crate::rows::{
     FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode, is_damage,
@@ -48,6 +54,7 @@ struct State {
     /// The end of the evaluated changes.
     cursor: Option<FeedCursor>,
     workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
+    maintenance: BTreeMap<WorkspaceId, Maintenance>,
     /// Those of the workspaces that this node leads.
     recorders: BTreeMap<WorkspaceId, Recorder>,
 }
@@ -92,6 +99,8 @@ impl Worker for SegmentEvaluator {
         segments.results.evaluated.send_modify(|done| {
             done.cursor = state.cursor.clone().unwrap_or_default();
             done.workspaces.clone_from(&state.workspaces);
+            let unrecorded = state.recorders.iter().filter(|(_, recorder)| !recorder.is_current());
+            done.unrecorded = unrecorded.map(|(workspace, _)| *workspace).collect();
             done.caught_up = if is_behind { done.caught_up } else { Some(began) };
         });
         let is_scanning = state.workspaces.values().any(|progress| progress.scan.is_some());
@@ -162,11 +171,13 @@ impl State {
             follower,
             cursor,
             workspaces: BTreeMap::new(),
+            maintenance: BTreeMap::new(),
             recorders: BTreeMap::new(),
         })
     }
 
     fn step(&mut self, segments: &Segments) -> Result<bool, Error> {
+        let began = now();
         let (mut changed, cursor, more, is_lost) = match self.follower.next(&segments.local)? {
             Followed::Changes(part) => (part.workspaces, part.cursor, part.more, false),
             Followed::Lost(cursor) => (BTreeMap::new(), cursor, false, true),
@@ -185,13 +196,18 @@ impl State {
             let is_idle = self.workspaces.get(&workspace.id).is_some_and(|known| {
                 known.scan.is_none() && known.revision == definitions.evaluated && !known.is_due(at)
             });
+            let maintenance = self.maintenance.entry(workspace.id).or_default();
             if is_idle && changes.is_none() && !is_lost {
+                maintenance.look(segments, workspace.id)?;
+                if !more {
+                    maintenance.catch_up(began);
+                }
                 continue;
             }
             let mut changes = changes.unwrap_or_default();
             changes.all |= is_lost;
             let (progress, ids) =
-                evaluation::step(segments, &self.store, &workspace, changes, !more)?;
+                evaluation::step(segments, &self.store, &workspace, changes, maintenance, !more)?;
             self.workspaces.insert(workspace.id, Arc::new(progress));
             if let Some(recorder) = self.recorders.get_mut(&workspace.id) {
                 recorder.add(ids);

@@ -11,17 +11,17 @@ use acquaint_api::Position;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
-use acquaint_profile::{Timestamp, WorkspaceId};
-use acquaint_replica::last_transitions;
-use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
-use acquaint_storage::row::{
-    CustomerTransitions, ExperienceRow, MembershipCause, SegmentRow, Standing, StandingsRow,
-    Transition, TransitionsRow,
-};
-use acquaint_storage::{DerivedStore, Key, KeyRange, Order, Read, View};
+use acquaint_profile::WorkspaceId;
+use acquaint_query::ReadContext;
+use acquaint_replica::{last_transitions, proposals};
+use acquaint_storage::command::{AUDIENCE_COMMANDS, RegistryCommand, RegistryOutcome};
+use acquaint_storage::row::{CustomerTransitions, TransitionsRow};
+use acquaint_storage::{DerivedStore, Key, KeyRange, Order, View};
 
 use crate::Segments;
-use crate::rows::{CustomerRow, Rows};
+use crate::evaluator::differences::Differences;
+use crate::profile_id::stored;
+use crate::rows::Rows;
 
 /// The customers that one step of a full comparison adds.
 const SWEEP_CUSTOMERS: usize = 1_024;
@@ -39,6 +39,10 @@ pub(crate) struct Recorder {
     /// The last customer of the full comparison.
     swept: Option<IdentifierId>,
     waiting: BTreeSet<IdentifierId>,
+    /// The ids that wait for the next step of the evaluation.
+    later: BTreeSet<IdentifierId>,
+    /// Whether the cluster can store audiences. All customers are compared again when it can.
+    has_audiences: bool,
 }
 
 impl Recorder {
@@ -47,6 +51,11 @@ impl Recorder {
         if self.number.is_some() {
             self.waiting.extend(ids);
         }
+    }
+
+    /// Whether it has compared all customers.
+    pub(crate) fn is_current(&self) -> bool {
+        self.number.is_some() && self.is_swept
     }
 
     /// Records their transitions. Returns whether a full comparison continues.
@@ -63,19 +72,21 @@ impl Recorder {
             let (mut own, store, cursor) = (std::mem::take(self), Arc::clone(store), cursor.take());
             let next = segments.local.run_blocking(segments, move |segments| {
                 let rows = Rows { view: store.view(), workspace };
-                let view = segments.local.store().view();
+                let known = segments.local.workspace(workspace)?;
+                let context = ReadContext::for_derived_data(&segments.local, &known)?;
                 if let Some(cursor) = cursor {
-                    own.take_over(segments, &rows, &view, &cursor)?;
-                    own.sweep(&rows, &view)?;
+                    own.take_over(segments, &rows, &context.view, &cursor)?;
+                    own.sweep(&rows, &context.view)?;
+                    own.waiting.append(&mut own.later);
                 }
-                own.command(segments, &rows, &view).map(|command| (own, command))
+                own.command(segments, &rows, &context).map(|command| (own, command))
             });
             let (own, command) = next.await??;
-            if let Some(command) = command {
-                if segments.local.register(command.clone()).await? != RegistryOutcome::Done {
+            if let Some((command, rows)) = command {
+                if segments.local.register(command).await? != RegistryOutcome::Done {
                     return Ok(false);
                 }
-                segments.count_transitions(&command);
+                segments.count_transitions(workspace, &rows);
             }
             *self = own;
         }
@@ -91,7 +102,8 @@ impl Recorder {
     ) -> Result<(), Error> {
         let (number, last) = last_transitions(rows.workspace, view)?.unzip();
         let number = number.unwrap_or(0);
-        if self.number == Some(number) {
+        let has_audiences = proposals::allowed(segments.local.store())? >= AUDIENCE_COMMANDS;
+        if self.number == Some(number) && self.has_audiences == has_audiences {
             return Ok(());
         }
         let progress = rows.progress()?;
@@ -104,6 +116,7 @@ impl Recorder {
         });
         *self = Self {
             number: (is_included && !progress.is_stale).then_some(number),
+            has_audiences,
             ..Self::default()
         };
         Ok(())
@@ -132,142 +145,60 @@ impl Recorder {
         Ok(())
     }
 
-    /// The command for the first waiting customers, if any of them differs.
+    /// The command for the first waiting customers, if any of them differs, and its transitions.
     fn command(
         &mut self,
         segments: &Segments,
         local: &Rows<'_>,
-        view: &View<'_>,
-    ) -> Result<Option<RegistryCommand>, Error> {
+        context: &ReadContext<'_>,
+    ) -> Result<Option<(RegistryCommand, Vec<TransitionsRow>)>, Error> {
         let Some(after) = self.number.filter(|_| !self.waiting.is_empty()) else { return Ok(None) };
         let (workspace, time) = (local.workspace, segments.now());
-        let experience = Arc::clone(&segments.local.workspace(workspace)?.experience);
-        let position = segments.position_of(&segments.local.replica().feed.end(view)?).to_string();
-        let revision = experience.row.evaluated;
-        let empty = TransitionsRow { time, revision, position, customers: Vec::new() };
-        let (mut rows, mut standings) = (Vec::<TransitionsRow>::new(), Vec::new());
-        let (mut entries, mut in_row) = (0, 0);
-        while entries < COMMAND_ENTRIES
+        let mut differences = Differences::new(segments, context, local, time, self.has_audiences)?;
+        while differences.entries < COMMAND_ENTRIES
             && let Some(id) = self.waiting.pop_first()
         {
-            let (row, before) = (local.customer(id)?, standings_of(view, workspace, id)?);
-            let mut previous = row.as_ref().map(|row| row.previous.clone()).unwrap_or_default();
-            let earlier = previous.iter().map(|id| standings_of(view, workspace, *id));
-            let earlier = earlier.collect::<Result<Vec<_>, _>>()?;
-            let (now, transitions) =
-                compare(&experience.row, row.as_ref(), &before, &earlier, time);
-            if now == before {
-                continue;
-            }
-            entries += 1 + now.0.len() + transitions.len() + previous.len();
-            standings.push((stored(id), now));
-            if transitions.is_empty() {
-                continue;
-            }
-            if !transitions.iter().any(|one| is_of_identity(one.cause)) {
-                previous.clear();
-            }
-            let (count, previous) = (transitions.len(), previous.into_iter().map(stored).collect());
-            let customer = CustomerTransitions { profile: stored(id), previous, transitions };
-            match rows.last_mut().filter(|_| in_row < ROW_TRANSITIONS) {
-                Some(row) => row.customers.push(customer),
-                None => {
-                    in_row = 0;
-                    rows.push(TransitionsRow { customers: vec![customer], ..empty.clone() });
-                }
-            }
-            in_row += count;
+            differences.add(id)?;
         }
+        self.later.append(&mut differences.later);
+        let standings = differences.changed();
+        if standings.is_empty() {
+            return Ok(None);
+        }
+        let end = segments.local.replica().feed.end(&context.view)?;
+        let (position, revision) =
+            (segments.position_of(&end).to_string(), context.workspace.experience.row.evaluated);
+        let empty = TransitionsRow { time, revision, position, customers: Vec::new() };
+        let rows = in_rows(differences.customers, &empty);
         self.number = Some(after + rows.len() as u64);
-        Ok((entries > 0).then_some(RegistryCommand::RecordTransitions {
-            workspace,
-            after,
-            rows,
-            standings,
-        }))
+        let command = match self.has_audiences {
+            true => {
+                RegistryCommand::RecordAudiences { workspace, after, rows: rows.clone(), standings }
+            }
+            false => RegistryCommand::RecordTransitions {
+                workspace,
+                after,
+                rows: rows.iter().cloned().map(Into::into).collect(),
+                standings: standings.into_iter().map(|(id, row)| (id, row.into())).collect(),
+            },
+        };
+        Ok(Some((command, rows)))
     }
 }
 
-pub(crate) fn is_of_identity(cause: MembershipCause) -> bool {
-    matches!(cause, MembershipCause::Identity | MembershipCause::Succession)
-}
-
-pub(crate) fn stored(id: IdentifierId) -> acquaint_profile::IdentifierId {
-    acquaint_profile::IdentifierId(id.0)
-}
-
-pub(crate) fn standings_of(
-    view: &View<'_>,
-    workspace: WorkspaceId,
-    id: IdentifierId,
-) -> Result<StandingsRow, Error> {
-    Ok(view.get(&Key::Standings { workspace, profile: stored(id) })?.unwrap_or_default())
-}
-
-/// The new standings of a profile id, and the transitions that lead to them. `earlier` has the
-/// standings of its previous ids.
-fn compare(
-    definitions: &ExperienceRow,
-    row: Option<&CustomerRow>,
-    before: &StandingsRow,
-    earlier: &[StandingsRow],
-    at: Timestamp,
-) -> (StandingsRow, Vec<Transition>) {
-    let (mut after, mut transitions) = (StandingsRow::default(), Vec::new());
-    for segment in definitions.segments.values() {
-        let (id, known) = (segment.id, before.0.get(&segment.id));
-        let mut standing = known.copied().unwrap_or_default();
-        let inherited = || earlier.iter().filter_map(|row| row.0.get(&id));
-        let is_member = row.is_some_and(|row| row.segments.contains(&id));
-        let is_forfeited = row.is_some_and(|row| row.forfeited.contains(&id));
-        let is_current = row.is_none_or(|row| row.revision >= segment.revision);
-        // A merge does not end a cooldown.
-        standing.fired = inherited().fold(standing.fired, |last, one| last.max(one.fired));
-        let differs = is_member != standing.since.is_some() || is_forfeited && known.is_none();
-        if is_current && differs {
-            let cause = row.map_or(MembershipCause::Succession, |row| {
-                row.causes.get(&id).copied().unwrap_or(MembershipCause::Rebuild)
-            });
-            let mut since = at;
-            if is_member && cause == MembershipCause::Succession {
-                since = inherited().filter_map(|one| one.since).min().unwrap_or(at);
-                standing.is_muted = inherited().any(|one| one.is_muted);
-            } else if is_member {
-                let pause = segment.cooldown.as_ref().map_or(i64::MIN, |(_, ms)| *ms);
-                standing.is_muted =
-                    standing.fired.is_some_and(|last| segment.once || at.0 - last.0 < pause);
+/// Divides transitions into rows like this one.
+fn in_rows(customers: Vec<CustomerTransitions>, empty: &TransitionsRow) -> Vec<TransitionsRow> {
+    let (mut rows, mut in_row) = (Vec::<TransitionsRow>::new(), 0);
+    for customer in customers {
+        let count = customer.transitions.len();
+        match rows.last_mut().filter(|_| in_row < ROW_TRANSITIONS) {
+            Some(row) => row.customers.push(customer),
+            None => {
+                in_row = 0;
+                rows.push(TransitionsRow { customers: vec![customer], ..empty.clone() });
             }
-            let fired =
-                !standing.is_muted && row.is_some_and(|row| may_fire(segment, row, cause, at));
-            standing.since = is_member.then_some(since);
-            standing.is_muted &= is_member;
-            if fired && is_member && (segment.once || segment.cooldown.is_some()) {
-                standing.fired = Some(at);
-            }
-            transitions.push(Transition { segment: id, is_member, cause, fired });
         }
-        // An empty standing says that the exit is recorded.
-        let is_exit = row.is_some() && (known.is_some() || is_current && differs);
-        if standing != Standing::default() || is_exit {
-            after.0.insert(id, standing);
-        }
+        in_row += count;
     }
-    (after, transitions)
-}
-
-fn may_fire(
-    segment: &SegmentRow,
-    row: &CustomerRow,
-    cause: MembershipCause,
-    at: Timestamp,
-) -> bool {
-    use MembershipCause::{Definition, Identity, Import, Message, Rebuild, Succession, Time};
-    let is_wanted = match cause {
-        Message | Time | Identity => true,
-        Definition | Import | Rebuild => segment.backfill,
-        Succession => false,
-    };
-    is_wanted
-        && segment.is_enabled
-        && segment.purpose.as_ref().is_none_or(|purpose| row.has_granted(purpose, at))
+    rows
 }

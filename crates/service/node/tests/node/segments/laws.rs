@@ -1,4 +1,4 @@
-//! Kept results equal new ones, and the transitions add up to the members.
+//! Kept results equal new ones, and the transitions add up to the members. Triggers pair up.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use rand::{Rng, SeedableRng};
 use serde_json::{Value, json};
 
 use super::{AT, HOUR, Shop, event, now, typed};
-use crate::support::{counter, lookup_with};
+use crate::support::{counter, lookup, lookup_with};
 
 const NAMES: [&str; 3] = ["a", "b", "c"];
 
@@ -20,7 +20,8 @@ fn user(rng: &mut StdRng) -> String {
 }
 
 fn message(rng: &mut StdRng) -> Value {
-    let (name, properties) = match rng.random_range(0..4) {
+    let (name, properties) = match rng.random_range(0..6) {
+        4 | 5 => ("Consent Updated", json!({"purpose": "mail", "granted": rng.random_bool(0.7)})),
         0 => ("Order Completed", json!({"order_id": rng.random::<u16>(), "total": 20})),
         1 => ("Survey Answered", json!({"survey": "nps", "score": rng.random_range(0..=10)})),
         _ => ("Called", json!({})),
@@ -35,7 +36,8 @@ fn message(rng: &mut StdRng) -> Value {
 }
 
 fn definition(rng: &mut StdRng, name: &str) -> Value {
-    json!({"when": match rng.random_range(0..3) {
+    let trigger = json!({"purpose": (name != "a").then_some("mail"), "backfill": name != "b"});
+    json!({"trigger": trigger, "when": match rng.random_range(0..3) {
         _ if name == "c" => json!({"not": {"in_segment": "a"}}),
         0 => json!({"measure": "orders", "is": rng.random_range(1..3)}),
         1 => json!({"measure": "nps.last", "at_most": 6}),
@@ -45,11 +47,15 @@ fn definition(rng: &mut StdRng, name: &str) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn members_follow_messages_merges_definitions_and_time() {
-    for seed in 0..2 {
+    for seed in 0..3 {
         let (mut shop, rng) = (Shop::new().await, &mut StdRng::seed_from_u64(seed));
         let (mut time, mut facts) = (Timestamp(now() + HOUR), Vec::new());
         let mut copy = BTreeMap::from(NAMES.map(|name| (name, BTreeSet::new())));
+        let mut open = BTreeSet::new();
         shop.node.segments.simulate_time(time);
+        if seed == 2 {
+            shop.node.segments.simulate_short_turns();
+        }
         for name in NAMES {
             shop.put(name, definition(rng, name)).await.unwrap();
         }
@@ -64,7 +70,15 @@ async fn members_follow_messages_merges_definitions_and_time() {
             shop.node.segments.simulate_time(time);
             for one in shop.transitions().await {
                 let members = copy.get_mut(one.segment.as_str()).unwrap();
+                let entry = (one.segment.clone(), one.profile_id.clone());
                 match one.kind {
+                    _ if !one.fired => assert!(one.reason.is_some(), "seed {seed}: {one:?}"),
+                    Entered => assert!(open.insert(entry), "seed {seed}: {one:?}"),
+                    // Only without `backfill` does a customer get into an audience quietly.
+                    _ => assert!(open.remove(&entry) || one.segment == "b", "seed {seed}: {one:?}"),
+                }
+                match one.kind {
+                    _ if one.audience_only => {}
                     Entered | Inherited => assert!(members.insert(one.profile_id), "seed {seed}"),
                     _ => drop(members.remove(&one.profile_id)),
                 }
@@ -75,6 +89,15 @@ async fn members_follow_messages_merges_definitions_and_time() {
                 let fresh: BTreeSet<_> = fresh.into_iter().map(|member| member.id).collect();
                 assert_eq!(shop.members(name).await, fresh, "seed {seed}, step {step}, {name}");
                 assert_eq!(copy[name], fresh, "seed {seed}, step {step}, {name}");
+            }
+            for (name, id) in &open {
+                let holder = lookup(&shop.node, id).await.unwrap();
+                let consent = json!(holder)["consents"].to_string();
+                assert!(copy[name.as_str()].contains(&holder.id), "seed {seed}, step {step}, {id}");
+                assert!(
+                    name == "a" || consent.contains(r#""granted":true"#),
+                    "seed {seed}: {consent}"
+                );
             }
         }
         let measures = shop.measures().await;

@@ -1,6 +1,10 @@
 //! Segments, their transitions and the measures on a node.
 
+mod audiences;
+mod bounds;
+mod deliveries;
 mod laws;
+mod maintenance;
 mod purposes;
 mod triggers;
 
@@ -8,6 +12,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use acquaint_api::erasure::ErasureStatus;
 use acquaint_api::experience::{
     MeasureBody, MembersQuery, SegmentBody, TransitionBody, TransitionsQuery,
 };
@@ -16,7 +21,7 @@ use acquaint_node::{Node, NodeService, Timestamp};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::support::{caller, ingest, lookup, open};
+use super::support::{caller, config, ingest, lookup};
 
 const HOUR: i64 = 3_600_000;
 const AT: &ReadOptions =
@@ -48,6 +53,10 @@ fn consent(user: &str) -> Value {
     event(user, "Consent Updated", now(), json!({"purpose": "mail", "granted": true}))
 }
 
+fn refusal(user: &str) -> Value {
+    event(user, "Consent Updated", now(), json!({"purpose": "mail", "granted": false}))
+}
+
 fn now() -> i64 {
     acquaint_access::now().0
 }
@@ -58,7 +67,9 @@ impl Shop {
     }
 
     async fn open(directory: TempDir, cursor: String) -> Self {
-        let node = open(directory.path(), 2).await;
+        let mut config = config(directory.path(), 2);
+        config.changes.private_webhooks = true;
+        let node = Node::open(config).await.unwrap();
         Self { service: NodeService::new(node.clone(), caller(&node)), node, cursor, directory }
     }
 
@@ -101,6 +112,23 @@ impl Shop {
         Ok(self.service.state_fact(&typed(fact)).await?.id)
     }
 
+    /// Erases customers, and waits until answers are free of them.
+    async fn erase(&self, users: &[&str]) {
+        for user in users {
+            let request = json!({"keys": [format!("user_id:{user}")], "mode": "forget"});
+            self.service.erase(user, &typed(request)).await.unwrap();
+        }
+        let begun = Instant::now();
+        for user in users {
+            while self.service.erasure(user).await.unwrap().status == ErasureStatus::Pending {
+                assert!(begun.elapsed() < Duration::from_secs(60), "{:?}", self.node.workers());
+                // A waiting read makes the evaluator see every state on the way.
+                self.settle().await;
+            }
+        }
+        self.settle().await;
+    }
+
     async fn id(&self, user: &str) -> String {
         lookup(&self.node, &format!("user_id:{user}")).await.unwrap().id
     }
@@ -137,6 +165,35 @@ impl Shop {
             if !page.more {
                 return all;
             }
+        }
+    }
+
+    /// The same as sorted text, each with `!` or with the reason why it is no trigger.
+    async fn told(&mut self) -> String {
+        let text = |one: &TransitionBody| {
+            assert_eq!(one.fired, one.reason.is_none(), "{one:?}");
+            let end = one.reason.map_or("!".to_owned(), |reason| format!(" {}", reason.as_str()));
+            format!(
+                "{}{}{end}",
+                if one.audience_only { "audience " } else { "" },
+                one.kind.as_str()
+            )
+        };
+        let mut texts: Vec<_> = self.transitions().await.iter().map(text).collect();
+        texts.sort();
+        texts.join(", ")
+    }
+
+    /// Waits for transitions that no segment's `building` announces.
+    async fn until_told(&mut self, expected: &str) {
+        let (cursor, begun) = (self.cursor.clone(), Instant::now());
+        loop {
+            let told = self.told().await;
+            if told == expected {
+                return;
+            }
+            assert!(begun.elapsed() < Duration::from_secs(30), "{told}");
+            self.cursor.clone_from(&cursor);
         }
     }
 

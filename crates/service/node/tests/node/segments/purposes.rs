@@ -87,3 +87,47 @@ async fn purposes_and_masks_apply() {
     assert_eq!(errors.map(|error| Some(error?.code())), [Some(ErrorCode::Forbidden); 13]);
     shop.node.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mask_holds_in_channels_descriptions_and_settings() {
+    let shop = Shop::new().await;
+    for (user, channel) in [("adalbert", "adalbert"), ("barnaby", "web")] {
+        let mut answer =
+            event(user, "Survey Answered", now(), json!({"survey": "nps", "score": 2}));
+        answer["channel"] = channel.into();
+        shop.send(&[answer]).await;
+    }
+    let says = "Like adalbert@shop.example, user_id:adalbert and (barnaby), call +49 170 1234567";
+    shop.put("seen", json!({"says": says, "when": {"seen": true}})).await.unwrap();
+    let stage = json!({"name": "own", "when": {"trait": "email", "is": "adalbert@shop.example"}});
+    shop.service.set_experience(&json!({"stage": [stage]})).await.unwrap();
+    shop.settle().await;
+    let scopes = Arc::new([Scope::ProfilesMasked].into());
+    let masked = NodeService::new(shop.node.clone(), Caller { scopes, ..caller(&shop.node) });
+    let (by, id) = (typed(json!({"by": "channel"})), shop.id("adalbert").await);
+    let measures = ProfileQuery { fields: vec!["measures".into()], ..Default::default() };
+    for (service, is_shown) in [(&shop.service, true), (&masked, false)] {
+        for answer in [
+            json!(service.measure("nps", &by, AT).await.unwrap()),
+            json!(service.segments(AT).await.unwrap()),
+            json!(service.segment("seen", AT).await.unwrap()),
+            json!(service.persona("seen", AT).await.unwrap().says),
+            json!(service.persona("seen", AT).await.unwrap().channels),
+            json!(service.profile(&id, &measures).await.unwrap().measures),
+            json!(service.experience().await.unwrap()),
+        ] {
+            let has = |part| answer.to_string().contains(part);
+            assert_eq!(
+                ["adalbert", "barnaby", "1234567"].into_iter().any(has),
+                is_shown,
+                "{answer}"
+            );
+        }
+    }
+    let nps = masked.measure("nps", &by, AT).await.unwrap();
+    assert_eq!((nps.groups[0].key.as_str(), nps.hidden_groups), ("web", 1));
+    assert!(masked.segment("seen", AT).await.unwrap().says.starts_with("Like "));
+    let guess = typed(json!({"by": "channel", "group": "adalbert"}));
+    assert_eq!(masked.measure_customers("nps", &guess, AT).await.unwrap().total, 0);
+    shop.node.shutdown().await;
+}

@@ -64,16 +64,16 @@ async fn a_trigger_needs_its_consent_and_keeps_its_cooldown() {
     shop.send(&[consent("ada")]).await;
     let first = shop.service.transitions(&Default::default(), AT).await.unwrap().cursor;
     for (day, user, tier, news) in [
-        (0, "bob", "gold", "entered message"),
-        (0, "ada", "gold", "entered message!"),
-        (1, "ada", "tin", "exited message!"),
-        (6, "ada", "gold", "entered message"),
-        (6, "ada", "tin", "exited message"),
-        (8, "ada", "gold", "entered message!"),
+        (0, "bob", "gold", "entered no_consent"),
+        (0, "ada", "gold", "entered!"),
+        (1, "ada", "tin", "exited!"),
+        (6, "ada", "gold", "entered cooldown"),
+        (6, "ada", "tin", "exited no_entry"),
+        (8, "ada", "gold", "entered!"),
     ] {
         shop.node.segments.simulate_time(Timestamp(now() + day * 24 * HOUR));
         shop.send(&[identify(user, json!({"tier": tier}))]).await;
-        assert_eq!(shop.news().await, news, "day {day}");
+        assert_eq!(shop.told().await, news, "day {day}");
     }
     let expired = shop.service.transitions(&typed(json!({"cursor": first})), AT).await;
     assert_eq!(expired.unwrap_err().code(), ErrorCode::CursorExpired);
@@ -85,11 +85,9 @@ async fn a_trigger_with_once_fires_no_second_entry() {
     let mut shop = Shop::new().await;
     let definition = json!({"when": {"trait": "tier", "is": "gold"}, "trigger": {"once": true}});
     shop.put("gold", definition).await.unwrap();
-    for (tier, news) in
-        [("gold", "entered message!"), ("tin", "exited message!"), ("gold", "entered message")]
-    {
+    for (tier, news) in [("gold", "entered!"), ("tin", "exited!"), ("gold", "entered once")] {
         shop.send(&[identify("ada", json!({"tier": tier}))]).await;
-        assert_eq!(shop.news().await, news);
+        assert_eq!(shop.told().await, news);
     }
     shop.node.shutdown().await;
 }
@@ -103,7 +101,7 @@ async fn a_merge_fires_only_real_changes() {
     let fact = shop.link("ada", "bob").await.unwrap();
     assert_eq!(shop.news().await, "entered identity!");
     shop.service.undo_fact(&fact).await.unwrap();
-    assert_eq!(shop.news().await, "exited identity!, exited identity!");
+    assert_eq!(shop.news().await, "exited identity, exited identity!");
 
     let visit = |id| json!({"type": "track", "messageId": id, "anonymousId": "browser-1", "event": "Called"});
     shop.send(&[visit("v1"), visit("v2")]).await;

@@ -90,6 +90,7 @@ pub(super) async fn page(
     }
     let content = html! {
         (heading(text(name), text(&segment.says))) (actions(&segment, viewer))
+        @for bound in &segment.bounds { p { small { "Note: " (bound.says()) "." } } }
         .columns { .stack { (definition(&segment)) (typical) } .stack.wide { (listed) } }
     };
     Ok(Area::Segments.page("Segment", content))

@@ -64,6 +64,6 @@ fn conditions(explained: &MembershipBody) -> Markup {
         @if let Some(time) = &explained.next_change {
             small { "Without a message, this holds at least until " (minute(time)) " UTC." }
         }
-        @if explained.truncated { small { "From the latest interactions only." } }
+        @for bound in &explained.bounds { small { "Note: " (bound.says()) "." } }
     }
 }

@@ -1,0 +1,176 @@
+//! The audience of a trigger follows consents and merges, and each entry gets its exit.
+
+use std::collections::BTreeMap;
+
+use acquaint_api::Service;
+use acquaint_node::{NodeService, Timestamp};
+use acquaint_storage::command::{LifecycleCommand, RegistryCommand, Trace};
+use acquaint_storage::row::{Audience, Standing, StandingsRow};
+use acquaint_storage::{Key, Read};
+use serde_json::{Value, json};
+
+use super::{AT, HOUR, Shop, consent, event, identify, now, refusal, typed};
+use crate::support::{caller, lookup};
+
+pub(super) fn gold(trigger: Value) -> Value {
+    json!({"when": {"trait": "tier", "is": "gold"}, "trigger": trigger})
+}
+
+pub(super) fn tier(user: &str, tier: &str) -> Value {
+    identify(user, json!({"tier": tier}))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_enters_by_a_grant_and_exits_by_a_refusal() {
+    let mut shop = Shop::new().await;
+    shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
+    for (step, told) in [
+        ("gold", "entered no_consent"),
+        ("tin", "exited no_entry"),
+        ("gold", "entered no_consent"),
+        ("grant", "audience entered!"),
+        ("grant", ""),
+        ("refuse", "audience exited!"),
+        ("grant", "audience entered!"),
+        ("tin", "exited!"),
+        ("refuse", ""),
+        ("grant", ""),
+        ("gold", "entered!"),
+        ("refuse", "audience exited!"),
+        ("tin", "exited no_entry"),
+    ] {
+        let message = match step {
+            "grant" => consent("ada"),
+            "refuse" => refusal("ada"),
+            level => tier("ada", level),
+        };
+        shop.send(&[message]).await;
+        assert_eq!(shop.told().await, told, "{step}");
+    }
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_gets_its_exit_whatever_ends_it() {
+    let mut shop = Shop::new().await;
+    shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
+    let end = Timestamp(now() + HOUR);
+    let limited = json!({"purpose": "mail", "granted": true, "expires_at": end.to_string()});
+    let users = ["expires", "imported", "redefined", "disabled"];
+    shop.send(&[event(users[0], "Consent Updated", now(), limited)]).await;
+    shop.send(&Vec::from_iter(users[1..].iter().copied().map(consent))).await;
+    shop.send(&users.map(|user| identify(user, json!({"tier": "gold", "is": user})))).await;
+    assert_eq!(shop.told().await, ["entered!"; 4].join(", "));
+
+    shop.node.segments.simulate_time(end);
+    assert_eq!(shop.news().await, "exited time!");
+    let narrow = json!({"when": {"all": [{"trait": "is", "is_not": "redefined"},
+        {"did_not": "Left"}]}, "trigger": {"purpose": "mail"}});
+    shop.put("gold", narrow).await.unwrap();
+    assert_eq!(shop.told().await, "exited!");
+    shop.send(&[event("imported", "Left", now() - 48 * HOUR, json!({}))]).await;
+    assert_eq!(shop.news().await, "exited import!");
+    // Another purpose is a new definition of the audience.
+    shop.put("gold", json!({"trigger": {}})).await.unwrap();
+    assert_eq!(shop.told().await, "audience entered no_backfill");
+    shop.put("gold", json!({"enabled": false})).await.unwrap();
+    shop.until_told("exited disabled, exited!").await;
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_exit_has_the_profile_id_of_its_entry() {
+    let mut shop = Shop::new().await;
+    shop.put("gold", gold(json!({}))).await.unwrap();
+    let visit = json!({"type": "identify", "anonymousId": "browser-1", "traits": {"tier": "gold"}});
+    shop.send(&[visit, tier("bob", "gold")]).await;
+    let browser = lookup(&shop.node, "anonymous_id:browser-1").await.unwrap().id;
+    let mut entered = [browser, shop.id("bob").await];
+    assert_eq!(shop.told().await, "entered!, entered!");
+    shop.send(&[json!({"type": "identify", "userId": "ada", "anonymousId": "browser-1"})]).await;
+    assert_eq!(shop.told().await, "ended id_changed, inherited id_changed");
+    shop.link("ada", "bob").await.unwrap();
+    // The rows that knew of the merges are gone.
+    shop.settle().await;
+    shop = shop.restart(|folder| std::fs::remove_dir_all(folder).unwrap()).await;
+    assert_eq!(shop.told().await, "ended id_changed");
+
+    shop.send(&[tier("ada", "tin")]).await;
+    let exits = shop.transitions().await.into_iter().filter(|one| one.fired);
+    let mut exited = Vec::from_iter(exits.map(|one| one.profile_id));
+    exited.sort();
+    entered.sort();
+    assert_eq!(exited, entered);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_merge_that_brings_the_consent_is_an_entry() {
+    let mut shop = Shop::new().await;
+    shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
+    let visit = json!({"type": "identify", "anonymousId": "browser-1", "traits": {"tier": "gold"}});
+    shop.send(&[visit, consent("ada")]).await;
+    assert_eq!(shop.told().await, "entered no_consent");
+    shop.send(&[json!({"type": "identify", "userId": "ada", "anonymousId": "browser-1"})]).await;
+    assert_eq!(shop.told().await, "audience entered!, ended id_changed, inherited id_changed");
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reader_with_the_purpose_learns_of_the_refusal() {
+    let shop = Shop::new().await;
+    let policy = "[purpose.ads]\nconsent = \"mail\"\nfields = [\"traits.tier\"]\n";
+    shop.service.set_privacy_policy(&typed(json!({"policy": policy}))).await.unwrap();
+    shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
+    shop.send(&[consent("ada"), tier("ada", "gold"), tier("bob", "gold")]).await;
+    shop.send(&[refusal("ada"), tier("bob", "tin")]).await;
+    let reader = caller(&shop.node).for_purpose(Some("ads")).unwrap();
+    let reader = NodeService::new(shop.node.clone(), reader);
+    let seen = reader.transitions(&typed(json!({"cursor": "start"})), AT).await.unwrap().changes;
+    let seen = Vec::from_iter(seen.into_iter().map(|one| (one.profile_id, one.kind.as_str())));
+    assert_eq!(seen, [(shop.id("ada").await, "exited")]);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn standings_of_version_1_keep_their_bytes_and_get_their_exits() {
+    let mut shop = Shop::new().await;
+    shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();
+    let users = ["granted", "withdrawn", "never"];
+    shop.send(&[consent(users[0]), consent(users[1])]).await;
+    shop.send(&users.map(|user| tier(user, "gold"))).await;
+    let since = Some(Timestamp(now()));
+    shop.send(&[refusal(users[1])]).await;
+    shop.transitions().await;
+
+    // The earlier release knew three members, and nothing of the withdrawal.
+    shop.node.stop_workers().await;
+    let (local, workspace) = (&shop.node.local, caller(&shop.node).workspace);
+    let id = local.workspace(workspace).unwrap().experience.row.segments["gold"].id;
+    let standing = Standing { since, fired: since, audience: Audience::Unknown };
+    let row = StandingsRow { segments: BTreeMap::from([(id, standing)]), ..Default::default() };
+    let mut standings = Vec::new();
+    for user in users {
+        let profile: acquaint_profile::ProfileId = shop.id(user).await.parse().unwrap();
+        standings.push((profile.0, row.clone().into()));
+    }
+    let (profile, view) = (standings[0].0, local.store().view());
+    let after = acquaint_replica::last_transitions(workspace, &view).unwrap().unwrap().0;
+    drop(view);
+    let rows = Vec::new();
+    let blank = LifecycleCommand::Blank(workspace, vec![Trace::Standings(profile)]);
+    for command in [
+        RegistryCommand::RecordTransitions { workspace, after, rows, standings },
+        RegistryCommand::Lifecycle(blank),
+    ] {
+        local.register(command).await.unwrap();
+        let key = Key::Standings { workspace, profile };
+        assert_eq!(local.store().view().get_bytes(&key, |row| Ok(row[0])).unwrap(), Some(1));
+    }
+
+    shop = shop.restart(drop).await;
+    shop.until_told("audience exited!").await;
+    shop.send(&[refusal(users[0]), consent(users[2])]).await;
+    assert_eq!(shop.told().await, "audience entered!, audience exited!");
+    shop.node.shutdown().await;
+}

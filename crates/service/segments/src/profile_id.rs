@@ -1,0 +1,49 @@
+//! What belongs to a profile id: its standings, and the customer to whom it leads.
+
+use acquaint_access::now;
+use acquaint_api::ProfileKey;
+use acquaint_error::Error;
+use acquaint_identity::{IdentifierId, ProfileView};
+use acquaint_profile::{ProfileId, WorkspaceId};
+use acquaint_query::{ReadContext, is_complete};
+use acquaint_storage::row::{MembershipCause, StandingsRow};
+use acquaint_storage::{Key, Read, View};
+
+pub(crate) fn is_of_identity(cause: MembershipCause) -> bool {
+    matches!(cause, MembershipCause::Identity | MembershipCause::Succession)
+}
+
+pub(crate) fn stored(id: IdentifierId) -> acquaint_profile::IdentifierId {
+    acquaint_profile::IdentifierId(id.0)
+}
+
+pub(crate) fn standings_of(
+    view: &View<'_>,
+    workspace: WorkspaceId,
+    id: IdentifierId,
+) -> Result<StandingsRow, Error> {
+    Ok(view.get(&Key::Standings { workspace, profile: stored(id) })?.unwrap_or_default())
+}
+
+/// The present customer of a profile id, also after a merge.
+pub(crate) fn successor(
+    context: &ReadContext<'_>,
+    id: ProfileId,
+) -> Result<Option<ProfileView>, Error> {
+    match context.profile(&ProfileKey::Profile(id.to_string())) {
+        Err(Error::Refused { .. } | Error::Shared { .. }) => Ok(None),
+        found => found.map(Some),
+    }
+}
+
+pub(crate) fn has_granted(
+    context: &ReadContext<'_>,
+    id: ProfileId,
+    purpose: Option<&str>,
+) -> Result<bool, Error> {
+    let Some(purpose) = purpose else { return Ok(true) };
+    context.view.refund(context.view.spent());
+    let Some(view) = successor(context, id)? else { return Ok(false) };
+    let folded = context.fold(&view)?;
+    Ok(is_complete(&view, &folded) && folded.profile.has_granted(purpose, now()))
+}
