@@ -17,6 +17,7 @@ use crate::failure::{Failure, Report};
 use crate::group::read_barrier::{Barriers, ReadPoint};
 use crate::group::running::Starter;
 use crate::group::{Group, Limits, Shared, failover, lost_entries, moves, purges};
+use crate::links::{Connectivity, Links};
 use crate::log::store::Replication;
 use crate::log::watchdog::{DiskState, StallLimits, Watchdog};
 use crate::log::writer::LogWriter;
@@ -43,6 +44,7 @@ pub struct Consensus<R: Runtime> {
     counters: Arc<Counters>,
     writer: Arc<LogWriter>,
     disk: Arc<DiskState>,
+    links: Arc<Links>,
     /// `None` without threads.
     watchdog: Option<Watchdog>,
     failure: Failure<R>,
@@ -79,6 +81,7 @@ impl<R: Runtime> Consensus<R> {
         lost_entries::check_marker(&options.store, options.node_id)?;
         let failure = Failure::new();
         let disk = Arc::<DiskState>::default();
+        let links = Arc::new(Links::new(&options));
         options.transport = Arc::new(Gate::new(options.transport, disk.clone()));
         let watchdog = match options.threading {
             Threading::Inline => None,
@@ -105,6 +108,7 @@ impl<R: Runtime> Consensus<R> {
             counters,
             writer: Arc::new(writer.map_err(Error::Thread)?),
             disk,
+            links,
             watchdog,
             failure,
             leadership_refusal: Arc::default(),
@@ -124,11 +128,18 @@ impl<R: Runtime> Consensus<R> {
         let (barriers, rounds) = Barriers::new(
             &options,
             consensus.groups.values().cloned().collect(),
+            consensus.links.clone(),
             consensus.counters.clone(),
         );
         consensus.barriers = Some(barriers);
         let rounds = R::spawn(rounds.run(stopped.clone()));
         consensus.tasks.lock().push(rounds);
+        if !options.transport.is_alone() {
+            let groups: Vec<_> = consensus.groups.values().cloned().collect();
+            let probes =
+                consensus.links.clone().run::<R>(move || peers_of(&groups), stopped.clone());
+            consensus.tasks.lock().push(R::spawn(probes));
+        }
         if let Some(goal) = options.goal.take() {
             consensus.set_goal(goal);
         }
@@ -188,6 +199,23 @@ impl<R: Runtime> Consensus<R> {
     /// The result of the last successful read barrier or beacon.
     pub fn last_read_point(&self) -> Option<Arc<ReadPoint<R>>> {
         self.barriers.as_ref()?.last()
+    }
+
+    /// The time since a leader with a majority last gave this node the read index of a group.
+    /// `None` before the first one.
+    pub fn unconfirmed_for(&self, group: GroupId) -> Option<Duration> {
+        self.barriers.as_ref()?.unconfirmed_for(group)
+    }
+
+    /// The time for which this node has received read indexes, and not applied them in time.
+    pub fn behind_for(&self) -> Option<Duration> {
+        self.barriers.as_ref()?.behind_for()
+    }
+
+    /// The links among the nodes, as far as this node knows them.
+    #[must_use]
+    pub fn connectivity(&self) -> Connectivity {
+        self.links.connectivity()
     }
 
     /// The event counters since the start.
@@ -297,6 +325,7 @@ impl<R: Runtime> Consensus<R> {
                 options.append_timeout,
                 self.sender.clone(),
                 confirmations.clone(),
+                self.links.clone(),
             ),
             writer: self.writer.clone(),
             replication: match options.transport.is_alone() {
@@ -317,6 +346,7 @@ impl<R: Runtime> Consensus<R> {
             report: self.failure.report(),
             leadership_refusal: self.leadership_refusal.clone(),
             disk: self.disk.clone(),
+            links: self.links.clone(),
             placement: self.placement.clone(),
         };
         Group::start(starter, Arc::new(state), confirmations, shared).await
@@ -328,6 +358,19 @@ impl<R: Runtime> Drop for Consensus<R> {
         // Services and groups refer to each other, and would keep the store open.
         self.placement.services.write().clear();
     }
+}
+
+/// The other members of any group, and the other nodes of the layout.
+fn peers_of<R: Runtime>(groups: &[Group<R>]) -> BTreeSet<NodeId> {
+    let Some(first) = groups.first() else { return BTreeSet::new() };
+    let goal = first.goal();
+    let mut peers: BTreeSet<NodeId> =
+        goal.iter().flat_map(|goal| goal.nodes.keys()).copied().collect();
+    for members in groups.iter().map(Group::members) {
+        peers.extend(members.voters.into_iter().chain(members.learners));
+    }
+    peers.remove(&first.node_id());
+    peers
 }
 
 /// Restores a group after a start. If this node is the only voter, it becomes leader and applies

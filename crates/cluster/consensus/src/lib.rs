@@ -31,13 +31,15 @@
 //! body of an `async fn` into each crate that awaits it.
 //!
 //! Modules: `group` has the operations of a group, `log` the Raft logs on disk, `state` the
-//! replicated state and its snapshots, and `rpc` the messages between nodes.
+//! replicated state and its snapshots, `rpc` the messages between nodes, and `links` which nodes
+//! reach each other.
 
 mod consensus;
 mod counters;
 mod error;
 mod failure;
 mod group;
+mod links;
 mod log;
 mod machine;
 mod options;
@@ -59,6 +61,7 @@ pub use crate::group::read_barrier::ReadPoint;
 pub use crate::group::reconfigure::transfer_target;
 pub use crate::group::status::{Description, Follower, Role, Status};
 pub use crate::group::{Applied, Group};
+pub use crate::links::Connectivity;
 pub use crate::machine::{At, Machine};
 pub use crate::options::{Options, Threading};
 pub use crate::placement::{Goal, Service, Topic};

@@ -43,11 +43,11 @@ pub struct Options {
     pub goal: Option<Goal>,
     /// The threads for blocking work.
     pub threading: Threading,
-    /// The interval of the leader's heartbeats.
+    /// The interval of the leader's heartbeats, and of the probes of links.
     pub heartbeat_interval: Duration,
     /// The shortest time before a follower starts an election. It counts from the end of the last
     /// leader's lease, which lasts `election_timeout_max` after its last message. A follower whose
-    /// connection to the leader has closed waits only for the lease.
+    /// link to the leader is broken waits only for the lease.
     pub election_timeout_min: Duration,
     /// The longest time before an election, and the duration of a leader's lease. Each election
     /// draws a random time between the two.
@@ -86,6 +86,9 @@ pub struct Options {
     pub log_keep_entries: u64,
     /// The approximate size limit of a log, whatever the number of its entries.
     pub log_keep_bytes_max: u64,
+    /// The size up to which a log grows for a member that receives a snapshot or catches up. For a
+    /// larger group, the limit is the size of the group.
+    pub receiver_log_bytes_max: u64,
     /// The duration of a write to the disk after which this node gives up its leaderships.
     pub disk_stall_max: Duration,
     /// The duration of a write to the disk after which this node stops.
@@ -132,6 +135,7 @@ impl Options {
             apply_batch_bytes_max: 4 << 20,
             log_keep_entries: 200_000,
             log_keep_bytes_max: 256 << 20,
+            receiver_log_bytes_max: 1 << 30,
             disk_stall_max: Duration::from_secs(5),
             disk_stall_exit: Duration::from_secs(60),
             purge_interval: Duration::from_secs(10),

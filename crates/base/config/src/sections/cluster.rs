@@ -34,9 +34,8 @@ pub struct ClusterConfig {
     /// The interval of heartbeats.
     #[serde(deserialize_with = "between::<_, u64, 10, 10_000>")]
     pub heartbeat_ms: u64,
-    /// The minimum election timeout. The lease of a silent leader lasts for twice this time, and
-    /// followers then wait for one to two times this time. So a new leader is elected after three
-    /// to four times this time.
+    /// The minimum election timeout. The lease of a leader lasts for twice this time. If its node
+    /// still answers probes, followers then wait for one to two times this time.
     #[serde(deserialize_with = "between::<_, u64, 100, 100_000>")]
     pub election_ms_min: u64,
     /// The maximum rate of a snapshot transfer, in bytes per second.

@@ -1,14 +1,14 @@
-//! Elects a successor early when the connection to the leader has closed.
+//! Elects a successor early when the link to the leader is broken.
 //!
 //! ```text
-//! last message ── lease ──┬── random timeout ── pre-vote     a silent leader: openraft's timer
-//!                         └ pre-vote                         a closed connection
+//! last message ── lease ──┬── random timeout ── pre-vote     openraft's timer
+//!                         └ pre-vote                         a closed connection or a broken link
 //! ```
 //!
-//! - The lease is never shortened: a closed connection does not prove that the leader has stopped,
-//!   and beacons rely on it.
+//! - The lease is never shortened: a broken link does not prove that the leader has stopped, and
+//!   beacons rely on it.
 //! - A pre-vote changes no term, and voters that still hear the leader refuse it. So one broken
-//!   connection deposes no leader.
+//!   link causes no election: the leader hands over, see `handover`.
 //! - The voters take turns. They try several times, because their leases end at different times
 //!   and only one with a complete log can win.
 
@@ -25,7 +25,7 @@ const TURNS_PER_HEARTBEAT: u32 = 5;
 /// The turns after which only openraft's timer remains. They outlast the leases of other voters.
 const TURNS: u32 = 4 * TURNS_PER_HEARTBEAT;
 
-/// Watches the connection to the leader of one group until the node stops.
+/// Watches the links of the leader of one group until the node stops.
 pub(crate) async fn run<R: Runtime>(group: Group<R>, mut stopped: WatchReceiverOf<R, bool>) {
     R::select2(stopped.changed(), Box::pin(group.watch_leader())).await;
 }
@@ -37,6 +37,7 @@ impl<R: Runtime> Group<R> {
         let mut handled = None;
         loop {
             R::sleep(heartbeat).await;
+            Box::pin(self.yield_to_better_leader()).await;
             let Some(leader) = self.disconnected_leader() else { continue };
             let Some(heard) = self.last_heard(leader).await else { continue };
             if handled.replace(heard) != Some(heard) {
@@ -46,12 +47,12 @@ impl<R: Runtime> Group<R> {
         }
     }
 
-    /// The leader, if this node is a follower and has no connection to it.
+    /// The leader, if this node is a follower and its link to it is broken.
     fn disconnected_leader(&self) -> Option<NodeId> {
         let metrics = self.raft().server_metrics();
         let metrics = metrics.borrow_watched();
         let leader = metrics.current_leader.filter(|_| metrics.state == ServerState::Follower)?;
-        (!self.transport().is_connected(leader)).then_some(leader)
+        (!self.transport().is_connected(leader) || self.links().is_broken(leader)).then_some(leader)
     }
 
     /// The time of the last message of a leader. `None` once this node has voted for another one.
@@ -132,17 +133,10 @@ mod tests {
         for group in &groups {
             group.wait_applied(index, Duration::from_secs(20)).await.unwrap();
         }
-        let term = groups[2].status().term;
-
-        transports[0].forget(ids[2]);
-        // Longer than the lease and all turns.
-        tokio::time::sleep(Duration::from_millis(3_500)).await;
-        groups[2].propose("second".into()).await.unwrap();
-        assert!(groups.iter().all(|group| group.status().term == term));
 
         transports[2].shutdown().await;
-        groups[1].propose_repeatable("third".into()).await.unwrap();
-        assert!(groups[1].is_leader());
+        groups[1].propose_repeatable("second".into()).await.unwrap();
+        assert_ne!(groups[1].leader(), Some(ids[2]));
         for node in nodes {
             node.shutdown().await;
         }

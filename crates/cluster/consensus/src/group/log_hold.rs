@@ -32,11 +32,15 @@ impl<R: Runtime> Group<R> {
     /// The last index up to `through` that may be purged.
     pub(super) fn before_hold(&self, through: u64) -> Option<u64> {
         let Some(hold) = *self.inner.log_hold.lock() else { return Some(through) };
-        let space = self.state().store.disk_space();
-        let is_short = space.is_ok_and(|space| space.free_bytes / 2 < space.free_bytes_min);
-        if is_short || self.log().bytes_from(hold.from) > hold.bytes_max {
+        if self.is_disk_short() || self.log().bytes_from(hold.from) > hold.bytes_max {
             return Some(through);
         }
         Some(through.min(hold.from.checked_sub(1)?))
+    }
+
+    /// Whether the free disk space is below twice its minimum.
+    pub(super) fn is_disk_short(&self) -> bool {
+        let space = self.state().store.disk_space();
+        space.is_ok_and(|space| space.free_bytes / 2 < space.free_bytes_min)
     }
 }

@@ -3,6 +3,7 @@
 pub(crate) mod comparison;
 mod departure;
 pub(crate) mod failover;
+mod handover;
 pub(crate) mod log_hold;
 pub(crate) mod lost_entries;
 pub(crate) mod membership;
@@ -10,6 +11,7 @@ pub(crate) mod moves;
 pub(crate) mod propose;
 pub(crate) mod purges;
 pub(crate) mod read_barrier;
+mod receivers;
 pub(crate) mod reconfigure;
 pub(crate) mod reply;
 pub(crate) mod route;
@@ -42,6 +44,7 @@ use crate::group::route::Route;
 use crate::group::running::{GroupRaft, Running, Starter};
 use crate::group::status::{Follower, Role, Status};
 use crate::group::visibility::Visibility;
+use crate::links::Links;
 use crate::log::store::LogStore;
 use crate::log::watchdog::DiskState;
 use crate::options::{Options, Threading};
@@ -76,6 +79,7 @@ struct Inner<R: Runtime> {
     report: Report,
     leadership_refusal: Arc<Mutex<Option<String>>>,
     disk: Arc<DiskState>,
+    links: Arc<Links>,
 }
 
 /// State shared by all groups of a node.
@@ -89,6 +93,7 @@ pub(crate) struct Shared {
     /// The reason why this node must not become a leader, if any.
     pub(crate) leadership_refusal: Arc<Mutex<Option<String>>>,
     pub(crate) disk: Arc<DiskState>,
+    pub(crate) links: Arc<Links>,
     pub(crate) placement: Arc<Placement>,
 }
 
@@ -102,6 +107,7 @@ pub(crate) struct Limits {
     command_bytes_max: u64,
     in_flight_bytes_max: u64,
     log_keep_entries: u64,
+    receiver_log_bytes_max: u64,
     threading: Threading,
 }
 
@@ -124,6 +130,7 @@ impl Limits {
             command_bytes_max: options.command_bytes_max,
             in_flight_bytes_max: options.in_flight_bytes_max,
             log_keep_entries: options.log_keep_entries,
+            receiver_log_bytes_max: options.receiver_log_bytes_max,
             threading: options.threading,
         }
     }
@@ -164,6 +171,7 @@ impl<R: Runtime> Group<R> {
             report: shared.report,
             leadership_refusal: shared.leadership_refusal,
             disk: shared.disk,
+            links: shared.links,
         };
         Ok(Group { inner: Arc::new(inner) })
     }
@@ -324,6 +332,10 @@ impl<R: Runtime> Group<R> {
 
     pub(crate) fn limits(&self) -> &Limits {
         &self.inner.limits
+    }
+
+    pub(crate) fn links(&self) -> &Links {
+        &self.inner.links
     }
 
     pub(crate) fn transport(&self) -> &Arc<dyn Transport> {

@@ -4,6 +4,8 @@
 //!   `propose_timeout`.
 //! - A proposal with an unknown outcome is retried only if the caller declares the command
 //!   repeatable.
+//! - Nothing is sent to a silent leader. A request that it has not answered ends once it has a
+//!   successor, with an unknown outcome.
 //! - A forwarded request is never forwarded again.
 
 use std::time::Duration;
@@ -20,7 +22,7 @@ use crate::group::reply::Reply;
 use crate::group::{Applied, Group};
 use crate::rpc::client::ask;
 use crate::rpc::protocol::{Answer, Refusal, Request};
-use crate::runtime::{Instant, Runtime, WatchReceiver};
+use crate::runtime::{Instant, Runtime, Select2, WatchReceiver};
 use crate::type_config::{Command, Types};
 
 /// The pause before a retry. It doubles from the first to the second value, and ends early if the
@@ -210,13 +212,28 @@ impl<R: Runtime> Group<R> {
         request: &Request,
         within: Duration,
     ) -> Result<Answer, Error> {
+        self.links().check(leader).map_err(|error| self.unanswered(error))?;
         self.counters().forwarded.add();
         let answer = ask(&**self.transport(), leader, Lane::Forward, request, within);
-        let answer = answer.await.map_err(|error| self.unanswered(error));
+        let answer = match R::select2(answer, self.wait_replaced(leader)).await {
+            Select2::First(answer) => answer.map_err(|error| self.unanswered(error)),
+            Select2::Second(()) => Err(Error::LeaderLost { group: self.id() }),
+        };
         if matches!(answer, Err(_) | Ok(Answer::Refused(_))) {
             self.counters().forwards_failed.add();
         }
         answer
+    }
+
+    /// Waits until a leader is silent and no longer leads. One that is only slow still answers.
+    async fn wait_replaced(&self, leader: NodeId) {
+        loop {
+            self.links().wait_silent::<R>(leader).await;
+            self.relocate().await;
+            if self.leader() != Some(leader) {
+                return;
+            }
+        }
     }
 
     fn unanswered(&self, error: CallError) -> Error {

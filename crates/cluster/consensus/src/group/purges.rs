@@ -97,15 +97,13 @@ impl<R: Runtime> Group<R> {
             let highest = applied.checked_sub(keep.min(LOG_KEEP_ENTRIES_MIN))?;
             Some(surplus.min(highest))
         });
-        let kept_from = self.inner.state.transfers.purge_limit();
         let Some(through) = by_count.max(by_bytes).max(unneeded) else {
             return Ok(None);
         };
-        let through = kept_from.map_or(through, |index| through.min(index));
         let Some(through) = self.before_hold(through) else {
             return Ok(None);
         };
-        self.purge_to(through).await
+        self.purge_to(self.before_receivers(through).await?).await
     }
 
     /// Begins to purge the log up to an applied entry, and returns its index unless it is gone.

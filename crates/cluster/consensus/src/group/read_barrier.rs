@@ -26,6 +26,7 @@ use parking_lot::Mutex;
 use crate::counters::Counters;
 use crate::error::Error;
 use crate::group::Group;
+use crate::links::Links;
 use crate::options::Options;
 use crate::rpc::client::ask;
 use crate::rpc::protocol::{Answer, ReadIndex, Request};
@@ -58,6 +59,10 @@ pub(crate) struct Barriers<R: Runtime> {
     /// not be `Sync`.
     arrived: Mutex<WatchSenderOf<R, u64>>,
     last: Mutex<Option<Arc<ReadPoint<R>>>>,
+    /// The start of the last round in which each group gave a read index.
+    confirmed: Mutex<BTreeMap<GroupId, R::Instant>>,
+    /// The start of the first of the last rounds whose indexes this node has not applied in time.
+    behind_since: Mutex<Option<R::Instant>>,
     counters: Arc<Counters>,
 }
 
@@ -66,6 +71,7 @@ pub(crate) struct Rounds<R: Runtime> {
     barriers: Arc<Barriers<R>>,
     groups: Vec<Group<R>>,
     transport: Arc<dyn Transport>,
+    links: Arc<Links>,
     timeout: Duration,
     beacon_interval: Duration,
     arrived: WatchReceiverOf<R, u64>,
@@ -76,6 +82,7 @@ impl<R: Runtime> Barriers<R> {
     pub(crate) fn new(
         options: &Options,
         groups: Vec<Group<R>>,
+        links: Arc<Links>,
         counters: Arc<Counters>,
     ) -> (Arc<Self>, Rounds<R>) {
         let (sender, arrived) = <R::Watch as Watch>::channel(0);
@@ -83,12 +90,15 @@ impl<R: Runtime> Barriers<R> {
             waiting: Mutex::default(),
             arrived: Mutex::new(sender),
             last: Mutex::default(),
+            confirmed: Mutex::default(),
+            behind_since: Mutex::default(),
             counters,
         });
         let rounds = Rounds {
             barriers: barriers.clone(),
             groups,
             transport: options.transport.clone(),
+            links,
             timeout: options.barrier_timeout,
             beacon_interval: options.beacon_interval,
             arrived,
@@ -124,6 +134,14 @@ impl<R: Runtime> Barriers<R> {
     pub(crate) fn last(&self) -> Option<Arc<ReadPoint<R>>> {
         self.last.lock().clone()
     }
+
+    pub(crate) fn unconfirmed_for(&self, group: GroupId) -> Option<Duration> {
+        self.confirmed.lock().get(&group).map(Instant::elapsed)
+    }
+
+    pub(crate) fn behind_for(&self) -> Option<Duration> {
+        self.behind_since.lock().as_ref().map(Instant::elapsed)
+    }
 }
 
 impl<R: Runtime> Rounds<R> {
@@ -138,8 +156,9 @@ impl<R: Runtime> Rounds<R> {
             }
             let readers = std::mem::take(&mut *self.barriers.waiting.lock());
             let is_beacon = readers.is_empty();
-            let outcome = self.round(is_beacon).await.map_err(Arc::new);
-            self.note(is_beacon, &outcome);
+            let began = R::Instant::now();
+            let outcome = self.round(began, is_beacon).await.map_err(Arc::new);
+            self.note(began, is_beacon, &outcome);
             for reader in readers {
                 // The reader may have given up.
                 let _ = reader.send(outcome.clone());
@@ -147,7 +166,10 @@ impl<R: Runtime> Rounds<R> {
         }
     }
 
-    fn note(&self, is_beacon: bool, outcome: &Outcome<R>) {
+    fn note(&self, began: R::Instant, is_beacon: bool, outcome: &Outcome<R>) {
+        let is_behind = matches!(outcome, Err(error) if matches!(**error, Error::Timeout { .. }));
+        let mut behind_since = self.barriers.behind_since.lock();
+        *behind_since = is_behind.then(|| behind_since.unwrap_or(began));
         match outcome {
             Ok(reached) => {
                 *self.barriers.last.lock() = Some(reached.clone());
@@ -161,8 +183,7 @@ impl<R: Runtime> Rounds<R> {
         }
     }
 
-    async fn round(&self, is_beacon: bool) -> Result<Arc<ReadPoint<R>>, Error> {
-        let began = R::Instant::now();
+    async fn round(&self, began: R::Instant, is_beacon: bool) -> Result<Arc<ReadPoint<R>>, Error> {
         let indexes = self.ask_all(began, is_beacon).await?;
         let left = self.timeout.saturating_sub(began.elapsed());
         let waits = self.groups.iter().map(|group| async {
@@ -190,6 +211,7 @@ impl<R: Runtime> Rounds<R> {
             for (id, index) in self.ask_leaders(&unknown, is_beacon).await {
                 match index {
                     ReadIndex::At(index) => {
+                        self.barriers.confirmed.lock().insert(id, began);
                         indexes.insert(id, index);
                         unknown.remove(&id);
                     }
@@ -251,8 +273,10 @@ impl<R: Runtime> Rounds<R> {
             return join_all(asked).await;
         }
         let request = Request::ReadIndexes { groups: groups.clone(), lease };
-        let answer = ask(&*self.transport, leader, Lane::Control, &request, self.timeout / 2);
-        match answer.await {
+        let answer = async {
+            ask(&*self.transport, leader, Lane::Control, &request, self.timeout / 2).await
+        };
+        match self.links.unless_silent::<R>(leader, answer).await {
             Ok(Answer::ReadIndexes(indexes)) if indexes.len() == groups.len() => indexes,
             other => {
                 let reason = match other {

@@ -7,8 +7,8 @@
 //!
 //! - A change is rejected if the group would lose its majority, or would be without a leader for
 //!   longer than a transfer takes. Nothing is changed then.
-//! - A node that is draining or about to stop refuses to become a leader. It is asked before each
-//!   transfer.
+//! - A node that is draining, about to stop or at the end of a cut link refuses to become a leader.
+//!   It is asked before each transfer.
 //! - A transfer that does not end in time leads to an election.
 
 use std::collections::BTreeSet;
@@ -215,9 +215,8 @@ impl<R: Runtime> Group<R> {
     }
 
     /// Transfers the leadership to a voter, and waits until it leads.
-    async fn transfer_leadership(&self, to: NodeId) -> Result<u64, Error> {
-        let me = self.node_id();
-        if to == me {
+    pub(super) async fn transfer_leadership(&self, to: NodeId) -> Result<u64, Error> {
+        if to == self.node_id() {
             return Ok(self.applied());
         }
         if !self.members().voters.contains(&to) {
@@ -226,6 +225,16 @@ impl<R: Runtime> Group<R> {
         // The group accepts no writes during a transfer, so check the new leader first.
         self.check_caught_up(to).await?;
         self.check_would_lead(to).await?;
+        self.complete_transfer(to).await
+    }
+
+    /// The same without asking the voter whether it would lead.
+    pub(super) async fn impose_leadership(&self, to: NodeId) -> Result<u64, Error> {
+        self.check_caught_up(to).await?;
+        self.complete_transfer(to).await
+    }
+
+    async fn complete_transfer(&self, to: NodeId) -> Result<u64, Error> {
         // In a task of its own: it must come to an end even if the caller stops waiting.
         let group = self.clone();
         let handed = R::spawn(async move { group.hand_over(to).await }).await;

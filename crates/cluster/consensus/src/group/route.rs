@@ -103,7 +103,8 @@ impl<R: Runtime> Group<R> {
             return self.describe().await;
         }
         let request = Request::Describe { group: self.id() };
-        self.ask(node, &request, WAIT_MAX).await.unwrap_or(Answer::Refused(Refusal::NoGroup))
+        let answer = self.links().unless_silent::<R>(node, self.ask(node, &request, WAIT_MAX));
+        answer.await.unwrap_or(Answer::Refused(Refusal::NoGroup))
     }
 
     pub(crate) async fn describe(&self) -> Answer {
@@ -130,7 +131,8 @@ impl<R: Runtime> Group<R> {
         let known = self.leader().into_iter().chain(members.voters).chain(members.learners);
         let mut hosts = distinct(known.chain(planned));
         let failed = self.inner.route.lock().failed.filter(|(_, at)| at.elapsed() < MEMORY);
-        hosts.sort_by_key(|node| failed.is_some_and(|(failed, _)| failed == *node));
+        let has_failed = |node| failed.is_some_and(|(failed, _)| failed == node);
+        hosts.sort_by_cached_key(|node| (self.links().is_silent(*node), has_failed(*node)));
         hosts
     }
 

@@ -7,7 +7,7 @@
 //! | confirmed | the leader or a voter of the group |
 //! | propose, change, compare | a member of the group, or a node of its layout |
 //! | call | the same, on any node |
-//! | reads of indexes and digests, snapshot parts | every node of the cluster |
+//! | reads of indexes and digests, snapshot parts, probes | every node of the cluster |
 //!
 //! The transport has authenticated the sender. These checks bound the damage of a removed node, and
 //! of a node that sends requests for another one.
@@ -58,6 +58,7 @@ pub(crate) fn refusal_of<R: Runtime>(
         | Request::Describe { .. }
         | Request::Leave { .. }
         | Request::Piece(_)
+        | Request::Probe
         | Request::WouldLead { .. } => true,
     };
     (!is_accepted).then(|| format!("node {from} is not a member of {id}"))

@@ -11,6 +11,7 @@ use acquaint_transport::NodeId;
 use bytes::Bytes;
 
 use crate::group::membership::Change;
+use crate::links::{Link, LinkReport};
 use crate::log::encoding;
 use crate::rpc::protocol::{
     Answer, NotTransferred, Piece, ReadIndex, Refusal, Request, StreamStep,
@@ -79,6 +80,7 @@ fn requests() -> Vec<Request> {
         Request::Piece(Piece { group, manifest_digest: 9, file: 0, offset: 0, crc32: 7, bytes }),
         Request::Install { group, vote, manifest_digest: 9 },
         Request::WouldLead { group },
+        Request::Probe,
         Request::Confirmed { group, entry: PositionRow { term: 2, node: 1, index: 7 } },
     ]
 }
@@ -94,6 +96,10 @@ fn answers() -> Vec<Answer> {
         Answer::Applied { index: 300, outcome: Bytes::from_static(b"outcome") },
         Answer::ReadIndexes(vec![(GROUP, ReadIndex::At(300)), (GroupId::Registry, not_leader)]),
         Answer::Digest(Some(StateDigest { hash: u128::MAX, rows: 300 })),
+        Answer::Probed(LinkReport {
+            links: [(NodeId(2), Link::OneWay)].into(),
+            refuses_to_lead: true,
+        }),
         Answer::Offered { bytes: vec![0, 1_000] },
         Answer::Refused(Refusal::CommandTooLarge { bytes: 300, bytes_max: 200 }),
         Answer::Refused(Refusal::Stopped { reason }),

@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use crate::group::comparison::Comparison;
 use crate::group::membership::Change;
 use crate::group::status::Description;
+use crate::links::LinkReport;
 use crate::placement::Topic;
 
 /// A request to another node.
@@ -75,6 +76,8 @@ pub(crate) enum Request {
     Call { group: GroupId, index: u64, topic: Topic, question: Bytes },
     /// Takes a step of a streamed snapshot, which the vote and the serial number name.
     Stream { group: GroupId, vote: VoteRow, serial: u64, step: StreamStep },
+    /// Asks for the state of the receiver's links.
+    Probe,
 }
 
 /// A step of a streamed snapshot. Each one may be repeated.
@@ -140,6 +143,8 @@ pub(crate) enum Answer {
     Served { shown: u64, answer: Bytes },
     /// The confirmed entry was dropped when the group moved away.
     Dropped,
+    /// The state of the links of the node.
+    Probed(LinkReport),
 }
 
 /// The read index of a group.

@@ -10,10 +10,13 @@
 //! - Entries use the log lane and heartbeats the control lane, so that a heartbeat never waits
 //!   behind entries. Once a stream has carried entries, all its requests stay on the log lane,
 //!   because they must not overtake them.
+//! - A silent peer gets no appends. The lease of a leader that only sends would otherwise be
+//!   renewed on its followers, and prevent their election.
 //! - Every method is implemented here, because openraft's defaults do not fit: its `pre_vote`
 //!   always *grants*, its `stream_append` sends one request at a time, and its `transfer_leader`
 //!   fails.
 
+use std::collections::BTreeSet;
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,7 +33,9 @@ use openraft::raft::{
     VoteRequest, VoteResponse,
 };
 use openraft::{BasicNode, OptionalSend};
+use parking_lot::Mutex;
 
+use crate::links::Links;
 use crate::log::encoding;
 use crate::rpc::client::ask;
 use crate::rpc::confirmations::Confirmations;
@@ -50,6 +55,9 @@ pub(crate) struct NetworkFactory {
     append_timeout: Duration,
     snapshots: Sender,
     confirmations: Arc<Confirmations>,
+    links: Arc<Links>,
+    /// The peers whose next entries are not sent.
+    interrupted: Arc<Mutex<BTreeSet<NodeId>>>,
 }
 
 /// The network client of one group for one peer.
@@ -66,8 +74,15 @@ impl NetworkFactory {
         append_timeout: Duration,
         snapshots: Sender,
         confirmations: Arc<Confirmations>,
+        links: Arc<Links>,
     ) -> Self {
-        NetworkFactory { group, transport, append_timeout, snapshots, confirmations }
+        let interrupted = Arc::default();
+        Self { group, transport, append_timeout, snapshots, confirmations, links, interrupted }
+    }
+
+    /// Ends the stream of entries to a peer, so that openraft can purge what it has not sent.
+    pub(crate) fn interrupt(&self, node: NodeId) {
+        self.interrupted.lock().insert(node);
     }
 }
 
@@ -90,6 +105,15 @@ impl PeerNetwork {
         ask(&*self.peers.transport, self.target, lane, request, within)
     }
 
+    /// The reason to send no append now.
+    fn obstacle(&self, lane: Lane) -> Option<CallError> {
+        let (to, peers) = (self.target, &self.peers);
+        if lane == Lane::Log && peers.interrupted.lock().remove(&to) {
+            return Some(CallError::Unreachable { to, reason: "it is too far behind".to_owned() });
+        }
+        peers.links.check(to).err()
+    }
+
     /// Sends an append request or a heartbeat, and waits for the result.
     fn append<R: Runtime>(
         &self,
@@ -109,9 +133,12 @@ impl PeerNetwork {
             entries: request.entries.iter().map(encoding::entry_row).collect(),
             committed: request.leader_commit.map(encoding::position),
         };
-        let answer = self.ask(lane, &request, self.peers.append_timeout);
+        let answer = match self.obstacle(lane) {
+            None => Ok(self.ask(lane, &request, self.peers.append_timeout)),
+            Some(error) => Err(error),
+        };
         async move {
-            let answer = answer.await.map_err(failed)?;
+            let answer = answer.map_err(failed)?.await.map_err(failed)?;
             match answer {
                 Answer::Appended => confirmations.confirm(target, vote, last),
                 Answer::Conflict if previous <= expected => {

@@ -81,6 +81,7 @@ impl<R: Runtime> Inner<R> {
     async fn answer(&self, from: NodeId, request: Request) -> Answer {
         match request {
             Request::ReadIndexes { groups, lease } => self.read_indexes(groups, lease).await,
+            Request::Probe => self.probed(),
             Request::Offer { manifest } => self.offer(1, *manifest).await,
             Request::OfferOfFormat { format, manifest } => self.offer(format, *manifest).await,
             Request::Piece(piece) => match self.receiver() {
@@ -119,6 +120,15 @@ impl<R: Runtime> Inner<R> {
 
     fn any_group(&self, id: GroupId) -> Option<Group<R>> {
         self.groups.read().get(&id).cloned()
+    }
+
+    /// A node that cannot lead at all reports no links, so that no leader hands over to it.
+    fn probed(&self) -> Answer {
+        let groups = self.groups.read();
+        match groups.values().next().filter(|group| !group.is_disk_stalled()) {
+            Some(any) => Answer::Probed(any.links().report(any.leadership_refusal().is_some())),
+            None => Answer::Refused(Refusal::NoGroup),
+        }
     }
 
     fn receiver(&self) -> Option<Arc<Receiver>> {
@@ -162,7 +172,7 @@ impl<R: Runtime> Inner<R> {
                 Ok(comparison) => Answer::Compared(comparison),
                 Err(error) => Answer::Refused(refusal(error)),
             },
-            Request::WouldLead { .. } => match group.leadership_refusal() {
+            Request::WouldLead { .. } => match group.transfer_refusal() {
                 None => Answer::Done,
                 Some(reason) => Answer::Refused(Refusal::Rejected { reason }),
             },
@@ -198,6 +208,7 @@ impl<R: Runtime> Inner<R> {
                 })
             }
             Request::ReadIndexes { .. }
+            | Request::Probe
             | Request::Offer { .. }
             | Request::OfferOfFormat { .. }
             | Request::Piece(_) => Answer::Refused(Refusal::Malformed {

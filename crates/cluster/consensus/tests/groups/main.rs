@@ -5,6 +5,7 @@
 
 mod cluster;
 mod crash;
+mod cut_links;
 mod departure;
 mod fail_stop;
 mod forged;

@@ -1,4 +1,4 @@
-//! A snapshot on its way to a new member: its rate, a broken connection, a scrub, a restart.
+//! A snapshot on its way to a new member: its rate, its log, a broken connection, a scrub, a restart.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use acquaint_consensus::{Change, Goal, NodeId};
 use acquaint_storage::row::LayoutRow;
 
 use crate::ledger::{entries, group, propose};
-use crate::wires::{Cluster, eventually};
+use crate::wires::{Cluster, RECEIVER_LOG_BYTES_MAX, eventually};
 
 const LEADER: NodeId = NodeId(1);
 const NEW: NodeId = NodeId(2);
@@ -64,6 +64,47 @@ async fn a_transfer_keeps_its_log_and_continues_after_a_broken_connection() {
     assert_eq!([LEADER, NEW].map(|node| folders(&cluster, node)), [0, 1]);
     cluster.wires.plug_in(NEW);
     assert_eq!(complete(&cluster).await, 0);
+}
+
+/// Writes twice as much as a leader keeps for a receiver, and returns the first index.
+async fn write_much(cluster: &Cluster, leader: NodeId) -> u64 {
+    let ledger = cluster.group(leader, 0);
+    let first = ledger.own_applied() + 1;
+    for _ in 0..64 {
+        let command = vec![7; usize::try_from(RECEIVER_LOG_BYTES_MAX / 32).unwrap()];
+        ledger.propose(command.into()).await.unwrap();
+    }
+    first
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_transfer_begins_again_when_its_log_exceeds_the_bound() {
+    let cluster = slow_transfer().await;
+    let first = write_much(&cluster, LEADER).await;
+    let ledger = cluster.group(LEADER, 0);
+    assert!(ledger.purge().await.unwrap() > Some(first));
+    eventually("the purge", || (ledger.status().purged > Some(first)).then_some(())).await;
+    assert_eq!(complete(&cluster).await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_that_stays_behind_does_not_prevent_purges() {
+    let (cluster, [leader, slow, _]) = Cluster::of_three().await;
+    let ledger = cluster.group(leader, 0);
+    cluster.wires.slow_down(slow);
+    let first = write_much(&cluster, leader).await;
+    for _ in 0..1_000 {
+        if ledger.status().purged > Some(first) {
+            return;
+        }
+        // The member never reaches the index of the last purge.
+        for _ in 0..5 {
+            propose(&ledger, b"entry").await;
+        }
+        ledger.purge().await.unwrap();
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    panic!("the log still begins at {:?}", ledger.status().purged);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -13,6 +13,8 @@ use tempfile::TempDir;
 
 use crate::ledger::{AfterLog, open, options};
 
+pub(crate) const RECEIVER_LOG_BYTES_MAX: u64 = 1 << 20;
+
 /// The handlers of the nodes, and the nodes that are cut off.
 #[derive(Default)]
 struct Plugs {
@@ -20,6 +22,12 @@ struct Plugs {
     unplugged: BTreeSet<NodeId>,
     /// The nodes that answer requests, and whose own are lost.
     muted: BTreeSet<NodeId>,
+    /// The pairs of nodes between which the requests of the first are lost without an error.
+    cuts: BTreeSet<(NodeId, NodeId)>,
+    /// The nodes that cannot decode a probe, like an earlier program, with the number of probes.
+    earlier: BTreeMap<NodeId, u64>,
+    /// The nodes that confirm entries a second late.
+    slow: BTreeSet<NodeId>,
 }
 
 /// The network of a cluster.
@@ -41,6 +49,19 @@ impl Wires {
 
     pub(crate) fn mute(&self, node: NodeId) {
         self.plugs.lock().unwrap().muted.insert(node);
+    }
+
+    pub(crate) fn set_cuts(&self, cuts: &[(NodeId, NodeId)]) {
+        self.plugs.lock().unwrap().cuts = cuts.iter().copied().collect();
+    }
+
+    /// Lets a node refuse probes from now on, and returns how many it has refused.
+    pub(crate) fn refuse_probes(&self, node: NodeId) -> u64 {
+        *self.plugs.lock().unwrap().earlier.entry(node).or_default()
+    }
+
+    pub(crate) fn slow_down(&self, node: NodeId) {
+        self.plugs.lock().unwrap().slow.insert(node);
     }
 
     pub(crate) fn plug_in(&self, node: NodeId) {
@@ -70,20 +91,36 @@ impl Transport for Plug {
         &self,
         to: NodeId,
         lane: Lane,
-        request: Bytes,
+        mut request: Bytes,
         within: Duration,
     ) -> BoxFuture<'static, Result<Bytes, CallError>> {
         let from = self.node;
+        if self.wires.plugs.lock().unwrap().cuts.contains(&(from, to)) {
+            return Box::pin(async move {
+                tokio::time::sleep(within).await;
+                Err(CallError::TimedOut { to, after: within })
+            });
+        }
         let Some(handler) = self.wires.handler(from, to) else {
             let reason = "unplugged".to_string();
             return Box::pin(async move { Err(CallError::Unreachable { to, reason }) });
         };
         let wires = self.wires.clone();
+        // A probe is only a header and the number of its variant.
+        if let [version, packing, _] = request[..]
+            && let Some(refused) = wires.plugs.lock().unwrap().earlier.get_mut(&to)
+        {
+            *refused += 1;
+            request = vec![version, packing, 200].into();
+        }
         let answer = handler.handle(from, lane, request);
         Box::pin(async move {
             let timed_out = CallError::TimedOut { to, after: within };
             let answer = tokio::time::timeout(within, answer).await;
             let answer = answer.map_err(|_| timed_out.clone())?;
+            if lane == Lane::Log && wires.plugs.lock().unwrap().slow.contains(&to) {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
             wires.handler(from, to).ok_or(timed_out)?;
             Ok(answer)
         })
@@ -145,6 +182,7 @@ impl Cluster {
         options.election_timeout_min = Duration::from_millis(1_000);
         options.election_timeout_max = Duration::from_millis(2_000);
         options.log_keep_entries = 10;
+        options.receiver_log_bytes_max = RECEIVER_LOG_BYTES_MAX;
         let consensus = Consensus::start(options).await.unwrap();
         self.nodes.insert(node, consensus);
         self.stores.insert(node, store);

@@ -223,7 +223,7 @@ impl Transfer<'_> {
                 answer => return answer.map_err(Failure::Call),
             }
         }
-        Err(self.unusable("a scrub has begun".to_string()))
+        Err(self.unusable("the log after it is purged, for a scrub or for its size".to_string()))
     }
 
     async fn ask(&self, step: StreamStep) -> Result<Answer, CallError> {

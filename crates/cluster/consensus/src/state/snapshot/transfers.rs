@@ -1,6 +1,7 @@
 //! The snapshots of a group that this node is sending.
 //!
-//! The log after their position is not purged, because the peers need it next.
+//! The log after their position is not purged, because the peers need it next. The module
+//! `group::receivers` bounds it.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
