@@ -31,6 +31,37 @@ tests:
       - eval_time: 30m
         expr: 'count(ALERTS{alertname="AcquaintGroupWithoutLeader", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintGroupWithoutLeader, for a leader without a majority
+    interval: 1m
+    input_series:
+      - {series: "acquaint_group_leader{group=\"anchors-0\",instance=\"n1\"}", values: "1x40"}
+      - {series: "acquaint_group_unconfirmed_seconds{group=\"anchors-0\",instance=\"n1\"}", values: "0x9 60+60x9 0x20"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintGroupWithoutLeader", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 14m
+        expr: 'count(ALERTS{alertname="AcquaintGroupWithoutLeader", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 30m
+        expr: 'count(ALERTS{alertname="AcquaintGroupWithoutLeader", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintLinkCut
+    interval: 1m
+    input_series:
+      - {series: "acquaint_peer_reachable{node=\"2\",instance=\"n1\"}", values: "1x9 0x9 1x20"}
+      - {series: "acquaint_node_info{node=\"2\",instance=\"n2\"}", values: "1x40"}
+      - {series: "acquaint_peer_reachable{node=\"3\",instance=\"n1\"}", values: "0x40"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintLinkCut", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 14m
+        expr: 'count(ALERTS{alertname="AcquaintLinkCut", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 30m
+        expr: 'count(ALERTS{alertname="AcquaintLinkCut", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintReplicasDiffer
     interval: 1m
     input_series:

@@ -22,12 +22,20 @@ groups:
           summary: "{{ $labels.instance }} does not answer Prometheus."
           runbook: docs/runbooks/node-down.md
       - alert: AcquaintGroupWithoutLeader
-        expr: "sum by (group) (acquaint_group_leader) == 0"
+        expr: "sum by (group) (acquaint_group_leader) == 0 or min by (group) (acquaint_group_unconfirmed_seconds) > 15"
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.group }} has no leader, so its writes fail."
+          summary: "{{ $labels.group }} has no leader with a majority, so its writes fail."
           runbook: docs/runbooks/group-without-leader.md
+      # Only a node that answers Prometheus has acquaint_node_info.
+      - alert: AcquaintLinkCut
+        expr: "acquaint_peer_reachable == 0 and on (node) acquaint_node_info"
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not reach node {{ $labels.node }}, which is running."
+          runbook: docs/runbooks/link-cut.md
       - alert: AcquaintReplicasDiffer
         expr: "increase(acquaint_digests_differed_total[10m]) > 0"
         for: 0m

@@ -13,7 +13,8 @@ pub struct HealthBody {
     pub writable: bool,
     /// The node id.
     pub node_id: u64,
-    /// The reasons why the node is not ready or not writable.
+    /// The reasons why the node is not ready or not writable. A node that is ready lists cut links
+    /// and groups without a majority here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<String>,
     /// The groups with a replica on the node.

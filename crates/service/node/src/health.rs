@@ -1,13 +1,11 @@
 //! The health of a node: whether it can serve requests, and the reasons if it cannot.
 
-use std::time::Duration;
-
 use acquaint_api::profiles::{DiskBody, GroupBody, HealthBody};
-use acquaint_consensus::runtime::Instant as _;
 use acquaint_replica::{low, stalled_disk};
 use acquaint_transport::{PeerStatus, RefusalCode};
 
 use crate::Node;
+use crate::reach::Reach;
 
 /// The problem of a node that is still starting.
 const NOT_READY: &str =
@@ -18,9 +16,6 @@ const STOPPING: &str = "the node is about to stop: send requests to another one"
 /// The problem of a node that the others refuse.
 const REMOVED: &str = "this node was removed from the cluster: stop it; it can join again \
                        with an empty data_dir";
-/// The age of the last read index at which a node counts as separated from the majority. It is
-/// longer than an election and the failed attempt before it.
-const SEPARATED_AFTER: Duration = Duration::from_secs(15);
 
 impl Node {
     /// The health of the node. This does not wait for the disk or for other nodes.
@@ -36,26 +31,22 @@ impl Node {
         let failure = self.local.replica().consensus().failure().or(stopped);
         problems.extend(failure.map(|reason| format!("the node has failed and stops: {reason}")));
         let works = problems.is_empty();
-        let mut groups = Vec::new();
-        let mut led = true;
-        for group in self.local.replica().consensus().groups() {
-            let status = group.status();
-            led &= status.leader.is_some();
-            if status.leader.is_none() {
-                problems.push(format!("{} has no leader", status.group));
-            }
-            groups.push(GroupBody {
-                group: status.group.to_string(),
-                leader: status.leader.map(|node| node.0),
-                applied: group.applied(),
-            });
+        let groups = self.local.groups().map(|group| GroupBody {
+            group: group.id().to_string(),
+            leader: group.leader().map(|node| node.0),
+            applied: group.applied(),
+        });
+        let consensus = self.local.replica().consensus();
+        let reach = Reach::of(consensus, self.local.id().0, self.transport().is_some());
+        let is_removed = self.is_removed();
+        match is_removed {
+            true => problems.push(REMOVED.to_owned()),
+            false => problems.extend(reach.problems()),
         }
         if !self.is_ready() {
             problems.push(NOT_READY.to_owned());
         }
-        let separation = self.separation();
-        let serves = works && led && self.is_ready() && separation.is_none();
-        problems.extend(separation);
+        let serves = works && self.is_ready() && reach.serves() && !is_removed;
         if self.local.is_stopping() {
             problems.push(STOPPING.to_owned());
         }
@@ -67,33 +58,21 @@ impl Node {
         }
         HealthBody {
             ready: serves && !self.local.is_stopping(),
-            writable: serves && !is_low,
+            writable: serves && reach.takes_messages() && !is_low,
             node_id: self.local.id().0,
             problems,
-            groups,
+            groups: groups.collect(),
             disk: DiskBody { free_bytes, free_bytes_min },
         }
     }
 
-    /// The reason why this node is separated from the majority, if it is.
-    fn separation(&self) -> Option<String> {
-        let transport = self.transport()?;
-        let peers = transport.peers();
+    /// Whether the other nodes refuse this one.
+    fn is_removed(&self) -> bool {
+        let peers = self.transport().map(|transport| transport.peers()).unwrap_or_default();
         let refused = |peer: &PeerStatus| {
             let error = peer.last_error.as_ref();
             error.and_then(|error| error.refusal) == Some(RefusalCode::NotMember)
         };
-        if peers.iter().any(refused) && peers.iter().all(|peer| peer.connected.is_empty()) {
-            return Some(REMOVED.to_owned());
-        }
-        let reached = self.local.replica().consensus().last_read_point()?;
-        let age = reached.began.elapsed();
-        (age > SEPARATED_AFTER).then(|| {
-            format!(
-                "no read index for {} s: a majority of the nodes is down or unreachable; local reads \
-                 continue with increasingly stale data",
-                age.as_secs()
-            )
-        })
+        peers.iter().any(refused) && peers.iter().all(|peer| peer.connected.is_empty())
     }
 }

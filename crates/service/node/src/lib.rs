@@ -25,6 +25,7 @@ mod authentication;
 mod health;
 mod node;
 mod open_files;
+mod reach;
 mod scrape;
 mod startup;
 mod use_cases;

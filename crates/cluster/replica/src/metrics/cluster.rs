@@ -26,6 +26,7 @@ pub struct ClusterMetrics {
     log_entries: IntGaugeVec,
     in_flight_bytes: IntGaugeVec,
     lag_entries: IntGaugeVec,
+    unconfirmed_seconds: IntGaugeVec,
     /// The metrics that copy a counter of the consensus layer.
     counters: Vec<(IntCounter, Counted)>,
     /// The metrics that copy a sum of microseconds, in seconds.
@@ -36,6 +37,7 @@ pub struct ClusterMetrics {
     peer_bytes: IntCounterVec,
     peer_connects: IntCounterVec,
     peer_connected: IntGaugeVec,
+    peer_reachable: IntGaugeVec,
     peer_callers_refused: IntCounter,
     peer_certificate_expires: IntGauge,
 }
@@ -69,6 +71,10 @@ impl ClusterMetrics {
                 "acquaint_group_replication_lag_entries",
                 "Log entries that a follower lacks; reported by the leader.",
                 &["group", "node"],
+            )?,
+            unconfirmed_seconds: by_group(
+                "acquaint_group_unconfirmed_seconds",
+                "Time since a leader with a majority last answered this node.",
             )?,
             counters: counters(registry)?,
             durations: durations(registry)?,
@@ -105,6 +111,11 @@ impl ClusterMetrics {
                 "Open connections from this node to another one.",
                 &["node"],
             )?,
+            peer_reachable: gauges(
+                "acquaint_peer_reachable",
+                "1 if another node answers the probes of this one, else 0.",
+                &["node"],
+            )?,
             peer_callers_refused: registered(
                 registry,
                 IntCounter::new(
@@ -128,6 +139,14 @@ impl ClusterMetrics {
         self.lag_entries.reset();
         for group in consensus.groups() {
             self.read_group(&group.status());
+            if let Some(age) = consensus.unconfirmed_for(group.id()) {
+                let gauge = self.unconfirmed_seconds.with_label_values(&[group.id().to_string()]);
+                gauge.set(signed(age.as_secs()));
+            }
+        }
+        self.peer_reachable.reset();
+        for (node, answers) in consensus.connectivity().answers {
+            self.peer_reachable.with_label_values(&[node.to_string()]).set(answers.into());
         }
         for (metric, count) in &self.counters {
             raise(metric, count(consensus.counters()).get());

@@ -39,6 +39,11 @@ impl Node {
         let nodes = survey.nodes.iter().map(|(&node, row)| node_body(node, row.clone(), &survey));
         let cluster = &self.local.config().cluster;
         let mut problems = health.problems;
+        problems.extend(
+            self.silent_nodes().map(|node| {
+                format!("node {node} does not answer this node: it is down or cut off")
+            }),
+        );
         problems.extend(proposals::waiting_upgrade(self.local.store())?);
         if cluster.read_replica && survey.votes(self.local.id()) > 0 {
             problems.push("this read replica still votes: plan and apply a layout".to_owned());
@@ -59,6 +64,14 @@ impl Node {
             nodes: nodes.collect(),
             groups: statuses.into_iter().map(|status| replica_body(status, &survey)).collect(),
         })
+    }
+
+    /// The nodes that answer no probe, except those behind a known cut link.
+    fn silent_nodes(&self) -> impl Iterator<Item = NodeId> {
+        let (me, links) = (self.local.id(), self.local.replica().consensus().connectivity());
+        let silent =
+            links.answers.into_iter().filter(|(_, answers)| !answers).map(|(node, _)| node);
+        silent.filter(move |node| !links.cuts.contains(&(me.min(*node), me.max(*node))))
     }
 
     /// Admits a node, and returns what it needs to join.
@@ -205,8 +218,14 @@ impl Node {
 
     /// Transfers the leaderships that this node has now, and to no draining node.
     pub(crate) async fn transfer_leaderships(&self, draining: &BTreeSet<NodeId>) {
+        let cuts = self.local.replica().consensus().connectivity().cuts;
+        let ends: BTreeSet<NodeId> = cuts.into_iter().flat_map(<[NodeId; 2]>::from).collect();
         for group in self.local.groups().filter(|group| group.is_leader()) {
-            if let Some(to) = transfer_target(&group.status(), &group.members(), draining) {
+            let target = |unfit| transfer_target(&group.status(), &group.members(), unfit);
+            let unfit = draining | &ends;
+            // The end of a cut link leads no better, unless this node is one too.
+            let is_end = ends.contains(&self.local.id());
+            if let Some(to) = target(&unfit).or_else(|| target(draining).filter(|_| is_end)) {
                 let handed = group.change(Change::TransferLeader { to }).await;
                 if let Err(error) = handed {
                     tracing::warn!(group = %group.id(), to = to.0, %error, "cannot transfer the leadership");

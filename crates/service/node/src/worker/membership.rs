@@ -13,7 +13,7 @@
 //! - It compares the actual state with the wanted one, and repeats this: a failed change is
 //!   proposed again.
 //! - One leadership moves at a time, and only to a voter that responded recently and has little
-//!   lag.
+//!   lag. The ends of a cut link get none: their leaderships have just moved away.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -178,7 +178,8 @@ fn known_by_all(members: &BTreeMap<NodeId, MemberRow>) -> Option<u16> {
 
 /// Moves one leadership, if some node leads two more than another one could.
 async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> {
-    let Some((group, to)) = next_transfer(&node.own_survey()?, draining) else {
+    let unfit = draining | &node.local.replica().consensus().connectivity().unsteady;
+    let Some((group, to)) = next_transfer(&node.own_survey()?, &unfit) else {
         return Ok(());
     };
     let group = node.local.group(group)?;
@@ -193,13 +194,13 @@ async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> 
 }
 
 /// The group whose leader has most leaderships beyond those of another voter, with this voter.
-fn next_transfer(survey: &Survey, draining: &BTreeSet<NodeId>) -> Option<(GroupId, NodeId)> {
+fn next_transfer(survey: &Survey, unfit: &BTreeSet<NodeId>) -> Option<(GroupId, NodeId)> {
     // Every node follows the registry, which this node leads.
     let registry = survey.groups.get(&GroupId::Registry)?;
     let alive = registry.followers.iter().filter(|one| one.is_caught_up()).map(|one| one.node);
     let leads =
         |node: NodeId| survey.groups.values().filter(|one| one.leader == Some(node)).count();
-    let fit = alive.chain(registry.leader).filter(|node| !draining.contains(node));
+    let fit = alive.chain(registry.leader).filter(|node| !unfit.contains(node));
     let led: BTreeMap<NodeId, usize> = fit.map(|node| (node, leads(node))).collect();
     let mut transfers = Vec::new();
     for (&group, state) in &survey.groups {
