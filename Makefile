@@ -223,7 +223,7 @@ simulate: tools #- Run clusters with random faults in virtual time (HOURS=n virt
 .PHONY: faults
 faults: measured #- Inject FAULTS=100 faults into three nodes in separate networks (Linux, root; ACQUAINT_TEST_FAULTS_SEED=n)
 	@sh deploy/install-tools.sh faults
-	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(LONG_TEST) cluster_faults:: -- --nocapture --test-threads=1
+	ACQUAINT_TEST_FAULTS=$${FAULTS:-100} $(LONG_TEST) cluster_faults:: -- --nocapture --include-ignored --test-threads=1
 
 ##@ Deployment
 

@@ -13,6 +13,7 @@
 //! - Only time, random numbers and the network are simulated. Everything else is the production
 //!   code: openraft, logs, snapshots, membership, read barriers, forwarding, RocksDB.
 //! - At the end of a run all faults are removed, and the cluster must recover within a time limit.
+//!   It must also serve under one more partition: see `progress`.
 
 mod audit;
 mod clients;
@@ -25,6 +26,7 @@ mod machines;
 mod network;
 mod placement;
 mod profiles;
+mod progress;
 mod run;
 mod runtime;
 mod scenario;

@@ -15,11 +15,11 @@ use crate::cluster::{Cluster, members};
 use crate::faults::Nemesis;
 use crate::network::{Counts, Network};
 use crate::placement::{growth, interruptions, reference, settled};
-use crate::profiles;
 use crate::runtime::{self, HostInstant, HostRuntime};
 use crate::scenario::Scenario;
 use crate::settings::{KEYS, Settings};
 use crate::trace::Trace;
+use crate::{profiles, progress};
 
 /// The time limit for the recovery.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(180);
@@ -105,10 +105,20 @@ async fn simulate(seed: u64, settings: Settings, mut rng: ChaCha8Rng, verbose: b
     clients::start(&cluster, &records, &mut rng);
     run_faults(&cluster, &mut nemesis, &mut rng).await;
     if has_layouts && has_faults && audit.broken().is_none() {
+        // Before the loss of a zone, which leaves each group two voters.
+        growth::settle(&cluster, &mut nemesis, &mut rng).await;
+        progress::check(&cluster, &records, seed, &mut rng).await;
         growth::lose_zone(&cluster, &mut nemesis, &records, &mut rng).await;
     }
     if audit.broken().is_none() {
         recover(&cluster, &mut nemesis, &records).await;
+    }
+    if !has_layouts && audit.broken().is_none() {
+        progress::check(&cluster, &records, seed, &mut rng).await;
+        recover(&cluster, &mut nemesis, &records).await;
+    }
+    if audit.broken().is_none() {
+        check_final_state(&cluster, &records).await;
     }
     if audit.broken().is_none() {
         check_histories(&audit, &records);
@@ -171,10 +181,7 @@ async fn recover(cluster: &Cluster, nemesis: &mut Nemesis, records: &Records) {
         runtime::wait(INSPECTION_INTERVAL * 5).await;
         cluster.inspect();
         match pending_recovery(cluster, records) {
-            Ok(None) => {
-                check_final_state(cluster, records).await;
-                return;
-            }
+            Ok(None) => return,
             Ok(Some(what)) => pending = what,
             Err(error) => cluster.fail(format!("cannot read a store: {error}")),
         }

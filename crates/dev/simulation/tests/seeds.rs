@@ -15,6 +15,7 @@ fn hold(seeds: Range<u64>) {
         if let Some(broken) = outcome.broken {
             panic!("seed {seed}: {broken}\n  repeat it with: make simulate SEED={seed}");
         }
+        assert!(outcome.faults.keys().any(|event| event.starts_with("progress")), "{outcome:?}");
         let done = outcome.operations;
         assert!(done.writes > 0 && done.reads > 0, "seed {seed}: the clients did only {done:?}");
     }

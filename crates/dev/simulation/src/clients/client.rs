@@ -47,27 +47,23 @@ enum Reply<T> {
     Down,
 }
 
-struct Client {
+pub(crate) struct Client {
     id: u64,
     rng: ChaCha8Rng,
     cluster: Cluster,
     records: Records,
     /// The node that the client uses at present.
     node: NodeId,
+    /// Whether it stays with this node.
+    is_pinned: bool,
     seen: Position,
 }
 
 /// Starts the clients of a run.
 pub(crate) fn start(cluster: &Cluster, records: &Records, rng: &mut ChaCha8Rng) {
     for id in 1..=cluster.settings.clients {
-        let mut client = Client {
-            id,
-            rng: ChaCha8Rng::from_rng(rng),
-            cluster: cluster.clone(),
-            records: records.clone(),
-            node: NodeId(1),
-            seen: Position::default(),
-        };
+        let mut client =
+            Client { is_pinned: false, ..Client::pinned(id, NodeId(1), cluster, records, rng) };
         records.client_started();
         runtime::spawn_outside(async move { client.run().await });
     }
@@ -99,6 +95,27 @@ async fn read_rows(
 }
 
 impl Client {
+    /// A client that uses only one node.
+    pub(crate) fn pinned(
+        id: u64,
+        node: NodeId,
+        cluster: &Cluster,
+        records: &Records,
+        rng: &mut ChaCha8Rng,
+    ) -> Self {
+        let (cluster, records, rng) = (cluster.clone(), records.clone(), ChaCha8Rng::from_rng(rng));
+        Self { id, rng, cluster, records, node, is_pinned: true, seen: Position::default() }
+    }
+
+    /// Returns when a write and a strong read have succeeded on every board.
+    pub(crate) async fn use_every_board(mut self) {
+        for board in self.cluster.settings.boards() {
+            let key = self.rng.random_range(0..KEYS);
+            while !self.write((board, key)).await {}
+            while !self.read((board, key), Level::Strong).await {}
+        }
+    }
+
     async fn run(&mut self) {
         while !self.records.is_stopped() {
             let think = self.cluster.settings.think;
@@ -112,10 +129,10 @@ impl Client {
             };
             let key = self.rng.random_range(0..KEYS);
             match self.rng.random_range(0..11) {
-                0..5 => self.write((board, key)).await,
-                5..8 => self.read((board, key), Level::Strong).await,
-                8 => self.read((board, key), Level::Session).await,
-                9 => self.read((board, key), Level::Local).await,
+                0..5 => _ = self.write((board, key)).await,
+                5..8 => _ = self.read((board, key), Level::Strong).await,
+                8 => _ = self.read((board, key), Level::Session).await,
+                9 => _ = self.read((board, key), Level::Local).await,
                 _ if self.cluster.settings.scenario == Scenario::Profiles => {
                     self.state_fact().await;
                 }
@@ -126,11 +143,15 @@ impl Client {
     }
 
     fn switch_node(&mut self) {
+        if self.is_pinned {
+            return;
+        }
         let nodes = self.cluster.nodes();
         self.node = nodes.choose(&mut self.rng).copied().unwrap_or(self.node);
     }
 
-    async fn write(&mut self, board_key: BoardKey) {
+    /// Returns whether the message was acknowledged.
+    async fn write(&mut self, board_key: BoardKey) -> bool {
         let padding = self.rng.random_range(0..self.cluster.settings.padding_bytes);
         let message = self.records.next_message(board_key, padding);
         let ack = match self.rng.random_ratio(1, 4) {
@@ -171,7 +192,9 @@ impl Client {
             runtime::wait(self.rng.random_range(Duration::ZERO..Duration::from_millis(300))).await;
             self.switch_node();
         };
+        let is_done = matches!(outcome, Outcome::Done(_));
         self.records.strong.end(operation, outcome);
+        is_done
     }
 
     /// Adds a message to a board. The answer is the index of the command, or whether the message
@@ -223,7 +246,8 @@ impl Client {
         self.cluster.acknowledged(at);
     }
 
-    async fn read(&mut self, board_key: BoardKey, level: Level) {
+    /// Returns whether the read was answered.
+    async fn read(&mut self, board_key: BoardKey, level: Level) -> bool {
         let (board, key) = board_key;
         let pending = (level == Level::Strong)
             .then(|| self.records.strong.begin(self.id, board_key, SetInput::Read));
@@ -249,7 +273,7 @@ impl Client {
             self.records.refused(false);
             // The read has no recorded end, so its result counts as unknown.
             self.switch_node();
-            return;
+            return false;
         };
         let at = At { group: board, index };
         let event = Event::Read { at, key, seen: &seen };
@@ -267,6 +291,7 @@ impl Client {
             Step { session: self.id, key: board_key, stepped: Stepped::Read(seen), position }
         });
         self.records.read(step);
+        true
     }
 
     /// Sends a request to the current node, with network delays and a timeout.

@@ -5,6 +5,6 @@ mod client;
 mod customers;
 mod records;
 
-pub(crate) use client::start;
+pub(crate) use client::{Client, start};
 pub use records::Operations;
 pub(crate) use records::{BoardKey, Records};

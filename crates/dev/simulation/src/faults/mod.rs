@@ -3,4 +3,5 @@
 mod nemesis;
 mod partition;
 
-pub(crate) use nemesis::Nemesis;
+pub(crate) use nemesis::{Nemesis, OUTAGE};
+pub(crate) use partition::Shape;

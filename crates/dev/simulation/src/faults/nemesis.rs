@@ -17,7 +17,9 @@ use crate::runtime::{self, HostRuntime};
 const VOTERS_MIN: usize = 3;
 /// The maximum of nodes.
 const NODES_MAX: usize = 5;
-const OUTAGE: std::ops::Range<Duration> = Duration::from_millis(50)..Duration::from_secs(15);
+/// The duration of a fault.
+pub(crate) const OUTAGE: std::ops::Range<Duration> =
+    Duration::from_millis(50)..Duration::from_secs(15);
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

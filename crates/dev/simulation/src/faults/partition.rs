@@ -2,7 +2,7 @@
 
 use acquaint_consensus::NodeId;
 use rand::Rng;
-use rand::seq::SliceRandom;
+use rand::seq::{IndexedRandom, SliceRandom};
 use rand_chacha::ChaCha8Rng;
 
 /// A cut link, from one node to another.
@@ -25,10 +25,14 @@ pub(crate) enum Shape {
     Ring,
     /// Random links, each in one direction.
     Random,
+    /// One link, in both directions.
+    Link,
+    /// One link, in one direction.
+    OneWay,
 }
 
 impl Shape {
-    pub(crate) const ALL: [Shape; 7] = [
+    pub(crate) const ALL: [Shape; 9] = [
         Shape::Halves,
         Shape::Bridge,
         Shape::Alone,
@@ -36,12 +40,19 @@ impl Shape {
         Shape::Mute,
         Shape::Ring,
         Shape::Random,
+        Shape::Link,
+        Shape::OneWay,
     ];
 
     /// The cut links among some nodes.
     pub(crate) fn cuts(self, nodes: &[NodeId], rng: &mut ChaCha8Rng) -> Vec<Cut> {
         let mut nodes = nodes.to_vec();
         nodes.shuffle(rng);
+        self.cuts_in_order(&nodes, rng)
+    }
+
+    /// The same, where the first node is the one that the shape sets apart.
+    pub(crate) fn cuts_in_order(self, nodes: &[NodeId], rng: &mut ChaCha8Rng) -> Vec<Cut> {
         let Some((&one, others)) = nodes.split_first() else {
             return Vec::new();
         };
@@ -55,7 +66,12 @@ impl Shape {
             Shape::Alone => both_ways(&[one], others),
             Shape::Deaf => others.iter().map(|&other| (other, one)).collect(),
             Shape::Mute => others.iter().map(|&other| (one, other)).collect(),
-            Shape::Ring => ring(&nodes),
+            Shape::Ring => ring(nodes),
+            Shape::Link => both_ways(&[one], others.choose(rng).map_or(&[], std::slice::from_ref)),
+            Shape::OneWay => {
+                let link = Shape::Link.cuts_in_order(nodes, rng);
+                Vec::from_iter(link.choose(rng).copied())
+            }
             Shape::Random => {
                 let every = nodes.iter().flat_map(|&a| nodes.iter().map(move |&b| (a, b)));
                 every.filter(|(a, b)| a != b && rng.random_ratio(2, 5)).collect()
@@ -117,6 +133,8 @@ mod tests {
             assert_eq!(shape(&cuts(Shape::Deaf)), [(3, 4), (3, 4), (3, 4), (3, 4), (4, 0)]);
             assert_eq!(shape(&cuts(Shape::Mute)), [(0, 4), (4, 3), (4, 3), (4, 3), (4, 3)]);
             assert_eq!(shape(&cuts(Shape::Ring)), [(2, 2); 5]);
+            assert_eq!(shape(&cuts(Shape::Link)), [(3, 3), (3, 3), (4, 4), (4, 4), (4, 4)]);
+            assert_eq!(shape(&cuts(Shape::OneWay)), [(3, 4), (4, 3), (4, 4), (4, 4), (4, 4)]);
             let random: BTreeSet<_> = cuts(Shape::Random).into_iter().collect();
             assert!(random.iter().all(|(a, b)| a != b));
         }

@@ -31,9 +31,8 @@ impl Transport for SimTransport {
     }
 
     fn is_connected(&self, to: NodeId) -> bool {
-        let network = self.network.inner.lock();
-        // A cut link can close the connection to a node that still runs.
-        network.endpoints.contains_key(&to) && !network.link(self.node, to).is_cut
+        // A cut link is silent: only the probes of the node notice it.
+        self.network.inner.lock().endpoints.contains_key(&to)
     }
 
     fn call(

@@ -68,7 +68,7 @@ pub(crate) async fn lose_zone(
     records: &Records,
     rng: &mut ChaCha8Rng,
 ) {
-    settle(cluster, nemesis, rng).await;
+    wait_while(cluster, nemesis, || settled::pending(cluster)).await;
     let lost = {
         let zones = &mut cluster.layouts.lock().zones;
         let number = rng.random_range(0..zones.len());
@@ -91,7 +91,8 @@ pub(crate) async fn lose_zone(
     settle(cluster, nemesis, rng).await;
 }
 
-async fn settle(cluster: &Cluster, nemesis: &mut Nemesis, rng: &mut ChaCha8Rng) {
+/// Publishes a layout, and waits until the groups have moved.
+pub(crate) async fn settle(cluster: &Cluster, nemesis: &mut Nemesis, rng: &mut ChaCha8Rng) {
     layouts::publish(cluster, layouts::across_zones(cluster, rng), rng);
     wait_while(cluster, nemesis, || settled::pending(cluster)).await;
 }

@@ -22,6 +22,12 @@ pub enum Fault {
     Muteness(u8),
     /// The node reaches all others, which cannot reach each other.
     Bridge(u8),
+    /// The link between two nodes is cut in both directions.
+    Cut(u8, u8),
+    /// The second node receives no packet of the first.
+    OneWayCut(u8, u8),
+    /// A firewall drops the connections that the first node opens to the second.
+    Firewall(u8, u8),
     /// Writes fail because the disk has no space left.
     FullDisk(u8),
 }
@@ -39,6 +45,11 @@ impl Fault {
         let alone = [Self::Kill, Self::PowerLoss, Self::Pause, Self::FullDisk];
         let among_others = [Self::Isolation, Self::Deafness, Self::Muteness, Self::Bridge];
         let of_network = nodes > 1 && rng.random();
+        if of_network && rng.random_ratio(2, 5) {
+            let of_link = [Self::Cut, Self::OneWayCut, Self::Firewall];
+            let other = (node + rng.random_range(1..nodes)) % nodes;
+            return of_link.choose(rng).expect("the list is not empty")(node, other);
+        }
         let kinds: &[fn(u8) -> Self] = match of_network {
             true => &among_others,
             false => &alone,

@@ -42,6 +42,11 @@ impl FaultyCluster {
             Fault::Deafness(node) => self.cut(|_, to| to == node),
             Fault::Muteness(node) => self.cut(|from, _| from == node),
             Fault::Bridge(node) => self.cut(|from, to| from != node && to != node),
+            Fault::Cut(one, other) => {
+                self.cut(|from, to| [(from, to), (to, from)].contains(&(one, other)))
+            }
+            Fault::OneWayCut(from, to) => self.network.cut(from, to),
+            Fault::Firewall(from, to) => self.network.block(from, to),
             Fault::FullDisk(node) => {
                 let disk = &self.node(node).disk;
                 disk.set_capacity(disk.used_bytes() + FULL_BYTES);

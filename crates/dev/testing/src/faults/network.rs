@@ -71,6 +71,13 @@ impl Network {
         in_namespace(to, &format!("nft add rule inet cuts arriving ip saddr {address} drop"));
     }
 
+    /// Drops the packets of the connections that one node opens to another. Those that the other
+    /// one opens still work.
+    pub fn block(&self, from: u8, to: u8) {
+        let sent = format!("ip saddr {} tcp dport {PEER_PORT}", self.address(from));
+        in_namespace(to, &format!("nft add rule inet cuts arriving {sent} drop"));
+    }
+
     /// Removes all cuts.
     pub fn heal(&self) {
         for node in 0..self.nodes {

@@ -12,6 +12,8 @@
 #![cfg(target_os = "linux")]
 #![allow(clippy::unwrap_used)]
 
+mod cuts;
+
 use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -27,6 +29,7 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 
 const FAULTS_IN_CI: u64 = 10;
+const FAULTS: &str = "ACQUAINT_TEST_FAULTS";
 const SEED: &str = "ACQUAINT_TEST_FAULTS_SEED";
 const OBSERVERS: u64 = 16;
 /// The time for pending writes once all faults are over.
@@ -96,7 +99,7 @@ async fn survive(
 fn check(name: &str, nodes: u8) {
     let seed = seed_from(SEED);
     let mut dice = ChaCha8Rng::seed_from_u64(seed);
-    let faults = number_from("ACQUAINT_TEST_FAULTS").unwrap_or(FAULTS_IN_CI);
+    let faults = number_from(FAULTS).unwrap_or(FAULTS_IN_CI);
     let plan = (0..faults).map(|_| (Fault::draw_some(nodes, &mut dice), draw_length(&mut dice)));
     let survived = survive(nodes, plan.collect(), "consistency=strong", seed);
     if let Some(Err(reason)) = isolated(name, Isolation::Network, survived) {
