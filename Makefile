@@ -206,6 +206,10 @@ orders: measured #- Compare identity for ORDERS=20 random orders of two streams,
 kill-long: measured #- Kill a node with kill -9 a thousand times (KILL_ROUNDS=n, KILL_SEED=n repeats a run)
 	ACQUAINT_TEST_KILL_ROUNDS=$${KILL_ROUNDS:-1000} $(LONG_TEST) kill_nine:: -- --nocapture --test-threads=1
 
+.PHONY: model
+model: measured #- Mix merges, erasure, retention, triggers and restores in SEEDS=20 histories (SEED=n is the first)
+	ACQUAINT_TEST_MODEL_SEED=$${SEED:-2} ACQUAINT_TEST_MODEL_SEEDS=$${SEEDS:-20} $(LONG_TEST) model::promises_hold_in_long -- --nocapture
+
 .PHONY: power-loss
 power-loss: measured #- Cut the power CUTS=200 times (Linux, root; ACQUAINT_TEST_POWER_SEED=n repeats the choices)
 	ACQUAINT_TEST_POWER_CUTS=$${CUTS:-200} $(LONG_TEST) power_loss:: -- --nocapture --test-threads=1

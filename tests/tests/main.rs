@@ -30,6 +30,7 @@ mod import_orders;
 mod kill_nine;
 mod layout_commands;
 mod lifecycle;
+mod model;
 mod observability;
 mod operations;
 mod power_loss;
