@@ -1,6 +1,6 @@
 //! The latency of each page of the console, on the data of the demo.
 //!
-//! `tests/console/times.mjs` measures it. It signs in with Chromium, as the tests of the console do.
+//! `tests/console/times.mjs` measures it. It signs in with Chromium, as the console's tests do.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,7 +1,7 @@
 //! Benchmarks, each beside its floor and its peers.
 //!
-//! - A number alone says little: every benchmark also measures the floor, which is the best possible
-//!   result of this machine for the same work, and prints the ratio.
+//! - A number alone says little: every benchmark also measures the floor, which is the best
+//!   possible result of this machine for the same work, and prints the ratio.
 //! - Reports begin with rows, bytes and cache sizes, because all results depend on them.
 //! - Results are medians of several rounds, with their spread.
 //! - Node, floor and peers have the same driver and client, from `acquaint-bench`.

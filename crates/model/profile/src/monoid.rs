@@ -2,8 +2,8 @@
 
 /// A type with an addition that works in any order and any grouping.
 ///
-/// These laws hold for all values made from interactions. `crates/model/profile/tests/laws` checks them,
-/// also for values that exceed every bound:
+/// These laws hold for all values made from interactions. `crates/model/profile/tests/laws` checks
+/// them, also for values that exceed every bound:
 ///
 /// - *identity*: merging `empty()` into `a`, or `a` into `empty()`, gives `a`;
 /// - *commutative*: merging `b` into `a` gives the same as merging `a` into `b`;

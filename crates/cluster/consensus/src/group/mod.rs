@@ -215,8 +215,8 @@ impl<R: Runtime> Group<R> {
         Box::pin(async move {
             let me = Some(self.inner.node_id);
             let led = || async {
-                // The metrics of the server change only with elections and members. The others would
-                // wake this task several times for each entry.
+                // The metrics of the server change only with elections and members. The others
+                // would wake this task several times for each entry.
                 let mut of_server = self.raft().server_metrics();
                 of_server.wait_until(|metrics| metrics.current_leader == me).await?;
                 // `is_leader` reads the others, which are sent a moment later.
