@@ -127,6 +127,8 @@ fn frozen(part: &str) -> Vec<(String, Vec<u8>)> {
 fn values() -> Vec<(u8, Vec<u8>)> {
     let values = frozen(".v").into_iter().map(|(file, bytes)| {
         let name = file.split('.').next().unwrap_or_default();
+        // The file of its first version has the earlier name.
+        let name = if name == "Aliases" { ReadingRow::NAME } else { name };
         let index = (0..).zip(TYPES).find(|(_, (known, _))| *known == name);
         (index.unwrap_or_else(|| panic!("{name} is not in the table of types")).0, bytes)
     });
