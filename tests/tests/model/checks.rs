@@ -52,6 +52,12 @@ impl Customer {
     }
 }
 
+/// Whether a profile is that of a member who has granted.
+pub(super) fn is_in_audience(profile: &Value) -> bool {
+    let customer = Customer::of(profile);
+    customer.is_member && customer.has_granted
+}
+
 /// The state between two steps.
 pub(super) struct Observed {
     /// The people who are not erased, by their logins.
@@ -137,31 +143,50 @@ pub(super) fn maintenance_is_no_news(step: Step, before: &Observed, after: &Obse
     }
 }
 
-/// Invariant: the receiver's audience becomes that of the members who have granted.
+/// Invariant: the receiver's audience has only members who have granted, and lacks none of them
+/// unless a transition says why, or a restore has told the receiver to read the members again.
 pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
     let members = now.customers.values().filter(|one| one.is_member && one.has_granted);
     let expected: BTreeSet<_> = members.map(|one| one.logins.clone()).collect();
     let begun = Instant::now();
     loop {
-        let mut ids = BTreeSet::new();
+        let mut entered = BTreeSet::new();
         for trigger in triggers(run) {
             let id = trigger["profileId"].as_str().unwrap().to_owned();
-            if trigger["kind"] == "entered" {
-                ids.insert(id)
-            } else {
-                ids.remove(&id)
-            };
+            let _ =
+                if trigger["kind"] == "entered" { entered.insert(id) } else { entered.remove(&id) };
         }
-        // An erased member who is still in the audience shows as one without a login.
-        let mut found = BTreeSet::new();
-        for id in ids {
-            found.insert(logins(&profile(&run.server, &id).await));
-        }
-        if found == expected {
+        let transitions = run.server.get("/v1/segments/changes?cursor=start&limit=1000").await.1;
+        let transitions = transitions["changes"].as_array().cloned().unwrap_or_default();
+        let is_quiet =
+            |one: &&Value| one["reason"] == "maintenance" || one["reason"] == "id_changed";
+        let quiet = transitions.iter().filter(is_quiet);
+        let quiet = quiet.map(|one| one["profileId"].as_str().unwrap().to_owned());
+        let quiet = quiet.chain(run.restored_audience.clone()).collect();
+
+        let (found, explained) = (customers(run, entered).await, customers(run, quiet).await);
+        if found.is_subset(&expected)
+            && expected.difference(&found).all(|one| explained.contains(one))
+        {
             return;
         }
-        let all = Value::from(triggers(run));
-        assert!(begun.elapsed() < WITHIN, "{found:?} instead of {expected:?}, after {all:#}");
+        if begun.elapsed() > WITHIN {
+            for one in transitions {
+                let id = one["profileId"].as_str().unwrap();
+                let now = logins(&profile(&run.server, id).await);
+                println!("{id} {now:?}: {} by {}, {}", one["kind"], one["cause"], one["reason"]);
+            }
+            panic!("the audience is {found:?} instead of {expected:?}");
+        }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
+}
+
+/// The present logins of each of these profile ids. An erased customer has none.
+async fn customers(run: &Run, ids: BTreeSet<String>) -> BTreeSet<BTreeSet<String>> {
+    let mut customers = BTreeSet::new();
+    for id in ids {
+        customers.insert(logins(&profile(&run.server, &id).await));
+    }
+    customers
 }

@@ -1,13 +1,17 @@
 //! Households, and the messages of their members.
 
-use jiff::{SignedDuration, Timestamp};
+use std::ops::Range;
+
+use jiff::Timestamp;
 use rand::Rng;
 use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
 use serde_json::{Value, json};
 
 pub(super) const PURPOSE: &str = "email_marketing";
-/// The age of the oldest message, in days.
-const HISTORY_DAYS: i64 = 60;
+/// The ages of past acts, in days. None is near the end of a period of retention, so a seed gives
+/// the same history at every time of the day.
+const AGES: [Range<i64>; 3] = [0..17, 21..27, 31..60];
 /// The members of each household.
 const HOUSEHOLDS: [&[&str]; 4] =
     [&["anna", "bert", "carl"], &["dora", "emil"], &["fina", "gustav", "hedda"], &["ivo"]];
@@ -52,8 +56,7 @@ impl People {
 
     /// The messages of something that a person did on an earlier day.
     pub(super) fn past_act(&mut self, number: usize, random: &mut StdRng) -> Vec<Value> {
-        let minutes = random.random_range(2 * 60..HISTORY_DAYS * 24 * 60);
-        let time = Timestamp::now() - SignedDuration::from_mins(minutes);
+        let time = past_time(random);
         let Person { login, household, name, .. } = self.all[number].clone();
         let (tablet, browser) = (format!("tablet-{household}"), format!("{login}-browser"));
         let traits = |mailbox: &str| json!({"traits": {"email": format!("{mailbox}@shop.example"), "firstName": name}});
@@ -122,6 +125,13 @@ impl People {
         (members["type"], members["event"]) = ("track".into(), event.into());
         members
     }
+}
+
+fn past_time(random: &mut StdRng) -> Timestamp {
+    const DAY_SECONDS: i64 = 86_400;
+    let ages = AGES.choose(random).unwrap().clone();
+    let day = Timestamp::now().as_second() / DAY_SECONDS - random.random_range(ages) - 1;
+    Timestamp::from_second(day * DAY_SECONDS + random.random_range(0..DAY_SECONDS)).unwrap()
 }
 
 fn consent(granted: bool) -> Value {

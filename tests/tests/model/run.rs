@@ -7,7 +7,7 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use serde_json::{Value, json};
 
 use super::Step;
-use super::checks::{logins, profile};
+use super::checks::{is_in_audience, logins, profile};
 use super::people::{PURPOSE, People};
 use crate::backup::{OPTIONS, Target, at, call, next_point, succeeds, until};
 
@@ -31,6 +31,8 @@ pub(super) struct Run {
     pub(super) receiver: RecordingProxy,
     pub(super) people: People,
     pub(super) random: StdRng,
+    /// The profile ids of the audience at the last restore, after which a receiver reads it anew.
+    pub(super) restored_audience: Vec<String>,
     target: Target,
     webhook: String,
     inputs: Vec<Input>,
@@ -52,9 +54,19 @@ impl Run {
         let webhooks = server.get("/v1/webhooks").await.1;
         let webhook = webhooks["webhooks"][0]["id"].as_str().unwrap().to_owned();
         let (people, point) = (People::new(&mut random), Default::default());
-        let (inputs, merges) = (Vec::new(), Vec::new());
-        let mut run =
-            Self { server, receiver, people, random, target, webhook, inputs, point, merges };
+        let (inputs, merges, restored_audience) = Default::default();
+        let mut run = Self {
+            server,
+            receiver,
+            people,
+            random,
+            restored_audience,
+            target,
+            webhook,
+            inputs,
+            point,
+            merges,
+        };
         run.live(60).await;
         run.mark_point().await;
         run
@@ -101,6 +113,7 @@ impl Run {
         let pairs = pairs.map(|pair| pair.map(|person| person.login.clone()));
         let pairs: Vec<_> = pairs.filter(|pair| !self.merges.contains(pair)).collect();
         if let Some(pair) = pairs.choose(&mut self.random) {
+            println!("merging {pair:?}");
             self.merges.push(pair.clone());
             self.tell(Input::Merge(pair.clone())).await;
         }
@@ -149,6 +162,12 @@ impl Run {
             self.send(&Input::Retention).await;
         }
         succeeds(at(&self.server, &format!("webhook replay {}", self.webhook)));
+        self.restored_audience.clear();
+        for person in &self.people.all {
+            let profile = profile(&self.server, &format!("user_id:{}", person.login)).await;
+            let id = profile["id"].as_str().filter(|_| is_in_audience(&profile));
+            self.restored_audience.extend(id.map(str::to_owned));
+        }
         self.mark_point().await;
     }
 
