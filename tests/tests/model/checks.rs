@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::Step;
 use super::people::PURPOSE;
 use super::run::Run;
-use crate::backup::{at, succeeds};
+use crate::backup::{at, succeeds, until};
 
 /// The longest wait for a trigger.
 const WITHIN: Duration = Duration::from_secs(90);
@@ -62,8 +62,8 @@ pub(super) fn is_in_audience(profile: &Value) -> bool {
 pub(super) struct Observed {
     /// The people who are not erased, by their logins.
     customers: BTreeMap<String, Customer>,
-    /// The ids of all entries that the receiver has got.
-    pub(super) entries: BTreeSet<String>,
+    /// The ids of all transitions so far.
+    transitions: BTreeSet<String>,
 }
 
 impl Observed {
@@ -73,9 +73,22 @@ impl Observed {
             let profile = profile(&run.server, &format!("user_id:{}", person.login)).await;
             customers.insert(person.login.clone(), Customer::of(&profile));
         }
-        let entries = triggers(run).into_iter().filter(|one| one["kind"] == "entered");
-        Self { customers, entries: entries.map(|one| one["id"].to_string()).collect() }
+        // The delivery of an entry can be later than its step.
+        let known = transitions(run).await.into_iter().chain(triggers(run));
+        Self { customers, transitions: known.map(|one| one["id"].to_string()).collect() }
     }
+}
+
+/// The transitions that the node has recorded for all acknowledged messages.
+async fn transitions(run: &Run) -> Vec<Value> {
+    let path = "/v1/segments/changes?cursor=start&limit=1000&consistency=strong";
+    let mut page = Value::Null;
+    until(&run.server, "the transitions", async || {
+        page = run.server.get(path).await.1;
+        page["changes"].is_array()
+    })
+    .await;
+    page["changes"].as_array().unwrap().clone()
 }
 
 /// The triggers that the receiver has got, in their order and each once.
@@ -143,6 +156,12 @@ pub(super) fn maintenance_is_no_news(step: Step, before: &Observed, after: &Obse
     }
 }
 
+/// Invariant: maintenance fires no entry.
+pub(super) fn no_entry_has_fired(run: &Run, before: &Observed) {
+    let mut entries = triggers(run).into_iter().filter(|one| one["kind"] == "entered");
+    assert_eq!(entries.find(|one| !before.transitions.contains(&one["id"].to_string())), None);
+}
+
 /// Invariant: the receiver's audience has only members who have granted, and lacks none of them
 /// unless a transition says why, or a restore has told the receiver to read the members again.
 pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
@@ -156,8 +175,7 @@ pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
             let _ =
                 if trigger["kind"] == "entered" { entered.insert(id) } else { entered.remove(&id) };
         }
-        let transitions = run.server.get("/v1/segments/changes?cursor=start&limit=1000").await.1;
-        let transitions = transitions["changes"].as_array().cloned().unwrap_or_default();
+        let transitions = transitions(run).await;
         let is_quiet =
             |one: &&Value| one["reason"] == "maintenance" || one["reason"] == "id_changed";
         let quiet = transitions.iter().filter(is_quiet);

@@ -89,11 +89,10 @@ async fn check_history(seed: u64, further: usize) {
             checks::maintenance_is_no_news(step, &before, &after);
         }
         checks::the_audience_is_true(&run, &after).await;
-        let settled = Observed::of(&run).await;
         if step.is_maintenance() {
-            assert_eq!(settled.entries, before.entries, "maintenance has fired an entry");
+            checks::no_entry_has_fired(&run, &before);
         }
-        before = settled;
+        before = Observed::of(&run).await;
     }
 }
 
