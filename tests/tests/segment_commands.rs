@@ -37,7 +37,8 @@ async fn a_segment_is_defined_measured_and_deleted() {
     };
     let sad = file("sad.toml", "says = 'Unhappy'\nwhen = { measure = 'nps.last', at_most = 6 }");
     check(&server, &[(&format!("segment put sad --file {sad} --consent ads"), 0, "says: Unhappy")]);
-    eventually(&server, "segment changes --segment sad", "entered sad (definition)").await;
+    let entry = "entered sad (definition, not fired: no consent)";
+    eventually(&server, "segment changes --segment sad", entry).await;
     let stages = file("stages.json", r#"{"stage": [{"name": "guest", "when": {"seen": true}}]}"#);
     check(
         &server,

@@ -34,6 +34,12 @@ pub(crate) async fn open_move(old: &Server, new: &mut Server) {
     .await;
 }
 
+/// Drains the first node. This is refused until the new node votes in the registry.
+pub(crate) async fn drain_first(old: &Server) {
+    let drains = async || at(old, "cluster drain 1").output().unwrap().status.success();
+    until(old, "the drain", drains).await;
+}
+
 pub(crate) fn finish_moves(server: &Server) {
     succeeds(at(server, "cluster layout apply --yes --bytes-per-second 100000000"));
 }
@@ -72,7 +78,7 @@ async fn moves_leave_no_gap_in_the_backup() {
     let (folder, away) = (target.path("backup"), target.path("away"));
     while_paused([&old, &new], || fs::rename(&folder, &away).and_then(|()| fs::write(&folder, "")));
     send(&old, 220..240).await;
-    succeeds(at(&old, "cluster drain 1"));
+    drain_first(&old).await;
     begin_moves(&new, 100_000_000).await;
     let is_leaving =
         async || matches!(&anchors_moves(&new).await[..], [one] if one["step"] == "drop");

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::household::{ADA, ADA_KEY, BOB, BOB_KEY, plant, plant_sample};
 use super::{OPTIONS, scan};
-use crate::backup::layouts::{before_move, finish_moves, is_copying, open_move};
+use crate::backup::layouts::{before_move, drain_first, finish_moves, is_copying, open_move};
 use crate::backup::{self, Target, until};
 use crate::story_surfaces::{check, output};
 
@@ -140,7 +140,7 @@ async fn an_erasure_completes_during_a_move() {
     let texts = plant(&old).await;
     open_move(&old, &mut new).await;
     // The leader of the registry then reads all anchors from the other node.
-    output(&old, "cluster drain 1", 0);
+    drain_first(&old).await;
     erase_ada(&new);
     output(&new, "erasures scrub --wait", 0);
     assert_eq!(receipt(&new).await["status"], "completed");
