@@ -13,8 +13,8 @@
 //!    They block.
 //! 2. [`File::preview`] and [`File::flags`] show the first messages and the proposed mapping. A
 //!    [`Proposal`] with a `missing` decision must not be sent.
-//! 3. [`load`] sends the [`Lines`] of the file, writes [`Rejects`], and returns a [`Summary`].
-//! 4. [`Exported::restore`] states the facts, if the file is an export.
+//! 3. [`load`] sends the [`Lines`] of the file and the facts of an export, writes [`Rejects`], and
+//!    returns a [`Summary`].
 //!
 //! The crate prints nothing. Its messages name a setting by its flag in `acquaint import`.
 //!
