@@ -88,7 +88,7 @@ impl ReadContext<'_> {
     }
 
     /// The customers whose messages name a shared address, number or card. `None` for a device, a
-    /// browser or a profile id. More than [`SHARERS_MAX`] are an error.
+    /// browser or a profile id. More than `SHARERS_MAX` are an error.
     pub fn sharers(&self, key: &ProfileKey) -> Result<Option<Vec<Addressee>>, Error> {
         if !self.is_address(key)? {
             return Ok(None);

@@ -105,7 +105,7 @@ pub fn json(
     Ok(json.into())
 }
 
-/// Like [`page`], for the latest interactions of a profile that was folded from the same view.
+/// Like `page`, for the latest interactions of a profile that was folded from the same view.
 pub fn latest(
     context: &ReadContext<'_>,
     disclosed: &Disclosed<'_>,

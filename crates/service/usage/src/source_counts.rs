@@ -26,7 +26,7 @@ use parking_lot::{Mutex, RwLock};
 use crate::Usage;
 
 /// Sources of a workspace that a node counts apart, at most. The messages of further ones count
-/// for [`OTHERS`].
+/// as one source.
 pub const SOURCES_MAX: usize = 1_000;
 /// The name of all sources beyond [`SOURCES_MAX`].
 const OTHERS: &str = "(others)";

@@ -5,7 +5,7 @@
 //! - A node is known from its admission until its removal. A removed node cannot announce itself
 //!   again.
 //! - New commands wait for every node that has started. One that was admitted and never started
-//!   does not hold them back: if its program is too old, it cannot join ([`announce`]).
+//!   does not hold them back: if its program is too old, it cannot join (see `announce`).
 
 use acquaint_consensus::{At, NodeId};
 use acquaint_storage::command::{NODES_MAX, RegistryOutcome};
