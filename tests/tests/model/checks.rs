@@ -29,7 +29,7 @@ pub(super) fn logins(profile: &Value) -> BTreeSet<String> {
     logins.map(|one| one["value"].as_str().unwrap().to_owned()).collect()
 }
 
-/// What a lookup says about a customer.
+/// A customer as a lookup shows them.
 #[derive(Debug, PartialEq)]
 struct Customer {
     logins: BTreeSet<String>,

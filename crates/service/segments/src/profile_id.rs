@@ -1,4 +1,4 @@
-//! What belongs to a profile id: its standings, and the customer to whom it leads.
+//! The data of a profile id: its standings, and the customer to whom it leads.
 
 use acquaint_access::now;
 use acquaint_api::ProfileKey;

@@ -13,7 +13,7 @@ use super::{ErasurePlan, ErasureRow};
 use crate::codec::{Stored, decode_first};
 use crate::{Error, InteractionId};
 
-/// What an erasure must remember of a person, and what it leaves.
+/// The hashes that an erasure keeps of a person, and the data that it leaves.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ErasureSurvey {
     /// The latest removed messages, by anchor. A restore can lose their dedup marks.

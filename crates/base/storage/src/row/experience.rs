@@ -77,7 +77,7 @@ pub struct Standing {
     pub since: Option<Timestamp>,
     /// The time of the last entry that fired.
     pub fired: Option<Timestamp>,
-    /// What receivers know of it.
+    /// Its place in the audience, as receivers know it.
     pub audience: Audience,
 }
 

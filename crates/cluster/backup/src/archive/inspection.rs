@@ -14,7 +14,7 @@ use super::{Archive, number, whole};
 use crate::Error;
 use crate::target::Listed;
 
-/// What earlier inspections have read.
+/// The results of the reads of earlier inspections.
 #[derive(Default)]
 pub(crate) struct Inspection {
     /// The number and the attempt of the base to which all else belongs.

@@ -49,7 +49,7 @@ pub struct Backup {
     archive: Option<Archive>,
     metrics: Metrics,
     state: Arc<Mutex<State>>,
-    /// What the inspections have read. Held during one.
+    /// The results of earlier inspections. The lock is held during one.
     known: tokio::sync::Mutex<Known>,
     /// Held while this node reads or moves the end of the backup.
     turn: tokio::sync::Mutex<()>,

@@ -21,7 +21,7 @@ use crate::target::Listed;
 
 type ErasureId = (WorkspaceId, NameHash);
 
-/// What this node has read of the target.
+/// The results of this node's reads of the target.
 #[derive(Default)]
 pub(super) struct Known {
     data: Inspection,

@@ -1,4 +1,4 @@
-//! What a node knows about the backup, and the problem that follows from it.
+//! The state of the backup as a node knows it, and the problem that follows from it.
 
 use acquaint_access::now;
 use acquaint_api::cluster::BaseProgressBody;

@@ -35,7 +35,7 @@ pub struct Target {
     has_versions: Arc<AtomicBool>,
 }
 
-/// What a listing says about an object.
+/// The entry of an object in a listing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Listed {
     pub(crate) bytes: u64,

@@ -83,7 +83,7 @@ pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases)
     Resolved { time: if consents.has_any() { time.min(received) } else { time }, flags }
 }
 
-/// What a message says about its age, before any correction. A late message and a slow clock look
+/// The age that a message states, before any correction. A late message and a slow clock look
 /// the same.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SenderTime {

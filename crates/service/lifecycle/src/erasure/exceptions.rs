@@ -1,4 +1,4 @@
-//! What an erasure leaves, in the sentences of its preview and its receipt. They name no identifier.
+//! The exceptions of an erasure, as sentences of its preview and receipt. They name no identifier.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +33,7 @@ pub(super) fn of_plan(plan: &ErasurePlan, forgets: bool, namespaces: &Namespaces
     general.map(str::to_owned).chain(surveyed).collect()
 }
 
-/// What the counts of a preview lack.
+/// The omissions in the counts of a preview.
 pub(super) fn of_preview(plan: &ErasurePlan, lacks_revoked: bool) -> impl Iterator<Item = String> {
     let is_searched = plan.survey.as_ref().is_some_and(|survey| !survey.is_search_cut);
     let texts = is_searched.then_some(UNCOUNTED_TEXTS);

@@ -1,4 +1,4 @@
-//! What a plan names, in a form for lookups.
+//! The content of a plan, in a form for lookups.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -134,7 +134,7 @@ fn exceptions(row: &ErasureRow, nodes: &[ErasureNodeBody], namespaces: &Namespac
     general.into_iter().chain(removed).collect()
 }
 
-/// What the backup of the cluster leaves open for an erasure.
+/// The state of the cluster's backup, as far as it keeps an erasure open.
 fn backup_exceptions(backup: &BackupRow, progress: &ErasureProgress) -> Vec<String> {
     let is_unconfirmed =
         progress.answers.is_some() && progress.backups.is_none() && !progress.is_in_ledger;

@@ -1,4 +1,4 @@
-//! What erasure, ingest and subject access share: a person's addresses in the texts of other
+//! Parts of erasure, ingest and subject access: a person's addresses in the texts of other
 //! messages, and whether an erased person has returned.
 
 mod filter;

@@ -29,7 +29,7 @@ pub(crate) struct Maintenance {
     is_seen: bool,
 }
 
-/// What counts as news in a step.
+/// The criteria for news in a step.
 #[derive(Clone, Copy)]
 pub(crate) struct News {
     /// Whether the step can see effects of an erasure or of retention.

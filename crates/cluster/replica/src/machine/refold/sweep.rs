@@ -8,7 +8,7 @@ use acquaint_storage::{Batch, Error, Key, KeyRange, RollupId, Slot, codec};
 
 use super::page::Page;
 
-/// What the group knows about the workspace of a sweep.
+/// The group's state for the workspace of a sweep.
 pub(super) struct Known<'a> {
     pub(super) aliases: &'a Aliases,
     /// Whether the statements of a source are revoked.
