@@ -19,9 +19,7 @@ use std::ops::{ControlFlow, RangeInclusive};
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
-use acquaint_profile::{
-    Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp, WorkspaceId,
-};
+use acquaint_profile::{Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
@@ -61,8 +59,7 @@ impl From<Fold<'_>> for Folded {
 /// A sum, with the number of rows and bytes that it may still read.
 pub struct Fold<'a> {
     view: &'a View<'a>,
-    workspace: WorkspaceId,
-    rules: &'a Workspace,
+    workspace: &'a Workspace,
     /// The sum so far.
     pub rollup: Rollup,
     /// Whether an added interaction may have a note or a text.
@@ -82,8 +79,7 @@ impl<'a> Fold<'a> {
     ) -> Self {
         Self {
             view,
-            workspace: workspace.id,
-            rules: workspace,
+            workspace,
             rollup: Rollup::empty(),
             has_texts: false,
             rows_left: rows_max,
@@ -156,7 +152,8 @@ impl<'a> Fold<'a> {
         anchor: IdentifierId,
         days: RangeInclusive<Day>,
     ) -> Result<(), Error> {
-        let range = KeyRange::rollups_of_days(self.workspace, &anchor, *days.start(), *days.end());
+        let range =
+            KeyRange::rollups_of_days(self.workspace.id, &anchor, *days.start(), *days.end());
         let view = self.view;
         self.add_range(range, |key, row| {
             let Key::Rollup { workspace, anchor, day, .. } = Key::decode(key)? else {
@@ -174,8 +171,9 @@ impl<'a> Fold<'a> {
         days: &RangeInclusive<Day>,
     ) -> Result<(), Error> {
         let (from, to) = (days.start().start(), after(*days.end()));
-        let range = KeyRange::interactions_between(self.workspace, &anchor, Some(from), Some(to));
-        let rules = self.rules;
+        let range =
+            KeyRange::interactions_between(self.workspace.id, &anchor, Some(from), Some(to));
+        let rules = self.workspace;
         self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?, rules)?, row.len())))
     }
 
@@ -214,7 +212,7 @@ impl<'a> Fold<'a> {
         days: Option<RangeInclusive<Day>>,
     ) -> Result<(), Error> {
         let range = KeyRange::strand_interactions_between(
-            self.workspace,
+            self.workspace.id,
             &anchor,
             &strand,
             days.as_ref().map(|days| days.start().start()),
@@ -230,7 +228,7 @@ impl<'a> Fold<'a> {
             for row in self.view.multi_get_encoded(&keys)? {
                 let row = row.ok_or_else(astray)?;
                 if !self.is_full() {
-                    self.add(sum_of_one(codec::decode(&row)?, self.rules)?, row.len());
+                    self.add(sum_of_one(codec::decode(&row)?, self.workspace)?, row.len());
                 }
             }
         }
@@ -247,7 +245,7 @@ impl<'a> Fold<'a> {
 
     /// The rollup of everything under an anchor.
     fn total_of(&self, anchor: IdentifierId) -> RollupId {
-        RollupId { workspace: self.workspace, anchor, day: None }
+        RollupId { workspace: self.workspace.id, anchor, day: None }
     }
 }
 
