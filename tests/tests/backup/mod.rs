@@ -192,7 +192,8 @@ pub(crate) async fn send(server: &Server, numbers: Range<u32>) {
     import(server, &messages, ImportOptions { batch_messages: 20, in_flight: 1 }).await;
 }
 
-/// Erases the customer `u-NUMBER` of [`send`], and returns the receipt once answers are free of them.
+/// Erases the customer `u-NUMBER` of [`send`], and returns the receipt once answers are free of
+/// them.
 async fn erase(server: &Server, number: u32) -> Value {
     let request = json!({"keys": [format!("user_id:u-{number}")], "mode": "suppress"});
     call(server, &format!("PUT /v1/erasures/e-{number}"), request).await;

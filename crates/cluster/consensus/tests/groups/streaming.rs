@@ -1,4 +1,5 @@
-//! A snapshot on its way to a new member: its rate, its log, a broken connection, a scrub, a restart.
+//! A snapshot on its way to a new member: its rate, its log, a broken connection, a scrub, a
+//! restart.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,5 +1,5 @@
-//! The identifiers in a person's messages that stay: those of shared mailboxes and devices, of other
-//! customers, and of operator facts.
+//! The identifiers in a person's messages that stay: those of shared mailboxes and devices, of
+//! other customers, and of operator facts.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;

@@ -31,7 +31,8 @@ pub(super) const FUTURE_MS: i64 = 5 * 60_000;
 /// The data of a person.
 pub(crate) struct Person {
     pub(crate) plan: ErasurePlan,
-    /// The identifiers of the profiles and of their messages with their ranks, shared ones included.
+    /// The identifiers of the profiles and of their messages with their ranks, shared ones
+    /// included.
     pub(crate) names: BTreeMap<IdentifierId, (u8, Identifier)>,
     /// The keys without a profile.
     pub(crate) unknown: Vec<String>,

@@ -104,7 +104,8 @@ impl Lifecycle {
         Ok(turn)
     }
 
-    /// Ends a turn after its removal, and erases the safeguards of the vertices that it has removed.
+    /// Ends a turn after its removal, and erases the safeguards of the vertices that it has
+    /// removed.
     pub(crate) async fn end_turn(&self, turn: Turn<'_>) -> Result<(), Error> {
         if turn.obsolete.is_empty() {
             return Ok(());

@@ -1,7 +1,7 @@
 //! Safeguards with the identifiers that their hashes stand for.
 //!
-//! Hashes depend on the secret of a workspace, so an export has the identifiers. The graph knows only those
-//! that are still in stored messages.
+//! Hashes depend on the secret of a workspace, so an export has the identifiers. The graph knows
+//! only those that are still in stored messages.
 
 use acquaint_api::profiles::{KeptPeriodBody, SafeguardBody, SafeguardEffect};
 use acquaint_error::Error;
