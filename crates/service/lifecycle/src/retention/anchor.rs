@@ -279,5 +279,7 @@ fn is_idle(
         return Ok(false);
     }
     let folded = context.fold(&profile)?;
-    Ok(is_complete(&profile, &folded) && folded.profile.rollup.seen.last < Some(since))
+    // `seen` has only the last visit.
+    let last = folded.profile.rollup.kinds.entries.values().filter_map(|tally| tally.last).max();
+    Ok(is_complete(&profile, &folded) && last < Some(since))
 }
