@@ -17,15 +17,38 @@ const EVENTS: &[&str] = &[
     "Order Delivered",
     "Order Cancelled",
     "Order Refunded",
+    "Order Placed",
+    "Order Paid",
+    "Order Pending",
+    "Order Failed",
+    "Order Fulfilled",
+    "Order Delayed",
+    "Parcel Sent",
+    "Parcel Delivered",
+    "Invoice Issued",
+    "Invoice Paid",
+    "Credit Note Issued",
+    "Subscription Started",
+    "Subscription Renewed",
+    "Subscription Resumed",
+    "Subscription Cancelled",
+    "Account Deleted",
+    "Trial Ended",
     "Ticket Opened",
     "Ticket Updated",
     "Ticket Solved",
     "Ticket Reopened",
+    "Ticket Created",
+    "Ticket Replied",
+    "Ticket Escalated",
+    "Ticket Closed",
+    "Complaint Filed",
     "Promise Made",
     "Promise Updated",
     "Promise Kept",
     "Promise Withdrawn",
     "Feedback Given",
+    "Feedback Updated",
     "Feedback Addressed",
     "Live Chat Conversation Started",
     "Live Chat Message Sent",
@@ -36,6 +59,14 @@ const EVENTS: &[&str] = &[
     "Call Ended",
     "Email Sent",
     "Email Received",
+    "Call Missed",
+    "Call Message Sent",
+    "Call Message Received",
+    "Email Message Sent",
+    "Email Message Received",
+    "SMS Sent",
+    "SMS Received",
+    "Reminder Sent",
     "Unsubscribed",
     "Email Marked as Spam",
     "Note Added",
@@ -46,6 +77,18 @@ const EVENTS: &[&str] = &[
     "Product Viewed",
     "Product Added",
     "Checkout Started",
+    "Products Searched",
+    "Product List Viewed",
+    "Product Clicked",
+    "Product Removed",
+    "Cart Viewed",
+    "Checkout Step Viewed",
+    "Checkout Step Completed",
+    "Payment Info Entered",
+    "Coupon Entered",
+    "Coupon Applied",
+    "Coupon Denied",
+    "Application Uninstalled",
     "Invite Sent",
 ];
 /// The properties that can have another name.
@@ -58,6 +101,10 @@ const PROPERTIES: &[&str] = &[
     "refund_id",
     "refund_amount",
     "status",
+    "payment_status",
+    "invoice_id",
+    "subscription_id",
+    "renewal",
     "reason",
     "tracking_number",
     "carrier",
@@ -71,10 +118,15 @@ const PROPERTIES: &[&str] = &[
     "conversation_id",
     "text",
     "from",
+    "direction",
+    "internal",
     "agent_id",
     "agent_name",
     "sentiment",
     "survey",
+    "survey_id",
+    "response_id",
+    "product_id",
     "score",
     "scale",
     "rating",
@@ -113,7 +165,9 @@ impl AliasesConfig {
             }
             let compared = plain(names);
             for (own, standard) in names {
-                if !known.iter().any(|known| plain_name(known) == plain_name(standard)) {
+                // `Case` is another word for `Ticket`.
+                let wanted = plain_name(standard).replace("case_", "ticket_");
+                if !known.iter().any(|known| plain_name(known) == wanted) {
                     let known = known.join(", ");
                     return Err(format!("unknown {kind} `{standard}`: expected one of {known}"));
                 }
@@ -137,6 +191,24 @@ fn plain(names: &BTreeMap<String, String>) -> BTreeMap<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_event_of_stories_and_measures_can_have_an_alias() {
+        let pages = [
+            include_str!("../../../../../docs/reference/story.md"),
+            include_str!("../../../../../docs/reference/measures.md"),
+        ];
+        let is_event = |name: &&str| {
+            name.contains(' ')
+                && name.ends_with(char::is_lowercase)
+                && name.split(' ').all(|word| word.starts_with(char::is_uppercase))
+        };
+        let quoted = pages.iter().flat_map(|page| page.split('`').skip(1).step_by(2));
+        let events = quoted.filter(is_event).map(|name| (format!("Our {name}"), name.to_owned()));
+        let aliases = AliasesConfig { events: events.collect(), ..AliasesConfig::default() };
+        assert!(aliases.events.len() > 30);
+        assert_eq!(aliases.check(), Ok(()));
+    }
 
     #[test]
     fn an_alias_has_one_known_meaning() {
