@@ -54,8 +54,8 @@ pub struct CustomerMeasuresBody {
     /// The channel that was used most in 90 days.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preferred_channel: Option<String>,
-    /// `open_cases`, `open_promises`, `overdue_promises`, `contacts_7d`, `contacts_30d` and
-    /// `invites`.
+    /// `open_cases`, `waiting_cases`, `open_promises`, `overdue_promises`, `contacts_7d`,
+    /// `contacts_30d` and `invites`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub counts: BTreeMap<String, u64>,
     /// The friction of 30 days.
@@ -64,7 +64,7 @@ pub struct CustomerMeasuresBody {
     /// The bad experiences of 90 days.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bad_experiences: Option<Vec<BadExperienceBody>>,
-    /// The risk that the customer leaves.
+    /// The risk that the customer leaves. Absent without any signal.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub risk: Option<PointsBody>,
 }

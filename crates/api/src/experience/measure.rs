@@ -15,9 +15,9 @@ use super::SegmentMemberBody;
 pub struct PopulationQuery {
     /// Only the present members of this segment.
     pub segment: Option<String>,
-    /// The first UTC day, such as `2026-01-31`.
+    /// The first day in the time zone of the workspace, such as `2026-01-31`.
     pub from: Option<String>,
-    /// The last UTC day; by default today.
+    /// The last day; by default today.
     pub to: Option<String>,
     /// The length of the period instead of `from`, such as `30d`. Without both, the period has no
     /// start; that of `retention` and `churn` has 30 days.
@@ -31,15 +31,15 @@ pub struct PopulationQuery {
 pub struct MeasureQuery {
     /// Only the present members of this segment.
     pub segment: Option<String>,
-    /// The first UTC day, such as `2026-01-31`.
+    /// The first day in the time zone of the workspace, such as `2026-01-31`.
     pub from: Option<String>,
-    /// The last UTC day; by default today.
+    /// The last day; by default today.
     pub to: Option<String>,
     /// The length of the period instead of `from`, such as `30d`. Without both, the period has no
     /// start; that of `retention` and `churn` has 30 days.
     pub within: Option<String>,
-    /// The groups: `day`, `week`, `channel`, `touchpoint`, `agent`, `nps_class`, `class`, `stage`
-    /// or `cause`.
+    /// The groups: `day`, `week`, `month`, `channel`, `touchpoint`, `agent`, `nps_class`, `class`,
+    /// `stage`, `cause` or `survey`.
     pub by: Option<String>,
     /// `responses` (the default), or `customers` for the newest answer of each.
     pub basis: Option<String>,
@@ -115,6 +115,48 @@ pub struct MeasureBody {
     /// response is incomplete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub building: Option<u16>,
+    /// The 95 % confidence interval of a rate or a score.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interval: Option<IntervalBody>,
+    /// The same measure in the equally long period before, if the period has a first day.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub previous: Option<PreviousBody>,
+    /// The time zone of the days, such as `UTC` or `Europe/Berlin`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+    /// The differences between the period and the requested one, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+}
+
+/// A confidence interval, in the unit of its measure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct IntervalBody {
+    /// The lower end.
+    #[schema(value_type = f64)]
+    pub low: Number,
+    /// The upper end.
+    #[schema(value_type = f64)]
+    pub high: Number,
+}
+
+/// A measure in the period before the requested one, in the same currency or scale.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PreviousBody {
+    /// The first day.
+    pub from: String,
+    /// The last day.
+    pub to: String,
+    /// The value. Null without data.
+    #[schema(value_type = Option<f64>)]
+    pub value: Option<Number>,
+    /// The number of answers, orders, conversations or customers that it rests on.
+    pub n: u64,
+    /// The 95 % confidence interval of a rate or a score.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interval: Option<IntervalBody>,
 }
 
 /// A measure of one group.
@@ -138,6 +180,9 @@ pub struct MeasureGroupBody {
     /// The parts of `n` by class, such as `detractor`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub classes: BTreeMap<String, u64>,
+    /// The 95 % confidence interval of a rate or a score.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interval: Option<IntervalBody>,
 }
 
 /// The journey of a population.
@@ -148,12 +193,15 @@ pub struct JourneyBody {
     pub stages: Vec<JourneyStageBody>,
     /// The steps between stages: the measure `transitions` by `stage`, with keys `from>to`.
     pub transitions: Vec<JourneyStepBody>,
-    /// The touchpoints, most friction first.
+    /// The touchpoints, worst first: by their friction events and detractors for a touch.
     pub touchpoints: Vec<TouchpointBody>,
     /// The progress in thousandths while the node is still evaluating customers. Until then, the
     /// response is incomplete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub building: Option<u16>,
+    /// The differences between the period and the requested one, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// A stage of the journey.
@@ -186,8 +234,8 @@ pub struct TouchpointBody {
     pub name: String,
     /// Whether the settings mark it as decisive.
     pub moment_of_truth: bool,
-    /// Its groups in the measures `touches`, `friction`, `drop_offs`, `csat`, `ces` and `peak_end`,
-    /// as far as it has data.
+    /// Its groups in the measures `touches`, `friction`, `drop_offs`, `nps`, `csat`, `ces` and
+    /// `peak_end`, as far as it has data.
     pub measures: BTreeMap<String, MeasureGroupBody>,
 }
 
@@ -201,6 +249,9 @@ pub struct CommentsBody {
     /// response is incomplete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub building: Option<u16>,
+    /// The differences between the period and the requested one, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The text of a negative answer.
@@ -237,7 +288,7 @@ pub struct ExperienceBody {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ForecastRequest {
-    /// The last UTC day; by default that of the last order.
+    /// The last day; by default that of the last order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
     /// The last days, on which a fit to the earlier ones is tested; by default half of all, and at
@@ -260,6 +311,12 @@ pub struct ForecastBody {
     /// The test, if there were enough orders for one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holdout: Option<HoldoutBody>,
+    /// The parameters that have reached a bound of the fit.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub at_bounds: Vec<String>,
+    /// The reasons to doubt the forecast, in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The test of a forecast on days that its fit has not seen.

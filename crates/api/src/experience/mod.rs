@@ -14,13 +14,13 @@ pub use customer::{
 };
 pub use measure::{
     CommentBody, CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, HoldoutBody,
-    JourneyBody, JourneyStageBody, JourneyStepBody, MeasureBody, MeasureGroupBody, MeasureQuery,
-    MeasuresBody, PopulationQuery, TouchpointBody,
+    IntervalBody, JourneyBody, JourneyStageBody, JourneyStepBody, MeasureBody, MeasureGroupBody,
+    MeasureQuery, MeasuresBody, PopulationQuery, PreviousBody, TouchpointBody,
 };
 pub use segment::{
-    ConditionBody, CountBody, EvaluationBound, MembersBody, MembersQuery, MembershipBody,
-    PersonaBody, SegmentBody, SegmentMemberBody, SegmentRequest, SegmentState, SegmentsBody,
-    TriggerBody,
+    ConditionBody, CountBody, EvaluationBound, FieldCoverageBody, MembersBody, MembersQuery,
+    MembershipBody, PersonaBody, SegmentBody, SegmentMemberBody, SegmentRequest, SegmentState,
+    SegmentsBody, TriggerBody,
 };
 pub use transition::{
     SubscriptionRequest, TransitionBody, TransitionCause, TransitionKind, TransitionReason,

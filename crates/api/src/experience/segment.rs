@@ -173,6 +173,33 @@ pub struct MembersBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub position: Option<Position>,
+    /// The fields that the condition names. Only in a preview.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fields: Vec<FieldCoverageBody>,
+    /// The names that no customer has, the values that were not compared, or a changed period.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+}
+
+/// A field of a condition among the customers that a preview has evaluated.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FieldCoverageBody {
+    /// The place of its leaf in the definition, as a JSON pointer.
+    pub pointer: String,
+    /// The kind, such as `trait`, `event` or `property`.
+    pub kind: String,
+    /// The name in the condition.
+    pub name: String,
+    /// The number of evaluated customers.
+    pub evaluated: u64,
+    /// The number of those who have the field.
+    pub customers: u64,
+    /// The number of values that could not be compared, such as `many` with a number.
+    pub not_compared: u64,
+    /// The most similar name that customers have, if none has this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nearest: Option<String>,
 }
 
 /// A customer in a list, as far as the caller may see.

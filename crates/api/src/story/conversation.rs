@@ -75,6 +75,9 @@ pub struct ConversationBody {
     /// The other properties as texts, by their names in snake_case.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub details: BTreeMap<String, String>,
+    /// The time since which the customer waits for a first reply, RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting_since: Option<String>,
 }
 
 /// A text in a conversation.

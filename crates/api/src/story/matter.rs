@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::WordsBody;
+
 /// The kind of a matter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
@@ -107,4 +109,13 @@ pub struct MatterBody {
     /// The other properties as texts, by their names in snake_case.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub details: BTreeMap<String, String>,
+    /// The thread of a ticket: the first text of the customer and the latest texts, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub words: Vec<WordsBody>,
+    /// The number of other texts. The timeline has them.
+    #[serde(default)]
+    pub words_left_out: u64,
+    /// The time since which the customer waits for a first reply, RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting_since: Option<String>,
 }

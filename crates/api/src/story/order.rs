@@ -40,7 +40,7 @@ impl OrderState {
     }
 }
 
-/// An order: all messages of a customer with one order id.
+/// An order: all messages of a customer with one order id. Each renewal is an order of its own.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct OrderBody {
@@ -78,6 +78,12 @@ pub struct OrderBody {
     pub parcels: Vec<ParcelBody>,
     /// The latest steps, oldest first.
     pub steps: Vec<OrderStepBody>,
+    /// Whether it is pending, failed or unavailable, and therefore no revenue.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unpaid: bool,
+    /// The way in which ambiguous messages were counted, in words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
 /// A step of an order.

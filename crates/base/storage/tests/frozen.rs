@@ -136,7 +136,7 @@ fn stories_are_frozen() {
     check(&[("order", RollupRow::new(sum.0.clone(), false))]);
     check(&[("order", RefoldSumsRow { last: None, total: sum.clone(), day: sum })]);
     check(&[("notable", NotableRow)]);
-    let row = ReadingRow { aliases: aliases.clone(), opt_outs: None };
+    let row = ReadingRow { aliases: aliases.clone(), ..ReadingRow::default() };
     check_file("Aliases.v1.txt", &[("aliases", row)]);
     let rules = StoryRules { aliases: aliases.clone(), separate_orders: ["pos".to_owned()].into() };
     check_file("SettingRow.v1.story.txt", &[("rules", SettingRow::StoryRules(rules.clone()))]);

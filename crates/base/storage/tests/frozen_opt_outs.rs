@@ -4,7 +4,7 @@ use acquaint_profile::reading::{Aliases, OptOuts};
 use acquaint_storage::command::{AnchorsCommand, RegistryCommand};
 use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, SettingRow, Sweep};
 
-use crate::frozen::{check, check_file};
+use crate::frozen::check_file;
 use crate::samples::WORKSPACE;
 
 #[test]
@@ -13,7 +13,8 @@ fn opt_outs_are_frozen() {
     let (workspace, selection) = (WORKSPACE, Selection::OptOuts);
     let opt_outs = OptOuts { lists: named("17", "newsletter"), ..OptOuts::default() };
     let aliases = Aliases { events: named("left", "unsubscribed"), ..Aliases::default() };
-    check(&[("opt-outs", ReadingRow { aliases, opt_outs: Some(opt_outs.clone()) })]);
+    let row = ReadingRow { aliases, opt_outs: Some(opt_outs.clone()), ..ReadingRow::default() };
+    check_file("ReadingRow.v2.txt", &[("opt-outs", row)]);
     let sweeps = [Sweep { workspace, selection, slot: 7, after: None, anchor: None }].into();
     let refolds = RefoldsRow { sweeps, ..RefoldsRow::default() };
     check_file("RefoldsRow.v1.opt-outs.txt", &[("sweep", refolds)]);

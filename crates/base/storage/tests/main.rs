@@ -5,6 +5,7 @@
 mod closing;
 mod failures;
 mod frozen;
+mod frozen_editions;
 mod frozen_layout;
 mod frozen_lifecycle;
 mod frozen_opt_outs;

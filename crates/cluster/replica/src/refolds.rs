@@ -7,8 +7,11 @@ use acquaint_api::profiles::RevocationBody;
 use acquaint_consensus::Runtime;
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Command, RevokeStatements};
-use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection};
+use acquaint_profile::reading::Edition;
+use acquaint_storage::command::{
+    AnchorsCommand, AnchorsOutcome, Command, EDITION_COMMANDS, RevokeStatements,
+};
+use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, Sweep};
 use acquaint_storage::{GroupId, Key, Read};
 
 use crate::proposals;
@@ -28,8 +31,32 @@ impl<R: Runtime> Replica<R> {
         })
     }
 
-    /// Has a group read a workspace by its present aliases and opt-outs, as far as every node
-    /// knows the commands.
+    /// Whether a group of this node has yet to read the stored interactions of a workspace by new
+    /// aliases or a new edition.
+    pub fn is_rereading(&self, workspace: WorkspaceId) -> Result<bool, Error> {
+        let has_editions = proposals::allowed(&self.store)? >= EDITION_COMMANDS;
+        let is_own =
+            |one: &Sweep| one.workspace == workspace && one.selection == Selection::Stories;
+        let view = self.store.view();
+        for group in self.anchors_groups() {
+            if !self.group(group)?.is_local()
+                || !view.contains(&Key::StoredBytes { group, workspace })?
+            {
+                continue;
+            }
+            let rules: ReadingRow =
+                view.get(&Key::Aliases { group, workspace })?.unwrap_or_default();
+            let refolds: RefoldsRow = view.get(&Key::Refolds { group })?.unwrap_or_default();
+            if has_editions && rules.edition == Edition::First || refolds.sweeps.iter().any(is_own)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Has a group read a workspace by its present aliases and opt-outs and by the newest edition,
+    /// as far as every node knows the commands.
     pub async fn index_stories(
         &self,
         group: GroupId,
@@ -44,8 +71,11 @@ impl<R: Runtime> Replica<R> {
         if known.as_ref().is_none_or(|known| known.aliases != *aliases) {
             commands.push(AnchorsCommand::IndexStories { workspace, aliases: aliases.clone() });
         }
-        if known.is_none_or(|known| known.opt_outs.as_ref() != Some(opt_outs)) {
+        if known.as_ref().is_none_or(|known| known.opt_outs.as_ref() != Some(opt_outs)) {
             commands.push(AnchorsCommand::ReadOptOuts { workspace, opt_outs: opt_outs.clone() });
+        }
+        if known.is_none_or(|known| known.edition == Edition::First) {
+            commands.push(AnchorsCommand::ReadByEdition { workspace, edition: Edition::Second });
         }
         for command in commands {
             if proposals::allowed(&self.store)? >= command.since() {

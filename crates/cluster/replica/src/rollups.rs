@@ -10,7 +10,7 @@
 use std::sync::OnceLock;
 
 use acquaint_access::Workspace;
-use acquaint_profile::reading::{Reading, Shelf};
+use acquaint_profile::reading::{OptOuts, Reading, Shelf};
 use acquaint_profile::{IdentifierId, Interaction, Rollup, Trust, WorkspaceId};
 use acquaint_storage::row::ReadingRow;
 use acquaint_storage::{Error, InteractionId, Key, Slot, Store};
@@ -42,20 +42,22 @@ pub fn indexed(
     interaction: &Interaction,
     rules: Option<&ReadingRow>,
 ) -> Result<(Rollup, Option<Shelf>), Error> {
-    let rollup = rollup_of(interaction)?;
-    let Some(rules) = rules else { return Ok((rollup, None)) };
-    let reading = Reading::of(interaction, &rules.aliases);
-    let rollup = match &rules.opt_outs {
-        Some(opt_outs) => rollup.with_opt_out(&reading, opt_outs),
-        None => rollup,
-    };
-    Ok((rollup.with_story(&reading), reading.role.shelf()))
+    let Some(rules) = rules else { return Ok((rollup_of(interaction)?, None)) };
+    let reading = Reading::by(rules.edition, interaction, &rules.aliases);
+    Ok((rollup_by(&reading, rules.opt_outs.as_ref())?, reading.role.shelf()))
 }
 
 /// The rollup that the groups have for an interaction once they follow the rules of its workspace.
 pub fn rollup_in(workspace: &Workspace, interaction: &Interaction) -> Result<Rollup, Error> {
-    let reading = Reading::of(interaction, &workspace.story.aliases);
-    Ok(rollup_of(interaction)?.with_opt_out(&reading, &workspace.opt_outs).with_story(&reading))
+    rollup_by(&Reading::of(interaction, &workspace.story.aliases), Some(&workspace.opt_outs))
+}
+
+fn rollup_by(reading: &Reading<'_>, opt_outs: Option<&OptOuts>) -> Result<Rollup, Error> {
+    let rollup = rollup_of(reading.interaction)?.with_story(reading);
+    Ok(match opt_outs {
+        Some(opt_outs) => rollup.with_opt_out(reading, opt_outs),
+        None => rollup,
+    })
 }
 
 /// The key of an interaction on a shelf of the index.

@@ -20,6 +20,8 @@ pub struct Definitions {
     segments: BTreeMap<String, Condition>,
     /// The properties that a history keeps, by the plain name of the event.
     pub(crate) watched: BTreeMap<String, BTreeSet<Path>>,
+    /// The events of which it also keeps the names of all properties.
+    pub(crate) previewed: BTreeSet<String>,
 }
 
 impl Definitions {
@@ -36,7 +38,7 @@ impl Definitions {
                 watched.entry(events.name.plain.clone()).or_default().extend(events.paths());
             }
         }
-        Self { settings, forecast, segments, watched }
+        Self { settings, forecast, segments, watched, previewed: BTreeSet::new() }
     }
 
     /// The settings.
@@ -55,6 +57,16 @@ impl Definitions {
         let mut segments = self.segments.clone();
         segments.insert(name.to_owned(), condition);
         Self::new(self.settings.clone(), self.forecast, segments)
+    }
+
+    /// The same for a preview, whose [coverage](crate::Coverage) proposes names of properties.
+    #[must_use]
+    pub fn previewing(&self, name: &str, condition: &Condition) -> Self {
+        let events = condition.leaves.iter().filter_map(|leaf| match &leaf.source {
+            Source::Events(events) => events.paths().next().map(|_| events.name.plain.clone()),
+            _ => None,
+        });
+        Self { previewed: events.collect(), ..self.with(name, condition.clone()) }
     }
 
     /// Checks a new or changed segment against the other definitions and the limits.

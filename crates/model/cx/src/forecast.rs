@@ -107,7 +107,8 @@ impl Buyers {
             predicted += *count as f64 * expected;
             actual += count * real;
         }
-        let (mae, predicted) = (rounded(error / customers as f64, 3), rounded(predicted, 1));
+        let (mae, predicted) =
+            (Number::rounded(error / customers as f64, 3), Number::rounded(predicted, 1));
         Some(Holdout { days, customers, parameters, mae, predicted, actual })
     }
 
@@ -128,16 +129,31 @@ impl Buyers {
         let cost = |point| -log_likelihood(bounded(point), &summaries) / customers as f64;
         // A simplex can collapse early, so the search starts again from its result.
         let best = minimum(&cost, minimum(&cost, [0.0; 4]));
-        let [r, alpha, a, b] = bounded(best).map(|parameter| rounded(parameter, 6));
+        let [r, alpha, a, b] = bounded(best).map(|parameter| Number::rounded(parameter, 6));
         Some((Parameters { r, alpha, a, b }, customers))
     }
 }
 
 impl Parameters {
+    /// The parameters by their names.
+    pub fn named(self) -> [(&'static str, Number); 4] {
+        [("r", self.r), ("alpha", self.alpha), ("a", self.a), ("b", self.b)]
+    }
+
+    /// The names of those at a bound of the fit. The search slows down just before a bound.
+    pub fn at_bounds(self) -> Vec<&'static str> {
+        let is_at_bound = |value: Number| value.to_f64().ln().abs() > LOGARITHM_MAX - 0.5;
+        self.named()
+            .into_iter()
+            .filter(|(_, value)| is_at_bound(*value))
+            .map(|(name, _)| name)
+            .collect()
+    }
+
     /// The expected days with an order within a horizon, of a customer with these ascending days.
     pub fn expected_orders(self, days: &[Day], today: Day, horizon_days: u32) -> Option<Number> {
         let summary = Summary::of(days, today.max(*days.last()?))?;
-        Some(rounded(summary.expected(self, horizon_days), 3))
+        Some(Number::rounded(summary.expected(self, horizon_days), 3))
     }
 }
 
@@ -227,9 +243,4 @@ fn minimum(cost: &impl Fn([f64; 4]) -> f64, start: [f64; 4]) -> [f64; 4] {
 
 fn weeks(days: u32) -> f64 {
     f64::from(days) / 7.0
-}
-
-fn rounded(number: f64, places: u32) -> Number {
-    let scaled = (number * f64::from(10_u32.pow(places))).round() as i64;
-    Number(i128::from(scaled) * 10_i128.pow(6 - places))
 }

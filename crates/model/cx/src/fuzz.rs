@@ -6,7 +6,7 @@ use acquaint_fuzz::Target;
 use acquaint_profile::Timestamp;
 use serde_json::{Value as Json, json};
 
-use crate::{Condition, Customer, Definitions, History, Settings};
+use crate::{Condition, Coverage, Customer, Definitions, History, Settings};
 
 #[path = "../tests/support/messages.rs"]
 mod messages;
@@ -22,7 +22,7 @@ fn evaluate(definitions: &Definitions) {
         for when in definitions.segments().values() {
             assert_eq!(moment.explain(when).holds, moment.holds(when));
         }
-        assert!(moment.measures().risk.score <= 100);
+        assert!(moment.measures().risk.is_none_or(|risk| risk.score <= 100));
         assert_eq!(moment.contribution().order_days(), customer.order_days());
     });
 }
@@ -49,6 +49,33 @@ fn settings() {
             assert_eq!(Settings::parse(&settings.to_json()).as_ref(), Ok(&settings));
             evaluate(&Definitions::new(settings, None, BTreeMap::new()));
             true
+        },
+    );
+}
+
+#[test]
+fn compared_values() {
+    let tests = [
+        json!({"at_least": 1}),
+        json!({"in": [true, 7, "a"]}),
+        json!({"within_next": "9d"}),
+        json!({"within_last": "999d"}),
+    ];
+    let leaves = tests.map(|test| json!({"did": "Noted", "where": {"birthday": test}}));
+    let when = Condition::parse(&json!({"any": leaves})).expect("a condition");
+    let settings = Settings::parse(&json!({"time_zone": "Pacific/Apia"})).expect("a zone");
+    let definitions = Definitions::new(settings, None, BTreeMap::new()).previewing("tested", &when);
+    let corpus = ["1.299,50 €", "-1e9", "--02-29", "0001-01-01", "9999-12-30T21:00:00+01:00"];
+    Target::new("compared_values", corpus.map(|text| text.as_bytes().to_vec()), 3_000).test(
+        |input| {
+            let text = String::from_utf8_lossy(&input[..input.len().min(2_048)]);
+            let sent = [messages::message(1, "Noted", json!({"birthday": text}))];
+            messages::with_customer(&sent, &definitions, |customer| {
+                let (moment, mut coverage) = (customer.at(Timestamp(2)), Coverage::of(&when));
+                assert_eq!(moment.explain(&when).holds, moment.holds(&when));
+                coverage.add(&moment);
+                coverage.finish().iter().map(|field| field.not_compared).sum::<u64>() < 3
+            })
         },
     );
 }

@@ -27,17 +27,22 @@ impl Invalid {
 
     /// The error for a name that is none of the known ones.
     pub fn unknown(pointer: &str, what: &str, given: &str, known: &[&str]) -> Self {
-        let given = String::from_iter(given.chars().take(NAME_BYTES_MAX)).to_lowercase();
-        let nearest = known.iter().min_by_key(|name| {
-            let is_begun = given.len() > 2 && name.starts_with(&given);
-            (!is_begun, strsim::osa_distance(&given, name))
-        });
         let expected = match known.len() {
             1..=LISTED_MAX => format!("{what} ({})", known.join(", ")),
             _ => what.to_owned(),
         };
-        Self { nearest: nearest.map(|name| (*name).to_owned()), ..Self::new(pointer, expected) }
+        Self { nearest: nearest(given, known).map(str::to_owned), ..Self::new(pointer, expected) }
     }
+}
+
+/// The known name that is most similar to a given one. `country` is nearest to `address.country`.
+pub(crate) fn nearest<'k>(given: &str, known: &[&'k str]) -> Option<&'k str> {
+    let given = String::from_iter(given.chars().take(NAME_BYTES_MAX)).to_lowercase();
+    known.iter().copied().min_by_key(|name| {
+        let name = name.to_lowercase();
+        let is_part = name.starts_with(&given) || name.rsplit(['.', '/']).next() == Some(&given);
+        (!(given.len() > 2 && is_part), strsim::osa_distance(&given, &name))
+    })
 }
 
 impl fmt::Display for Invalid {

@@ -9,7 +9,7 @@
 //! - Every result is a function of the definitions, the set of a customer's interactions, and a
 //!   time. Merges, un-merges and revocations are therefore exact.
 //! - A [`Moment`] records the first instant at which time alone can change one of its results.
-//! - This crate is pure: no clock, no IO. Only the forecast uses floats.
+//! - This crate is pure: no clock, no IO. Only the forecast and confidence intervals use floats.
 
 mod condition;
 mod customer;
@@ -28,18 +28,20 @@ mod settings;
 mod span;
 mod stock;
 mod work;
+mod zone;
 
 pub use condition::{Condition, Data, customer_measures};
 pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
 pub use definitions::{Definitions, SEGMENTS_MAX};
-pub use evaluation::{Explanation, Finding};
+pub use evaluation::{Coverage, Explanation, FieldCoverage, Finding};
 pub use forecast::{Buyers, Fit, Holdout, Parameters};
 pub use invalid::Invalid;
 pub use journey::Stage;
 pub use measures::{BadExperience, Emotion, Measures, Points, Reason, Score, Worth};
 pub use moment::Moment;
 pub use number::Number;
-pub use population::{By, Contribution, Figure, Measure, Outcome, Question, Sum};
+pub use population::{By, Contribution, Figure, Interval, Measure, Outcome, Question, Sum};
 pub use settings::Settings;
 pub use stock::{Stock, stock};
 pub use work::WORK_MAX;
+pub use zone::Zone;

@@ -10,10 +10,10 @@ use std::rc::Rc;
 
 use acquaint_profile::{Day, Timestamp};
 
-use crate::Customer;
 use crate::journey::Journey;
 use crate::span::Span;
 use crate::work::Work;
+use crate::{Customer, Zone};
 
 /// A customer at one time.
 pub struct Moment<'a> {
@@ -78,12 +78,16 @@ impl Moment<'_> {
     }
 
     pub(crate) fn is_within(&self, time: Timestamp, span: Span) -> bool {
-        !self.has_passed(span.end(time))
+        !self.has_passed(span.end(time, self.zone()))
     }
 
     pub(crate) fn today(&self) -> Day {
-        self.has_passed(Span::Days(1).end(self.at));
-        self.at.day()
+        self.has_passed(self.zone().midnight(self.at, 1));
+        self.zone().day(self.at)
+    }
+
+    pub(crate) fn zone(&self) -> &Zone {
+        self.customer.zone()
     }
 
     /// The known ones of items in the order of time, within a window if there is one.

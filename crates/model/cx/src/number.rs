@@ -37,6 +37,13 @@ impl Number {
         self.to_value().to_json()
     }
 
+    /// A float with at most 6 decimal places.
+    #[allow(clippy::disallowed_types, reason = "intervals and the forecast need floats")]
+    pub(crate) fn rounded(number: f64, places: u32) -> Self {
+        let scaled = (number * f64::from(10_u32.pow(places))).round() as i64;
+        Self(i128::from(scaled) * 10_i128.pow(6 - places))
+    }
+
     /// The nearest float.
     #[allow(clippy::disallowed_types, reason = "gauges and the forecast need floats")]
     pub fn to_f64(self) -> f64 {

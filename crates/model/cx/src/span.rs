@@ -1,18 +1,17 @@
 //! Lengths of windows.
 
-use acquaint_profile::{Day, Timestamp};
+use acquaint_profile::Timestamp;
 
 use crate::invalid::{Cursor, Invalid};
+use crate::zone::{DAY_MS, HOUR_MS, Zone};
 
-pub(crate) const HOUR_MS: i64 = 3_600_000;
-pub(crate) const DAY_MS: i64 = 24 * HOUR_MS;
 /// The longest window.
 const DAYS_MAX: i64 = 36_500;
 
 /// The length of a window that ends now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Span {
-    /// Whole UTC days, of which today is the last.
+    /// Whole days, of which today is the last.
     Days(u32),
     /// An exact length.
     Milliseconds(i64),
@@ -50,29 +49,26 @@ impl Span {
     }
 
     /// The first instant at which the window contains a time.
-    pub(crate) fn start(self, time: Timestamp) -> Timestamp {
+    pub(crate) fn start(self, time: Timestamp, zone: &Zone) -> Timestamp {
         match self {
-            Self::Days(_) => time.day().start(),
+            Self::Days(_) => zone.midnight(time, 0),
             Self::Milliseconds(_) => time,
         }
     }
 
     /// The first instant at which it no longer does.
-    pub(crate) fn end(self, time: Timestamp) -> Timestamp {
-        Timestamp(self.start(time).0 + self.ms())
+    pub(crate) fn end(self, time: Timestamp, zone: &Zone) -> Timestamp {
+        match self {
+            Self::Days(days) => zone.midnight(time, days.into()),
+            Self::Milliseconds(ms) => Timestamp(time.0 + ms),
+        }
     }
-}
 
-/// The time in a text with an RFC 3339 time or a UTC day.
-pub(crate) fn instant(text: &str) -> Option<Timestamp> {
-    let day = |_| Timestamp::parse_rfc3339(&format!("{text}T00:00:00Z"));
-    Timestamp::parse_rfc3339(text).or_else(day).ok()
-}
-
-/// The same day of the calendar some years later. 29 February becomes 28 February if it must.
-pub(crate) fn anniversary(day: Day, years: u32) -> Option<Timestamp> {
-    let text = day.to_string();
-    let (year, rest) = text.split_once('-')?;
-    let year = year.parse::<u32>().ok()? + years;
-    instant(&format!("{year}-{rest}")).or_else(|| instant(&format!("{year}-02-28")))
+    /// The same two instants for a window of this length that begins now.
+    pub(crate) fn ahead(self, time: Timestamp, zone: &Zone) -> (Timestamp, Timestamp) {
+        match self {
+            Self::Days(days) => (zone.midnight(time, 1 - i64::from(days)), zone.midnight(time, 1)),
+            Self::Milliseconds(ms) => (Timestamp(time.0 - ms), time),
+        }
+    }
 }

@@ -42,7 +42,7 @@ fn windows_end_at_their_instant() {
         true,
     );
     flips(&sent, json!({"seen": false, "within": "2h"}), NOW + 2 * HOUR, true);
-    flips(&sent, json!({"stage": "purchase"}), TODAY + 30 * DAY, false);
+    flips(&sent, json!({"stage": "purchase"}), TODAY + 180 * DAY, false);
     flips(&sent, json!({"measure": "rfm.recency", "is": 5}), TODAY + 31 * DAY, false);
     flips(&sent, json!({"measure": "days_since_order", "more_than": 9}), TODAY + 10 * DAY, true);
 }
@@ -84,7 +84,7 @@ fn stated_times_pass_at_their_instant() {
 }
 
 #[test]
-fn values_compare_exactly_and_within_their_type() {
+fn values_compare_exactly() {
     let traits = json!({
         "big": 9_007_199_254_740_993_i64, "small": -1e-9, "zip": "10115", "name": "Zoe\u{308} Weiß",
         "tags": ["a", "b"], "pets": [{"age": 1}, {"age": 9}], "gone": null,
@@ -96,8 +96,8 @@ fn values_compare_exactly_and_within_their_type() {
         true,
     );
     check(&sent, json!({"trait": "small", "less_than": 0, "more_than": -1.1e-9}), true);
-    check(&sent, json!({"trait": "zip", "is": 10_115}), false);
-    check(&sent, json!({"trait": "zip", "at_least": 1}), false);
+    check(&sent, json!({"trait": "zip", "is": 10_115}), true);
+    check(&sent, json!({"trait": "zip", "at_least": 1}), true);
     check(&sent, json!({"trait": "name", "starts_with": "Zo\u{eb}"}), true);
     check(&sent, json!({"trait": "name", "ends_with": "WEISS"}), false);
     check(&sent, json!({"trait": "name", "ends_with": "WEISS", "fold": true}), true);
@@ -172,4 +172,75 @@ fn an_explanation_marks_the_deciding_leaves() {
     let deciding = Vec::from_iter(deciding.map(|leaf| (&*leaf.pointer, &leaf.value, leaf.since)));
     assert_eq!(deciding, [("/when/all/1/not/any/1", &json!(3), Some(Timestamp(TODAY)))]);
     assert!(!explained.holds);
+}
+
+#[test]
+fn values_are_read_as_people_send_them() {
+    for (value, mut test, expected) in [
+        (json!(" 30 "), json!({"at_least": 10}), true),
+        (json!("4"), json!({"at_least": 10}), false),
+        (json!("30.0"), json!({"is_not": 30}), false),
+        (json!("1.299,50 €"), json!({"in": ["none", 1299.5]}), true),
+        (json!("9007199254740993"), json!({"is": 9_007_199_254_740_992_i64}), false),
+        (json!("1.000"), json!({"at_least": 0}), false),
+        (json!(30), json!({"is": "30"}), true),
+        (json!("1234"), json!({"is": "01234"}), false),
+        (json!(10_115), json!({"starts_with": "10"}), true),
+        (json!("True"), json!({"is": true}), true),
+        (json!(" "), json!({"exists": false}), true),
+        (json!(""), json!({"is_not": ""}), false),
+        (json!("1958-03-01"), json!({"before": "1960-01-01"}), true),
+        (json!("2024-02-28 10:00:00+01:00"), json!({"within_last": "2d"}), true),
+        (json!("02/03/2024"), json!({"after": "2000-01-01"}), false),
+    ] {
+        test["trait"] = json!("own");
+        check(&[message(NOW, "identify", json!({"own": value}))], test, expected);
+    }
+}
+
+#[test]
+fn a_birthday_recurs() {
+    for born in ["1958-03-10", "1990-03-10T00:00:00+09:00", "--03-10"] {
+        let sent = [message(NOW, "identify", json!({"birthday": born, "joined": born}))];
+        for year in [0, 365 * DAY] {
+            let soon = json!({"trait": "birthday", "within_next": "7d"});
+            flips(&sent, soon.clone(), TODAY + year + 4 * DAY, true);
+            flips(&sent, soon, TODAY + year + 11 * DAY, false);
+        }
+        check(&sent, json!({"trait": "birthday", "within_last": "6570d"}), false);
+        check(&sent, json!({"trait": "joined", "within_next": "2w"}), false);
+        check(&sent, json!({"trait": "joined", "within_next": "2w", "yearly": true}), true);
+    }
+}
+
+#[test]
+fn a_window_ends_at_the_midnight_of_its_zone() {
+    let time = |text| Timestamp::parse_rfc3339(text).unwrap();
+    let sent = [event(time("2024-03-30T00:30:00+01:00").0, "Signed In")];
+    for mut when in [json!({"did": "Signed In", "after": "2024-03-30"}), json!({"active_days": 1})]
+    {
+        when["within"] = json!("2d");
+        with_customer(&sent, &in_zone("Europe/Berlin").with("tested", condition(&when)), |one| {
+            let moment = one.at(sent[0].time);
+            assert!(moment.is_member("tested"));
+            assert_eq!(moment.next_change(), Some(time("2024-04-01T00:00:00+02:00")));
+        });
+    }
+}
+
+#[test]
+fn an_unpaid_order_ends_its_cart_and_its_invoice_keeps_its_name() {
+    let pending = json!({"order_id": 1, "total": 9, "status": "pending"});
+    let mut sent = vec![
+        event(NOW - 3 * DAY, "Product Added"),
+        message(NOW - 3 * DAY, "Order Completed", pending),
+    ];
+    check(&sent, json!({"did": "Order Completed"}), false);
+    check(&sent, json!({"measure": "cart_abandoned", "is": false}), true);
+    sent.push(message(NOW, "Invoice Paid", json!({"order_id": 1})));
+    check(
+        &sent,
+        json!({"all": [{"did": "Order Completed", "times": 1}, {"did": "Invoice Paid"}]}),
+        true,
+    );
 }

@@ -36,9 +36,16 @@ fn risk_is_the_sum_of_its_reasons() {
     sent.extend((0..3).map(|ms| said(NOW - ms, "b", "-0.5")));
     let Measures { friction, risk, .. } = measures(&sent);
     assert_eq!(parts(&friction), [("negative_sentiment", 30), ("low_csat", 15)]);
-    let expected =
-        [("recency", 20), ("activity", 20), ("sentiment", 10), ("survey", 10), ("friction", 9)];
-    assert_eq!((risk.score, parts(&risk)), (69, expected.to_vec()));
+    let expected = [
+        ("recency", 20),
+        ("activity", 20),
+        ("bad_experiences", 20),
+        ("sentiment", 10),
+        ("survey", 10),
+        ("friction", 9),
+    ];
+    let risk = risk.unwrap();
+    assert_eq!((risk.score, parts(&risk)), (89, expected.to_vec()));
 }
 
 #[test]
@@ -96,6 +103,7 @@ fn the_forecast_has_the_value_of_the_closed_form() {
     let expected =
         Parameters { r, alpha, a, b }.expected_orders(&[0, 17, 213].map(Day), Day(272), 273);
     assert_eq!(expected, Some(Number(1_226_000)));
+    assert!(Parameters { r, alpha, a, b }.at_bounds().is_empty());
 }
 
 #[test]
@@ -105,6 +113,66 @@ fn a_fit_needs_repeat_orders_and_copes_with_equal_customers() {
     (0..9).for_each(|_| buyers.add(weekly.clone()));
     assert!(buyers.fit(None, None).unwrap_err().expected.contains("at least 10"));
     buyers.add(weekly);
-    let holdout = buyers.fit(None, Some(70)).unwrap().holdout.unwrap();
+    let fit = buyers.fit(None, Some(70)).unwrap();
+    assert!(fit.parameters.at_bounds().contains(&"a"), "{fit:?}");
+    let holdout = fit.holdout.unwrap();
     assert!(holdout.actual == 100 && holdout.mae < Number(100_000), "{holdout:?}");
+}
+
+#[test]
+fn explicit_signals_are_bad_experiences() {
+    for (name, fields, expected) in [
+        ("Complaint Filed", json!({}), 2),
+        ("Ticket Opened", json!({"type": "Complaint"}), 2),
+        ("Product Reviewed", json!({"rating": 2}), 2),
+        ("Product Reviewed", json!({"rating": 3}), 0),
+        ("Survey Answered", json!({"survey": "nps", "score": 0}), 2),
+        ("Live Chat Message Sent", json!({"emotion": "Angry"}), 2),
+        ("Live Chat Message Sent", json!({"text": "Thanks, love it!"}), 0),
+        ("Live Chat Message Received", json!({"emotion": "sad"}), 0),
+        ("Complaint Form Viewed", json!({}), 0),
+    ] {
+        let all = measures(&[3, 4].map(|days| message(NOW - days * DAY, name, fields.clone())));
+        assert_eq!(all.bad_experiences.len(), expected, "{name} {fields}");
+        assert_eq!(all.risk.is_some_and(|risk| risk.score >= 20), expected > 0, "{name} {fields}");
+    }
+}
+
+#[test]
+fn a_risk_needs_a_signal() {
+    let risk = |sent| measures(&[sent]).risk.map(|risk| risk.score);
+    assert_eq!(risk(event(NOW - 31 * DAY, "Ticket Opened")), None);
+    assert_eq!(risk(order(NOW, 5)), Some(0));
+    assert_eq!(risk(event(NOW - 2 * DAY, "Subscription Cancelled")), Some(50));
+}
+
+#[test]
+fn the_default_stages_mean_what_they_say() {
+    for (history, expected) in [
+        ("179 Order Completed", "purchase"),
+        ("180 Order Completed", "lapsed"),
+        ("40 Invoice Paid, 10 Invoice Paid", "retention"),
+        ("40 Invoice Paid, 10 Subscription Cancelled", "cancelled"),
+        ("400 Invoice Paid, 390 Account Deleted", "cancelled"),
+        ("40 Subscription Cancelled, 10 Invoice Paid", "purchase"),
+        ("179 Survey Answered", "advocacy"),
+        ("180 Survey Answered", "awareness"),
+        ("170 Survey Answered, 160 Complaint Filed", "awareness"),
+        ("20 Complaint Filed, 10 Invite Sent", "advocacy"),
+        ("20 Survey Answered, 1 Ticket Opened", "support"),
+        ("40 Order Completed, 29 Live Chat Message Sent", "support"),
+        ("40 Order Completed, 30 Live Chat Message Sent", "purchase"),
+    ] {
+        let sent = Vec::from_iter(history.split(", ").map(|step| {
+            let (days, name) = step.split_once(' ').unwrap();
+            message(
+                NOW - days.parse::<i64>().unwrap() * DAY,
+                name,
+                json!({"survey": "nps", "score": 10}),
+            )
+        }));
+        let stage =
+            with_customer(&sent, &Definitions::default(), |one| one.at(Timestamp(NOW)).stage());
+        assert_eq!(stage.unwrap().name, expected, "{history}");
+    }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_cx::{By, Customer, Definitions, Measure, Moment, Question, Settings, Sum, stock};
-use acquaint_profile::{Flags, Interaction, Timestamp};
+use acquaint_cx::{By, Customer, Definitions, Measure, Moment, Number, Question, Sum, stock};
+use acquaint_profile::{Flags, Interaction, Timestamp, Trust, Value};
 use rand::prelude::*;
 use serde_json::json;
 
@@ -16,7 +16,7 @@ fn definitions() -> Definitions {
     let own = lines.map(|line| (line, serde_json::from_str(line).unwrap()));
     let all = own.chain(stock().into_iter().map(|one| (one.name, one.when)));
     let segments = all.map(|(name, when)| (name.to_owned(), condition(&when)));
-    Definitions::new(Settings::default(), None, segments.collect())
+    Definitions::new(in_zone("America/Santiago").settings().clone(), None, segments.collect())
 }
 
 /// Messages of the last 40 days. Many share their time.
@@ -24,6 +24,8 @@ fn messages(random: &mut StdRng) -> Vec<Interaction> {
     let names = "identify,Product Viewed,Product Viewed,Product Added,Checkout Step Viewed,\
         Order Completed,Order Completed,Order Refunded,Survey Answered,Survey Sent,Ticket Opened,\
         Ticket Solved,Ticket Reopened,Chat Message Sent,Chat Message Received,Chat Ended,\
+        Order Cancelled,Order Failed,Order Shipped,Invoice Paid,Subscription Renewed,Invite Sent,\
+        Credit Note Issued,Complaint Filed,Subscription Cancelled,Ticket Replied,\
         Promise Made,Promise Kept,Feedback Given,Feedback Addressed,Consent Updated,Preference Stated";
     let all = (0..random.random_range(1..40)).map(|_| {
         let name = names.split(',').choose(random).unwrap();
@@ -106,8 +108,9 @@ fn every_figure_leads_to_its_customers_in_any_order() {
     }));
     let (from, to) = (Timestamp(NOW - 19 * DAY).day(), Timestamp(NOW).day());
     for measure in Measure::all() {
-        for by in [By::Week, By::Touchpoint, By::NpsClass, By::Stage, By::Class] {
-            let question = Question { by: Some(by), ..Question::new(measure, from, to) };
+        for by in [By::Week, By::Month, By::Touchpoint, By::NpsClass, By::Stage, By::Class] {
+            let question =
+                Question { by: Some(by), ..Question::new(measure, from, to, Timestamp(NOW)) };
             let [mut forward, mut backward] = [(); 2].map(|()| Sum::new(question.clone()).unwrap());
             all.iter().for_each(|one| forward.add(one));
             all.iter().rev().for_each(|one| backward.add(one));
@@ -120,4 +123,43 @@ fn every_figure_leads_to_its_customers_in_any_order() {
             }
         }
     }
+}
+
+#[test]
+fn profile_segment_and_measure_have_one_truth() {
+    let spent = condition(&json!({"did": "Order Completed", "sum": "revenue", "at_least": 0}));
+    let bought = condition(&json!({"did": "Order Completed"}));
+    let definitions = Definitions::default().with("spent", spent.clone());
+    let (mut all, mut orders, mut gross, mut net) = (Vec::new(), 0, 0, 0);
+    for seed in 0..10 * SEEDS {
+        let random = &mut StdRng::seed_from_u64(seed);
+        let mut sent = [messages(random), messages(random)].concat();
+        for one in &mut sent {
+            one.properties.insert("revenue".into(), Value::Int(random.random_range(-9..90)));
+            match random.random_range(0..8) {
+                0 => (one.trust, one.source) = (Trust::Public, "web".into()),
+                1 => drop(one.properties.remove("order_id")),
+                2 => drop(one.properties.insert("status".into(), Value::String("pending".into()))),
+                _ => {}
+            }
+        }
+        with_customer(&sent, &definitions, |customer| {
+            // The measures of a customer come from the ledger, and the rest from the story.
+            let moment = customer.at(Timestamp(NOW));
+            let (measures, value) =
+                (moment.measures(), |when| moment.explain(when).leaves.remove(0).value);
+            assert_eq!(value(&bought), json!(measures.orders), "seed {seed}");
+            orders += i128::from(measures.orders) * 1_000_000;
+            gross += i128::from(value(&spent).as_i64().unwrap_or(0)) * 1_000_000;
+            net += measures.values.iter().map(|worth| worth.historic.0).sum::<i128>();
+            all.push(moment.contribution());
+        });
+    }
+    assert!(0 < net && net < gross);
+    for (name, sum) in [("orders", orders), ("revenue", gross), ("revenue.net", net)] {
+        let outcome = ask(&all, Question { by: Some(By::Month), ..ever(name) });
+        let months: i128 = outcome.groups.iter().map(|(_, figure)| figure.num.0).sum();
+        assert_eq!((outcome.total.num.0, months), (sum, sum), "{name}");
+    }
+    assert_eq!(ask(&all, ever("clv.historic")).total.num, Number(net));
 }

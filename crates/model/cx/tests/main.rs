@@ -6,4 +6,5 @@ mod customers;
 mod definitions;
 mod laws;
 mod population;
+mod service_laws;
 mod support;

@@ -1,6 +1,6 @@
 //! The worked examples of the measures of a population.
 
-use acquaint_cx::{By, Contribution, Definitions, Measure, Outcome, Question, Sum};
+use acquaint_cx::{By, Contribution, Definitions, Question};
 use acquaint_profile::{Interaction, Timestamp};
 use serde_json::json;
 
@@ -21,17 +21,7 @@ fn answers(survey: &str, counts: impl IntoIterator<Item = (usize, i64)>) -> Vec<
 
 /// A question about the last 30 days.
 fn question(name: &str) -> Question {
-    Question::new(
-        Measure::parse(name).unwrap(),
-        Timestamp(NOW - 29 * DAY).day(),
-        Timestamp(NOW).day(),
-    )
-}
-
-fn ask(all: &[Contribution], question: Question) -> Outcome {
-    let mut sum = Sum::new(question).unwrap();
-    all.iter().for_each(|one| sum.add(one));
-    sum.finish()
+    Question { from: Timestamp(NOW - 29 * DAY).day(), ..ever(name) }
 }
 
 fn total(all: &[Contribution], name: &str) -> String {
@@ -96,12 +86,12 @@ fn a_ticket_and_its_chat_are_one_case() {
         (4, [case("bob", 2 * HOUR + 1), vec![again(NOW - DAY)]].concat()),
     ]);
     let values = ["first_response", "first_response.p90", "within_2h", "resolution", "fcr"];
-    let expected = ["7200 of 10", "14400 of 10", "60 of 10", "86400 of 10", "60 of 10"];
+    let expected = ["7200.001 of 20", "90000 of 20", "30 of 20", "86400 of 10", "60 of 10"];
     assert_eq!(values.map(|name| total(&all, name)), expected);
     assert_eq!(groups(&all, "within_2h", By::Agent), ["ann 100"]);
     assert_eq!(
         groups(&all, "friction.events", By::Cause),
-        ["repeated_contact 4", "slow_response 4"]
+        ["repeated_contact 4", "slow_response 14"]
     );
 }
 
@@ -123,4 +113,86 @@ fn a_journey_is_replayed_from_history() {
         "purchase>retention 2",
     ];
     assert_eq!(groups(&all, "transitions", By::Stage), expected);
+}
+
+#[test]
+fn ignored_chats_are_late_and_not_resolved() {
+    let step = |minutes: i64, name| {
+        message(NOW - 20 * DAY + minutes * 60_000, name, json!({"conversation_id": 1}))
+    };
+    let ignored = vec![step(0, "Live Chat Message Sent"), step(9, "Live Chat Conversation Ended")];
+    let answered = [ignored.clone(), vec![step(1, "Live Chat Message Received")]].concat();
+    let all = population([(9, ignored), (1, answered)]);
+    let names = ["fcr", "within_2h", "waiting", "friction.events", "resolution", "first_response"];
+    let expected = ["10 of 10", "10 of 10", "9 of 9", "9 of 9", "540 of 1", "1731600 of 10"];
+    assert_eq!(names.map(|name| total(&all, name)), expected);
+}
+
+#[test]
+fn a_repeat_needs_a_topic_or_a_reference() {
+    for (first, second, is_repeat) in [
+        (json!({}), json!({}), false),
+        (json!({"topic": "unknown"}), json!({"topic": "unknown"}), false),
+        (json!({"topic": "size", "order_id": 7}), json!({"orderNumber": "#7"}), true),
+        (json!({"order_id": 7}), json!({"invoice_id": 7}), false),
+        (json!({"topic": "size"}), json!({"topic": "size", "sentiment": 1}), false),
+    ] {
+        let calls = [(2, &first), (1, &second)]
+            .map(|(days, fields)| message(NOW - days * DAY, "Call Received", fields.clone()));
+        let causes = groups(&population([(1, calls.to_vec())]), "friction.events", By::Cause);
+        assert_eq!(causes == ["repeated_contact 1"], is_repeat, "{first} {second}");
+    }
+}
+
+#[test]
+fn a_survey_counts_once_with_its_last_score() {
+    // Each step has its hour, `sent` or the score, and the conversation.
+    for (steps, csat, rate) in [
+        ("0 sent a, 1 1 a, 2 1 a, 90 5 a", "100 of 1", "100 of 1"),
+        ("0 sent a, 9 sent a, 9 sent b, 10 5 a, 11 none a", "100 of 1", "50 of 2"),
+        ("0 sent -, 1 1 -, 50 5 -", "100 of 1", "100 of 1"),
+        ("0 sent -, 1 1 -, 2 sent -, 2 5 -", "50 of 2", "100 of 2"),
+        ("0 1 -, 1 5 -, 9 1 -, 10 sent -", "50 of 2", "0 of 1"),
+        ("0 sent a, 1 5 b, 2 5 c", "100 of 2", "0 of 1"),
+    ] {
+        let sent = steps.split(", ").map(|step| {
+            let [hour, score, case] = Vec::from_iter(step.split(' '))[..] else { panic!() };
+            let name = if score == "sent" { "Survey Sent" } else { "Survey Answered" };
+            let time = NOW - 9 * DAY + hour.parse::<i64>().unwrap() * HOUR;
+            message(time, name, json!({"survey": "csat", "score": score, "conversation_id": case}))
+        });
+        let all = population([(1, sent.collect())]);
+        assert_eq!([total(&all, "csat"), total(&all, "response_rate")], [csat, rate], "{steps}");
+    }
+}
+
+#[test]
+fn percentiles_are_close_at_any_length() {
+    for unit in [7, 1_000, HOUR] {
+        let all = population((1..=100).map(|n| {
+            (1, vec![event(NOW - n * n * unit, "Ticket Opened"), event(NOW, "Ticket Solved")])
+        }));
+        for (name, n) in [("resolution", 50), ("resolution.p90", 90)] {
+            let (found, exact) =
+                (ask(&all, ever(name)).total.value.unwrap().0, i128::from(n * n * unit));
+            assert!((exact * 1_000..exact * 1_016).contains(&found), "{name}: {found}");
+        }
+    }
+}
+
+#[test]
+fn rates_and_scores_have_intervals() {
+    let interval = |all: &[Contribution], name| {
+        let interval = ask(all, question(name)).total.interval;
+        interval.map(|one| format!("{} to {}", one.low, one.high)).unwrap_or_default()
+    };
+    let csat = answers("csat", [(8, 5), (4, 4), (8, 3)]);
+    assert_eq!(
+        [interval(&csat, "csat"), interval(&csat, "csat.mean")],
+        ["38.7 to 78.1", "3.6 to 4.4"]
+    );
+    let single = answers("csat", [(1, 5)]);
+    assert_eq!([interval(&single, "csat"), interval(&single, "csat.mean")], ["20.7 to 100", ""]);
+    assert_eq!(interval(&answers("nps", [(30, 9), (50, 8), (20, 6)]), "nps"), "-3.8 to 23.2");
+    assert_eq!([interval(&csat, "nps"), interval(&csat, "touches")], ["", ""]);
 }

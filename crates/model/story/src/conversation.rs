@@ -8,14 +8,12 @@ use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Interaction, MessageId, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
-use crate::{Details, Mood, Report};
+use crate::{Details, Mood, Report, Thread};
 
 const HOUR_MS: i64 = 3_600_000;
 /// The longest pause within a conversation without an id, and the same for mails.
 const PAUSE_MS: i64 = HOUR_MS;
 const MAIL_PAUSE_MS: i64 = 72 * HOUR_MS;
-/// The texts that a conversation keeps.
-const WORDS_MAX: usize = 12;
 
 /// A conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,10 +44,8 @@ pub struct Conversation {
     pub agents: Vec<String>,
     /// The number of changes from a bot to an employee, or between employees.
     pub handovers: u64,
-    /// The first text of the customer and the latest texts, oldest first.
-    pub words: Vec<Words>,
-    /// The number of other texts.
-    pub words_left_out: u64,
+    /// The texts.
+    pub thread: Thread,
     /// The sentiment.
     pub mood: Mood,
     /// The other properties.
@@ -58,24 +54,13 @@ pub struct Conversation {
     pub asked: Option<Timestamp>,
     /// The time of the next message of an employee, or of the first one if the customer has none.
     pub responded: Option<Timestamp>,
+    /// Whether the customer has written, or has called in vain.
+    pub expects_reply: bool,
+    /// The time since which the customer waits for a first reply, here or in its ticket.
+    pub waiting: Option<Timestamp>,
+    /// The ids by which a ticket can name it, without any mask.
+    pub keys: Vec<String>,
     handler: Option<Handler>,
-}
-
-/// A text in a conversation.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Words {
-    /// The time.
-    pub time: Timestamp,
-    /// The name of the event.
-    pub event: String,
-    /// The side that speaks.
-    pub side: Option<Side>,
-    /// The agent, unless the customer speaks.
-    pub agent: Option<String>,
-    /// The text.
-    pub text: String,
-    /// The sender.
-    pub sender: Sender,
 }
 
 /// The bot or employee who has the conversation.
@@ -86,8 +71,11 @@ struct Handler {
     name: Option<String>,
 }
 
-/// Joins sorted reports.
-pub(crate) fn join(reports: Vec<Report>) -> Vec<Conversation> {
+/// Joins sorted reports. Without ids, a reply answers all earlier requests on its channel.
+pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
+    // A reply can have the time of its question.
+    reports.sort_by_key(|report| (report.time, report.role, report.is_reply));
+    let mut unanswered: BTreeMap<Channel, Vec<usize>> = BTreeMap::new();
     let mut all: Vec<Conversation> = Vec::new();
     let mut latest: BTreeMap<Result<String, Channel>, usize> = BTreeMap::new();
     for report in reports {
@@ -99,6 +87,15 @@ pub(crate) fn join(reports: Vec<Report>) -> Vec<Conversation> {
             latest.insert(key, all.len() - 1);
             all.len() - 1
         });
+        if report.key.is_none() {
+            let waiting = unanswered.entry(all[index].channel.clone()).or_default();
+            waiting.extend(report.is_request.then_some(index));
+            if report.is_reply {
+                for earlier in waiting.drain(..) {
+                    all[earlier].answer(report.time);
+                }
+            }
+        }
         all[index].add(report);
     }
     all.sort_by_key(|one| Reverse(one.updated));
@@ -129,12 +126,14 @@ impl Conversation {
             first_response_ms: None,
             agents: Vec::new(),
             handovers: 0,
-            words: Vec::new(),
-            words_left_out: 0,
+            thread: Thread::default(),
             mood: Mood::default(),
             details: Details::new(),
             asked: None,
             responded: None,
+            expects_reply: false,
+            waiting: None,
+            keys: Vec::from_iter(first.key.clone()),
             handler: None,
         }
     }
@@ -156,18 +155,28 @@ impl Conversation {
                 self.asked = self.asked.or(Some(report.time));
                 self.ended = None;
             }
-            (ContactStep::Message, Some(Side::Agent)) if self.first_response_ms.is_none() => {
-                self.responded.get_or_insert(report.time);
-                self.first_response_ms = self.asked.map(|asked| report.time.0 - asked.0);
-            }
             _ => {}
         }
+        if report.is_reply {
+            self.answer(report.time);
+        }
+        if report.is_request {
+            self.responded = self.asked.and(self.responded);
+            (self.asked, self.expects_reply) = (self.asked.or(Some(report.time)), true);
+        }
+        report.add_links(&mut self.keys);
         report.sentiment.into_iter().for_each(|score| self.mood.add(score));
         self.follow_handler(step, &report);
         self.add_words(step, &report);
         self.subject = self.subject.take().or(report.subject);
         let reason = report.reason.map(|reason| ("reason".to_owned(), reason));
         extend(&mut self.details, report.details.into_iter().chain(reason));
+    }
+
+    /// Notes the reply of an employee.
+    fn answer(&mut self, time: Timestamp) {
+        let first = *self.responded.get_or_insert(time);
+        self.first_response_ms = self.asked.map(|asked| first.0 - asked.0);
     }
 
     fn follow_handler(&mut self, step: ContactStep, report: &Report) {
@@ -194,7 +203,7 @@ impl Conversation {
 
     fn add_words(&mut self, step: ContactStep, report: &Report) {
         // The start and the end of a chat repeat its first and its last message.
-        let is_repeated = self.words.last().is_some_and(|last| {
+        let is_repeated = self.thread.words.last().is_some_and(|last| {
             Some(&last.text) == report.text.as_ref()
                 && (step == ContactStep::Ended
                     || last.side == report.side && last.event != self.event)
@@ -203,18 +212,6 @@ impl Conversation {
             return;
         }
         *self.messages.entry(report.side).or_default() += 1;
-        self.words.extend(report.text.clone().map(|text| Words {
-            time: report.time,
-            event: self.event.clone(),
-            side: report.side,
-            agent: report.agent.clone().filter(|_| report.side != Some(Side::Customer)),
-            text,
-            sender: report.sender.clone(),
-        }));
-        if self.words.len() > WORDS_MAX {
-            let is_request = matches!(self.words[0].side, Some(Side::Customer) | None);
-            self.words.remove(usize::from(is_request));
-            self.words_left_out += 1;
-        }
+        self.thread.add(report, report.side);
     }
 }

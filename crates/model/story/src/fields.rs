@@ -202,7 +202,7 @@ fn spoken(value: &Value) -> String {
     }
 }
 
-fn short(value: &Value) -> Option<String> {
+pub(crate) fn short(value: &Value) -> Option<String> {
     let joined = |parts: &mut dyn Iterator<Item = String>| {
         parts.take(VALUE_CHARS_MAX).collect::<Vec<_>>().join(", ")
     };

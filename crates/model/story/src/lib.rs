@@ -23,8 +23,10 @@ mod order;
 mod report;
 mod story;
 mod text;
+mod thread;
+mod waiting;
 
-pub use conversation::{Conversation, Words, channel_of};
+pub use conversation::{Conversation, channel_of};
 pub use due::Due;
 pub use fields::{Details, Parcel, Product};
 pub use matter::{Matter, made_matter_id};
@@ -33,3 +35,4 @@ pub use order::{Order, OrderState, Step};
 pub use report::{AGENTS, Report};
 pub use story::Story;
 pub use text::readable;
+pub use thread::{Thread, Words};

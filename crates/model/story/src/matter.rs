@@ -10,7 +10,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
 use crate::report::id_names;
-use crate::{Details, Due, Mood, Report};
+use crate::{Details, Due, Mood, Report, Thread};
 
 /// The letters of a made id. Without digits, no mask takes it for a phone number.
 const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
@@ -54,8 +54,14 @@ pub struct Matter {
     pub origin: (Timestamp, MessageId),
     /// The side that speaks in it.
     pub side: Option<Side>,
-    /// The time of the first reply of an employee after the opening.
+    /// The time of the first reply of an employee after the opening, or else of its first end.
     pub responded: Option<Timestamp>,
+    /// The time since which a ticket waits for this reply, here or in its conversations.
+    pub waiting: Option<Timestamp>,
+    /// The texts of a ticket, without internal notes.
+    pub thread: Thread,
+    /// Its id and those of its conversations, without any mask.
+    pub keys: Vec<String>,
     /// The sentiment of its steps.
     pub mood: Mood,
     /// The other properties.
@@ -110,6 +116,12 @@ impl Matter {
         self.closed.is_none()
     }
 
+    /// Whether it is a ticket that the customer has opened.
+    pub fn expects_reply(&self) -> bool {
+        let is_of_customer = matches!(self.side, Some(Side::Customer) | None);
+        self.kind == MatterKind::Ticket && self.opened.is_some() && is_of_customer
+    }
+
     /// Whether it is open and past its due time.
     pub fn is_overdue(&self, at: Timestamp) -> bool {
         self.is_open() && self.due.is_some_and(|due| due.end() <= at)
@@ -141,6 +153,7 @@ impl Matter {
     fn new(kind: MatterKind, key: String, first: &Report) -> Self {
         Self {
             kind,
+            keys: vec![key.clone()],
             key,
             id: first.id.clone(),
             subject: None,
@@ -157,6 +170,8 @@ impl Matter {
             sender: first.sender.clone(),
             side: first.side,
             responded: None,
+            waiting: None,
+            thread: Thread::default(),
             mood: Mood::default(),
             channel: first.channel.clone(),
             details: Details::new(),
@@ -165,17 +180,30 @@ impl Matter {
         }
     }
 
+    fn add_words(&mut self, step: MatterStep, report: &Report) {
+        let side = report.side.or(match step {
+            MatterStep::Opened => Some(Side::Customer),
+            _ => (report.is_reply && report.agent.is_some()).then_some(Side::Agent),
+        });
+        // A help desk sends the description again with each change of the ticket.
+        let is_known =
+            || self.thread.words.iter().any(|one| Some(&one.text) == report.text.as_ref());
+        if !report.is_internal && (report.side.is_some() || !is_known()) {
+            self.thread.add(report, side);
+        }
+    }
+
     fn add(&mut self, step: MatterStep, report: Report) {
         if report.sender.public && self.has_server {
             return;
         }
         self.has_server |= !report.sender.public;
-        let is_reply = ["replied", "commented", "comment_added"]
-            .iter()
-            .any(|verb| report.name.ends_with(verb));
-        let is_employee = report.side.map_or(report.agent.is_some(), |side| side == Side::Agent);
-        if is_reply && is_employee && self.opened.is_some() {
+        if (report.is_reply || step == MatterStep::Closed) && self.opened.is_some() {
             self.responded.get_or_insert(report.time);
+        }
+        if self.kind == MatterKind::Ticket {
+            report.add_links(&mut self.keys);
+            self.add_words(step, &report);
         }
         report.sentiment.into_iter().for_each(|score| self.mood.add(score));
         let words: Vec<String> = report.reason.into_iter().chain(report.text).collect();

@@ -1,4 +1,4 @@
-//! Orders: all messages with one order id.
+//! Orders: all messages with one order id. Each renewal is an order of its own.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -10,7 +10,7 @@ use acquaint_profile::{Channel, MessageId, OrderRules, Settlement, Timestamp};
 use crate::fields::{LIST_MAX, extend};
 use crate::{Details, Parcel, Product, Report};
 
-/// The state of an order. It only advances, so a late message takes nothing back.
+/// The state of an order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "the names are those of the API")]
 pub enum OrderState {
@@ -70,14 +70,29 @@ pub(crate) fn join(reports: &[Report], rules: &OrderRules<'_>) -> Vec<Order> {
         let key = report.entry.as_ref().and_then(|entry| rules.key(&report.sender, entry));
         by_id.entry(key.ok_or(index)).or_default().push(report);
     }
-    let mut orders: Vec<Order> = by_id.into_values().filter_map(|one| order(one, rules)).collect();
+    let mut orders: Vec<Order> = by_id.into_values().flat_map(|one| orders(one, rules)).collect();
     orders.sort_by_key(|order| Reverse(order.updated));
     orders
 }
 
-fn order(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Option<Order> {
-    let entries = reports.iter().filter_map(|one| Some((&one.sender, one.entry.as_ref()?)));
-    let settlement = Settlement::of(&entries.collect::<Vec<_>>(), rules);
+/// The order with one id, and its renewals.
+fn orders(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Vec<Order> {
+    let entries = reports
+        .iter()
+        .flat_map(|one| one.entry.iter().chain(&one.status).map(|entry| (&one.sender, entry)));
+    let mut orders = Vec::new();
+    for settlement in Settlement::all(&Vec::from_iter(entries), rules).into_iter().rev() {
+        let earlier = reports.partition_point(|one| Some(one.time) < settlement.renewed);
+        orders.extend(order(reports.split_off(earlier), settlement, rules));
+    }
+    orders
+}
+
+fn order(
+    mut reports: Vec<&Report>,
+    settlement: Settlement,
+    rules: &OrderRules<'_>,
+) -> Option<Order> {
     // A warehouse or a carrier is a server whose orders need not count.
     reports.retain(|report| {
         settlement.follows(&report.sender, rules)
@@ -87,7 +102,7 @@ fn order(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Option<Order> {
     let first = *reports.iter().min_by_key(|report| step(report))?;
     let mut order = Order {
         id: first.id.clone(),
-        state: OrderState::Placed,
+        state: state(&reports, &settlement),
         settlement,
         updated: first.time,
         origin: (first.time, first.message_id.clone()),
@@ -102,26 +117,37 @@ fn order(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Option<Order> {
     Some(order)
 }
 
+/// The state after sorted reports. Cancellation and refunds go before the way of the parcel.
+fn state(reports: &[&Report], settlement: &Settlement) -> OrderState {
+    let on_its_way = |step| match step {
+        OrderStep::Shipped => Some(OrderState::Shipped),
+        OrderStep::Delivered => Some(OrderState::Delivered),
+        _ => None,
+    };
+    let latest = reports.iter().rev().find_map(|report| on_its_way(step(report)));
+    // The status in a table of orders is newer than the dates beside it.
+    let stated = reports.iter().filter_map(|one| on_its_way(one.status.as_ref()?.step)).max();
+    // Segment also reports the changes during a checkout as updates.
+    let is_update =
+        |one: &&Report| step(one) == OrderStep::Updated && Some(one.time) >= settlement.placed;
+    let refund = reports.iter().find(|report| step(report) == OrderStep::Refunded);
+    match (refund, latest.max(stated)) {
+        _ if settlement.is_cancelled => OrderState::Cancelled,
+        (Some(refund), _) if settlement.is_refunded || refund.id.is_none() => OrderState::Refunded,
+        (Some(_), _) => OrderState::PartiallyRefunded,
+        (None, Some(state)) => state,
+        (None, None) if reports.iter().any(is_update) => OrderState::Updated,
+        (None, None) => OrderState::Placed,
+    }
+}
+
 fn step(report: &Report) -> OrderStep {
-    report.entry.as_ref().map_or(OrderStep::Updated, |entry| entry.step)
+    report.entry.as_ref().map_or(OrderStep::Updated, |entry| entry.step.plain())
 }
 
 impl Order {
     fn add(&mut self, report: &Report) {
         let (step, time) = (step(report), report.time);
-        self.state = self.state.max(match step {
-            OrderStep::Placed => OrderState::Placed,
-            // Segment also reports the changes during a checkout as updates.
-            OrderStep::Updated if Some(time) < self.settlement.placed => OrderState::Placed,
-            OrderStep::Updated => OrderState::Updated,
-            OrderStep::Shipped => OrderState::Shipped,
-            OrderStep::Delivered => OrderState::Delivered,
-            OrderStep::Cancelled => OrderState::Cancelled,
-            OrderStep::Refunded if self.settlement.is_refunded || self.id.is_none() => {
-                OrderState::Refunded
-            }
-            OrderStep::Refunded => OrderState::PartiallyRefunded,
-        });
         if !report.products.is_empty() && (step <= OrderStep::Updated || self.products.is_empty()) {
             self.products.clone_from(&report.products);
         }
@@ -134,7 +160,9 @@ impl Order {
         let products = report.products.iter().filter(|_| report.products != self.products);
         let products = products.map(|product| self.named(product)).collect();
         let (reason, details) = (report.reason.clone(), report.details.clone());
-        let repeated = self.steps.iter_mut().find(|known| {
+        // A placement after a cancellation is a step of its own.
+        let cancelled = self.steps.iter().rposition(|known| known.step == OrderStep::Cancelled);
+        let repeated = self.steps[cancelled.unwrap_or(0)..].iter_mut().find(|known| {
             known.step == step
                 && (step == OrderStep::Placed || known.time == time && known.reason == reason)
         });

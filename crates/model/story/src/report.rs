@@ -9,8 +9,8 @@ use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp};
 
 use crate::due::DUE;
-use crate::fields::Fields;
-use crate::{Details, Due, Parcel, Product, made_matter_id};
+use crate::fields::{Fields, LIST_MAX, short};
+use crate::{Details, Due, Parcel, Product, made_matter_id, waiting};
 
 const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
 /// Properties with the name or the id of an agent, best first.
@@ -64,6 +64,12 @@ pub struct Report {
     pub(crate) link: Option<String>,
     pub(crate) agent_key: Option<String>,
     pub(crate) entry: Option<OrderEntry>,
+    pub(crate) status: Option<OrderEntry>,
+    /// The id of the conversation of a matter, without any mask.
+    conversation: Option<String>,
+    pub(crate) is_request: bool,
+    pub(crate) is_reply: bool,
+    pub(crate) is_internal: bool,
     pub(crate) due: Option<Due>,
 }
 
@@ -76,6 +82,7 @@ impl Report {
         let ids = id_names(sent);
         let has_words = !matches!(role, Role::Routine | Role::Order(_));
         let has_people = matches!(role, Role::Matter(..) | Role::Contact(_) | Role::Note);
+        let (side, is_matter) = (sent.side(), matches!(role, Role::Matter(..)));
         let range = -Thousandths::ONE.0..=Thousandths::ONE.0;
         let mut report = Self {
             time: interaction.time,
@@ -91,7 +98,7 @@ impl Report {
             text: has_words.then(|| fields.words(WORDS).or_else(|| fields.words(NOTES))).flatten(),
             reason: fields.reason(),
             agent: has_people.then(|| fields.text(AGENTS)).flatten(),
-            side: sent.side(),
+            side,
             sentiment: (fields.take(&["sentiment"]).and_then(Thousandths::parse))
                 .filter(|score| range.contains(&score.0)),
             products: Vec::new(),
@@ -101,10 +108,20 @@ impl Report {
             link: key(&["ticket_id", "conversation_id"]),
             agent_key: key(&["agent_id"]),
             entry: sent.order_entry(),
+            status: sent.status_entry(),
+            conversation: is_matter.then(|| key(&["conversation_id"])).flatten(),
+            is_request: waiting::is_request(sent, side),
+            is_reply: waiting::is_reply(sent, side),
+            is_internal: is_matter && waiting::is_internal(sent),
             due: Due::of(sent).ok().flatten(),
         };
         if let Some(entry) = &report.entry {
             (report.products, report.parcels) = (fields.products(), fields.parcels());
+            if report.key.is_none() && entry.order.is_some() {
+                // The number of an invoice stays among the details, where search finds it.
+                report.key = key(sent.order_ids());
+                report.id = shown.value(sent.order_ids()).and_then(short);
+            }
             entry.amount.and_then(|_| fields.take(AMOUNTS));
             entry.currency.and_then(|_| fields.take(&["currency"]));
         }
@@ -120,6 +137,19 @@ impl Report {
     /// The id of its order, matter or conversation as it was sent or made, without any mask.
     pub fn key(&self) -> Option<&str> {
         self.key.as_deref()
+    }
+
+    /// The same for the ticket and the conversation that it names.
+    pub fn links(&self) -> impl Iterator<Item = &str> {
+        self.link.iter().chain(&self.conversation).map(String::as_str)
+    }
+
+    pub(crate) fn add_links(&self, keys: &mut Vec<String>) {
+        for link in self.links() {
+            if keys.len() < LIST_MAX && keys.iter().all(|known| known != link) {
+                keys.push(link.to_owned());
+            }
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
-use crate::{Conversation, Matter, Order, Report, conversation, matter, order};
+use crate::{Conversation, Matter, Order, Report, conversation, matter, order, waiting};
 
 /// The story of a customer. Each list has its latest change first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -31,13 +31,10 @@ impl Story {
                 _ => events.push(report),
             }
         }
-        let matters = matter::join(matters, &mut events);
+        let mut matters = matter::join(matters, &mut events);
+        let mut conversations = conversation::join(contacts);
+        waiting::mark(&mut matters, &mut conversations);
         events.sort_by(|a, b| b.cmp(a));
-        Self {
-            orders: order::join(&orders, rules),
-            matters,
-            conversations: conversation::join(contacts),
-            events,
-        }
+        Self { orders: order::join(&orders, rules), matters, conversations, events }
     }
 }

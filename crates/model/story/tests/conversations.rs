@@ -32,6 +32,35 @@ fn a_pause_ends_a_conversation_and_a_long_one_keeps_its_request() {
     let mut sent = script(&String::from_iter((0..31).map(line)));
     sent[30].time.0 += 3_600_000;
     let [_, long] = &story(&sent, DEFAULT).conversations[..] else { panic!() };
-    let texts = Vec::from_iter(long.words.iter().map(|words| words.text.as_str()));
-    assert_eq!((texts[0], texts[1], texts[11], long.words_left_out), ("0", "19", "29", 18));
+    let texts = Vec::from_iter(long.thread.words.iter().map(|words| words.text.as_str()));
+    assert_eq!((texts[0], texts[1], texts[11], long.thread.left_out), ("0", "19", "29", 18));
+}
+
+#[test]
+fn a_request_waits_for_an_employee() {
+    let table = r#"
+        Live Chat Message Sent {"chat_id": 1} | Live Chat Conversation Ended {"chat_id": 1} => 1
+        Live Chat Message Sent {"chat_id": 1} | Live Chat Message Received {"chat_id": 1, "from": "bot"} => 1
+        Live Chat Message Sent {"chat_id": 1} | Live Chat Message Received {"chat_id": 1} | Live Chat Message Sent {"chat_id": 1} => 0
+        Live Chat Message Sent {} | Live Chat Message Sent {} | Live Chat Message Received {} => 0
+        Live Chat Conversation Started {"chat_id": 1} | Live Chat Conversation Ended {"chat_id": 1} => 0
+        Call Received {"summary": "Asked for the hours"} => 0
+        Call Missed {} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1, "from": "agent", "public": false} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1, "from": "customer"} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1} => 0
+        Ticket Opened {"id": 1} | Ticket Updated {"id": 1, "from": "agent", "text": "Done"} => 0
+        Ticket Opened {"id": 1} | Email Sent {"ticket_id": 1, "text": "Done"} => 0
+        Email Received {"ticket_id": 1} | Ticket Opened {"id": 1} | Ticket Solved {"id": 1} => 0
+    "#;
+    for row in table.trim().lines() {
+        let (lines, expected) = row.split_once(" => ").unwrap();
+        let mut sent = script(&format!("desk: {}", lines.replace(" | ", "\ndesk: ")));
+        // Each message comes after a pause that ends a chat without an id.
+        sent.iter_mut().for_each(|one| one.time.0 *= 90);
+        let story = story(&sent, DEFAULT);
+        let tickets = story.matters.iter().map(|one| one.waiting);
+        let waiting = tickets.chain(story.conversations.iter().map(|one| one.waiting));
+        assert_eq!(waiting.flatten().count().to_string(), expected, "{lines}");
+    }
 }

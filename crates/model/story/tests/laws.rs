@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::{DEFAULT, profile, script, story};
 
+const HALF_MONTH_MS: i64 = 15 * 86_400_000;
 const EVENTS: &[&str] = &[
     "Order Completed",
     "Order Completed",
@@ -16,6 +17,11 @@ const EVENTS: &[&str] = &[
     "Order Cancelled",
     "Order Refunded",
     "Order Refunded",
+    "Order Paid",
+    "Order Failed",
+    "Invoice Paid",
+    "Subscription Renewed",
+    "Credit Note Issued",
     "Promise Made",
     "Promise Kept",
     "Ticket Opened",
@@ -35,7 +41,7 @@ fn interactions() -> impl Strategy<Value = Vec<Interaction>> {
             format!("{source}: {event} {properties}\n")
         });
         let timed = script(&String::from_iter(lines)).into_iter().zip(&drawn);
-        timed.map(|(one, drawn)| Interaction { time: Timestamp(drawn.4), ..one }).collect()
+        timed.map(|(one, drawn)| Interaction { time: Timestamp(drawn.4 * HALF_MONTH_MS), ..one }).collect()
     })
 }
 
@@ -63,10 +69,9 @@ proptest! {
         let settled = || orders.iter().map(|order| &order.settlement);
         let amounts = settled().filter(|one| one.counts()).map(|one| one.amount.unwrap_or_default().0);
         prop_assert_eq!((totals.orders, totals.revenue.0), (amounts.clone().count() as u64, amounts.sum()));
-        if settled().all(|one| one.is_of_counted_source()) {
-            let refunds = settled().filter(|one| !one.is_cancelled).map(|one| one.refunded.0);
-            prop_assert_eq!(totals.refunded.0, refunds.sum::<i128>());
-        }
+        let refunds = settled().flat_map(|one| &one.refunds).map(|one| one.amount.0);
+        prop_assert_eq!(totals.refunded.0, refunds.sum::<i128>());
+        prop_assert!(settled().all(|one| one.amount.is_none_or(|amount| one.refunded <= amount)));
     }
 
     #[test]

@@ -59,3 +59,21 @@ fn a_due_time_is_parsed_or_refused() {
         }
     }
 }
+
+#[test]
+fn a_ticket_keeps_its_thread() {
+    let lines = r#"desk: Ticket Opened {"id": 1, "text": "It jams"}
+        desk: Ticket Updated {"id": 1, "text": "It jams", "priority": "high"}
+        desk: Ticket Replied {"id": 1, "text": "Who knows it?", "internal": true}
+        desk: Ticket Replied {"id": 1, "text": "Use tray 2", "agent_name": "Lou"}
+        desk: Ticket Replied {"id": 1, "text": "Thanks", "from": "customer"}
+        desk: Ticket Solved {"id": 1}"#;
+    let words = story(&script(lines), DEFAULT).matters.remove(0).thread.words;
+    let told = words
+        .iter()
+        .map(|one| format!("{} {:?}: {}", one.time.0 / 60_000, one.side.unwrap(), one.text));
+    assert_eq!(
+        Vec::from_iter(told),
+        ["0 Customer: It jams", "3 Agent: Use tray 2", "4 Customer: Thanks"]
+    );
+}

@@ -1,7 +1,7 @@
 //! An order is its id.
 
-use acquaint_profile::OrderRules;
 use acquaint_profile::rollup::ORDER_ENTRIES_MAX;
+use acquaint_profile::{OrderRules, Timestamp};
 
 use crate::{DEFAULT, profile, script, story};
 
@@ -24,7 +24,7 @@ fn later_messages_change_the_order() {
         pos: order_completed {"orderId": 7, "total": "80,00 €"} => [Placed] EUR 1:80.00 -0:0.00
         shop: Order Updated {"order_id": "#7", "revenue": 50} => [Updated] EUR 1:50.00 -0:0.00
         shop: Order Updated {"order_id": 7, "status": "Shipped"} => [Shipped] EUR 1:80.00 -0:0.00
-        dhl: Parcel Delivered {"order_id": 7} | shop: Order Shipped {"order_id": 7} => [Delivered] EUR 1:80.00 -0:0.00
+        dhl: Parcel Delivered {"order_id": 7} | shop: Order Shipped {"order_id": 7} => [Shipped] EUR 1:80.00 -0:0.00
         shop: Order Canceled {"order_id": 7} | shop: Order Refunded {"order_id": 7} => [Cancelled] EUR 0:0.00 -0:0.00
         shop: Order Refunded {"order_id": 7} | pay: Order Refunded {"order_id": 7} => [Refunded] EUR 1:80.00 -1:80.00
         shop: Order Refunded {"order_id": 7, "total": -20} | pay: Order Refunded {"order_id": 7, "total": 20} => [PartiallyRefunded] EUR 1:80.00 -1:20.00
@@ -37,6 +37,18 @@ fn later_messages_change_the_order() {
         shop: Order Refunded {"order_id": 8} => [Refunded, Placed] EUR 1:80.00 -0:0.00
         web: Order Cancelled {"order_id": 7} | web: Order Completed {"order_id": 7, "revenue": 1} => [Placed] EUR 1:80.00 -0:0.00
         shop: Order Completed {"order_id": "undefined", "total": "5 EUR"} | shop: Order Completed {"order_id": "undefined", "total": "5 EUR"} => [Placed, Placed, Placed] EUR 3:90.00 -0:0.00
+        shop: Order Refunded {"order_id": 7, "total": 15} | shop: Order Refunded {"order_id": 7, "total": 80} => [Refunded] EUR 1:80.00 -2:80.00
+        shop: Order Completed {"order_id": "C7", "total": "-30 EUR"} => [PartiallyRefunded, Placed] EUR 1:80.00 -1:30.00
+        shop: Credit Note Issued {"order_id": 7, "total": 30} => [PartiallyRefunded] EUR 1:80.00 -1:30.00
+        shop: Order Cancelled {"order_id": 7} | shop: Order Shipped {"order_id": 7} => [Shipped] EUR 1:80.00 -0:0.00
+        shop: Order Cancelled {"order_id": 7} | shop: Order Paid {"order_id": 7} => [Updated] EUR 1:80.00 -0:0.00
+        shop: Order Cancelled {"order_id": 7} | shop: Order Updated {"order_id": 7, "status": "refunded"} => [Cancelled] EUR 0:0.00 -0:0.00
+        shop: Order Cancelled {"order_id": 7} | web: Order Completed {"order_id": 7} => [Cancelled] EUR 0:0.00 -0:0.00
+        shop: Order Updated {"order_id": 7, "status": "unavailable"} => [Updated] EUR 0:0.00 -0:0.00
+        shop: Order Completed {"total": "5 EUR", "status": "Failed"} => [Placed, Placed] EUR 1:80.00 -0:0.00
+        shop: Order Completed {"order_id": 7, "status": "processing", "payment_status": "pending"} => [Placed] EUR 0:0.00 -0:0.00
+        shop: Order Completed {"order_id": 7, "status": "delivered"} | shop: Order Shipped {"order_id": 7} => [Delivered] EUR 1:80.00 -0:0.00
+        shop: Order Completed {"order_id": 7, "status": "canceled"} | shop: Order Shipped {"order_id": 7} => [Cancelled] EUR 0:0.00 -0:0.00
     "##;
     for row in table.trim().lines() {
         let (lines, expected) = row.split_once(" => ").unwrap();
@@ -84,4 +96,51 @@ fn beyond_the_limit_totals_are_sums_and_are_marked() {
         sent.reverse();
         assert_eq!(profile(&sent), forwards);
     }
+}
+
+/// Each message has its day, its event and further properties. Each order has its net amount.
+#[test]
+fn time_decides_on_states_and_renewals() {
+    let table = r#"
+        0 Order Completed | 1 Order Shipped | 1 Order Cancelled => none
+        0 Order Completed,"status":"paid" | 0 Order Completed,"status":"pending" => 10
+        0 Order Completed | 30 Subscription Renewed | 31 Subscription Renewed | 60 Subscription Renewed => 10, 10, 10
+        0 Order Completed | 30 Subscription Renewed | 35 Order Refunded => 10, 0
+        0 Order Completed | 7 Order Completed,"renewal":true | 8 Order Cancelled => 10, none
+        0 Order Completed | 31 Order Completed => 10, 10 TakenAsRenewal
+        0 Order Completed | 2 Order Completed => 10
+        0 Order Completed | 200 Order Completed => 10 TakenAsRepetition
+        0 Order Completed | 1 Order Cancelled | 30 Order Completed => 10
+        0 Order Completed | 30 Invoice Paid => 10 TakenAsRepetition
+        0 Order Completed | 1 Invoice Paid,"revenue":4,"invoice_id":1 | 2 Invoice Paid,"revenue":6,"invoice_id":2 => 10
+        0 Order Completed | 0 Invoice Paid | 30 Invoice Paid => 10, 10
+        0 Invoice Paid,"invoice_id":1 | 1 Invoice Paid,"invoice_id":2 | 40 Invoice Paid,"invoice_id":2 => 10, 10
+    "#;
+    for row in table.trim().lines() {
+        let (messages, expected) = row.trim().split_once(" => ").unwrap();
+        let sent = Vec::from_iter(messages.split(" | ").map(|message| {
+            let (day, rest) = message.split_once(' ').unwrap();
+            let (event, more) = rest.split_at(rest.find(',').unwrap_or(rest.len()));
+            let mut one =
+                script(&format!(r#"shop: {event} {{"order_id":7,"total":10{more}}}"#)).remove(0);
+            one.time = Timestamp(day.parse::<i64>().unwrap() * 86_400_000);
+            one
+        }));
+        let orders = story(&sent, DEFAULT).orders.into_iter().rev().map(|order| {
+            let money = order.settlement;
+            let net = (money.amount.unwrap().0 - money.refunded.0) / 1_000_000;
+            let doubt = money.doubt.map(|doubt| format!(" {doubt:?}")).unwrap_or_default();
+            if money.counts() { format!("{net}{doubt}") } else { "none".to_owned() }
+        });
+        assert_eq!(Vec::from_iter(orders).join(", "), expected, "{messages}");
+    }
+}
+
+#[test]
+fn deliveries_displace_no_order_from_the_ledger() {
+    let steps = (0..ORDER_ENTRIES_MAX).flat_map(|number| {
+        ["Completed", "Shipped", "Delivered"]
+            .map(|step| format!("shop: Order {step} {{\"order_id\": {number}}}\n"))
+    });
+    assert_eq!(profile(&script(&String::from_iter(steps))).rollup.truncated().next(), None);
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_access::Workspace;
-use acquaint_profile::reading::{LIST_NAMES, OptOut, Reading, Role};
+use acquaint_profile::reading::{LIST_NAMES, Reading, Role};
 use acquaint_profile::{FactEvent, Flags, Interaction, Kind, Value};
 use acquaint_storage::row::RetentionRow;
 
@@ -50,7 +50,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
         Some(PreferenceStated | PreferenceInferred | ConsentUpdated)
     );
     let aliases = &workspace.story.aliases;
-    let is_opt_out = OptOut::of(&Reading::of(interaction, aliases).event).is_some();
+    let is_opt_out = interaction.tracked_event().is_some_and(|event| aliases.is_opt_out(event));
     interaction.properties.retain(|name, _| {
         is_stated && STATED.contains(&name.as_str())
             || is_opt_out && LIST_NAMES.contains(&&*aliases.property(name))

@@ -12,7 +12,8 @@ use acquaint_api::limits::{DEFINITIONS_BYTES_MAX, SEGMENT_NAME_BYTES_MAX};
 use acquaint_cx::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_error::Error;
 use acquaint_query::ReadContext;
-use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
+use acquaint_replica::proposals;
+use acquaint_storage::command::{EDITION_COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{ExperienceRow, SegmentRow};
 use serde_json::Value;
 
@@ -120,6 +121,10 @@ impl Segments {
         settings: &Value,
     ) -> Result<ExperienceBody, Error> {
         let parsed = Settings::parse(settings).map_err(invalid)?;
+        if settings.get("time_zone").is_some() {
+            // An earlier program would refuse the whole document, and use the defaults.
+            proposals::check_allowed(self.local.store(), EDITION_COMMANDS)?;
+        }
         let set = |known: &Experience, next: &mut ExperienceRow| {
             let segments = known.definitions.segments();
             let after = Definitions::new(parsed.clone(), None, segments.clone());
@@ -131,6 +136,9 @@ impl Segments {
             if parsed.to_json() != known.definitions.settings().to_json() {
                 next.settings = Some(settings.to_string());
                 reconfigure(known, next);
+            }
+            if parsed.zone() != known.definitions.settings().zone() {
+                known.enabled().for_each(|(name, _)| redefine(known, next, name));
             }
             Ok(())
         };

@@ -12,7 +12,7 @@ use acquaint_storage::row::ExperienceRow;
 
 use crate::Segments;
 use crate::definitions::reconfigure;
-use crate::measures::day;
+use crate::measures::period::day;
 use crate::population::Population;
 use crate::segments::invalid;
 
@@ -26,8 +26,9 @@ impl Segments {
         caller: &Caller,
         request: &ForecastRequest,
     ) -> Result<ForecastBody, Error> {
-        let (until, holdout) = (day("until", request.until.as_deref())?, request.holdout_days);
+        let (until, holdout) = (request.until.clone(), request.holdout_days);
         let fit = move |population: &Population<'_>| {
+            let until = day("until", until.as_deref(), population.zone())?;
             population.context.disclosure().require_everything("the forecast")?;
             if population.building().is_some() {
                 let message = "this node has not evaluated all customers yet".to_owned();
@@ -56,7 +57,17 @@ impl Segments {
 }
 
 pub(crate) fn body(fit: &Fit) -> ForecastBody {
+    let at_bounds = fit.parameters.at_bounds();
+    let warning = (!at_bounds.is_empty()).then(|| {
+        format!(
+            "the fit has reached the bound of `{}`: the orders do not determine the model, for \
+             example because nobody has left yet. Do not rely on the forecast",
+            at_bounds.join("` and `")
+        )
+    });
     ForecastBody {
+        at_bounds: at_bounds.into_iter().map(str::to_owned).collect(),
+        warnings: Vec::from_iter(warning),
         parameters: parameters(&fit.parameters),
         customers: fit.customers,
         until: fit.until.to_string(),
@@ -72,6 +83,6 @@ pub(crate) fn body(fit: &Fit) -> ForecastBody {
 }
 
 fn parameters(own: &Parameters) -> BTreeMap<String, serde_json::Number> {
-    let named = [("r", own.r), ("alpha", own.alpha), ("a", own.a), ("b", own.b)].into_iter();
+    let named = own.named().into_iter();
     named.filter_map(|(name, value)| Some((name.to_owned(), json_number(value)?))).collect()
 }

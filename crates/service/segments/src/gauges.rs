@@ -15,7 +15,7 @@ use prometheus::GaugeVec;
 
 use crate::Segments;
 use crate::evaluator::NICENESS;
-use crate::measures::{first_day, named};
+use crate::measures::period::Period;
 use crate::metrics::{GAUGED, by};
 use crate::population::Population;
 use crate::transitions::kind_and_cause;
@@ -107,8 +107,8 @@ impl Segments {
         let questions = asked.clone().map(|(place, days)| {
             let measure = GAUGED[place].0;
             let ago = if measure == "loop_closed" { LOOP_DAYS } else { 0 };
-            let last = Day(population.at.day().0.saturating_sub(ago));
-            named(measure, by(measure), &(first_day(last, days)..=last))
+            let last = Day(population.zone().day(population.at).0.saturating_sub(ago));
+            Period::until(last, days, population.at).named(measure, by(measure))
         });
         let outcomes = population.sum(&questions.collect::<Result<Vec<_>, _>>()?)?;
         let mut samples = Vec::new();

@@ -14,12 +14,14 @@ use acquaint_error::Error;
 use acquaint_query::json_number;
 
 use crate::Segments;
-use crate::measures::{group, named};
+use crate::measures::group;
+use crate::measures::period::Period;
 use crate::members::evaluated;
 use crate::population::Population;
 
 /// The measures of each touchpoint.
-const OF_TOUCHPOINTS: [&str; 6] = ["touches", "friction", "drop_offs", "csat", "ces", "peak_end"];
+const OF_TOUCHPOINTS: [&str; 7] =
+    ["touches", "friction", "drop_offs", "nps", "csat", "ces", "peak_end"];
 /// The comments of a response, and the latest complainers that they are taken from.
 const COMMENTS_MAX: usize = 20;
 const COMPLAINERS_MAX: usize = 100;
@@ -31,9 +33,9 @@ impl Segments {
         caller: &Caller,
         query: &PopulationQuery,
     ) -> Result<JourneyBody, Error> {
-        let days = self.period(query)?;
-        let of_stages = ["stages", "transitions"].map(|name| named(name, Some(By::Stage), &days));
-        let of_touchpoints = OF_TOUCHPOINTS.map(|name| named(name, Some(By::Touchpoint), &days));
+        let period = self.period(caller, query)?;
+        let of_stages = ["stages", "transitions"].map(|name| period.named(name, Some(By::Stage)));
+        let of_touchpoints = OF_TOUCHPOINTS.map(|name| period.named(name, Some(By::Touchpoint)));
         let questions =
             of_stages.into_iter().chain(of_touchpoints).collect::<Result<Vec<_>, _>>()?;
         let read = move |population: &Population<'_>| {
@@ -63,12 +65,15 @@ impl Segments {
                 measures,
             });
             let mut touchpoints: Vec<_> = touchpoints.collect();
-            let friction =
-                |one: &TouchpointBody| one.measures.get("friction")?.value.as_ref()?.as_f64();
-            touchpoints
-                .sort_by(|a, b| friction(b).unwrap_or(0.0).total_cmp(&friction(a).unwrap_or(0.0)));
+            touchpoints.sort_by(|a, b| trouble(b).total_cmp(&trouble(a)));
             let (stages, transitions) = (stages.collect(), transitions.collect());
-            Ok(JourneyBody { stages, transitions, touchpoints, building: population.building() })
+            Ok(JourneyBody {
+                stages,
+                transitions,
+                touchpoints,
+                building: population.building(),
+                warnings: period.warnings,
+            })
         };
         self.read_population(caller, Action::ReadMeasures, query.segment.clone(), read).await
     }
@@ -79,7 +84,7 @@ impl Segments {
         caller: &Caller,
         query: &PopulationQuery,
     ) -> Result<CommentsBody, Error> {
-        let days = self.period(query)?;
+        let Period { days, warnings, .. } = self.period(caller, query)?;
         let read = move |population: &Population<'_>| {
             let (context, disclosure) = (population.context, population.context.disclosure());
             disclosure.require_data(
@@ -103,10 +108,9 @@ impl Segments {
                     continue;
                 };
                 evaluated(context, &view, definitions, &mut 0, |customer, disclosed| {
-                    let own = customer
-                        .comments()
-                        .into_iter()
-                        .filter(|one| one.is_negative && days.contains(&one.time.day()));
+                    let own = customer.comments().into_iter().filter(|one| {
+                        one.is_negative && days.contains(&population.zone().day(one.time))
+                    });
                     comments.extend(own.take(COMMENTS_MAX).map(|one| {
                         let body = CommentBody {
                             customer: member.clone(),
@@ -123,8 +127,17 @@ impl Segments {
                 comments.truncate(COMMENTS_MAX);
             }
             let comments = comments.into_iter().map(|(_, body)| body).collect();
-            Ok(CommentsBody { comments, building: population.building() })
+            Ok(CommentsBody { comments, building: population.building(), warnings })
         };
         self.read_population(caller, Action::ReadMembers, query.segment.clone(), read).await
     }
+}
+
+/// The friction events and the detractors of a touchpoint, for one touch.
+fn trouble(touchpoint: &TouchpointBody) -> f64 {
+    let measure = |name: &str| touchpoint.measures.get(name);
+    let friction: u64 = measure("friction").iter().flat_map(|one| one.classes.values()).sum();
+    let detractors = measure("nps").and_then(|one| one.classes.get("detractor")).unwrap_or(&0);
+    let touches = measure("touches").map_or(1, |one| one.n);
+    (friction + detractors) as f64 / touches as f64
 }

@@ -1,7 +1,7 @@
 //! The customers that a read of the local results is about.
 //!
 //! - A read first gives the evaluator a moment to reach the present. If it does not, the response
-//!   is marked as `building`.
+//!   is marked as `building`. So it is while a sweep changes the meaning of stored messages.
 //! - Only customers with the consent of the caller's purpose belong to a population.
 
 use std::sync::Arc;
@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use acquaint_access::{Action, Caller};
 use acquaint_api::{ErrorCode, Position};
+use acquaint_cx::Zone;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
@@ -54,6 +55,11 @@ impl<'a> Population<'a> {
         }
         let rows = Rows { view: store.view(), workspace: context.workspace.id };
         Ok(Self { context, segment, progress: rows.progress()?, at, position: None, rows })
+    }
+
+    /// The time zone of the workspace.
+    pub(crate) fn zone(&self) -> &Zone {
+        self.context.workspace.experience.definitions.settings().zone()
     }
 
     /// The progress in thousandths, while results for this revision are incomplete.
@@ -144,7 +150,9 @@ impl Segments {
         let experience = Arc::clone(&self.local.workspace(caller.workspace)?.experience);
         let own = segment.as_ref().and_then(|name| experience.row.segments.get(name));
         let revision = own.map_or(0, |own| own.revision).max(experience.row.configured);
+        let is_rereading = self.local.replica().is_rereading(caller.workspace)?;
         let position = self.catch_up(caller.workspace, Some(revision)).await?;
+        let position = position.filter(|_| !is_rereading);
         let (store, at) = (self.result_store()?, self.now());
         let read = self.query.read(caller, action, move |_, context| {
             read(&Population {

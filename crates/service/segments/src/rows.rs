@@ -8,8 +8,6 @@
 //! | `t` workspace, time, profile id | nothing: a timer |
 //! | `d` workspace, profile id | a customer who waits for the next turn of the workspace |
 //! | `q` workspace, time, profile id | nothing: the place of such a customer in the backlog |
-//!
-//! A row gains members at its end. In the row of an earlier program, they are zero or empty.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -26,12 +24,10 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 /// The version of these rows and of their meaning. With another one, they are built again.
-pub(crate) const FORMAT: u32 = 1;
+pub(crate) const FORMAT: u32 = 2;
 /// The folder in the data directory.
 pub(crate) const FOLDER: &str = "experience";
 pub(crate) const HEAD: &[u8] = b"h";
-/// The members that a row has gained since the first one of this format. Zero takes one byte.
-const LATER_MEMBERS: [u8; 3] = [0; 3];
 
 /// A key with its new value, or with none to delete it.
 pub(crate) type Write = (Vec<u8>, Option<Vec<u8>>);
@@ -198,7 +194,7 @@ impl<'a> Encoded<'a> {
     }
 
     pub(crate) fn row(self) -> Result<CustomerRow, Error> {
-        decode_extended(self.0)
+        decode(self.0)
     }
 
     pub(crate) fn contribution(self) -> Result<Contribution, Error> {
@@ -235,7 +231,7 @@ impl Rows<'_> {
 
     pub(crate) fn progress(&self) -> Result<WorkspaceProgress, Error> {
         let bytes = self.view.get(&self.progress_key())?;
-        Ok(bytes.map(|bytes| decode_extended(&bytes)).transpose()?.unwrap_or_default())
+        Ok(bytes.map(|bytes| decode(&bytes)).transpose()?.unwrap_or_default())
     }
 
     pub(crate) fn customer(&self, id: IdentifierId) -> Result<Option<CustomerRow>, Error> {
@@ -281,11 +277,6 @@ pub(crate) fn encode(value: &impl Serialize) -> Result<Vec<u8>, Error> {
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
     let config = bincode::config::standard().with_limit::<{ 64 << 20 }>();
     Ok(bincode::serde::decode_from_slice(bytes, config).map_err(damaged)?.0)
-}
-
-/// Decodes a row that has gained members.
-fn decode_extended<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
-    decode(bytes).or_else(|_| decode(&[bytes, &LATER_MEMBERS].concat()))
 }
 
 pub(crate) fn damaged(error: impl ToString) -> Error {

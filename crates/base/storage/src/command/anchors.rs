@@ -1,7 +1,7 @@
 //! The commands of an anchors group, and their outcomes.
 
 use acquaint_identity::{Contribution, EvidenceIdentifier, FactId};
-use acquaint_profile::reading::{Aliases, OptOuts};
+use acquaint_profile::reading::{Aliases, Edition, OptOuts};
 use acquaint_profile::{IdentifierId, Interaction, StrandId, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +55,14 @@ pub enum AnchorsCommand {
         workspace: WorkspaceId,
         /// The purposes that they refuse.
         opt_outs: OptOuts,
+    },
+    /// Reads an indexed workspace by another edition of the rules: new interactions at once, and
+    /// stored ones by a sweep. A repeated command changes nothing.
+    ReadByEdition {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The edition.
+        edition: Edition,
     },
 }
 
@@ -247,6 +255,7 @@ impl Command for AnchorsCommand {
             Self::IndexStories { .. } => 3,
             Self::Fence(_) | Self::Revise(_) => 4,
             Self::ReadOptOuts { .. } => 6,
+            Self::ReadByEdition { .. } => super::EDITION_COMMANDS,
         }
     }
 }

@@ -21,8 +21,8 @@ pub use identity::{
 };
 pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
-    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, COMMANDS, DeliveryChange, LAYOUT_COMMANDS,
-    NODES_MAX, RegistryCommand, RegistryOutcome, WebhookReport,
+    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, COMMANDS, DeliveryChange, EDITION_COMMANDS,
+    LAYOUT_COMMANDS, NODES_MAX, RegistryCommand, RegistryOutcome, WebhookReport,
 };
 
 use crate::codec::Stored;

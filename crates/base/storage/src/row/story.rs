@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_profile::reading::{Aliases, OptOuts};
+use acquaint_profile::reading::{Aliases, Edition, OptOuts};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::stored;
 use crate::Error;
-use crate::codec::{Stored, decode_first, extended};
+use crate::codec::{Stored, broken, decode_body, extended};
 
 /// An entry of the index of notable interactions. The key contains all data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,32 +44,48 @@ pub struct ReadingRow {
     pub aliases: Aliases,
     /// `None` while a replica may have a program that reads no opt-outs.
     pub opt_outs: Option<OptOuts>,
+    /// The newest edition that every replica knows.
+    pub edition: Edition,
 }
 
-/// Version 1 was the aliases alone.
+/// Version 1 was the aliases alone, and version 2 had no edition.
 impl Stored for ReadingRow {
     const NAME: &'static str = "ReadingRow";
-    const VERSION: u8 = 2;
+    const VERSION: u8 = 3;
 
     fn version(&self) -> u8 {
-        if self.opt_outs.is_none() { 1 } else { Self::VERSION }
+        match (self.edition, &self.opt_outs) {
+            (Edition::First, None) => 1,
+            (Edition::First, Some(_)) => 2,
+            _ => Self::VERSION,
+        }
     }
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        Ok(Self { aliases: decode_first::<Self, _>(version, body)?, opt_outs: None })
+        match version {
+            1 => Ok(Self { aliases: decode_body(Self::NAME, version, body)?, ..Self::default() }),
+            2 => {
+                let (aliases, opt_outs) = decode_body(Self::NAME, version, body)?;
+                Ok(Self { aliases, opt_outs: Some(opt_outs), edition: Edition::First })
+            }
+            _ => Err(broken::<Self>(version, "expected version 1, 2 or 3".to_owned())),
+        }
     }
 }
 
 impl Serialize for ReadingRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        extended(&self.aliases, self.opt_outs.as_ref(), serializer)
+        match self.edition {
+            Edition::First => extended(&self.aliases, self.opt_outs.as_ref(), serializer),
+            edition => (&self.aliases, &self.opt_outs, edition).serialize(serializer),
+        }
     }
 }
 
 impl<'de> Deserialize<'de> for ReadingRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (aliases, opt_outs) = Deserialize::deserialize(deserializer)?;
-        Ok(Self { aliases, opt_outs: Some(opt_outs) })
+        let (aliases, opt_outs, edition) = Deserialize::deserialize(deserializer)?;
+        Ok(Self { aliases, opt_outs, edition })
     }
 }
 

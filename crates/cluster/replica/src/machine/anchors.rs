@@ -125,6 +125,9 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::ReadOptOuts { workspace, opt_outs } => {
                 refold::read_opt_outs(workspace, opt_outs, batch)?
             }
+            AnchorsCommand::ReadByEdition { workspace, edition } => {
+                refold::read_by_edition(workspace, edition, batch)?
+            }
             AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
         };
         self.written(at, rows);

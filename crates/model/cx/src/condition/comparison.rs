@@ -1,13 +1,15 @@
-//! Comparisons of values: numbers as exact decimals, text in NFC, and never across types.
+//! Comparisons of values: numbers as exact decimals, and text in NFC.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
 
-use acquaint_profile::{Timestamp, Value};
+use acquaint_profile::Value;
 use unicode_normalization::UnicodeNormalization;
 
+use super::Path;
 use crate::invalid::{Cursor, Invalid};
-use crate::span::{Span, instant};
+use crate::span::Span;
+use crate::zone::{DAY_MS, When, Zone};
 
 /// The fields of a comparison.
 pub(super) const OPERATORS: &[&str] = &[
@@ -28,6 +30,7 @@ pub(super) const OPERATORS: &[&str] = &[
     "within_last",
     "within_next",
     "fold",
+    "yearly",
 ];
 /// Those that compare numbers.
 pub(super) const OF_NUMBERS: &[&str] = OPERATORS.split_at(8).0;
@@ -64,6 +67,8 @@ pub(crate) struct Comparison {
     pub(crate) required: Vec<Test>,
     pub(crate) excluded: Vec<Test>,
     pub(crate) folds_case: bool,
+    /// Whether windows compare the anniversaries of a day. None unless the definition says it.
+    pub(crate) is_yearly: Option<bool>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,8 +81,8 @@ pub(crate) enum Test {
     Contains(String),
     StartsWith(String),
     EndsWith(String),
-    Before(Timestamp),
-    After(Timestamp),
+    Before(When),
+    After(When),
     WithinLast(Span),
     WithinNext(Span),
 }
@@ -109,7 +114,8 @@ impl Comparison {
     /// Parses the operators among the fields of an object.
     pub(super) fn among(at: &Cursor<'_>, kind: Type) -> Result<Option<Self>, Invalid> {
         let folds_case = at.optional("fold", Cursor::boolean)?.unwrap_or_default();
-        let mut own = Self { folds_case, ..Self::default() };
+        let is_yearly = at.optional("yearly", Cursor::boolean)?;
+        let mut own = Self { folds_case, is_yearly, ..Self::default() };
         for (name, at) in at.fields()? {
             let Some((test, needs)) = own.test(name, &at, kind)? else { continue };
             if kind != Type::Any && kind != needs {
@@ -120,7 +126,25 @@ impl Comparison {
                 false => own.required.push(test),
             }
         }
+        if is_yearly == Some(true) && own.windows().next().is_none() {
+            return Err(at.require("yearly")?.expected("`within_last` or `within_next` beside it"));
+        }
         Ok((own.required.len() + own.excluded.len() > 0).then_some(own))
+    }
+
+    fn windows(&self) -> impl Iterator<Item = Span> {
+        self.required.iter().filter_map(|test| match test {
+            Test::WithinLast(span) | Test::WithinNext(span) => Some(*span),
+            _ => None,
+        })
+    }
+
+    /// The comparison for the values at a path. A birthday recurs, unless a window asks for an age.
+    pub(super) fn of(mut self, path: &Path) -> Self {
+        if path.is_birthday() && self.windows().all(|span| span.ms() < 365 * DAY_MS) {
+            self.is_yearly.get_or_insert(true);
+        }
+        self
     }
 
     fn test(
@@ -167,7 +191,9 @@ impl Comparison {
             return Err(at.expected(format!("a text of at most {TEXT_BYTES_MAX} bytes")));
         }
         match (Value::from_json(at.json.clone()), kind) {
-            (_, Type::Time) => Ok(self.normal(&Value::String(time(at)?.to_string())).into_owned()),
+            (_, Type::Time) => Ok(self
+                .normal(&Value::String(Zone::default().instant(time(at)?).to_string()))
+                .into_owned()),
             (Ok(value @ Value::String(_)), Type::Any | Type::Text)
             | (Ok(value @ (Value::Int(_) | Value::Decimal(_))), Type::Any | Type::Number)
             | (Ok(value @ Value::Bool(_)), Type::Any | Type::Flag) => {
@@ -213,7 +239,7 @@ impl Comparison {
     }
 }
 
-pub(super) fn time(at: &Cursor<'_>) -> Result<Timestamp, Invalid> {
+pub(super) fn time(at: &Cursor<'_>) -> Result<When, Invalid> {
     let expected = "a day such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z";
-    at.json.as_str().and_then(instant).ok_or_else(|| at.expected(expected))
+    at.json.as_str().and_then(When::parse).ok_or_else(|| at.expected(expected))
 }

@@ -1,12 +1,13 @@
 //! Conditions on events: `did`, `did_not`, `first_did` and `last_did`.
 
+use acquaint_profile::Value;
 use acquaint_profile::reading::plain_name;
-use acquaint_profile::{Timestamp, Value};
 
 use super::comparison::{Comparison, OF_NUMBERS, Type, time};
 use super::{Path, parse};
 use crate::invalid::{Cursor, Invalid};
 use crate::span::Span;
+use crate::zone::When;
 
 /// The properties in one `where`.
 const FILTERS_MAX: usize = 16;
@@ -14,7 +15,7 @@ const FILTERS_MAX: usize = 16;
 /// The name of an event.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Name {
-    pub(super) written: String,
+    pub(crate) written: String,
     pub(crate) plain: String,
 }
 
@@ -26,8 +27,8 @@ pub(crate) struct Events {
     pub(crate) channel: Option<String>,
     pub(crate) within: Option<Span>,
     pub(crate) not_within: Option<Span>,
-    pub(crate) before: Option<Timestamp>,
-    pub(crate) after: Option<Timestamp>,
+    pub(crate) before: Option<When>,
+    pub(crate) after: Option<When>,
     pub(crate) take: Take,
 }
 
@@ -135,7 +136,9 @@ fn filters(at: &Cursor<'_>) -> Result<Vec<(Path, Comparison)>, Invalid> {
         return Err(at.expected(format!("at most {FILTERS_MAX} properties")));
     }
     let filters = fields.iter().map(|(name, at)| {
-        Ok((Path(at.checked_name(name)?.into()), Comparison::parse(at, Type::Any)?))
+        let path = Path(at.checked_name(name)?.into());
+        let test = Comparison::parse(at, Type::Any)?.of(&path);
+        Ok((path, test))
     });
     filters.collect()
 }

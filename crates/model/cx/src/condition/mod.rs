@@ -18,7 +18,7 @@ pub(crate) use comparison::{Comparison, Test};
 pub(crate) use events::{Events, Name, Take};
 pub(crate) use named::Named;
 pub use named::customer_measures;
-pub(crate) use path::{Path, items};
+pub(crate) use path::{Path, Paths, items};
 pub use reads::Data;
 
 use crate::span::Span;

@@ -103,7 +103,11 @@ fn leaf(kind: &str, head: &Cursor<'_>, at: &Cursor<'_>) -> Result<(Source, Compa
     };
     let within = || at.optional("within", Span::parse);
     Ok(match kind {
-        "trait" => (Source::Trait(Path(head.name()?.into())), compared(&[], Type::Any)?),
+        "trait" => {
+            let path = Path(head.name()?.into());
+            let test = compared(&[], Type::Any)?.of(&path);
+            (Source::Trait(path), test)
+        }
         "group" => (Source::Group(Path(head.name()?.into())), compared(&[], Type::Any)?),
         "preference" => {
             let (topic, scope) = (head.name()?, at.optional("scope", Cursor::name)?);

@@ -1,11 +1,19 @@
 //! Paths to values in traits and properties, such as `address.city`.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use acquaint_profile::reading::{Reading, plain_name};
 use acquaint_profile::{Kind, Value};
 
 use crate::Number;
+
+/// The plain names of a day of birth.
+const BIRTHDAYS: [&str; 6] =
+    ["birthday", "birth_day", "birthdate", "birth_date", "date_of_birth", "dob"];
+/// The paths that a preview chooses a proposal from, and the longest one.
+const PATHS_MAX: usize = 1_000;
+const PATH_BYTES_MAX: usize = 256;
 
 /// Names with dots between them. A list on the way stands for each of its items.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,6 +23,11 @@ impl Path {
     /// The first name.
     pub(crate) fn head(&self) -> &str {
         self.0.split('.').next().unwrap_or_default()
+    }
+
+    /// Whether it leads to a day of birth.
+    pub(crate) fn is_birthday(&self) -> bool {
+        BIRTHDAYS.contains(&&*plain_name(self.0.rsplit('.').next().unwrap_or_default()))
     }
 
     /// The values below the value of the first name.
@@ -39,6 +52,30 @@ impl Path {
                 reading.interaction.event.iter().cloned().map(Value::String).collect()
             }
             None => reading.products().flat_map(|product| self.within(&product)).collect(),
+        }
+    }
+}
+
+/// The names or paths that occur, up to a limit.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Paths(pub(crate) BTreeSet<String>);
+
+impl Paths {
+    pub(crate) fn add_name(&mut self, name: &str) {
+        if self.0.len() < PATHS_MAX && name.len() <= PATH_BYTES_MAX && !self.0.contains(name) {
+            self.0.insert(name.to_owned());
+        }
+    }
+
+    /// Adds the paths to all that is within a value.
+    pub(crate) fn add(&mut self, path: &str, value: &Value) {
+        match value {
+            _ if path.len() > PATH_BYTES_MAX => {}
+            Value::List(list) => list.iter().for_each(|item| self.add(path, &item)),
+            Value::Map(members) => {
+                members.iter().for_each(|(name, one)| self.add(&format!("{path}.{name}"), &one));
+            }
+            _ => self.add_name(path),
         }
     }
 }

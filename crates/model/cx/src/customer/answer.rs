@@ -13,8 +13,6 @@ pub(crate) struct Answer {
     pub(crate) survey: Survey,
     /// `None` if the score is missing or outside its scale.
     pub(crate) score: Option<(Thousandths, Scale)>,
-    /// The id of the conversation or ticket that it is about.
-    pub(crate) case: Option<String>,
     pub(crate) text: Option<String>,
 }
 
@@ -30,7 +28,6 @@ impl Answer {
         Some(Self {
             survey,
             score: score.zip(score.and_then(|score| Scale::of(reading, survey, score.0, default))),
-            case: reading.id(&["conversation_id", "ticket_id"]).map(String::from),
             text: report.text.clone().or_else(|| report.reason.clone()),
         })
     }

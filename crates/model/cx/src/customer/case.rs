@@ -1,29 +1,45 @@
 //! Cases: the requests of a customer. A ticket and the conversations about it are one case.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound;
+use std::collections::BTreeMap;
 
-use acquaint_profile::reading::MatterKind;
+use acquaint_profile::reading::{MatterKind, Role, Side, id_in, is_reference};
 use acquaint_profile::{Thousandths, Timestamp};
-use acquaint_story::{Conversation, Details, Matter};
+use acquaint_story::{Conversation, Details, Matter, Mood};
 
 use super::event::shortened;
-use super::{Answer, Customer, Place};
-use crate::span::{DAY_MS, HOUR_MS};
+use super::{Customer, Event, Place};
+use crate::zone::{DAY_MS, HOUR_MS};
 
 /// The time after a case in which another one on its topic repeats it.
 pub(crate) const REPEAT_MS: i64 = 7 * DAY_MS;
 /// The longest wait for a first response that is no friction.
 pub(crate) const RESPONSE_MS_MAX: i64 = 2 * HOUR_MS;
+/// The lowest peak of the sentiment in a friendly contact.
+const FRIENDLY: Thousandths = Thousandths(500);
+/// The references that do not say what a case is about.
+const OWN_REFERENCES: [&str; 3] = ["ticket_", "case_", "application_"];
+/// The latest cases among which a message without an id looks for its own.
+const SEARCHED_MAX: usize = 16;
 
 /// A case.
 pub(crate) struct Case {
     ids: Vec<String>,
-    topic: Option<String>,
+    /// Its topic and its references, each with its name.
+    subjects: BTreeMap<String, String>,
+    pub(crate) is_ticket: bool,
     pub(crate) place: Place,
     pub(crate) opened: Timestamp,
+    /// The time of the last message in its conversations.
+    updated: Timestamp,
     /// Whether a message reports the opening. Only then are its durations known.
     pub(crate) has_opening: bool,
+    /// Whether the customer waits from the opening until the response.
+    pub(crate) expects_reply: bool,
+    /// Whether this response is still missing.
+    pub(crate) is_waiting: bool,
+    pub(crate) has_bot: bool,
+    /// None without a sentiment.
+    is_friendly: Option<bool>,
     pub(crate) responded: Option<Timestamp>,
     pub(crate) closed: Option<Timestamp>,
     pub(crate) reopened: Vec<Timestamp>,
@@ -40,9 +56,15 @@ impl Case {
     fn new(place: Place, opened: Timestamp, has_opening: bool, closed: Option<Timestamp>) -> Self {
         Self {
             ids: Vec::new(),
-            topic: None,
+            subjects: BTreeMap::new(),
+            is_ticket: false,
+            expects_reply: false,
+            is_waiting: false,
+            has_bot: false,
+            is_friendly: None,
             place,
             opened,
+            updated: opened,
             has_opening,
             responded: None,
             closed,
@@ -58,8 +80,12 @@ impl Case {
         let place = Place { agent: ticket.agent.as_deref().map(shortened), ..place };
         let opened = ticket.opened.unwrap_or(ticket.origin.0);
         Self {
-            ids: ids([Some(&ticket.key), ticket.details.get("conversation_id")]),
-            topic: topic(&ticket.details, ticket.subject.as_ref()),
+            ids: ticket.keys.clone(),
+            subjects: subjects(&ticket.details, ticket.subject.as_ref()),
+            is_ticket: true,
+            is_waiting: ticket.waiting.is_some(),
+            expects_reply: ticket.expects_reply(),
+            is_friendly: is_friendly(ticket.mood),
             responded: ticket.responded,
             reopened: ticket.reopened.clone(),
             peak_end: ticket.mood.peak_end().map(|score| (ticket.updated, score)),
@@ -73,11 +99,18 @@ impl Case {
         }
         let responded = conversation.responded.filter(|time| *time >= self.opened);
         self.responded = self.responded.into_iter().chain(responded).min();
+        self.updated = self.updated.max(conversation.updated);
         self.handovers += conversation.handovers;
         let peak_end = conversation.mood.peak_end().map(|score| (conversation.updated, score));
         self.peak_end = self.peak_end.max(peak_end);
-        let own = || topic(&conversation.details, conversation.subject.as_ref());
-        self.topic = self.topic.take().or_else(own);
+        for (name, value) in subjects(&conversation.details, conversation.subject.as_ref()) {
+            self.subjects.entry(name).or_insert(value);
+        }
+        self.expects_reply |= conversation.expects_reply;
+        self.is_waiting |= conversation.waiting.is_some();
+        self.is_waiting &= self.responded.is_none();
+        self.has_bot |= conversation.messages.contains_key(&Some(Side::Bot));
+        self.is_friendly = self.is_friendly.into_iter().chain(is_friendly(conversation.mood)).min();
         let agent = || conversation.agents.last().map(|agent| shortened(agent));
         self.place.agent = self.place.agent.take().or_else(agent);
     }
@@ -87,8 +120,9 @@ impl Case {
         self.responded.filter(|_| self.has_opening).map(|time| time.0 - self.opened.0)
     }
 
-    pub(crate) fn is_subject_of(&self, answer: &Answer) -> bool {
-        answer.case.as_ref().is_some_and(|id| self.ids.contains(id))
+    /// The time from which it is late without a response.
+    pub(crate) fn late(&self) -> Timestamp {
+        Timestamp(self.opened.0 + RESPONSE_MS_MAX)
     }
 }
 
@@ -101,7 +135,7 @@ impl Customer<'_> {
             cases.push(case);
         }
         for one in &self.story.conversations {
-            let ids = ids([one.id.as_ref(), one.details.get("ticket_id")]);
+            let ids = one.keys.clone();
             let is_outbound =
                 one.asked.is_none() && one.messages.keys().next().is_some_and(Option::is_some);
             let index = match ids.iter().find_map(|id| tickets.get(id)) {
@@ -122,30 +156,71 @@ impl Customer<'_> {
         mark_repeats(&mut cases);
         cases
     }
+
+    /// The index of the case that an event is a part of, or is about.
+    pub(crate) fn case_of(&self, event: &Event) -> Option<usize> {
+        let report = event.report.as_ref()?;
+        let is_contact = matches!(event.role, Role::Contact(_));
+        let is_part = is_contact || matches!(event.role, Role::Matter(MatterKind::Ticket, _));
+        let by_id = self.cases_by_id.get_or_init(|| {
+            let cases = self.cases.iter().enumerate();
+            cases
+                .flat_map(|(index, case)| case.ids.iter().map(move |id| (id.clone(), index)))
+                .collect()
+        });
+        let mut ids = report.key().filter(|_| is_part).into_iter().chain(report.links());
+        let named = ids.find_map(|id| by_id.get(id).copied());
+        if named.is_some() || !is_contact || report.key().is_some() {
+            return named;
+        }
+        let begun = self.cases.partition_point(|case| case.opened <= event.time);
+        (0..begun).rev().take(SEARCHED_MAX).find(|index| {
+            let case = &self.cases[*index];
+            case.ids.is_empty() && event.time <= case.updated
+        })
+    }
 }
 
-/// A case repeats one on its topic that opened earlier, until 7 days after the end of that one.
+/// A case repeats an earlier one with which it shares a subject, until 7 days after the end of
+/// that.
 fn mark_repeats(cases: &mut [Case]) {
-    let mut openings = BTreeMap::<_, BTreeSet<_>>::new();
-    for (index, case) in cases.iter().enumerate() {
-        openings.entry(case.topic.clone()).or_default().insert((case.opened.0, index));
-    }
-    let mut ends = BTreeMap::new();
+    let mut by_subject = BTreeMap::<_, Vec<usize>>::new();
     for (index, case) in cases.iter_mut().enumerate() {
-        let end = case.closed.unwrap_or(case.opened).0 + REPEAT_MS;
-        let after = (Bound::Excluded((case.opened.0, index)), Bound::Unbounded);
-        let next = openings[&case.topic].range(after).next();
-        case.is_repeated = next.is_some_and(|(opened, _)| *opened <= end);
-        let latest = ends.entry(case.topic.clone()).or_insert(i64::MIN);
-        case.is_repeat = case.opened.0 <= *latest;
-        *latest = end.max(*latest);
+        for subject in std::mem::take(&mut case.subjects) {
+            by_subject.entry(subject).or_default().push(index);
+        }
+    }
+    let end = |case: &Case| case.closed.unwrap_or(case.opened).0 + REPEAT_MS;
+    for indexes in by_subject.into_values() {
+        let (mut latest_end, mut unrepeated) = (i64::MIN, Vec::<usize>::new());
+        for index in indexes {
+            let opened = cases[index].opened.0;
+            if cases[index].is_friendly != Some(true) {
+                cases[index].is_repeat |= opened <= latest_end;
+                for earlier in unrepeated.drain(..) {
+                    cases[earlier].is_repeated |= opened <= end(&cases[earlier]);
+                }
+            }
+            latest_end = latest_end.max(end(&cases[index]));
+            unrepeated.push(index);
+        }
     }
 }
 
-fn ids(given: [Option<&String>; 2]) -> Vec<String> {
-    given.into_iter().flatten().map(|id| id.trim_start_matches('#').to_owned()).collect()
+fn is_friendly(mood: Mood) -> Option<bool> {
+    Some(mood.peak? >= FRIENDLY && mood.end?.0 > 0)
 }
 
-fn topic(details: &Details, subject: Option<&String>) -> Option<String> {
-    details.get("topic").or(subject).map(|topic| topic.to_lowercase())
+fn subjects(details: &Details, subject: Option<&String>) -> BTreeMap<String, String> {
+    let references =
+        details.iter().map(|(name, value)| (name.as_str(), value)).filter(|(name, _)| {
+            *name == "reference"
+                || is_reference(name) && !OWN_REFERENCES.iter().any(|own| name.starts_with(own))
+        });
+    let topic = details.get("topic").or(subject).map(|topic| ("topic", topic));
+    let named = references.chain(topic).filter_map(|(name, value)| {
+        let thing = name.split('_').next()?;
+        Some((thing.to_owned(), id_in(value)?.to_lowercase()))
+    });
+    named.collect()
 }

@@ -1,16 +1,39 @@
 //! Events: the part of an interaction that measures and conditions read.
 
-use acquaint_profile::reading::{OrderStep, Reading, Role, plain_name};
+use acquaint_profile::reading::{MatterStep, OrderStep, Reading, Role, Side, plain_name};
 use acquaint_profile::{Kind, MessageId, Money, Thousandths, Timestamp, Value};
 use acquaint_story::{AGENTS, Report};
 
 use super::Answer;
+use super::questionnaire::Questionnaire;
 use crate::condition::Path;
 use crate::settings::Cause;
 use crate::{Definitions, Number};
 
 /// The standard name of the event that places an order.
 pub(crate) const ORDER_COMPLETED: &str = "order_completed";
+/// The labels of emotions, and of a sentiment, that are a bad experience.
+const NEGATIVE_LABELS: &[&str] = &[
+    "angry",
+    "anger",
+    "furious",
+    "frustrated",
+    "frustration",
+    "annoyed",
+    "annoyance",
+    "irritated",
+    "upset",
+    "disappointed",
+    "disappointment",
+    "dissatisfied",
+    "unhappy",
+    "sad",
+    "sadness",
+    "disgusted",
+    "disgust",
+    "negative",
+    "very_negative",
+];
 /// The longest name of a touchpoint, an agent, a survey or an emotion.
 const LABEL_CHARS_MAX: usize = 64;
 /// The longest loading time of a page that is no friction.
@@ -31,14 +54,18 @@ pub(crate) struct Event {
     pub(crate) message_id: MessageId,
     /// The standard name, or `page` or `screen`.
     pub(crate) name: String,
-    /// The plain name in the message, if it is another one.
-    pub(crate) sent_name: Option<String>,
+    /// Its further plain names: that in the message, and that of a kind of order or refund.
+    pub(crate) other_names: Vec<String>,
     pub(crate) role: Role,
     pub(crate) place: Place,
     pub(crate) is_visit: bool,
     pub(crate) sentiment: Option<Thousandths>,
     pub(crate) emotion: Option<String>,
-    pub(crate) survey: Option<String>,
+    pub(crate) has_negative_label: bool,
+    pub(crate) is_complaint: bool,
+    pub(crate) is_cancellation: bool,
+    /// The survey that it sends or answers.
+    pub(crate) questionnaire: Option<Box<Questionnaire>>,
     pub(crate) friction: Option<Cause>,
     pub(crate) answer: Option<Box<Answer>>,
     /// The properties that definitions compare.
@@ -52,11 +79,16 @@ impl Event {
         let given = plain_name(interaction.event.as_deref().unwrap_or_default());
         let (name, given) = match (interaction.kind, sent.role) {
             (_, Role::Order(OrderStep::Placed)) => (ORDER_COMPLETED, &*given),
+            (_, Role::Order(OrderStep::Refunded)) => ("order_refunded", &*given),
             (Kind::Track, _) => (&*sent.event, &*given),
             (kind, _) => (kind.as_str(), kind.as_str()),
         };
-        let sent_name = (given != name).then_some(given);
-        let names = || sent_name.into_iter().chain([name]);
+        // An order with a negative amount is only a refund.
+        let others = [given, &*sent.event].into_iter();
+        let others = others.filter(|other| ![name, ORDER_COMPLETED, ""].contains(other));
+        let mut other_names = Vec::from_iter(others.map(String::from));
+        other_names.dedup();
+        let names = || other_names.iter().map(String::as_str).chain([name]);
         let touchpoint = label(shown, &["touchpoint"])
             .or_else(|| names().find_map(|name| settings.touchpoints.get(name)).cloned());
         let watched = names().filter_map(|name| definitions.watched.get(name)).flatten();
@@ -67,7 +99,6 @@ impl Event {
             time: interaction.time,
             message_id: interaction.message_id.clone(),
             name: name.to_owned(),
-            sent_name: sent_name.map(String::from),
             role: sent.role,
             place: Place {
                 touchpoint: touchpoint.unwrap_or_else(|| channel.clone()),
@@ -78,11 +109,15 @@ impl Event {
             sentiment: (shown.value(&["sentiment"]).and_then(Thousandths::parse))
                 .filter(|score| (-1_000..=1_000).contains(&score.0)),
             emotion: label(shown, &["emotion"]).map(|label| label.to_lowercase()),
-            survey: label(shown, &["survey"]).map(|label| label.to_lowercase()),
+            has_negative_label: has_negative_label(shown),
+            is_complaint: is_complaint(sent),
+            is_cancellation: sent.is_cancellation(),
+            questionnaire: Questionnaire::of(shown).map(Box::new),
             friction: friction(name, sent),
             answer: answer.and_then(|report| Answer::of(shown, report, settings)).map(Box::new),
             properties: watched.map(|path| (path.clone(), path.in_event(shown))).collect(),
             report,
+            other_names,
         }
     }
 
@@ -102,13 +137,33 @@ impl Event {
     }
 }
 
+fn has_negative_label(reading: &Reading<'_>) -> bool {
+    has_label(reading, ["emotion", "sentiment"], NEGATIVE_LABELS)
+        && !matches!(reading.side(), Some(Side::Agent | Side::Bot))
+}
+
+fn is_complaint(reading: &Reading<'_>) -> bool {
+    match reading.role {
+        Role::Routine => false,
+        Role::Matter(_, MatterStep::Opened) => {
+            has_label(reading, ["type", "category"], &["complaint"])
+        }
+        _ => reading.is_complaint(),
+    }
+}
+
+fn has_label(reading: &Reading<'_>, properties: [&str; 2], labels: &[&str]) -> bool {
+    let mut texts = properties.into_iter().filter_map(|name| reading.value(&[name])?.as_str());
+    texts.any(|text| labels.contains(&&*plain_name(text)))
+}
+
 fn friction(name: &str, reading: &Reading<'_>) -> Option<Cause> {
     let has_error = reading.value(&["error"]).is_some_and(|error| *error != Value::Bool(false));
     let load = reading.value(&["load_ms"]).and_then(Money::parse).map(|load| Number(load.0));
     match name {
         "coupon_denied" => Some(Cause::CouponDenied),
         _ if reading.role == Role::Failure || has_error => Some(Cause::Error),
-        "application_uninstalled" => Some(Cause::Error),
+        "application_uninstalled" | "order_failed" => Some(Cause::Error),
         _ => (load > Some(Number::whole(LOAD_MS_MAX))).then_some(Cause::SlowPage),
     }
 }

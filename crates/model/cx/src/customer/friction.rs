@@ -3,9 +3,9 @@
 use acquaint_profile::reading::{MatterKind, OrderStep, Role};
 use acquaint_profile::{Thousandths, Timestamp};
 
-use super::{Customer, ORDER_COMPLETED, Place, RESPONSE_MS_MAX};
+use super::{Customer, ORDERED, Place, RESPONSE_MS_MAX};
 use crate::settings::Cause;
-use crate::span::DAY_MS;
+use crate::zone::DAY_MS;
 
 /// The highest sentiment that is friction.
 const NEGATIVE: Thousandths = Thousandths(-500);
@@ -17,24 +17,34 @@ pub(crate) struct Friction {
     pub(crate) cause: Cause,
     pub(crate) points: u32,
     pub(crate) place: Place,
+    /// The index of its case.
+    pub(crate) case: Option<usize>,
+    /// The time that has to pass without a message, so that it arises.
+    pub(crate) due: Option<Timestamp>,
 }
 
 impl Customer<'_> {
     /// All friction, also that which arises if no further message comes.
     pub(super) fn find_frictions(&self) -> Vec<Friction> {
         let mut found = Vec::new();
-        let mut add = |time, cause: Cause, place: &Place| {
-            let points = self.definitions.settings.points[cause as usize];
-            found.extend((points > 0).then(|| Friction {
-                time,
-                cause,
-                points,
-                place: place.clone(),
-            }));
-        };
+        self.add_friction_of_events(&mut found);
+        self.add_friction_of_cases(&mut found);
+        self.add_friction_of_silence(&mut found);
+        found.retain(|one| one.points > 0);
+        found.sort();
+        found
+    }
+
+    fn friction(&self, time: Timestamp, cause: Cause, place: &Place) -> Friction {
+        let points = self.definitions.settings.points[cause as usize];
+        Friction { time, cause, points, place: place.clone(), case: None, due: None }
+    }
+
+    fn add_friction_of_events(&self, found: &mut Vec<Friction>) {
         let mut refunds = self.refund_times();
         for event in &self.events {
-            let is_negative = event.sentiment.is_some_and(|score| score <= NEGATIVE);
+            let is_negative =
+                event.has_negative_label || event.sentiment.is_some_and(|score| score <= NEGATIVE);
             let is_low = event.answer.as_ref().is_some_and(|answer| answer.is_low_csat());
             let is_refund = event.role == Role::Order(OrderStep::Refunded)
                 && refunds.binary_search(&event.time).map(|at| refunds.remove(at)).is_ok();
@@ -43,37 +53,55 @@ impl Customer<'_> {
                 is_negative.then_some(Cause::NegativeSentiment),
                 is_low.then_some(Cause::LowCsat),
                 is_refund.then_some(Cause::Refund),
+                event.is_complaint.then_some(Cause::Complaint),
             ];
-            causes.into_iter().flatten().for_each(|cause| add(event.time, cause, &event.place));
+            found.extend(causes.into_iter().flatten().map(|cause| Friction {
+                case: self.case_of(event),
+                ..self.friction(event.time, cause, &event.place)
+            }));
         }
+    }
+
+    fn add_friction_of_cases(&self, found: &mut Vec<Friction>) {
+        for (index, case) in self.cases.iter().enumerate() {
+            let own = |time, cause| Friction {
+                case: Some(index),
+                ..self.friction(time, cause, &case.place)
+            };
+            let due = case.is_waiting.then(|| case.late());
+            if case.is_repeat {
+                found.push(own(case.opened, Cause::RepeatedContact));
+            }
+            if case.is_waiting || case.response_ms() > Some(RESPONSE_MS_MAX) {
+                found.push(Friction { due, ..own(case.late(), Cause::SlowResponse) });
+            }
+            // Leaving a customer with the bot costs no less than taking over.
+            if case.is_waiting && case.has_bot && case.handovers == 0 {
+                found.push(Friction { due, ..own(case.opened, Cause::Handover) });
+            }
+            found.extend(case.reopened.iter().map(|time| own(*time, Cause::Reopened)));
+            found.extend((0..case.handovers).map(|_| own(case.opened, Cause::Handover)));
+        }
+    }
+
+    /// Adds the checkouts that were left, and the promises that were not kept.
+    fn add_friction_of_silence(&self, found: &mut Vec<Friction>) {
         let steps = self.named("checkout_step_viewed");
         for (index, step) in steps.iter().enumerate() {
-            let next = [
-                steps.get(index + 1).map(|next| next.time),
-                self.next_after(step, ORDER_COMPLETED),
-            ];
-            if next.into_iter().flatten().all(|next| next.0 > step.time.0 + DAY_MS) {
-                add(step.time, Cause::CheckoutLeft, &step.place);
+            let next = [steps.get(index + 1).map(|next| next.time), self.next_after(step, ORDERED)];
+            let due = Timestamp(step.time.0 + DAY_MS);
+            if next.into_iter().flatten().all(|next| next > due) {
+                let left = self.friction(step.time, Cause::CheckoutLeft, &step.place);
+                found.push(Friction { due: Some(due), ..left });
             }
-        }
-        for case in &self.cases {
-            if case.is_repeat {
-                add(case.opened, Cause::RepeatedContact, &case.place);
-            }
-            if case.response_ms() > Some(RESPONSE_MS_MAX) {
-                add(Timestamp(case.opened.0 + RESPONSE_MS_MAX), Cause::SlowResponse, &case.place);
-            }
-            case.reopened.iter().for_each(|time| add(*time, Cause::Reopened, &case.place));
-            (0..case.handovers).for_each(|_| add(case.opened, Cause::Handover, &case.place));
         }
         for promise in self.matters(MatterKind::Promise) {
             let due = promise.due.map(|due| due.end());
-            if let Some(due) = due.filter(|due| promise.closed.is_none_or(|kept| kept > *due)) {
-                add(due, Cause::PromiseOverdue, &self.place(&promise.origin));
+            if let Some(time) = due.filter(|due| promise.closed.is_none_or(|kept| kept > *due)) {
+                let place = self.place(&promise.origin);
+                found.push(Friction { due, ..self.friction(time, Cause::PromiseOverdue, &place) });
             }
         }
-        found.sort();
-        found
     }
 
     /// The ascending times of refunds, without those that a second sender repeats.
@@ -81,8 +109,8 @@ impl Customer<'_> {
         let counted = self.story.orders.iter().filter(|one| one.settlement.is_of_counted_source());
         let mut times = Vec::from_iter(counted.flat_map(|order| {
             let steps = order.steps.iter().filter(|step| step.step == OrderStep::Refunded);
-            let count = order.settlement.refunds as usize + order.settlement.foreign_refunds.len();
-            steps.take(count).map(|step| step.time)
+            // The refund of a cancelled or unknown order is in no total, but has happened.
+            steps.take(order.settlement.refunds.len().max(1)).map(|step| step.time)
         }));
         times.sort_unstable();
         times

@@ -7,6 +7,7 @@ use acquaint_profile::{Flags, Kind};
 
 use super::Event;
 use crate::Definitions;
+use crate::condition::Paths;
 
 /// The routine events that a history keeps of servers, and as many of public keys.
 pub const ROUTINE_MAX: usize = 10_000;
@@ -20,6 +21,10 @@ pub struct History {
     shelves: BTreeMap<(bool, bool), BTreeSet<Event>>,
     /// Whether older events are missing.
     pub truncated: bool,
+    /// Whether the customer has only ids of browsers and devices.
+    pub is_anonymous: bool,
+    /// The paths of the properties in the events that a preview is about.
+    pub(crate) properties: Paths,
 }
 
 impl History {
@@ -32,7 +37,16 @@ impl History {
         }
         let is_routine = sent.role == Role::Routine;
         let shelf = self.shelves.entry((is_routine, sent.is_public())).or_default();
-        shelf.insert(Event::of(sent, shown, definitions));
+        let event = Event::of(sent, shown, definitions);
+        if event
+            .other_names
+            .iter()
+            .chain([&event.name])
+            .any(|one| definitions.previewed.contains(one))
+        {
+            shown.properties.iter().for_each(|one| self.properties.add(one.given, one.value));
+        }
+        shelf.insert(event);
         if shelf.len() > if is_routine { ROUTINE_MAX } else { NOTABLE_MAX } {
             shelf.pop_first();
             self.truncated = true;

@@ -3,26 +3,36 @@
 mod answer;
 mod case;
 mod event;
+mod events;
 mod friction;
 mod history;
+mod questionnaire;
+mod signal;
 
+use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_profile::reading::{Aliases, MatterKind, OrderStep, Role};
+use acquaint_profile::reading::{Aliases, MatterKind, plain_name};
 use acquaint_profile::rollup::Purchases;
 use acquaint_profile::{
-    Currency, Day, Identifier, MessageId, Money, OrderRules, Profile, Thousandths, Timestamp,
+    Currency, Day, Identifier, MessageId, Money, OrderRules, Profile, Refund, Thousandths,
+    Timestamp, Value,
 };
-use acquaint_story::{Matter, Story};
+use acquaint_story::{Matter, Order, Story};
 
 pub(crate) use answer::Answer;
 pub(crate) use case::{Case, REPEAT_MS, RESPONSE_MS_MAX};
 pub(crate) use event::{Event, ORDER_COMPLETED, Place};
+pub(crate) use events::ORDERED;
 pub(crate) use friction::Friction;
 pub use history::{History, NOTABLE_MAX, ROUTINE_MAX};
+pub(crate) use questionnaire::invitations;
+pub(crate) use signal::{Sign, Signal};
 
-use crate::{Definitions, Number};
+use crate::condition::Path;
+use crate::{Definitions, Number, Zone};
 
 /// A customer. Its lists are in the order of time.
 pub struct Customer<'a> {
@@ -31,18 +41,22 @@ pub struct Customer<'a> {
     pub(crate) aliases: &'a Aliases,
     pub(crate) definitions: &'a Definitions,
     pub(crate) story: Story,
-    /// Of the messages that place one order, it has only the one that counts.
+    /// Of the messages that place one order, or answer one survey, it has only one.
     pub(crate) events: Vec<&'a Event>,
-    by_name: BTreeMap<&'a str, Vec<&'a Event>>,
+    by_name: events::ByName<'a>,
     pub(crate) answers: Vec<(&'a Event, &'a Answer)>,
     pub(crate) sentiments: Vec<(Timestamp, Thousandths)>,
-    pub(crate) active_days: Vec<Day>,
+    /// The starts of the days with a visit.
+    pub(crate) active_days: Vec<Timestamp>,
+    pub(crate) cancellations: Vec<Timestamp>,
     pub(crate) purchases: Vec<Purchase>,
     /// The totals of the profile, which also cover orders that the history lacks.
     pub(crate) totals: Totals,
     pub(crate) cases: Vec<Case>,
     pub(crate) frictions: Vec<Friction>,
-    truncated: bool,
+    pub(crate) signals: Vec<Signal>,
+    cases_by_id: OnceCell<BTreeMap<String, usize>>,
+    pub(crate) history: &'a History,
 }
 
 /// The orders by currency, the most used one first.
@@ -52,10 +66,9 @@ pub(crate) type Totals = Vec<(Currency, Purchases)>;
 pub(crate) struct Purchase {
     pub(crate) time: Timestamp,
     pub(crate) currency: Currency,
-    pub(crate) amount: Money,
-    pub(crate) refunded: Money,
-    /// The time of its latest step.
-    pub(crate) updated: Timestamp,
+    pub(crate) amount: Option<Money>,
+    /// The id of the message that placed it.
+    message_id: MessageId,
     pub(crate) place: Place,
     pub(crate) categories: BTreeSet<String>,
 }
@@ -86,13 +99,7 @@ impl<'a> Customer<'a> {
     ) -> Self {
         let reports = history.events().filter_map(|event| event.report.as_deref().cloned());
         let story = Story::of(reports.collect(), &profile.order_rules(rules));
-        let events = without_copies(history, &story);
-        let mut by_name = BTreeMap::<_, Vec<_>>::new();
-        for event in events.iter().copied() {
-            for name in event.sent_name.iter().chain([&event.name]) {
-                by_name.entry(name.as_str()).or_default().push(event);
-            }
-        }
+        let (events, by_name) = events::counted(history, &story);
         let totals = profile.orders(rules).into_iter();
         let mut customer = Self {
             profile,
@@ -103,28 +110,42 @@ impl<'a> Customer<'a> {
             by_name,
             answers: events.iter().filter_map(|one| Some((*one, one.answer.as_deref()?))).collect(),
             sentiments: events.iter().filter_map(|one| Some((one.time, one.sentiment?))).collect(),
+            cancellations: events
+                .iter()
+                .filter(|one| one.is_cancellation)
+                .map(|one| one.time)
+                .collect(),
             events,
-            active_days: profile.rollup.active_days.iter().collect(),
+            active_days: events::active_days(profile, history, definitions.settings.zone()),
             purchases: Vec::new(),
             totals: ranked(totals.map(|(currency, orders)| (currency, orders.counted))),
             cases: Vec::new(),
             frictions: Vec::new(),
-            truncated: history.truncated,
+            signals: Vec::new(),
+            cases_by_id: OnceCell::new(),
+            history,
         };
         customer.purchases = customer.find_purchases();
         customer.cases = customer.find_cases();
         customer.frictions = customer.find_frictions();
+        customer.signals = customer.find_signals();
         customer
     }
 
     /// Whether older events are missing.
     pub fn is_truncated(&self) -> bool {
-        self.truncated
+        self.history.truncated
+    }
+
+    pub(crate) fn zone(&self) -> &Zone {
+        self.definitions.settings.zone()
     }
 
     /// The days with an order, ascending.
     pub fn order_days(&self) -> Vec<Day> {
-        Vec::from_iter(BTreeSet::from_iter(self.purchases.iter().map(|one| one.time.day())))
+        Vec::from_iter(BTreeSet::from_iter(
+            self.purchases.iter().map(|one| self.zone().day(one.time)),
+        ))
     }
 
     /// The answers with a text, newest first.
@@ -166,6 +187,29 @@ impl<'a> Customer<'a> {
         found.map(|index| self.events[index].place.clone()).unwrap_or_default()
     }
 
+    /// The values of a property of an event. The revenue of an order is its latest amount.
+    pub(crate) fn values<'e>(&self, event: &'e Event, path: &Path) -> Cow<'e, [Value]> {
+        if event.name == ORDER_COMPLETED
+            && plain_name(&path.0) == "revenue"
+            && let Some(amount) = self.purchase_of(event).and_then(|purchase| purchase.amount)
+        {
+            return Cow::Owned(vec![Number(amount.0).to_value()]);
+        }
+        Cow::Borrowed(event.values(path))
+    }
+
+    fn purchase_of(&self, event: &Event) -> Option<&Purchase> {
+        let wanted = (event.time, &event.message_id);
+        let found = self.purchases.binary_search_by_key(&wanted, |one| (one.time, &one.message_id));
+        self.purchases.get(found.ok()?)
+    }
+
+    /// The refunds that count, each with its order.
+    pub(crate) fn refunds(&self) -> impl Iterator<Item = (&Refund, &Order)> {
+        let orders = self.story.orders.iter();
+        orders.flat_map(|order| order.settlement.refunds.iter().map(move |one| (one, order)))
+    }
+
     fn find_purchases(&self) -> Vec<Purchase> {
         let counted = self.story.orders.iter().filter(|order| order.settlement.counts());
         let mut purchases = Vec::from_iter(counted.map(|order| {
@@ -174,29 +218,15 @@ impl<'a> Customer<'a> {
             Purchase {
                 time: order.settlement.placed.unwrap_or(order.updated),
                 currency: order.settlement.currency.unwrap_or(Currency::NONE),
-                amount: order.settlement.amount.unwrap_or_default(),
-                refunded: order.settlement.refunded,
-                updated: order.updated,
+                amount: order.settlement.amount,
+                message_id: order.origin.1.clone(),
                 place: self.place(&order.origin),
                 categories: of_products.chain(own).cloned().collect(),
             }
         }));
-        purchases.sort_by_key(|purchase| purchase.time);
+        purchases.sort_by(|a, b| (a.time, &a.message_id).cmp(&(b.time, &b.message_id)));
         purchases
     }
-}
-
-/// The sorted events, with one placement of each order of a source that counts.
-fn without_copies<'a>(history: &'a History, story: &Story) -> Vec<&'a Event> {
-    let counted = story.orders.iter().filter(|order| order.settlement.is_of_counted_source());
-    let origins =
-        BTreeSet::from_iter(counted.map(|one| (one.origin.0, &one.origin.1, &one.sender)));
-    let mut events = Vec::from_iter(history.events().filter(|event| {
-        let placed = event.report.as_ref().filter(|_| event.role == Role::Order(OrderStep::Placed));
-        placed.is_none_or(|one| origins.contains(&(one.time, &one.message_id, &one.sender)))
-    }));
-    events.sort();
-    events
 }
 
 pub(crate) fn ranked(totals: impl Iterator<Item = (Currency, Purchases)>) -> Totals {

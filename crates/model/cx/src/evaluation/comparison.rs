@@ -1,12 +1,15 @@
-//! Applies a comparison to values.
+//! Applies a comparison to values, as people send them: a number or a flag can be a text.
+
+use std::borrow::Cow;
 
 use acquaint_profile::{Timestamp, Value};
+use jiff::civil::Date;
 
 use crate::Moment;
 use crate::condition::{Comparison, Test};
 use crate::number::compare;
-use crate::span::{DAY_MS, Span, instant};
 use crate::work::ITEM_WORK;
+use crate::zone::{When, calendar};
 
 impl Comparison {
     pub(super) fn holds(&self, values: &[Value], moment: &Moment<'_>) -> bool {
@@ -27,36 +30,107 @@ impl Comparison {
                 let Some(form) = &shared else { return false };
                 &**form
             };
-            if self.excluded.iter().any(|test| test.passes(value, moment)) {
+            if self.excluded.iter().any(|test| self.result(test, value, moment) == Some(true)) {
                 return false;
             }
-            has_match |= self.required.iter().all(|test| test.passes(value, moment));
+            has_match |=
+                self.required.iter().all(|test| self.result(test, value, moment) == Some(true));
         }
         has_match
     }
+
+    /// Whether every test can read a value.
+    pub(super) fn can_compare(&self, value: &Value, moment: &Moment<'_>) -> bool {
+        let mut tests = self.required.iter().chain(&self.excluded);
+        tests.all(|test| self.result(test, value, moment).is_some())
+    }
+
+    /// Whether a value passes a test. None if it has another type, or an ambiguous spelling.
+    fn result(&self, test: &Test, value: &Value, moment: &Moment<'_>) -> Option<bool> {
+        let zone = moment.zone();
+        let time = || Some(zone.instant(When::parse(value.as_str()?)?));
+        let times = || match self.is_yearly {
+            Some(true) => Some(anniversaries(day_of_year(value.as_str()?)?, moment)),
+            _ => Some(vec![time()?]),
+        };
+        Some(match test {
+            Test::In(operands) => is_among(value, operands)?,
+            _ if is_blank(value) => false,
+            Test::Exists => true,
+            Test::Beyond(bound, side, is_inclusive) => {
+                let order = compare(&value.to_number()?, bound)?;
+                order == *side || *is_inclusive && order.is_eq()
+            }
+            Test::Contains(part) => spelled(value)?.contains(part),
+            Test::StartsWith(part) => spelled(value)?.starts_with(part),
+            Test::EndsWith(part) => spelled(value)?.ends_with(part),
+            Test::Before(bound) => time()? < zone.instant(*bound),
+            Test::After(bound) => time()? > zone.instant(*bound),
+            Test::WithinLast(span) => times()?.into_iter().any(|time| {
+                moment.has_passed(span.start(time, zone)) && moment.is_within(time, *span)
+            }),
+            Test::WithinNext(span) => times()?.into_iter().any(|time| {
+                let (start, end) = span.ahead(time, zone);
+                moment.has_passed(start) && !moment.has_passed(end)
+            }),
+        })
+    }
 }
 
-impl Test {
-    fn passes(&self, value: &Value, moment: &Moment<'_>) -> bool {
-        let (text, time) = (value.as_str(), || value.as_str().and_then(instant));
-        match self {
-            Self::Exists => true,
-            Self::In(values) => values.binary_search(value).is_ok(),
-            Self::Beyond(bound, side, is_inclusive) => compare(value, bound)
-                .is_some_and(|order| order == *side || *is_inclusive && order.is_eq()),
-            Self::Contains(part) => text.is_some_and(|text| text.contains(part)),
-            Self::StartsWith(part) => text.is_some_and(|text| text.starts_with(part)),
-            Self::EndsWith(part) => text.is_some_and(|text| text.ends_with(part)),
-            Self::Before(bound) => time().is_some_and(|time| time < *bound),
-            Self::After(bound) => time().is_some_and(|time| time > *bound),
-            Self::WithinLast(span) => time().is_some_and(|time| {
-                moment.has_passed(span.start(time)) && moment.is_within(time, *span)
-            }),
-            Self::WithinNext(span) => time().is_some_and(|time| {
-                let over = span.start(time).0 + if let Span::Days(_) = span { DAY_MS } else { 0 };
-                moment.has_passed(Timestamp(over - span.ms()))
-                    && !moment.has_passed(Timestamp(over))
-            }),
-        }
+pub(super) fn is_blank(value: &Value) -> bool {
+    value.as_str().is_some_and(|text| text.trim().is_empty())
+}
+
+/// A text, or the spelling of a number or a flag.
+fn spelled(value: &Value) -> Option<Cow<'_, str>> {
+    match value {
+        Value::String(text) | Value::Decimal(text) => Some(text.into()),
+        Value::Int(number) => Some(number.to_string().into()),
+        Value::Bool(flag) => Some(flag.to_string().into()),
+        _ => None,
     }
+}
+
+/// Whether a value is one of the operands. These are sorted: flags, then numbers, then texts.
+fn is_among(value: &Value, operands: &[Value]) -> Option<bool> {
+    let (flags, rest) =
+        operands.split_at(operands.partition_point(|one| matches!(one, Value::Bool(_))));
+    let (numbers, texts) = rest.split_at(rest.partition_point(|one| one.as_str().is_none()));
+    let as_flag = || match value {
+        Value::Bool(_) => Some(value.clone()),
+        _ => value.as_str()?.trim().to_ascii_lowercase().parse().ok().map(Value::Bool),
+    };
+    let mut result = None;
+    if !flags.is_empty() {
+        result = as_flag().map(|flag| flags.contains(&flag));
+    }
+    if !numbers.is_empty() {
+        result = result.max(value.to_number().map(|number| numbers.binary_search(&number).is_ok()));
+    }
+    if !texts.is_empty() {
+        let has =
+            |text: Cow<'_, str>| texts.binary_search_by_key(&Some(&*text), Value::as_str).is_ok();
+        result = result.max(spelled(value).map(has));
+    }
+    result
+}
+
+/// The day as it is written, whatever time follows it. `--03-14` is a day without a year.
+fn day_of_year(text: &str) -> Option<Date> {
+    let text = text.trim();
+    match text.strip_prefix("--") {
+        Some(rest) => format!("2000-{rest}").parse().ok(),
+        None => text.split(['T', 't', ' ']).next()?.parse().ok(),
+    }
+}
+
+/// The anniversaries of a day in the last, this and the next year.
+fn anniversaries(day: Date, moment: &Moment<'_>) -> Vec<Timestamp> {
+    let zone = moment.zone();
+    let today = calendar(zone.day(moment.at));
+    if let Some(new_year) = zone.anniversary(today.first_of_year(), today.year() + 1) {
+        moment.has_passed(new_year);
+    }
+    let years = day.year().max(today.year() - 1)..=today.year() + 1;
+    years.filter_map(|year| zone.anniversary(day, year)).collect()
 }

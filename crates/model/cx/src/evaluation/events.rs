@@ -32,9 +32,12 @@ impl Events {
             Take::Count => Value::Int(self.count(events, moment) as i64),
             Take::Sum(path, times) => {
                 let count = Value::Int(selected.clone().count() as i64);
-                let amounts =
-                    selected.flat_map(|event| event.values(path)).filter_map(Money::parse);
-                let sum = Number(amounts.map(|amount| amount.0).sum());
+                let mut sum = Number::default();
+                for event in selected {
+                    let values = moment.customer.values(event, path);
+                    let amounts = values.iter().filter_map(|one| Money::parse(&one.to_number()?));
+                    sum.0 += amounts.map(|amount| amount.0).sum::<i128>();
+                }
                 if times.holds(&[count], moment) { sum.to_value() } else { Value::Null }
             }
             Take::First | Take::Last => return self.observe_one(moment),
@@ -99,13 +102,16 @@ impl Events {
     fn covers(&self, time: Timestamp, moment: &Moment<'_>) -> bool {
         self.within.is_none_or(|span| moment.is_within(time, span))
             && self.not_within.is_none_or(|span| !moment.is_within(time, span))
-            && self.before.is_none_or(|before| time < before)
-            && self.after.is_none_or(|after| time > after)
+            && self.before.is_none_or(|before| time < moment.zone().instant(before))
+            && self.after.is_none_or(|after| time > moment.zone().instant(after))
     }
 
     fn selects(&self, event: &Event, moment: &Moment<'_>) -> bool {
         self.covers(event.time, moment)
             && self.channel.as_ref().is_none_or(|channel| *channel == event.place.channel)
-            && self.filters.iter().all(|(path, test)| test.holds(event.values(path), moment))
+            && self
+                .filters
+                .iter()
+                .all(|(path, test)| test.holds(&moment.customer.values(event, path), moment))
     }
 }

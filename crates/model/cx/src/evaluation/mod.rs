@@ -1,14 +1,17 @@
 //! Evaluates and explains conditions.
 
 mod comparison;
+mod coverage;
 mod events;
 
 use acquaint_profile::rollup::folded_name;
 use acquaint_profile::{Timestamp, Value};
 use serde_json::Value as Json;
 
+pub use coverage::{Coverage, FieldCoverage};
+
 use crate::Moment;
-use crate::condition::{Condition, Leaf, Node, Source, items};
+use crate::condition::{Condition, Leaf, Named, Node, Source, items};
 use crate::customer::Event;
 use crate::span::Span;
 use crate::work::{ITEM_WORK, SEGMENT_WORK};
@@ -147,6 +150,8 @@ impl Moment<'_> {
             Source::Group(_) => {
                 profile.groups().map(|(_, one)| Value::Map(one.value.clone()).size_bytes()).sum()
             }
+            Source::Measure(Named::Orders | Named::DaysSinceOrder | Named::Cancelled, ..) => 0,
+            Source::Measure(Named::WaitingCases, ..) => self.customer.cases.len() * ITEM_WORK / 4,
             Source::Channel(..) | Source::Emotion(..) | Source::Measure(..) => {
                 self.customer.events.len() * ITEM_WORK / 4
             }
@@ -197,7 +202,7 @@ impl Moment<'_> {
                 self.counted(*span, |event| event.emotion.as_ref() == Some(label))
             }
             Source::ActiveDays(span) => {
-                let days = self.window(&customer.active_days, *span, |day| day.start());
+                let days = self.window(&customer.active_days, *span, |start| *start);
                 Observed::of(Some(Value::Int(days.len() as i64)), self.last_seen())
             }
             Source::Measure(measure, currency, _) => {

@@ -2,6 +2,7 @@
 
 mod emotion;
 mod named;
+mod relation;
 mod risk;
 mod trouble;
 mod worth;
@@ -18,9 +19,10 @@ pub use risk::{Points, Reason};
 pub use trouble::BadExperience;
 pub use worth::Worth;
 
-use crate::customer::{Event, ORDER_COMPLETED};
+use crate::customer::{Event, ORDERED};
 use crate::settings::Survey;
-use crate::span::{DAY_MS, Span};
+use crate::span::Span;
+use crate::zone::DAY_MS;
 use crate::{Moment, Number};
 
 /// The longest list of channels, categories or emotions.
@@ -45,7 +47,7 @@ pub struct Measures {
     pub expected_orders: Option<Number>,
     /// The mean time between orders.
     pub mean_gap_days: Option<Number>,
-    /// The UTC days since the last order.
+    /// The days since the last order.
     pub days_since_order: Option<u32>,
     /// The last order plus the mean gap, from the third order on.
     pub next_order_at: Option<Timestamp>,
@@ -57,6 +59,8 @@ pub struct Measures {
     pub channels: Vec<(String, u64)>,
     /// The open tickets.
     pub open_cases: u64,
+    /// The cases without a first reply.
+    pub waiting_cases: u64,
     /// The open promises.
     pub open_promises: u64,
     /// Those of them that are overdue.
@@ -71,8 +75,8 @@ pub struct Measures {
     pub emotion: Emotion,
     /// The friction of 30 days.
     pub friction: Points,
-    /// The risk that the customer leaves.
-    pub risk: Points,
+    /// The risk that the customer leaves. None without any signal.
+    pub risk: Option<Points>,
     /// The bad experiences of 90 days, oldest first.
     pub bad_experiences: Vec<BadExperience>,
     /// Whether older events are missing.
@@ -110,6 +114,7 @@ impl<'a> Moment<'a> {
             categories: self.categories(),
             channels: self.channels(),
             open_cases: self.open(MatterKind::Ticket).count() as u64,
+            waiting_cases: self.waiting_cases() as u64,
             open_promises: self.open(MatterKind::Promise).count() as u64,
             overdue_promises: self.overdue_promises() as u64,
             contacts_7d: self.contacts(7) as u64,
@@ -118,7 +123,7 @@ impl<'a> Moment<'a> {
             emotion: self.emotion(),
             friction: self.friction(),
             risk: self.risk(),
-            bad_experiences: self.bad_experiences(),
+            bad_experiences: self.bad_experiences(Span::QUARTER),
             truncated: self.customer.is_truncated(),
         }
     }
@@ -174,7 +179,7 @@ impl<'a> Moment<'a> {
 
     fn has_abandoned_cart(&self) -> bool {
         self.events("product_added", None).last().is_some_and(|added| {
-            !self.customer.next_after(added, ORDER_COMPLETED).is_some_and(|time| self.knows(time))
+            !self.customer.next_after(added, ORDERED).is_some_and(|time| self.knows(time))
                 && self.has_passed(Timestamp(added.time.0 + DAY_MS))
         })
     }

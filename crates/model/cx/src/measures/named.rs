@@ -23,6 +23,7 @@ impl Moment<'_> {
         let number = |number: Number| (number.to_value(), None);
         let count = |count: usize| (Value::Int(count as i64), None);
         let text = |text: String| (Value::String(text), None);
+        let since = |time: Option<Timestamp>| (Value::Bool(time.is_some()), time);
         let age = |time| (self.age(time, test), Some(time));
         Some(match measure {
             Named::Last(survey) => {
@@ -50,6 +51,9 @@ impl Moment<'_> {
             Named::PreferredChannel => text(self.channels().into_iter().next()?.0),
             Named::CartAbandoned => (Value::Bool(self.has_abandoned_cart()), None),
             Named::OpenCases => count(self.open(MatterKind::Ticket).count()),
+            Named::WaitingCases => count(self.waiting_cases()),
+            Named::Cancelled => since(self.cancelled()),
+            Named::Advocate => since(self.recommended()),
             Named::OpenPromises => count(self.open(MatterKind::Promise).count()),
             Named::OverduePromises => count(self.overdue_promises()),
             Named::Contacts(days) => count(self.contacts(days)),
@@ -61,8 +65,8 @@ impl Moment<'_> {
             Named::EmotionPeakEnd => number(self.emotion().peak_end?),
             Named::EmotionLabel => text(self.emotion().label?),
             Named::Friction => number(Number::whole(self.friction().score)),
-            Named::BadExperiences => count(self.bad_experiences().len()),
-            Named::Risk => number(Number::whole(self.risk().score)),
+            Named::BadExperiences => count(self.bad_experiences(Span::QUARTER).len()),
+            Named::Risk => number(Number::whole(self.risk()?.score)),
         })
     }
 
@@ -74,6 +78,6 @@ impl Moment<'_> {
                 self.is_within(time, Span::Days(days));
             }
         }
-        Value::Int(self.at.day().0.saturating_sub(time.day().0).into())
+        Value::Int(self.zone().day(self.at).0.saturating_sub(self.zone().day(time).0).into())
     }
 }

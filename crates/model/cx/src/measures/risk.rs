@@ -9,6 +9,8 @@ use crate::{Moment, Number};
 
 /// The highest trend of the sentiment that is a risk.
 const FALLING: Number = Number(-200_000);
+/// The days with a visit from which a customer has a habit.
+const HABIT_DAYS_MIN: usize = 3;
 
 /// A sum of points.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,7 +53,7 @@ impl Moment<'_> {
         Points::of(reasons.collect())
     }
 
-    pub(super) fn risk(&self) -> Points {
+    pub(super) fn risk(&self) -> Option<Points> {
         let mut reasons = Vec::new();
         let mut add = |name, points, says| reasons.push(Reason { name, points, says });
         let edges = &self.customer.definitions.settings.risk_days;
@@ -59,10 +61,10 @@ impl Moment<'_> {
             let says = format!("no order for over {} days", edges[usize::from(passed) - 1]);
             add("recency", 10 * u32::from(passed), says);
         }
-        let days = self.window(&self.customer.active_days, Some(Span::COMPARED), |day| day.start());
-        let (before, recent) = self.split(days, Span::MONTH, |day| day.start());
+        let days = self.window(&self.customer.active_days, Some(Span::COMPARED), |start| *start);
+        let (before, recent) = self.split(days, Span::MONTH, |start| *start);
         // The earlier period is three times as long.
-        if !before.is_empty() && 2 * 3 * recent.len() <= before.len() {
+        if before.len() >= HABIT_DAYS_MIN && 2 * 3 * recent.len() <= before.len() {
             add("activity", 20, "activity halved".to_owned());
         }
         if let friction @ 5.. = self.friction().score {
@@ -78,6 +80,23 @@ impl Moment<'_> {
         if let Some((_, says)) = negative {
             add("survey", 10, says.to_owned());
         }
-        Points::of(reasons)
+        match self.bad_experiences(Span::QUARTER).len() {
+            0 => {}
+            1 => add("bad_experiences", 10, "a bad experience".to_owned()),
+            count => add("bad_experiences", 20, format!("{count} bad experiences")),
+        }
+        if self.cancelled().is_some() {
+            add("cancelled", 50, "has cancelled".to_owned());
+        }
+        let is_known = !reasons.is_empty() || days.len() >= HABIT_DAYS_MIN || self.has_signal();
+        is_known.then(|| Points::of(reasons))
+    }
+
+    /// Whether the customer has bought, or has shown a feeling.
+    fn has_signal(&self) -> bool {
+        self.orders() > 0
+            || self.all_events(None).iter().any(|event| {
+                event.answer.is_some() || event.sentiment.is_some() || event.emotion.is_some()
+            })
     }
 }

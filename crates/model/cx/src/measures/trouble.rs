@@ -1,25 +1,25 @@
 //! The friction that has arisen, and bad experiences.
+//!
+//! The day of a signal does not depend on other signals, and a day never loses an experience by
+//! gaining a signal. So further trouble never lowers the count.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use acquaint_profile::{Thousandths, Timestamp};
+use acquaint_profile::{Day, Timestamp};
 
 use crate::Moment;
-use crate::customer::Friction;
-use crate::settings::Cause;
-use crate::span::{DAY_MS, Span};
+use crate::customer::{Friction, Sign, Signal};
+use crate::span::Span;
 
-/// The highest remembered sentiment of a bad experience.
-const BAD: Thousandths = Thousandths(-400);
 /// The points of one day that are a bad experience.
 const BAD_POINTS: u32 = 15;
 
 /// A bad experience.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BadExperience {
-    /// The time.
+    /// The time of its last signal.
     pub time: Timestamp,
-    /// `conversation`, `answer` or `friction`.
+    /// `conversation`, `complaint`, `answer`, `emotion` or `friction`.
     pub cause: &'static str,
 }
 
@@ -27,42 +27,55 @@ impl<'a> Moment<'a> {
     /// The friction that has arisen.
     pub(crate) fn frictions(&self, span: Option<Span>) -> impl Iterator<Item = &'a Friction> {
         let known = self.window(&self.customer.frictions, span, |one| one.time);
-        known.iter().filter(|one| match one.cause {
-            Cause::CheckoutLeft => self.has_passed(Timestamp(one.time.0 + DAY_MS)),
-            Cause::PromiseOverdue => self.has_passed(one.time),
-            _ => true,
-        })
+        known.iter().filter(|one| one.due.is_none_or(|due| self.has_passed(due)))
     }
 
-    /// The bad experiences of 90 days, oldest first. A conversation, the answer about it and the
-    /// friction of their days are one experience.
-    pub(crate) fn bad_experiences(&self) -> Vec<BadExperience> {
-        let (mut found, mut days, mut cases) = (Vec::new(), BTreeSet::new(), Vec::new());
-        for case in &self.customer.cases {
-            let bad = case.peak_end.filter(|(time, score)| *score <= BAD && self.knows(*time));
-            if let Some((time, _)) = bad {
-                found.push(BadExperience { time, cause: "conversation" });
-                days.extend([case.opened.day(), time.day()]);
-                cases.push(case);
+    /// The bad experiences in a window, oldest first.
+    pub(crate) fn bad_experiences(&self, span: Span) -> Vec<BadExperience> {
+        let day = |time, case: Option<usize>| {
+            self.zone().day(case.map_or(time, |index| self.customer.cases[index].opened))
+        };
+        let mut days = BTreeMap::<Day, Trouble>::new();
+        for signal in self.window(&self.customer.signals, Some(span), |one| one.time) {
+            days.entry(day(signal.time, signal.case)).or_default().add(*signal);
+        }
+        for friction in self.frictions(Some(span)) {
+            let trouble = days.entry(day(friction.time, friction.case)).or_default();
+            trouble.points += friction.points;
+            if trouble.points >= BAD_POINTS {
+                trouble.add(Signal { time: friction.time, sign: Sign::Friction, case: None });
             }
         }
-        for (event, answer) in self.window(&self.customer.answers, None, |one| one.0.time) {
-            if answer.is_low_csat() || event.sentiment.is_some_and(|score| score <= BAD) {
-                days.insert(event.time.day());
-                if !cases.iter().any(|case| case.is_subject_of(answer)) {
-                    found.push(BadExperience { time: event.time, cause: "answer" });
-                }
-            }
-        }
-        let frictions = Vec::from_iter(self.frictions(Some(Span::QUARTER)));
-        for day in frictions.chunk_by(|a, b| a.time.day() == b.time.day()) {
-            let (time, points) = (day[0].time, day.iter().map(|one| one.points).sum::<u32>());
-            if points >= BAD_POINTS && !days.contains(&time.day()) {
-                found.push(BadExperience { time, cause: "friction" });
-            }
-        }
-        found.retain(|one| self.is_within(one.time, Span::QUARTER));
+        let mut found = Vec::from_iter(days.into_values().flat_map(Trouble::experiences));
         found.sort();
         found
+    }
+}
+
+/// The signals and the friction of one day.
+#[derive(Default)]
+struct Trouble {
+    cases: BTreeMap<usize, Signal>,
+    /// The complaints and answers outside any case.
+    single: Vec<Signal>,
+    /// The other labels, and the friction.
+    rest: Option<Signal>,
+    points: u32,
+}
+
+impl Trouble {
+    fn add(&mut self, signal: Signal) {
+        let known = match (signal.case, signal.sign) {
+            (Some(case), _) => self.cases.entry(case).or_insert(signal),
+            (None, Sign::Emotion | Sign::Friction) => self.rest.get_or_insert(signal),
+            (None, _) => return self.single.push(signal),
+        };
+        (known.time, known.sign) = (known.time.max(signal.time), known.sign.min(signal.sign));
+    }
+
+    fn experiences(self) -> impl Iterator<Item = BadExperience> {
+        let rest = self.rest.filter(|_| self.cases.is_empty() && self.single.is_empty());
+        let signals = self.cases.into_values().chain(self.single).chain(rest);
+        signals.map(|signal| BadExperience { time: signal.time, cause: signal.sign.name() })
     }
 }

@@ -10,7 +10,8 @@ use crate::customer::{Purchase, Totals, ranked};
 use crate::forecast::HORIZON_DAYS;
 use crate::number::ONE;
 use crate::settings::Edges;
-use crate::span::{DAY_MS, Span, anniversary};
+use crate::span::Span;
+use crate::zone::{DAY_MS, calendar};
 use crate::{Moment, Number};
 
 /// The value of a customer in one currency.
@@ -41,8 +42,12 @@ impl Moment<'_> {
         for purchase in self.purchases() {
             let sum = totals.entry(purchase.currency).or_default();
             sum.orders += 1;
-            sum.revenue.0 += purchase.amount.0;
-            sum.refunded.0 += if self.knows(purchase.updated) { purchase.refunded.0 } else { 0 };
+            sum.revenue.0 += purchase.amount.unwrap_or_default().0;
+        }
+        for (refund, _) in self.customer.refunds().filter(|(refund, _)| self.knows(refund.time)) {
+            let sum = totals.entry(refund.currency).or_default();
+            sum.refunds += 1;
+            sum.refunded.0 += refund.amount.0;
         }
         ranked(totals.into_iter())
     }
@@ -67,12 +72,12 @@ impl Moment<'_> {
     }
 
     pub(super) fn days_since_order(&self) -> Option<u32> {
-        self.last_order().map(|last| self.today().0.saturating_sub(last.day().0))
+        self.last_order().map(|last| self.today().0.saturating_sub(self.zone().day(last).0))
     }
 
     pub(super) fn last_anniversary(&self) -> Option<Timestamp> {
-        let first = self.first_order()?.day();
-        let all = (1..).map_while(|years| anniversary(first, years));
+        let first = calendar(self.zone().day(self.first_order()?));
+        let all = (first.year() + 1..).map_while(|year| self.zone().anniversary(first, year));
         all.take_while(|time| self.has_passed(*time)).last()
     }
 
@@ -92,7 +97,7 @@ impl Moment<'_> {
 
     pub(super) fn expected_orders(&self) -> Option<Number> {
         let parameters = self.customer.definitions.forecast.filter(|_| self.orders() > 0)?;
-        let mut days = Vec::from_iter(self.purchases().iter().map(|one| one.time.day()));
+        let mut days = Vec::from_iter(self.purchases().iter().map(|one| self.zone().day(one.time)));
         days.dedup();
         parameters.expected_orders(&days, self.today(), HORIZON_DAYS)
     }

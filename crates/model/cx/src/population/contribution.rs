@@ -7,9 +7,10 @@ use acquaint_profile::{Currency, Day, Money, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::Moment;
-use crate::customer::{ORDER_COMPLETED, Place, REPEAT_MS};
+use crate::customer::{Case, ORDERED, Place, REPEAT_MS, invitations};
 use crate::settings::{Cause, Scale, Survey};
-use crate::span::{DAY_MS, Span};
+use crate::span::Span;
+use crate::zone::{DAY_MS, HOUR_MS};
 
 /// The day of a visit, and the 30 silent days after it that make it a drop-off.
 const SILENCE: Span = Span::Days(31);
@@ -25,6 +26,8 @@ pub struct Contribution {
     marks: Vec<Mark>,
     last_complaint: Option<Day>,
     pub(super) truncated: bool,
+    /// Whether the customer has only ids of browsers and devices.
+    pub(super) is_anonymous: bool,
 }
 
 /// A fact with its day and its place.
@@ -54,16 +57,23 @@ pub(super) enum Fact {
     Order {
         currency: Currency,
         amount: i64,
-        refunded: i64,
+    },
+    Refund {
+        currency: Currency,
+        amount: i64,
     },
     Cart {
         is_abandoned: bool,
     },
     Cancelled,
     Opened {
-        response: Option<i64>,
+        is_waiting: bool,
         handovers: u64,
     },
+    /// The wait for a first response.
+    Response(i64),
+    /// A late case without one, with the time of its opening.
+    Unanswered(Timestamp),
     Closed {
         resolution: Option<i64>,
         was_reopened: bool,
@@ -81,6 +91,18 @@ pub(super) enum Fact {
         from: Label,
         to: Label,
     },
+}
+
+impl Fact {
+    /// The fact at a time. A wait lasts until the next full hour, so a figure holds for an hour.
+    pub(super) fn at(self, now: Timestamp) -> Self {
+        match self {
+            Self::Unanswered(since) => {
+                Self::Response((now.max(since).0 / HOUR_MS + 1) * HOUR_MS - since.0)
+            }
+            fact => fact,
+        }
+    }
 }
 
 impl Contribution {
@@ -124,6 +146,7 @@ impl Moment<'_> {
         writer.own.marks.sort_by_key(|mark| mark.day);
         writer.own.marks.shrink_to_fit();
         writer.own.truncated = self.customer.is_truncated() || self.journey().truncated;
+        writer.own.is_anonymous = self.customer.history.is_anonymous;
         writer.own
     }
 }
@@ -148,7 +171,13 @@ impl Writer<'_, '_> {
         if self.moment.knows(time) {
             let names = [Some(&*place.channel), Some(&*place.touchpoint), place.agent.as_deref()];
             let [channel, touchpoint, agent] = names.map(|name| self.label(name));
-            self.own.marks.push(Mark { day: time.day(), fact, channel, touchpoint, agent });
+            self.own.marks.push(Mark {
+                day: self.moment.zone().day(time),
+                fact,
+                channel,
+                touchpoint,
+                agent,
+            });
         }
     }
 
@@ -156,25 +185,22 @@ impl Writer<'_, '_> {
         let mut touches = BTreeMap::<_, (u32, bool)>::new();
         let mut visited = BTreeSet::new();
         for event in self.moment.all_events(None) {
-            let own = touches.entry((event.time.day(), &event.place)).or_default();
+            let day = self.moment.zone().midnight(event.time, 0);
+            let own = touches.entry((day, &event.place)).or_default();
             *own = (own.0 + 1, own.1 || event.is_visit);
-            visited.extend(event.is_visit.then(|| event.time.day()));
+            visited.extend(event.is_visit.then_some(day));
             if let Some(score) = event.sentiment {
                 self.add(event.time, &event.place, Fact::Sentiment(score.0));
             }
-            let fact = match event.name.as_str() {
-                "survey_sent" => Fact::Asked(self.label(event.survey.as_deref())),
-                "survey_answered" => Fact::Answered(self.label(event.survey.as_deref())),
-                "account_deleted" | "trial_ended" => Fact::Cancelled,
-                _ => continue,
-            };
-            self.add(event.time, &event.place, fact);
+            if event.is_cancellation || event.name == "trial_ended" {
+                self.add(event.time, &event.place, Fact::Cancelled);
+            }
         }
         for ((day, place), (count, has_visit)) in touches {
-            self.add(day.start(), place, Fact::Touches { count, has_visit });
+            self.add(day, place, Fact::Touches { count, has_visit });
         }
         for day in self.moment.customer.active_days.iter().filter(|day| !visited.contains(*day)) {
-            self.add(day.start(), &Place::default(), Fact::Touches { count: 0, has_visit: true });
+            self.add(*day, &Place::default(), Fact::Touches { count: 0, has_visit: true });
         }
     }
 
@@ -182,33 +208,43 @@ impl Writer<'_, '_> {
         let customer = self.moment.customer;
         for (event, answer) in self.moment.window(&customer.answers, None, |one| one.0.time) {
             let mut place = event.place.clone();
-            if place.agent.is_none() && answer.case.is_some() {
-                let case = customer.cases.iter().find(|case| case.is_subject_of(answer));
+            if place.agent.is_none() {
+                let case = customer.case_of(event).map(|index| &customer.cases[index]);
                 place.agent = case.and_then(|case| case.place.agent.clone());
             }
             let fact =
                 answer.score.map(|(score, scale)| Fact::Answer(answer.survey, scale, score.0));
             self.add(event.time, &place, fact.unwrap_or(Fact::Unscaled(answer.survey)));
             if answer.is_negative() && answer.text.is_some() {
-                self.own.last_complaint = Some(event.time.day());
+                self.own.last_complaint = Some(customer.zone().day(event.time));
+            }
+        }
+        for sent in invitations(self.moment.all_events(None)) {
+            let (event, survey) = (sent.event, self.label(sent.survey.name.as_deref()));
+            self.add(event.time, &event.place, Fact::Asked(survey));
+            if sent.is_answered {
+                self.add(event.time, &event.place, Fact::Answered(survey));
             }
         }
     }
 
     fn orders(&mut self) {
         let moment = self.moment;
+        // One amount always fits. Only the sum of absurd products does not.
+        let narrow = |money: Money| i64::try_from(money.0).unwrap_or(i64::MAX);
         for one in moment.purchases() {
-            // One amount always fits. Only the sum of absurd refunds does not.
-            let narrow = |money: Money| i64::try_from(money.0).unwrap_or(i64::MAX);
-            let (currency, amount, refunded) =
-                (one.currency, narrow(one.amount), narrow(one.refunded));
-            self.add(one.time, &one.place, Fact::Order { currency, amount, refunded });
+            let (currency, amount) = (one.currency, narrow(one.amount.unwrap_or_default()));
+            self.add(one.time, &one.place, Fact::Order { currency, amount });
+        }
+        for (refund, order) in moment.customer.refunds() {
+            let fact = Fact::Refund { currency: refund.currency, amount: narrow(refund.amount) };
+            self.add(refund.time, &moment.customer.place(&order.origin), fact);
         }
         // A cart ends with an order, or with 24 hours in which nothing is added.
         let added = moment.events("product_added", None);
         for (index, event) in added.iter().enumerate() {
             let end = Timestamp(event.time.0 + DAY_MS);
-            let ordered = moment.customer.next_after(event, ORDER_COMPLETED);
+            let ordered = moment.customer.next_after(event, ORDERED);
             let ordered = ordered.filter(|time| *time <= end);
             let is_last =
                 added.get(index + 1).is_none_or(|next| next.time > ordered.unwrap_or(end));
@@ -221,23 +257,8 @@ impl Writer<'_, '_> {
     fn service(&mut self) {
         let customer = self.moment.customer;
         for case in &customer.cases {
-            let (response, handovers) = (case.response_ms(), case.handovers);
-            self.add(case.opened, &case.place, Fact::Opened { response, handovers });
-            if let Some((time, score)) = case.peak_end {
-                self.add(time, &case.place, Fact::PeakEnd(score.0));
-            }
-            // A ticket that is open again was closed before.
-            let Some(ended) = case.closed.or(case.reopened.last().copied()) else { continue };
-            let was_reopened = !case.reopened.is_empty();
-            let resolution =
-                case.closed.filter(|closed| case.has_opening && *closed >= case.opened);
-            let resolution = resolution.map(|closed| closed.0 - case.opened.0);
-            self.add(ended, &case.place, Fact::Closed { resolution, was_reopened });
-            let settled = Timestamp(ended.0 + REPEAT_MS);
-            if self.moment.has_passed(settled) {
-                let is_first_contact = !case.is_repeated && !was_reopened;
-                self.add(settled, &case.place, Fact::Settled { is_first_contact });
-            }
+            self.opening(case);
+            self.end(case);
         }
         for feedback in customer.matters(MatterKind::Feedback) {
             let Some(given) = feedback.opened else { continue };
@@ -248,6 +269,36 @@ impl Writer<'_, '_> {
         }
     }
 
+    fn opening(&mut self, case: &Case) {
+        let Case { opened, is_waiting, handovers, .. } = *case;
+        self.add(opened, &case.place, Fact::Opened { is_waiting, handovers });
+        if let Some(ms) = case.response_ms() {
+            self.add(opened, &case.place, Fact::Response(ms));
+        } else if is_waiting && self.moment.has_passed(case.late()) {
+            self.add(opened, &case.place, Fact::Unanswered(opened));
+        }
+    }
+
+    fn end(&mut self, case: &Case) {
+        if let Some((time, score)) = case.peak_end {
+            self.add(time, &case.place, Fact::PeakEnd(score.0));
+        }
+        // A ticket that is open again was closed before.
+        let ended = case.closed.or(case.reopened.last().copied());
+        let was_reopened = !case.reopened.is_empty();
+        if let Some(ended) = ended.filter(|_| !case.is_waiting) {
+            let closed = case.closed.filter(|closed| case.has_opening && *closed >= case.opened);
+            let resolution = closed.map(|closed| closed.0 - case.opened.0);
+            self.add(ended, &case.place, Fact::Closed { resolution, was_reopened });
+        }
+        let is_in_progress = case.is_ticket && ended.is_none() && !case.is_waiting;
+        let settled = Timestamp(ended.unwrap_or(case.opened).0 + REPEAT_MS);
+        if !is_in_progress && self.moment.has_passed(settled) {
+            let is_first_contact = !case.is_waiting && !case.is_repeated && !was_reopened;
+            self.add(settled, &case.place, Fact::Settled { is_first_contact });
+        }
+    }
+
     fn journey(&mut self) {
         let moment = self.moment;
         for friction in moment.frictions(None) {
@@ -255,7 +306,7 @@ impl Writer<'_, '_> {
         }
         let mut visits = moment.all_events(None).iter().filter(|event| event.is_visit).peekable();
         while let Some(visit) = visits.next() {
-            let gone = SILENCE.end(visit.time);
+            let gone = SILENCE.end(visit.time, moment.zone());
             if visits.peek().is_none_or(|next| next.time >= gone) && moment.has_passed(gone) {
                 self.add(gone, &visit.place, Fact::DropOff);
             }

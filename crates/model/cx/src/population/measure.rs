@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use self::Basis::{Buyers, Each, Lost, Purchasers, Repeaters, Retained, Standing};
-use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score};
+use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score, Total};
 use super::contribution::Fact;
 use crate::customer::RESPONSE_MS_MAX;
 use crate::number::ONE;
 use crate::settings::Survey::{Ces, Csat, Nps, Review};
 use crate::settings::{Scale, Survey, Tone};
-use crate::span::DAY_MS;
+use crate::zone::DAY_MS;
 use crate::{Data, Invalid};
 
 /// The upper edges of the classes of durations in seconds, and their names.
@@ -88,6 +88,8 @@ pub(super) enum Shape {
     /// A mean with its unit and its decimal places.
     Mean(&'static str, u32),
     Count,
+    /// A sum of money.
+    Total,
     /// A percentile of durations.
     Quantile(u64),
 }
@@ -96,7 +98,7 @@ pub(super) enum Shape {
 pub(super) const MONEY: Shape = Mean("money", 2);
 pub(super) const POINTS: Shape = Mean("score", 1);
 const SECONDS: Shape = Mean("seconds", 1);
-const FEELING: Shape = Mean("sentiment", 3);
+pub(super) const FEELING: Shape = Mean("sentiment", 3);
 
 type Row = (&'static str, &'static [Data], Basis, Shape, fn(Fact) -> Option<Term>, &'static str);
 
@@ -141,6 +143,9 @@ static MEASURES: &[Row] = &[
     ("friction", ALL, Each, PerThousand, friction_rate, "Friction events in 1,000 touches"),
     ("friction.events", ALL, Each, Count, friction, "Friction events"),
     ("drop_offs", EVENTS, Each, Count, |f| once(f == Fact::DropOff), "Last visits before 30 silent days"),
+    ("revenue", ORDERS, Each, Total, |f| revenue(f, false), "Revenue before refunds"),
+    ("revenue.net", ORDERS, Each, Total, |f| revenue(f, true), "Revenue minus refunds"),
+    ("waiting", EVENTS, Each, Count, waiting, "Cases that wait for a first response"),
 ];
 
 /// A measure of a population.
@@ -178,6 +183,7 @@ impl Measure {
             PerThousand => "per_1000",
             Mean(unit, _) => unit,
             Count => "count",
+            Total => "money",
             Quantile(_) => "seconds",
         }
     }
@@ -268,8 +274,13 @@ fn order(fact: Fact) -> Option<Term> {
 }
 
 fn revenue(fact: Fact, is_net: bool) -> Option<Term> {
-    let Fact::Order { amount, refunded, .. } = fact else { return None };
-    Some(Term::one(i128::from(amount) - if is_net { i128::from(refunded) } else { 0 }))
+    match fact {
+        Fact::Order { amount, .. } => Some(Term::one(amount.into())),
+        Fact::Refund { amount, .. } if is_net => {
+            Some(Term { den: 0, ..Term::one(-i128::from(amount)) })
+        }
+        _ => None,
+    }
 }
 
 fn visit(fact: Fact) -> Option<Term> {
@@ -287,8 +298,12 @@ fn duration(ms: i64) -> Term {
 }
 
 fn wait(fact: Fact) -> Option<Term> {
-    let Fact::Opened { response, .. } = fact else { return None };
-    response.map(duration)
+    let Fact::Response(ms) = fact else { return None };
+    Some(duration(ms))
+}
+
+fn waiting(fact: Fact) -> Option<Term> {
+    once(matches!(fact, Fact::Opened { is_waiting: true, .. }))
 }
 
 fn timely(fact: Fact) -> Option<Term> {

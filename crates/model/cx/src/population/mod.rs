@@ -7,11 +7,13 @@
 //! Terms are integers, so a sum does not depend on the order of its customers.
 
 mod contribution;
+mod interval;
 mod measure;
 mod question;
 mod sum;
 
 pub use contribution::Contribution;
+pub use interval::Interval;
 pub use measure::Measure;
 pub use question::{By, Question};
 pub use sum::{Figure, Outcome, Sum};

@@ -4,12 +4,13 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use acquaint_profile::{Currency, Day};
+use acquaint_profile::{Currency, Day, Timestamp};
 
 use super::contribution::{Fact, Mark};
 use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
 use crate::number::ONE;
 use crate::settings::Scale;
+use crate::zone::calendar;
 use crate::{Contribution, Data, Definitions, Invalid, Measure};
 
 /// The last days of a period that have groups, if a measure is computed again for each of them.
@@ -18,10 +19,12 @@ const ROLLING_DAYS_MAX: u32 = 400;
 /// The grouping of a measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum By {
-    /// The UTC day.
+    /// The day.
     Day,
     /// The week, named by its Monday.
     Week,
+    /// The month, named as `2026-01`.
+    Month,
     /// The channel.
     Channel,
     /// The touchpoint.
@@ -41,9 +44,10 @@ pub enum By {
 }
 
 impl By {
-    const NAMES: [(&'static str, Self); 10] = [
+    const NAMES: [(&'static str, Self); 11] = [
         ("day", Self::Day),
         ("week", Self::Week),
+        ("month", Self::Month),
         ("channel", Self::Channel),
         ("touchpoint", Self::Touchpoint),
         ("agent", Self::Agent),
@@ -53,6 +57,19 @@ impl By {
         ("cause", Self::Cause),
         ("survey", Self::Survey),
     ];
+
+    /// The group of a day, if this is a grouping by time.
+    fn period(self, day: Day) -> Option<Group<'static>> {
+        match self {
+            Self::Day => Some(Group::Day(day)),
+            Self::Week => Some(Group::Day(monday(day))),
+            Self::Month => {
+                let date = calendar(day);
+                Some(Group::Month(date.year(), date.month()))
+            }
+            _ => None,
+        }
+    }
 
     /// The grouping with a name.
     pub fn parse(name: &str) -> Result<Self, Invalid> {
@@ -76,6 +93,8 @@ pub struct Question {
     pub newest_only: bool,
     /// The currency or the scale. A mean has by default the most frequent one.
     pub unit: Option<String>,
+    /// The present, up to which waiting cases have waited.
+    pub now: Timestamp,
 }
 
 /// A currency or a scale.
@@ -90,6 +109,8 @@ pub(super) enum Unit {
 pub(super) enum Group<'a> {
     Total,
     Day(Day),
+    /// The year and the month.
+    Month(i16, i8),
     Named(Cow<'a, str>),
 }
 
@@ -97,8 +118,14 @@ pub(super) type Emit<'e, 'a> = &'e mut dyn FnMut(Option<Unit>, Group<'a>, Term);
 
 impl Question {
     /// The question for the total of a period.
-    pub fn new(measure: Measure, from: Day, to: Day) -> Self {
-        Self { measure, from, to, by: None, newest_only: false, unit: None }
+    pub fn new(measure: Measure, from: Day, to: Day, now: Timestamp) -> Self {
+        Self { measure, from, to, by: None, newest_only: false, unit: None, now }
+    }
+
+    /// The question for the total of the equally long period before, if there is one.
+    pub fn previous(&self) -> Option<Self> {
+        let (from, to) = period_before(self.from, self.to)?;
+        Some(Self { from, to, by: None, ..self.clone() })
     }
 
     /// The data that the measure and its grouping read.
@@ -145,10 +172,10 @@ impl Question {
         }
     }
 
-    /// Whether each day or week stands for the period of the same length that ends with it.
+    /// Whether each day, week or month stands for the period of the same length that ends with it.
     fn is_rolling(&self, by: Option<By>) -> bool {
         let basis = self.measure.basis();
-        matches!(by, Some(By::Day | By::Week))
+        matches!(by, Some(By::Day | By::Week | By::Month))
             && (basis == Basis::Standing
                 || basis != Basis::Each && self.measure.shape() != Shape::Count)
     }
@@ -171,13 +198,13 @@ impl Question {
         emit: Emit<'_, 'a>,
     ) {
         let whole = Part { question: self, own, by, unit, from: self.from, to: self.to };
-        if self.is_rolling(by) {
+        if let Some(by) = by.filter(|_| self.is_rolling(by)) {
             for day in self.first_rolling_day().0..=self.to.0 {
                 let (to, from) = (Day(day), Day(day.saturating_sub(self.to.0 - self.from.0)));
-                let key = if by == Some(By::Week) { monday(to) } else { to };
-                if by == Some(By::Day) || to == self.to || monday(Day(day + 1)) != key {
+                let is_last = to == self.to || by.period(Day(day + 1)) != by.period(to);
+                if let Some(key) = by.period(to).filter(|_| is_last) {
                     let part = Part { by: None, from, to, ..whole };
-                    part.terms(&mut |unit, _, term| emit(unit, Group::Day(key), term));
+                    part.terms(&mut |unit, _, term| emit(unit, key.clone(), term));
                 }
             }
         } else if let Some(By::Class | By::Cause) = by {
@@ -213,25 +240,26 @@ impl<'a> Part<'_, 'a> {
             let group = self.stage().and(self.group_of_customer());
             return group.into_iter().for_each(|group| emit(None, group, Term::one(ONE)));
         }
-        let counted = match (self.question.measure.needs_period(), self.from.0.checked_sub(1)) {
-            (false, _) => marks,
-            (true, None) => &[],
-            (true, Some(end)) => {
-                self.own.between(Day(end.saturating_sub(self.to.0 - self.from.0)), Day(end))
-            }
+        let counted = match period_before(self.from, self.to) {
+            _ if !self.question.measure.needs_period() => marks,
+            Some((from, to)) if !self.own.is_anonymous => self.own.between(from, to),
+            _ => &[],
         };
-        let mut sums = BTreeMap::<_, i128>::new();
+        // A customer with nothing but a refund is no buyer.
+        let mut sums = BTreeMap::<_, Term>::new();
         self.each(counted, &mut |unit, group, term| {
-            *sums.entry((unit, group)).or_default() += term.num
+            let sum = sums.entry((unit, group)).or_insert(Term { num: 0, den: 0, class: None });
+            sum.num += term.num;
+            sum.den = sum.den.max(term.den);
         });
         let is_back = || marks.iter().any(|mark| self.question.measure.term(mark.fact).is_some());
         for ((unit, group), sum) in sums {
             let term = match basis {
-                Basis::Purchasers => Term::flag(sum >= ONE),
-                Basis::Repeaters => Term::flag(sum >= 2 * ONE),
+                Basis::Purchasers => Term::flag(sum.num >= ONE),
+                Basis::Repeaters => Term::flag(sum.num >= 2 * ONE),
                 Basis::Retained => Term::flag(is_back()),
                 Basis::Lost => Term::flag(!is_back()),
-                _ => Term::one(sum),
+                _ => sum,
             };
             emit(unit, group, term);
         }
@@ -240,17 +268,23 @@ impl<'a> Part<'_, 'a> {
     fn each(&self, marks: &[Mark], emit: Emit<'_, 'a>) {
         let (measure, of_customer) = (self.question.measure, self.group_of_customer());
         for mark in marks.iter().rev() {
-            let Some(term) = measure.term(mark.fact) else { continue };
+            let Some(term) = measure.term(mark.fact.at(self.question.now)) else { continue };
             let unit = match mark.fact {
                 Fact::Answer(_, scale, _) => Some(Unit::Scale(scale)),
-                Fact::Order { currency, .. } => Some(Unit::Currency(currency)),
+                Fact::Order { currency, .. } | Fact::Refund { currency, .. } => {
+                    Some(Unit::Currency(currency))
+                }
                 _ => None,
             };
             if self.unit.zip(unit).is_some_and(|(wanted, own)| wanted != own) {
                 continue;
             }
             if let Some(group) = self.group_of(mark).or_else(|| of_customer.clone()) {
-                emit(unit.filter(|_| matches!(measure.shape(), MONEY | POINTS)), group, term);
+                emit(
+                    unit.filter(|_| matches!(measure.shape(), MONEY | POINTS | Shape::Total)),
+                    group,
+                    term,
+                );
             }
             if self.question.newest_only {
                 break;
@@ -261,8 +295,6 @@ impl<'a> Part<'_, 'a> {
     fn group_of(&self, mark: &Mark) -> Option<Group<'a>> {
         let name = |label| self.own.name(label);
         Some(Group::Named(match (self.by?, mark.fact) {
-            (By::Day, _) => return Some(Group::Day(mark.day)),
-            (By::Week, _) => return Some(Group::Day(monday(mark.day))),
             (By::Channel, _) => name(mark.channel)?.into(),
             (By::Touchpoint, _) => name(mark.touchpoint)?.into(),
             (By::Agent, _) => name(mark.agent)?.into(),
@@ -270,7 +302,7 @@ impl<'a> Part<'_, 'a> {
             (By::Stage, Fact::Stage { from, to }) => {
                 format!("{}>{}", name(from)?, name(to)?).into()
             }
-            _ => return None,
+            (by, _) => return by.period(mark.day),
         }))
     }
 
@@ -295,6 +327,12 @@ impl<'a> Part<'_, 'a> {
     }
 }
 
+/// The first and the last day of the equally long period before one.
+fn period_before(from: Day, to: Day) -> Option<(Day, Day)> {
+    let last = from.0.checked_sub(1)?;
+    Some((Day(last.saturating_sub(to.0.saturating_sub(from.0))), Day(last)))
+}
+
 /// The Monday of a week. Day 0 is a Thursday.
 fn monday(day: Day) -> Day {
     Day(day.0.saturating_sub((day.0 % 7 + 3) % 7))
@@ -305,6 +343,7 @@ impl Group<'_> {
         match self {
             Self::Total => Group::Total,
             Self::Day(day) => Group::Day(day),
+            Self::Month(year, month) => Group::Month(year, month),
             Self::Named(name) => Group::Named(name.into_owned().into()),
         }
     }
@@ -315,6 +354,7 @@ impl fmt::Display for Group<'_> {
         match self {
             Self::Total => Ok(()),
             Self::Day(day) => day.fmt(f),
+            Self::Month(year, month) => write!(f, "{year}-{month:02}"),
             Self::Named(name) => f.write_str(name),
         }
     }

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::contribution::Fact;
-use super::measure::{EDGES, Shape, Term};
+use super::interval::{Interval, Sample};
+use super::measure::{EDGES, FEELING, POINTS, Shape, Term};
 use super::question::{Group, Unit};
 use crate::settings::{Scale, Survey};
 use crate::{By, Contribution, Invalid, Number, Question};
@@ -13,11 +14,13 @@ use crate::{By, Contribution, Invalid, Number, Question};
 const GROUPS_MAX: usize = 10_000;
 /// The smallest `n` that is shown for an agent.
 const AGENT_N_MIN: u64 = 5;
+/// The leading bits that the durations of one bin share. They differ by less than 1 in 64.
+const BIN_BITS: u32 = 7;
 
 /// The value of a measure for a population or one of its groups.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Figure {
-    /// The rounded value. Only a count has one if `n` is 0.
+    /// The rounded value. Only a count or a sum has one if `n` is 0.
     pub value: Option<Number>,
     /// The number of answers, orders, cases or customers behind it.
     pub n: u64,
@@ -29,6 +32,8 @@ pub struct Figure {
     pub den: u64,
     /// The counts by class.
     pub classes: Vec<(String, u64)>,
+    /// The 95 % confidence interval of a rate or a score.
+    pub interval: Option<Interval>,
 }
 
 /// The answer to a question.
@@ -67,10 +72,19 @@ pub struct Sum {
 struct Cell {
     num: i128,
     den: u64,
-    greatest: i128,
+    /// The sum of the squared terms of a score.
+    squares: i128,
+    /// The durations of a percentile, by the start of their bin.
+    bins: BTreeMap<i128, Bin>,
     classes: BTreeMap<&'static str, u64>,
     customers: u64,
     last_customer: u64,
+}
+
+#[derive(Debug, Clone, Default)]
+struct Bin {
+    count: u64,
+    longest: i128,
 }
 
 impl Sum {
@@ -90,18 +104,19 @@ impl Sum {
 
     /// Adds a customer.
     pub fn add(&mut self, own: &Contribution) {
-        let question = &self.question;
+        let (question, shape) = (&self.question, self.question.measure.shape());
         self.customers += 1;
         self.truncated |= own.truncated || question.lacks_days(own);
         question.terms(own, None, self.unit, &mut |unit, _, term| {
-            self.totals.entry(unit).or_default().add(self.customers, term);
+            self.totals.entry(unit).or_default().add(self.customers, term, shape);
         });
         if question.by.is_some() {
             question.terms(own, question.by, self.unit, &mut |unit, group, term| {
-                self.groups
-                    .entry((group.into_owned(), unit))
-                    .or_default()
-                    .add(self.customers, term);
+                self.groups.entry((group.into_owned(), unit)).or_default().add(
+                    self.customers,
+                    term,
+                    shape,
+                );
                 // The last names stay, whatever the order of the customers is.
                 if self.groups.len() > GROUPS_MAX {
                     self.groups.pop_first();
@@ -117,7 +132,15 @@ impl Sum {
     }
 
     /// The answer.
-    pub fn finish(mut self) -> Outcome {
+    pub fn finish(self) -> Outcome {
+        self.finish_in(None)
+    }
+
+    /// The answer in the currency or scale of another one, if that has any.
+    pub fn finish_in(mut self, wanted: Option<&str>) -> Outcome {
+        if let Some(wanted) = wanted {
+            self.totals.retain(|unit, _| unit.is_none_or(|unit| unit.to_string() == wanted));
+        }
         let standard = (self.survey == Some(Survey::Ces)).then_some(Unit::Scale(Scale::EASE));
         let totals = self.totals.iter();
         let main = totals.min_by_key(|(unit, cell)| (**unit != standard, Reverse(cell.den)));
@@ -125,10 +148,10 @@ impl Sum {
         let shape = self.question.measure.shape();
         let groups = self.groups.iter().filter(|((_, own), _)| *own == unit);
         let (hidden, groups): (Vec<_>, _) = groups
-            .map(|((group, _), cell)| (group.to_string(), cell.figure(shape)))
+            .map(|((group, _), cell)| (group.to_string(), cell.figure(shape, unit)))
             .partition(|(_, figure)| self.question.by == Some(By::Agent) && figure.n < AGENT_N_MIN);
         Outcome {
-            total: self.totals.remove(&unit).unwrap_or_default().figure(shape),
+            total: self.totals.remove(&unit).unwrap_or_default().figure(shape, unit),
             groups,
             unit: unit.or(self.unit).map(|unit| unit.to_string()),
             other_units: self.totals.keys().flatten().map(Unit::to_string).collect(),
@@ -140,10 +163,19 @@ impl Sum {
 }
 
 impl Cell {
-    fn add(&mut self, customer: u64, term: Term) {
+    fn add(&mut self, customer: u64, term: Term, shape: Shape) {
         self.num += term.num;
         self.den += term.den;
-        self.greatest = self.greatest.max(term.num);
+        match shape {
+            Shape::Score | POINTS | FEELING => self.squares += term.num * term.num,
+            Shape::Quantile(_) => {
+                let ignored = (i128::BITS - term.num.leading_zeros()).saturating_sub(BIN_BITS);
+                let bin = self.bins.entry(term.num >> ignored << ignored).or_default();
+                bin.count += 1;
+                bin.longest = bin.longest.max(term.num);
+            }
+            _ => {}
+        }
         if let Some(class) = term.class {
             *self.classes.entry(class).or_default() += 1;
         }
@@ -151,9 +183,10 @@ impl Cell {
         self.last_customer = customer;
     }
 
-    fn figure(&self, shape: Shape) -> Figure {
+    fn figure(&self, shape: Shape, unit: Option<Unit>) -> Figure {
         let (num, den) = match shape {
             Shape::Count => (Number::whole(self.den), 1),
+            Shape::Total => (Number(self.num), 1),
             _ => (Number(self.num), self.den),
         };
         let value = match shape {
@@ -161,21 +194,45 @@ impl Cell {
             Shape::PerThousand => Number(1_000 * num.0).over(den, 1),
             Shape::Mean(_, places) => num.over(den, places),
             Shape::Count => Some(num),
-            Shape::Quantile(percent) => (den > 0).then(|| self.quantile(percent)),
+            Shape::Quantile(percent) => self.quantile(percent),
+            Shape::Total => num.over(den, 2),
         };
         let mut classes =
             Vec::from_iter(self.classes.iter().map(|(name, n)| ((*name).to_owned(), *n)));
         classes.sort_by_key(|(name, _)| EDGES.iter().take_while(|edge| edge.1 != name).count());
-        Figure { value, n: self.den, customers: self.customers, num, den, classes }
+        Figure {
+            value,
+            n: self.den,
+            customers: self.customers,
+            num,
+            den,
+            classes,
+            interval: self.interval(shape, unit),
+        }
     }
 
-    /// The upper edge of the class with a percentile. That of the last class is the longest time.
-    fn quantile(&self, percent: u64) -> Number {
-        let mut below = 0;
-        let edge = EDGES.iter().find(|(_, name)| {
-            below += self.classes.get(name).unwrap_or(&0);
-            100 * below >= percent * self.den
+    fn interval(&self, shape: Shape, unit: Option<Unit>) -> Option<Interval> {
+        let sample = Sample::new(self.den, self.num, self.squares)?;
+        match (shape, unit) {
+            (Shape::Percent, _) => Some(sample.of_share()),
+            (Shape::Score, _) => Some(sample.of_net_score()),
+            (Shape::PerThousand, _) => Some(sample.of_events()),
+            (FEELING, _) => sample.of_mean(-1..=1, 3),
+            (POINTS, Some(Unit::Scale(scale))) => {
+                let (min, max) = scale.ends();
+                sample.of_mean(min.into()..=max.into(), 1)
+            }
+            _ => None,
+        }
+    }
+
+    /// The longest duration in the bin with a percentile.
+    fn quantile(&self, percent: u64) -> Option<Number> {
+        let mut covered = 0;
+        let bin = self.bins.values().find(|bin| {
+            covered += bin.count;
+            100 * covered >= percent * self.den
         });
-        edge.map_or(Number(self.greatest), |(seconds, _)| Number::whole(*seconds))
+        Some(Number(bin?.longest))
     }
 }

@@ -17,10 +17,11 @@ pub(crate) enum Cause {
     NegativeSentiment,
     LowCsat,
     PromiseOverdue,
+    Complaint,
 }
 
 impl Cause {
-    pub(crate) const ALL: [Self; 12] = [
+    pub(crate) const ALL: [Self; 13] = [
         Self::Error,
         Self::CheckoutLeft,
         Self::CouponDenied,
@@ -33,6 +34,7 @@ impl Cause {
         Self::NegativeSentiment,
         Self::LowCsat,
         Self::PromiseOverdue,
+        Self::Complaint,
     ];
 
     pub(crate) fn name(self) -> &'static str {
@@ -49,6 +51,7 @@ impl Cause {
             Self::NegativeSentiment => "negative_sentiment",
             Self::LowCsat => "low_csat",
             Self::PromiseOverdue => "promise_overdue",
+            Self::Complaint => "complaint",
         }
     }
 }

@@ -86,6 +86,11 @@ impl Scale {
         (min < max && max <= 100).then_some(Self { min, max, is_effort: effort.is_some() })
     }
 
+    /// The lowest and the highest score.
+    pub(crate) fn ends(self) -> (u8, u8) {
+        (self.min, self.max)
+    }
+
     /// The scale of an answer, if its score is within it.
     pub(crate) fn of(
         reading: &Reading<'_>,

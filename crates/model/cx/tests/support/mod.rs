@@ -2,8 +2,11 @@
 
 mod messages;
 
-use acquaint_cx::{Condition, Customer, Definitions, History};
-use acquaint_profile::Interaction;
+use acquaint_cx::{
+    Condition, Contribution, Customer, Definitions, History, Measure, Outcome, Question, Settings,
+    Sum,
+};
+use acquaint_profile::{Day, Interaction, Timestamp};
 pub(crate) use messages::{message, with_customer};
 use serde_json::{Value as Json, json};
 
@@ -30,4 +33,19 @@ pub(crate) fn answer(time: i64, survey: &str, score: i64) -> Interaction {
 
 pub(crate) fn condition(when: &Json) -> Condition {
     Condition::parse(when).unwrap_or_else(|error| panic!("{when}: {error}"))
+}
+
+pub(crate) fn in_zone(name: &str) -> Definitions {
+    Definitions::new(Settings::parse(&json!({"time_zone": name})).unwrap(), None, [].into())
+}
+
+/// A question about all days.
+pub(crate) fn ever(name: &str) -> Question {
+    Question::new(Measure::parse(name).unwrap(), Day(0), Timestamp(NOW).day(), Timestamp(NOW))
+}
+
+pub(crate) fn ask(all: &[Contribution], question: Question) -> Outcome {
+    let mut sum = Sum::new(question).unwrap();
+    all.iter().for_each(|one| sum.add(one));
+    sum.finish()
 }

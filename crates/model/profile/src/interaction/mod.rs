@@ -55,6 +55,11 @@ pub struct Interaction {
 }
 
 impl Interaction {
+    /// The name of the event, if it is a track message.
+    pub fn tracked_event(&self) -> Option<&str> {
+        self.event.as_deref().filter(|_| self.kind == Kind::Track)
+    }
+
     /// The maximum length of an event name, in bytes.
     pub const EVENT_BYTES_MAX: usize = 256;
     /// The maximum length of a source name, in bytes.

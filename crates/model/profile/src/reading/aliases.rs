@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::OptOut;
 use super::role::is_about_order;
 use crate::FactEvent;
 
@@ -26,6 +27,11 @@ impl Aliases {
     /// The standard name of a property.
     pub fn property<'a>(&'a self, name: &'a str) -> Cow<'a, str> {
         standard(&self.properties, name)
+    }
+
+    /// Whether an event with this name is an opt-out.
+    pub fn is_opt_out(&self, name: &str) -> bool {
+        OptOut::of(&self.event(name)).is_some()
     }
 
     /// The fact that the properties of an event belong to. All steps of an order belong to it.

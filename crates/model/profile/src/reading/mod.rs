@@ -7,13 +7,15 @@
 //! ```
 //!
 //! Replicas store these three results, so they are frozen (`story/tests/roles.rs`). A change needs
-//! a new command version, with a sweep over the stored interactions.
+//! a new [`Edition`] and command version, with a sweep over the stored interactions.
 
 mod aliases;
 mod opt_outs;
 mod order_entry;
+mod payment;
 mod role;
 mod side;
+mod visit;
 
 use std::borrow::Cow;
 
@@ -22,10 +24,23 @@ use serde::{Deserialize, Serialize};
 pub use aliases::{Aliases, plain_name};
 pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
 pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
-pub use role::{CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS};
+pub use role::{
+    CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS, is_reference,
+};
 pub use side::{SIDES, Side};
 
-use crate::{Interaction, Kind, MessageId, Trust, Value};
+use crate::{Interaction, MessageId, Trust, Value};
+
+/// A version of the rules by which interactions are read.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Edition {
+    /// The rules of command versions 3 to 6.
+    #[default]
+    First,
+    /// It adds recurring payments, credit notes and the status of an order. A server's `identify`
+    /// and a bill are no visits.
+    Second,
+}
 
 /// A part of the index of notable interactions. Each has its own limits, so that many of one kind
 /// hide none of another.
@@ -71,12 +86,18 @@ pub struct Reading<'a> {
     pub properties: Vec<Property<'a>>,
     /// The role.
     pub role: Role,
+    pub(crate) edition: Edition,
 }
 
 impl<'a> Reading<'a> {
-    /// Reads an interaction.
+    /// Reads an interaction by the newest rules.
     pub fn of(interaction: &'a Interaction, aliases: &'a Aliases) -> Self {
-        let event = interaction.event.as_deref().filter(|_| interaction.kind == Kind::Track);
+        Self::by(Edition::Second, interaction, aliases)
+    }
+
+    /// Reads an interaction by the rules of an edition.
+    pub fn by(edition: Edition, interaction: &'a Interaction, aliases: &'a Aliases) -> Self {
+        let event = interaction.tracked_event();
         let properties = interaction.properties.iter().filter(|(_, value)| match value {
             Value::Null => false,
             Value::String(text) => !text.trim().is_empty(),
@@ -86,7 +107,7 @@ impl<'a> Reading<'a> {
             .map(|(given, value)| Property { name: aliases.property(given), given, value })
             .collect();
         let event = aliases.event(event.unwrap_or_default());
-        let mut reading = Self { interaction, event, properties, role: Role::Routine };
+        let mut reading = Self { interaction, event, properties, role: Role::Routine, edition };
         reading.role = role::of(&reading);
         reading
     }
@@ -127,39 +148,20 @@ impl<'a> Reading<'a> {
         let id = &self.interaction.message_id;
         id.is(MessageId::STATEMENT) || id.is(MessageId::FIRST_STATEMENT)
     }
-
-    /// Whether it is an act of the customer, and not one of the business.
-    pub fn is_visit(&self) -> bool {
-        const OUTBOUND: [&str; 7] =
-            ["email", "sms", "push", "notification", "survey", "newsletter", "invoice"];
-        let is_own = match self.role {
-            Role::Order(step) => step != OrderStep::Placed,
-            Role::Matter(kind, step) => {
-                kind == MatterKind::Promise
-                    || matches!(step, MatterStep::Updated | MatterStep::Closed)
-                        && self.side() != Some(Side::Customer)
-            }
-            Role::Contact(_) => matches!(self.side(), Some(Side::Agent | Side::Bot)),
-            Role::Note => true,
-            _ => {
-                self.event == "preference_inferred"
-                    || matches!(self.verb(), "sent" | "delivered" | "bounced")
-                        && self.has_word(&OUTBOUND)
-            }
-        };
-        !is_own && !self.is_statement()
-    }
 }
 
 fn id_of(value: &Value) -> Option<Cow<'_, str>> {
-    const PLACEHOLDERS: [&str; 8] = ["", "-", "null", "undefined", "none", "n/a", "nan", "unknown"];
     match value {
         Value::Int(number) => Some(Cow::Owned(number.to_string())),
-        Value::String(text) | Value::Decimal(text) => {
-            let id = text.trim().trim_start_matches('#');
-            let is_placeholder = PLACEHOLDERS.iter().any(|one| one.eq_ignore_ascii_case(id));
-            (!is_placeholder).then_some(Cow::Borrowed(id))
-        }
+        Value::String(text) | Value::Decimal(text) => id_in(text).map(Cow::Borrowed),
         _ => None,
     }
+}
+
+/// A text without its leading `#`, unless it is a placeholder such as `undefined`.
+pub fn id_in(text: &str) -> Option<&str> {
+    const PLACEHOLDERS: [&str; 8] = ["", "-", "null", "undefined", "none", "n/a", "nan", "unknown"];
+    let id = text.trim().trim_start_matches('#');
+    let is_placeholder = PLACEHOLDERS.iter().any(|one| one.eq_ignore_ascii_case(id));
+    (!is_placeholder).then_some(id)
 }

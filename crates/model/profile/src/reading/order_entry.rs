@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::{OrderStep, Reading, Role, id_of};
+use super::payment::INVOICE_IDS;
+use super::{Edition, OrderStep, Reading, Role, id_of};
 use crate::value::Amount;
 use crate::{Currency, Money, Timestamp, Value};
 
@@ -31,7 +32,7 @@ pub struct OrderEntry {
     pub amount: Option<Money>,
     /// The currency.
     pub currency: Option<Currency>,
-    /// The hash of the id of a refund.
+    /// The hash of the id of a refund, or of the invoice of a recurring payment.
     pub refund: Option<u64>,
     /// Products by the hash of their id: in an order with their price, in a refund without prices
     /// with their quantity.
@@ -55,15 +56,13 @@ impl Reading<'_> {
             return None;
         };
         let names = if step == OrderStep::Refunded { REFUND_AMOUNTS } else { AMOUNTS };
-        let stated = self.value(&["currency"]).and_then(Value::as_str).and_then(Currency::parse);
-        let mut amounts = names.iter().filter_map(|name| Amount::parse(self.value(&[name])?));
-        let amount = amounts.find(|amount| amount.fits(stated));
+        let amount = self.amount(names);
         let mut entry = OrderEntry {
             time: self.interaction.time,
-            step,
-            order: self.id(ORDER_IDS).map(|id| hash(&id)),
+            step: if step == OrderStep::Placed { self.placement() } else { step },
+            order: self.id(self.order_ids()).map(|id| hash(&id)),
             amount: amount.as_ref().map(|amount| amount.money),
-            currency: stated.or(amount.and_then(|amount| amount.currency)),
+            currency: self.currency().or(amount.and_then(|amount| amount.currency)),
             refund: None,
             lines: Vec::new(),
         };
@@ -75,11 +74,41 @@ impl Reading<'_> {
             OrderStep::Refunded => self.complete_refund(&mut entry),
             _ => {}
         }
+        if matches!(entry.step, OrderStep::Billed | OrderStep::Renewed) {
+            entry.refund = self.id(INVOICE_IDS).map(|id| hash(&id));
+        }
         Some(entry)
     }
 
+    /// The second entry of a message that places or updates an order, and has its status.
+    pub fn status_entry(&self) -> Option<OrderEntry> {
+        Some(OrderEntry {
+            time: self.interaction.time,
+            step: self.status_step()?,
+            order: self.id(self.order_ids()).map(|id| hash(&id)),
+            amount: None,
+            currency: None,
+            refund: None,
+            lines: Vec::new(),
+        })
+    }
+
+    fn currency(&self) -> Option<Currency> {
+        self.value(&["currency"]).and_then(Value::as_str).and_then(Currency::parse)
+    }
+
+    /// The first of these properties that is an amount in the currency of the message.
+    pub(super) fn amount(&self, names: &[&str]) -> Option<Amount> {
+        let mut amounts = names.iter().filter_map(|name| Amount::parse(self.value(&[name])?));
+        amounts.find(|amount| amount.currency.is_none() || amount.fits(self.currency()))
+    }
+
     fn complete_refund(&self, entry: &mut OrderEntry) {
-        entry.refund = self.id(&["refund_id"]).map(|id| hash(&id));
+        let ids: &[&str] = match self.edition {
+            Edition::First => &["refund_id"],
+            Edition::Second => &["refund_id", "credit_note_id", "credit_note_number"],
+        };
+        entry.refund = self.id(ids).map(|id| hash(&id));
         if let Some(amount) = &mut entry.amount {
             // Some senders write the refunded amount as a negative number.
             amount.0 = amount.0.abs();

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{ORDER_IDS, Reading, Shelf, plain_name};
+use super::{Edition, ORDER_IDS, Reading, Shelf, payment, plain_name};
 use crate::{FactEvent, Value};
 
 /// Properties with the id of a conversation.
@@ -153,7 +153,7 @@ pub enum Role {
     Routine,
 }
 
-/// A step of an order.
+/// A step of an order. A role has only the [plain](Self::plain) ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are those of the events")]
 pub enum OrderStep {
@@ -163,6 +163,37 @@ pub enum OrderStep {
     Delivered,
     Cancelled,
     Refunded,
+    /// It is pending, failed or unavailable.
+    Unpaid,
+    Paid,
+    /// Its own record says that it is cancelled, but not since when.
+    Void,
+    /// An invoice is paid: that of a placed order, or a recurring one.
+    Billed,
+    /// A period of a subscription is paid.
+    Renewed,
+}
+
+impl OrderStep {
+    /// The step as a story names it.
+    #[must_use]
+    pub fn plain(self) -> Self {
+        match self {
+            Self::Billed | Self::Renewed => Self::Placed,
+            Self::Unpaid | Self::Paid => Self::Updated,
+            Self::Void => Self::Cancelled,
+            step => step,
+        }
+    }
+
+    pub(crate) fn places(self) -> bool {
+        self.plain() == Self::Placed
+    }
+
+    /// Whether it only shows that the order goes on.
+    pub(crate) fn confirms(self) -> bool {
+        matches!(self, Self::Paid | Self::Shipped | Self::Delivered)
+    }
 }
 
 /// A kind of matter.
@@ -229,6 +260,41 @@ impl MatterKind {
 }
 
 pub(super) fn of(reading: &Reading<'_>) -> Role {
+    let first = in_first_edition(reading);
+    if reading.edition == Edition::First {
+        return first;
+    }
+    match payment::role(reading, first) {
+        Role::Routine if reading.is_complaint() || reading.is_cancellation() => Role::Event,
+        role => role,
+    }
+}
+
+impl Reading<'_> {
+    /// Whether the name of the event says that the customer complains.
+    pub fn is_complaint(&self) -> bool {
+        const FILING: &[&str] =
+            &["filed", "received", "submitted", "made", "opened", "created", "raised", "logged"];
+        matches!(self.verb(), "complaint" | "complained")
+            || FILING.contains(&self.verb()) && self.event.rsplit('_').nth(1) == Some("complaint")
+    }
+
+    /// Whether it ends the subscription or the account.
+    pub fn is_cancellation(&self) -> bool {
+        let (noun, verb) = self.event.split_once('_').unwrap_or_default();
+        match verb {
+            "cancelled" | "canceled" | "terminated" => {
+                matches!(noun, "subscription" | "membership" | "account" | "contract" | "plan")
+            }
+            "ended" | "deleted" | "closed" => {
+                matches!(noun, "subscription" | "membership" | "account")
+            }
+            _ => false,
+        }
+    }
+}
+
+fn in_first_edition(reading: &Reading<'_>) -> Role {
     let has = |names| reading.value(names).is_some_and(|value| *value != Value::Bool(false));
     match FactEvent::of(&reading.event) {
         Some(FactEvent::SurveyAnswered) => return Role::Answer,
@@ -262,7 +328,8 @@ pub(super) fn of(reading: &Reading<'_>) -> Role {
     }
 }
 
-fn is_reference(name: &str) -> bool {
+/// Whether a plain name such as `booking_id` is that of a reference.
+pub fn is_reference(name: &str) -> bool {
     name.split_once('_').is_some_and(|(thing, kind)| {
         matches!(kind, "id" | "number" | "no" | "ref" | "reference" | "code")
             && REFERENCES.contains(&thing)
@@ -276,7 +343,7 @@ fn status(reading: &Reading<'_>) -> String {
 
 /// Whether an event with this standard name can be a step of an order.
 pub(super) fn is_about_order(event: &str) -> bool {
-    named_order_step(event).is_some()
+    named_order_step(event).or_else(|| payment::named_step(event)).is_some()
 }
 
 fn named_order_step(event: &str) -> Option<OrderStep> {

@@ -3,35 +3,22 @@
 //! - Each sender has its own book. Whose orders count is decided when the ledger is read, and no
 //!   sender displaces the entries of another.
 //! - A book keeps its newest entries. Older ones, and those without an id, are only added up.
+//! - Payments, shipments and deliveries have a limit of their own, so they displace no order.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{CURRENCIES_MAX, Purchases, Sample};
-use crate::reading::{OrderEntry, OrderStep, Reading};
+use super::{CURRENCIES_MAX, Purchases, Sample, Sender};
+use crate::reading::{Edition, OrderEntry, OrderStep, Reading};
 use crate::{Currency, Monoid, OrderRules, Orders, Settlement};
 
 /// The maximum number of entries of one sender that are joined by their order.
 pub const ORDER_ENTRIES_MAX: usize = 256;
+/// The same for the entries that only confirm an order.
+const CONFIRMATIONS_MAX: usize = 2 * ORDER_ENTRIES_MAX;
 /// The maximum number of senders of orders.
 pub const ORDER_SENDERS_MAX: usize = 32;
-
-/// The origin of a message. Servers come first.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Sender {
-    /// Whether its key is not a server's.
-    pub public: bool,
-    /// The name of the write key or import.
-    pub source: String,
-}
-
-impl Sender {
-    /// The sender of an interaction.
-    pub fn of(reading: &Reading<'_>) -> Self {
-        Self { public: reading.is_public(), source: reading.interaction.source.clone() }
-    }
-}
 
 /// The entries of all senders.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +42,7 @@ impl Book {
 
     fn add_up(&mut self, entry: &OrderEntry) {
         let amount = entry.amount.unwrap_or_default();
-        let purchases = match entry.step {
+        let purchases = match entry.step.plain() {
             OrderStep::Placed => Purchases::order(amount, entry.time),
             OrderStep::Refunded => Purchases::refunds(1, amount),
             _ => return,
@@ -67,8 +54,16 @@ impl Book {
         self.sums.absorb(other.sums);
         self.entries.extend(other.entries);
         self.entries.sort();
-        let surplus = self.entries.len().saturating_sub(ORDER_ENTRIES_MAX);
-        for entry in self.entries.drain(..surplus).collect::<Vec<_>>() {
+        if self.entries.len() > ORDER_ENTRIES_MAX {
+            self.keep_newest(ORDER_ENTRIES_MAX, |step| !step.confirms());
+            self.keep_newest(CONFIRMATIONS_MAX, OrderStep::confirms);
+        }
+    }
+
+    fn keep_newest(&mut self, max: usize, is_limited: fn(OrderStep) -> bool) {
+        let count = self.entries.iter().filter(|entry| is_limited(entry.step)).count();
+        let limited = self.entries.extract_if(.., |entry| is_limited(entry.step));
+        for entry in Vec::from_iter(limited.take(count.saturating_sub(max))) {
             self.sums.truncated = true;
             self.add_up(&entry);
         }
@@ -78,13 +73,23 @@ impl Book {
 impl Ledger {
     /// The ledger of one interaction.
     pub(super) fn of(reading: &Reading<'_>) -> Self {
-        let Some(entry) = reading.order_entry().filter(Settlement::depends_on) else {
-            return Self::default();
+        let Some(mut entry) = reading.order_entry() else { return Self::default() };
+        let (status, mut book) = (reading.status_entry(), Book::new());
+        if entry.step.confirms() {
+            (entry.amount, entry.currency) = (None, None);
+        }
+        let is_needed = match entry.step {
+            OrderStep::Shipped | OrderStep::Delivered => reading.edition != Edition::First,
+            _ => Settlement::depends_on(&entry),
         };
-        let mut book = Book::new();
-        match entry.order {
-            Some(_) => book.entries.push(entry),
-            None => book.add_up(&entry),
+        if !is_needed && status.is_none() {
+            return Self::default();
+        }
+        if entry.order.is_some() {
+            book.entries.extend(is_needed.then_some(entry).into_iter().chain(status));
+            book.entries.sort();
+        } else if status.is_none_or(|status| status.step.confirms()) {
+            book.add_up(&entry);
         }
         Self { books: [(Sender::of(reading), book)].into(), lacks_senders: false }
     }
@@ -102,7 +107,7 @@ impl Ledger {
     /// Whether a server has placed an order.
     pub(crate) fn has_server_order(&self) -> bool {
         self.books.iter().filter(|(sender, _)| !sender.public).any(|(_, book)| {
-            book.entries.iter().any(|entry| entry.step == OrderStep::Placed)
+            book.entries.iter().any(|entry| entry.step.places())
                 || book.sums.entries.values().any(|sum| sum.orders > 0)
         })
     }
@@ -123,7 +128,7 @@ impl Ledger {
         }
         entries.sort_by_key(|(sender, entry)| rules.key(sender, entry));
         for order in entries.chunk_by(|a, b| rules.key(a.0, a.1) == rules.key(b.0, b.1)) {
-            Settlement::add_order(order, rules, &mut totals);
+            Settlement::all(order, rules).iter().for_each(|one| one.add_to(&mut totals));
         }
         totals
     }

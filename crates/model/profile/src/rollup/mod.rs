@@ -22,6 +22,7 @@ mod preference;
 mod purchases;
 mod sample;
 mod scores;
+mod sender;
 mod story_sum;
 mod tally;
 
@@ -30,12 +31,13 @@ use serde::{Deserialize, Serialize};
 pub use consent::Consent;
 pub use days::Days;
 pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
-pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX, Sender};
+pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX};
 pub use not_taken::{FactNotTaken, facts_not_taken};
 pub use preference::{Origin, Preference, PreferenceKey, folded_name};
 pub use purchases::{Orders, Purchases};
 pub use sample::{Sample, SampleKey};
 pub use scores::{Scores, Survey};
+pub use sender::Sender;
 pub use story_sum::StorySum;
 pub use tally::Tally;
 

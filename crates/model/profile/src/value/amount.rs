@@ -12,6 +12,9 @@ pub(crate) struct Amount {
     pub(crate) currency: Option<Currency>,
 }
 
+/// The longest text that a condition reads as a number.
+const NUMBER_BYTES_MAX: usize = 64;
+
 /// Marks of currencies. `None` marks several currencies.
 const MARKS: [(&str, Option<&str>); 31] = [
     ("US$", Some("USD")),
@@ -63,22 +66,42 @@ impl Amount {
         let Value::String(text) = value else {
             return Some(Amount { money: Money::parse(value)?, currency: None });
         };
-        let mut currency = None;
-        let (mut is_negative, mut rest) = sign(text.trim());
-        while let Some((mark, inner)) = mark(rest) {
-            if mark.is_some() && currency.is_some() && mark != currency {
-                return None;
-            }
-            currency = currency.or(mark);
-            rest = inner.trim();
-        }
-        if !is_negative {
-            (is_negative, rest) = sign(rest);
-        }
-        let number = plain_number(rest)?;
-        let signed = if is_negative { format!("-{number}") } else { number };
+        let (signed, currency) = number_and_currency(text)?;
         Some(Amount { money: Money::parse(&Value::Decimal(signed))?, currency })
     }
+}
+
+impl Value {
+    /// The number that it is, or that it spells as an amount with one meaning.
+    pub fn to_number(&self) -> Option<Self> {
+        match self {
+            Self::Int(_) | Self::Decimal(_) => Some(self.clone()),
+            Self::String(text) if text.len() <= NUMBER_BYTES_MAX => {
+                let (number, _) = number_and_currency(text)?;
+                Some(Decimal::parse(&number)?.to_value())
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The number of a text in the notation of [`Decimal`], and the currency that the text names.
+fn number_and_currency(text: &str) -> Option<(String, Option<Currency>)> {
+    let mut currency = None;
+    let (mut is_negative, mut rest) = sign(text.trim());
+    while let Some((mark, inner)) = mark(rest) {
+        if mark.is_some() && currency.is_some() && mark != currency {
+            return None;
+        }
+        currency = currency.or(mark);
+        rest = inner.trim();
+    }
+    if !is_negative {
+        (is_negative, rest) = sign(rest);
+    }
+    let number = plain_number(rest)?;
+    let signed = if is_negative { format!("-{number}") } else { number };
+    Some((signed, currency))
 }
 
 /// Whether a minus sign is at the start, and the text after the sign.

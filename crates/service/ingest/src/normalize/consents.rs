@@ -1,7 +1,7 @@
 //! The consents in a tracking message, as far as its time and its receivers depend on them.
 
 use acquaint_api::tracking::{Message, MessageKind};
-use acquaint_profile::reading::{Aliases, OptOut};
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::{FactEvent, MessageId};
 use serde_json::Value;
 
@@ -30,7 +30,7 @@ impl Consents {
         };
         let is_decision = is_update || event.is_some_and(|event| event.starts_with(BANNER_EVENT));
         let are_live = is_decision && !is_imported(message);
-        let is_opt_out = event.is_some_and(|event| OptOut::of(&aliases.event(event)).is_some());
+        let is_opt_out = event.is_some_and(|event| aliases.is_opt_out(event));
         Self { has_grant: has(true), has_refusal: has(false) || is_opt_out, are_live }
     }
 

@@ -14,7 +14,6 @@ use acquaint_access::{Caller, Workspace};
 use acquaint_api::ProfileKey;
 use acquaint_api::tracking::{Note, Report, VerdictKind};
 use acquaint_error::Error;
-use acquaint_profile::reading::{OptOut, Reading};
 use acquaint_profile::rollup::StatementKey;
 use acquaint_profile::{Flags, Interaction, Kind, MessageId, Trust, Value};
 use acquaint_query::{Addressee, ReadContext};
@@ -55,7 +54,9 @@ impl Refusal {
     /// The refusals of a message, if they may need copies.
     pub(crate) fn of(workspace: &Workspace, index: usize, message: &Interaction) -> Option<Self> {
         let is_refusal = message.is_refusal()
-            || OptOut::of(&Reading::of(message, &workspace.story.aliases).event).is_some();
+            || message
+                .tracked_event()
+                .is_some_and(|event| workspace.story.aliases.is_opt_out(event));
         let is_line = message.message_id.is(MessageId::LINE);
         let is_contact = message.identifiers.iter().any(|one| one.value.starts_with(CONTACT));
         let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())

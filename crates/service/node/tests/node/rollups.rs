@@ -6,12 +6,13 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use acquaint_node::Node;
+use acquaint_profile::reading::Edition;
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Monoid, Namespaces, Rollup, Timestamp, Trust,
 };
 use acquaint_replica::members::COMMANDS;
 use acquaint_replica::rollups::{indexed, rollup_of};
-use acquaint_storage::row::{InteractionRow, RollupRow, SettingRow};
+use acquaint_storage::row::{InteractionRow, ReadingRow, RollupRow, SettingRow};
 use acquaint_storage::{GroupId, Key, codec};
 
 use super::support::{ingest, lookup, open, state_as, track};
@@ -32,7 +33,8 @@ fn sum_of_interactions(node: &Node) -> Rollup {
         match key {
             Key::Interaction { .. } => {
                 let row: InteractionRow = codec::decode(value).unwrap();
-                let (own, _) = indexed(&row.interaction, Some(&Default::default())).unwrap();
+                let rules = ReadingRow { edition: Edition::Second, ..ReadingRow::default() };
+                let (own, _) = indexed(&row.interaction, Some(&rules)).unwrap();
                 single.borrow_mut().merge(&own);
             }
             Key::Rollup { day: None, .. } | Key::RollupOverflow { day: None, .. } => {

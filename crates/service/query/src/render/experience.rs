@@ -118,6 +118,7 @@ fn measures(
             all.channels.first().map(|(name, _)| disclosed.text(name).into_owned());
         let counts = [
             ("open_cases", all.open_cases),
+            ("waiting_cases", all.waiting_cases),
             ("open_promises", all.open_promises),
             ("overdue_promises", all.overdue_promises),
             ("contacts_7d", all.contacts_7d),
@@ -132,7 +133,7 @@ fn measures(
             .iter()
             .map(|bad| BadExperienceBody { time: bad.time.to_string(), cause: bad.cause.into() });
         body.bad_experiences = Some(bad.collect());
-        (body.friction, body.risk) = (Some(points(&all.friction)), Some(points(&all.risk)));
+        (body.friction, body.risk) = (Some(points(&all.friction)), all.risk.as_ref().map(points));
     }
     body
 }

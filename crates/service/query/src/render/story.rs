@@ -8,8 +8,10 @@ use acquaint_api::story::{
     PeakEndBody, ProductBody, StoryBody, StoryEventBody, StoryEventKind, WordsBody,
 };
 use acquaint_profile::reading::{MatterKind, OrderStep, Role, Side};
-use acquaint_profile::{Kind, Timestamp};
-use acquaint_story::{Conversation, Matter, Order, OrderState, Parcel, Product, Report, Step};
+use acquaint_profile::{Doubt, Kind, Timestamp};
+use acquaint_story::{
+    Conversation, Matter, Order, OrderState, Parcel, Product, Report, Step, Words,
+};
 
 use super::profile::number;
 use crate::Told;
@@ -75,6 +77,8 @@ pub(crate) fn order(order: Order) -> OrderBody {
         refunded: text((money.refunded.0 > 0).then_some(money.refunded)),
         currency: text(money.currency),
         counted: money.counts(),
+        unpaid: money.is_unpaid,
+        note: text(money.doubt.map(note)),
         claimed: !money.is_of_counted_source(),
         placed_at: text(money.placed),
         updated_at: order.updated.to_string(),
@@ -86,13 +90,25 @@ pub(crate) fn order(order: Order) -> OrderBody {
     }
 }
 
+fn note(doubt: Doubt) -> &'static str {
+    match doubt {
+        Doubt::TakenAsRenewal => {
+            "counted as a renewal, since its id came again after a billing period; it may be a \
+             repeated message"
+        }
+        Doubt::TakenAsRepetition => {
+            "counted once, although its id came again much later; that may be a renewal"
+        }
+    }
+}
+
 fn step(Step { step, time, reason, products, details }: Step) -> OrderStepBody {
     let state = match step {
-        OrderStep::Placed => api::OrderState::Placed,
-        OrderStep::Updated => api::OrderState::Updated,
+        OrderStep::Placed | OrderStep::Billed | OrderStep::Renewed => api::OrderState::Placed,
+        OrderStep::Updated | OrderStep::Unpaid | OrderStep::Paid => api::OrderState::Updated,
         OrderStep::Shipped => api::OrderState::Shipped,
         OrderStep::Delivered => api::OrderState::Delivered,
-        OrderStep::Cancelled => api::OrderState::Cancelled,
+        OrderStep::Cancelled | OrderStep::Void => api::OrderState::Cancelled,
         OrderStep::Refunded => api::OrderState::Refunded,
     };
     let products = products.into_iter().map(product).collect();
@@ -129,6 +145,9 @@ pub(crate) fn matter(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -
         source: matter.sender.source,
         claimed: matter.sender.public,
         details: matter.details,
+        words: matter.thread.words.into_iter().map(words).collect(),
+        words_left_out: matter.thread.left_out,
+        waiting_since: text(matter.waiting),
     }
 }
 
@@ -137,15 +156,6 @@ pub(crate) fn conversation(one: Conversation) -> ConversationBody {
         one.mood.peak.zip(one.mood.end).zip(one.mood.peak_end()).map(|((peak, end), mean)| {
             PeakEndBody { peak: number(peak), end: number(end), peak_end: number(mean) }
         });
-    let words = one.words.into_iter().map(|words| WordsBody {
-        time: words.time.to_string(),
-        event: words.event,
-        side: side(words.side),
-        agent: words.agent,
-        text: words.text,
-        source: words.sender.source,
-        claimed: words.sender.public,
-    });
     let messages = one.messages.into_iter();
     ConversationBody {
         id: one.id,
@@ -160,10 +170,23 @@ pub(crate) fn conversation(one: Conversation) -> ConversationBody {
         first_response_seconds: one.first_response_ms.map(|ms| ms.unsigned_abs() / 1_000),
         agents: one.agents,
         handovers: one.handovers,
-        words: words.collect(),
-        words_left_out: one.words_left_out,
+        words: one.thread.words.into_iter().map(words).collect(),
+        words_left_out: one.thread.left_out,
+        waiting_since: text(one.waiting),
         sentiment,
         details: one.details,
+    }
+}
+
+fn words(words: Words) -> WordsBody {
+    WordsBody {
+        time: words.time.to_string(),
+        event: words.event,
+        side: side(words.side),
+        agent: words.agent,
+        text: words.text,
+        source: words.sender.source,
+        claimed: words.sender.public,
     }
 }
 

@@ -17,6 +17,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
+use acquaint_cx::Data;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{Reading, Role, Shelf};
@@ -52,14 +53,17 @@ pub enum Depth {
     Notable,
     /// Those on one shelf.
     Shelf(Shelf),
+    /// The matters and the conversations, which answer each other.
+    Service,
 }
 
 impl Depth {
     fn rows_max(self, shelf: Shelf) -> usize {
         match (self, shelf) {
             (Self::Shelf(own), _) if own != shelf => 0,
+            (Self::Service, Shelf::Orders | Shelf::Remarks | Shelf::Events) => 0,
             // An open matter can have any age.
-            (Self::Shelf(_) | Self::Notable, _) | (_, Shelf::Matters) => ROWS_MAX,
+            (Self::Shelf(_) | Self::Service | Self::Notable, _) | (_, Shelf::Matters) => ROWS_MAX,
             (Self::Recent, Shelf::Orders | Shelf::Contacts) => 200,
             (Self::Recent, Shelf::Remarks | Shelf::Events) => 40,
         }
@@ -94,7 +98,13 @@ impl ReadContext<'_> {
     ) -> Result<Told, Error> {
         let (reports, truncated) = self.reports(view, folded, disclosed, depth)?;
         let rules = folded.profile.order_rules(self.workspace.order_rules());
-        Ok(Told { story: Story::of(reports, &rules), truncated })
+        let mut story = Story::of(reports, &rules);
+        if !self.disclosure.shows_data(&[Data::Interactions]) {
+            // The reply can be among the hidden events.
+            story.matters.iter_mut().for_each(|matter| matter.waiting = None);
+            story.conversations.iter_mut().for_each(|one| one.waiting = None);
+        }
+        Ok(Told { story, truncated })
     }
 
     /// The visible reports of such a profile in no order, and whether older ones are missing.

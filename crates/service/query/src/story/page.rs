@@ -26,11 +26,10 @@ pub enum StoryPart {
 }
 
 impl StoryPart {
-    fn shelf(self) -> Shelf {
+    fn depth(self) -> Depth {
         match self {
-            Self::Orders => Shelf::Orders,
-            Self::Matters => Shelf::Matters,
-            Self::Conversations => Shelf::Contacts,
+            Self::Orders => Depth::Shelf(Shelf::Orders),
+            Self::Matters | Self::Conversations => Depth::Service,
         }
     }
 
@@ -91,7 +90,7 @@ impl Request {
         let folded = context.fold(&view)?;
         let disclosed = context.disclosed_of(&view, &folded);
         let Told { story, truncated } =
-            context.story(&view, &folded, &disclosed, Depth::Shelf(self.part.shelf()))?;
+            context.story(&view, &folded, &disclosed, self.part.depth())?;
         let (id, pending, at) = (render::profile_id(view.canonical), view.pending, now());
         let withheld = disclosed.withheld(|_| false, true);
         let json = match self.part {

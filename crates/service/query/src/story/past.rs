@@ -90,6 +90,7 @@ impl ReadContext<'_> {
         }
         self.view.refund(self.view.spent() - spent);
         history.truncated |= next.is_some() || !is_complete(view, folded);
+        history.is_anonymous = view.members.iter().all(|member| self.is_device(member.rank));
         let identifiers = view.members.iter().flat_map(|member| {
             member.identifiers.iter().filter_map(|one| {
                 let namespace = self.spec(member.rank.0)?.name.clone();

@@ -4,6 +4,7 @@
 //! first command of the group ──┐
 //! first or other aliases ──────┤
 //! purposes of opt-outs ────────┤
+//! edition of the rules ────────┤
 //! source revoked, or restored ─┴─► queue of sweeps ─► anchor by anchor ─► page by page
 //! ```
 //!
@@ -20,7 +21,7 @@ mod sweep;
 
 use acquaint_consensus::At;
 use acquaint_feed::FeedWriter;
-use acquaint_profile::reading::{Aliases, OptOuts};
+use acquaint_profile::reading::{Aliases, Edition, OptOuts};
 use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
 use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, StoredBytesRow, Sweep};
@@ -92,6 +93,18 @@ pub(super) fn read_opt_outs(
     {
         let rules = ReadingRow { opt_outs: Some(opt_outs), ..known };
         read_again(workspace, &rules, Selection::OptOuts, batch)?;
+    }
+    Ok(AnchorsOutcome::Refolded)
+}
+
+/// Sets the edition of an indexed workspace, and begins a sweep in the same way.
+pub(super) fn read_by_edition(
+    workspace: WorkspaceId,
+    edition: Edition,
+    batch: &mut Batch<'_>,
+) -> Result<AnchorsOutcome, Error> {
+    if let Some(known) = reading(workspace, batch)?.filter(|known| known.edition != edition) {
+        read_again(workspace, &ReadingRow { edition, ..known }, Selection::Stories, batch)?;
     }
     Ok(AnchorsOutcome::Refolded)
 }

@@ -1,6 +1,6 @@
 //! The search for the anchors of a workspace that need a refold, in the order of their keys.
 
-use acquaint_profile::reading::{Aliases, OptOut};
+use acquaint_profile::reading::Aliases;
 use acquaint_profile::rollup::Consent;
 use acquaint_profile::{Day, Flags, IdentifierId, StrandId, Timestamp, WorkspaceId};
 use acquaint_storage::row::{InteractionRow, RollupRow, Selection, StrandRow, Sweep};
@@ -20,7 +20,7 @@ impl Known<'_> {
     /// revoked interaction, whose refusal still counts.
     fn may_have_opt_out(&self, row: &RollupRow) -> bool {
         let events = &row.rollup.events;
-        let is_opt_out = |name: &String| OptOut::of(&self.aliases.event(name)).is_some();
+        let is_opt_out = |name: &String| self.aliases.is_opt_out(name);
         self.has_revoked || events.truncated || events.entries.keys().any(is_opt_out)
     }
 }

@@ -3,6 +3,7 @@
 mod audiences;
 mod bounds;
 mod deliveries;
+mod figures;
 mod laws;
 mod maintenance;
 mod purposes;

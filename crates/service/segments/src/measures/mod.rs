@@ -1,26 +1,25 @@
 //! The measures of a population, and the customers behind each number.
 
-use std::ops::RangeInclusive;
+pub(crate) mod period;
+
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Scope, with_sections};
 use acquaint_api::experience::{
-    MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody, PopulationQuery,
+    IntervalBody, MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody,
+    PopulationQuery, PreviousBody,
 };
-use acquaint_cx::{By, Data, Figure, Measure, Outcome, Question, Sum};
+use acquaint_cx::{By, Data, Figure, Interval, Measure, Outcome, Question, Sum};
 use acquaint_error::Error;
-use acquaint_profile::{Day, Timestamp};
+use acquaint_profile::Day;
 use acquaint_query::json_number;
 
 use crate::Segments;
 use crate::masks::USUAL_CHANNELS;
 use crate::members::page_of;
 use crate::population::Population;
-use crate::segments::{duration_ms, invalid};
+use crate::segments::invalid;
 
-const DAY_MS: i64 = 86_400_000;
-/// The period of a measure that needs one.
-const PERIOD_DAYS_DEFAULT: u32 = 30;
 /// The customers who must share the name of a group, so that it is no identifier of one of them.
 const SHARERS_MIN: u64 = 5;
 
@@ -31,13 +30,11 @@ impl Segments {
         caller: &Caller,
         query: &PopulationQuery,
     ) -> Result<MeasuresBody, Error> {
-        let days = self.period(query)?;
+        let period = self.period(caller, query)?;
         let read = move |population: &Population<'_>| {
-            let questions = Measure::all().map(|measure| question(measure, &days));
+            let questions = Measure::all().map(|measure| period.question(measure));
             let questions: Vec<_> = questions.filter(|one| population.shows(one)).collect();
-            let outcomes = questions.iter().zip(population.sum(&questions)?);
-            let measures = outcomes.map(|(question, outcome)| population.body(question, outcome));
-            Ok(MeasuresBody { measures: measures.collect() })
+            Ok(MeasuresBody { measures: population.bodies(&questions, &period.warnings)? })
         };
         self.read_population(caller, Action::ReadMeasures, query.segment.clone(), read).await
     }
@@ -58,9 +55,10 @@ impl Segments {
                 "`group`, `class`, `limit` and `page` belong to /v1/measures/{name}/customers",
             ));
         }
-        let question = self.question(caller, name, query)?;
+        let (question, warnings) = self.question(caller, name, query)?;
         let read = move |population: &Population<'_>| {
-            Ok(population.body(&question, population.outcome(&question)?))
+            population.require(&question)?;
+            Ok(population.bodies(&[question], &warnings)?.remove(0))
         };
         self.read_population(caller, Action::ReadMeasures, query.segment.clone(), read).await
     }
@@ -72,15 +70,17 @@ impl Segments {
         name: &str,
         query: &MeasureQuery,
     ) -> Result<MembersBody, Error> {
-        let mut question = self.question(caller, name, query)?;
+        let (mut question, warnings) = self.question(caller, name, query)?;
         let (after, limit) = page_of(query.page.as_deref(), query.limit)?;
         let MeasureQuery { segment, group, class, .. } = query.clone();
         if group.is_some() && question.by.is_none() {
             return Err(invalid("`group` requires `by`"));
         }
         let read = move |population: &Population<'_>| {
+            population.require(&question)?;
             // The sum decides on the currency or scale, and on the agents that are shown.
-            let Outcome { unit, groups, .. } = population.outcome(&question)?;
+            let Outcome { unit, groups, .. } =
+                population.sum(std::slice::from_ref(&question))?.remove(0);
             question.unit = unit;
             let (mut ids, mut total) = (Vec::new(), 0);
             if group.as_ref().is_none_or(|group| groups.iter().any(|(key, _)| key == group)) {
@@ -96,17 +96,18 @@ impl Segments {
                     Ok(true)
                 })?;
             }
-            population.page(&ids, limit, total)
+            Ok(MembersBody { warnings, ..population.page(&ids, limit, total)? })
         };
         self.read_population(caller, Action::ReadMembers, segment, read).await
     }
 
+    /// The question of a query, and the warnings about its period.
     fn question(
         &self,
         caller: &Caller,
         name: &str,
         query: &MeasureQuery,
-    ) -> Result<Question, Error> {
+    ) -> Result<(Question, Vec<String>), Error> {
         let measure = Measure::parse(name)
             .map_err(|error| invalid(format!("unknown measure `{name}`: {error}")))?;
         let MeasureQuery { segment, from, to, within, by, basis, currency, scale, .. } =
@@ -120,25 +121,9 @@ impl Segments {
             Some("customers") => true,
             Some(_) => return Err(invalid("unknown `basis`: expected responses or customers")),
         };
-        let days = self.period(&PopulationQuery { segment, from, to, within })?;
+        let period = self.period(caller, &PopulationQuery { segment, from, to, within })?;
         let unit = currency.map(|code| code.to_uppercase()).or(scale);
-        Ok(Question { by, newest_only, unit, ..question(measure, &days) })
-    }
-
-    /// The days of a query. Without a start, they begin with day 0.
-    pub(crate) fn period(&self, query: &PopulationQuery) -> Result<RangeInclusive<Day>, Error> {
-        let to = day("to", query.to.as_deref())?.unwrap_or(self.now().day());
-        let from = match (day("from", query.from.as_deref())?, &query.within) {
-            (Some(_), Some(_)) => return Err(invalid("`within` contradicts `from`")),
-            (from, None) => from.unwrap_or(Day(0)),
-            (None, Some(within)) => {
-                let ms = duration_ms(within).filter(|ms| *ms > 0 && ms % DAY_MS == 0);
-                let ms =
-                    ms.ok_or_else(|| invalid("`within`: expected whole days, such as `30d`"))?;
-                first_day(to, u32::try_from(ms / DAY_MS).unwrap_or(u32::MAX))
-            }
-        };
-        if from > to { Err(invalid("`from` is after `to`")) } else { Ok(from..=to) }
+        Ok((Question { by, newest_only, unit, ..period.question(measure) }, period.warnings))
     }
 }
 
@@ -154,20 +139,51 @@ impl Population<'_> {
             .retain(|data| *data != Data::Texts || workspace.experience.stage_reads.contains(data));
         // A profile has sums. The days of single answers and orders are a part of the interactions.
         reads.extend(
-            (question.by.is_some() || question.from > Day(0) || question.to < self.at.day())
-                .then_some(Data::Interactions),
+            (question.by.is_some()
+                || question.from > Day(0)
+                || question.to < self.zone().day(self.at))
+            .then_some(Data::Interactions),
         );
         self.context.disclosure().shows_data(&reads)
     }
 
-    fn outcome(&self, question: &Question) -> Result<Outcome, Error> {
+    fn require(&self, question: &Question) -> Result<(), Error> {
         let what = format!("the measure `{}`", question.measure.name());
-        self.context.disclosure().require_data(self.shows(question), &what)?;
-        Ok(self.sum(std::slice::from_ref(question))?.remove(0))
+        Ok(self.context.disclosure().require_data(self.shows(question), &what)?)
     }
 
     /// Answers questions in one pass over the customers.
     pub(crate) fn sum(&self, questions: &[Question]) -> Result<Vec<Outcome>, Error> {
+        let sums = questions.iter().zip(self.add_up(questions)?);
+        Ok(sums.map(|(question, sum)| self.finish(question, sum)).collect())
+    }
+
+    /// The same as responses, each with the period before.
+    fn bodies(
+        &self,
+        questions: &[Question],
+        warnings: &[String],
+    ) -> Result<Vec<MeasureBody>, Error> {
+        let earlier = Vec::from_iter(questions.iter().filter_map(Question::previous));
+        let mut sums = self.add_up(&[questions, &earlier].concat())?;
+        let mut earlier_sums = sums.split_off(questions.len()).into_iter();
+        let bodies = questions.iter().zip(sums).map(|(question, sum)| {
+            let mut body = self.body(question, self.finish(question, sum));
+            if let Some(Question { from, to, .. }) = question.previous()
+                && let Some(sum) = earlier_sums.next()
+            {
+                let Outcome { total, unit, .. } = sum.finish_in(body.measured_in.as_deref());
+                let MeasureGroupBody { value, n, interval, .. } = group((String::new(), total));
+                let (from, to) = (from.to_string(), to.to_string());
+                body.previous = Some(PreviousBody { from, to, value, n, interval });
+                body.measured_in = body.measured_in.or(unit);
+            }
+            MeasureBody { warnings: warnings.to_vec(), ..body }
+        });
+        Ok(bodies.collect())
+    }
+
+    fn add_up(&self, questions: &[Question]) -> Result<Vec<Sum>, Error> {
         let sums = questions.iter().cloned().map(Sum::new).collect::<Result<Vec<_>, _>>();
         let mut sums = sums.map_err(invalid)?;
         self.for_each(None, |_, encoded| {
@@ -175,18 +191,17 @@ impl Population<'_> {
             sums.iter_mut().for_each(|sum| sum.add(&contribution));
             Ok(true)
         })?;
-        let mut outcomes: Vec<_> = sums.into_iter().map(Sum::finish).collect();
-        for (question, outcome) in questions.iter().zip(&mut outcomes) {
-            if self.context.disclosure().hides_identifiers()
-                && matches!(
-                    question.by,
-                    Some(By::Channel | By::Touchpoint | By::Survey | By::Agent)
-                )
-            {
-                self.hide_identifiers(outcome);
-            }
+        Ok(sums)
+    }
+
+    fn finish(&self, question: &Question, sum: Sum) -> Outcome {
+        let mut outcome = sum.finish();
+        if self.context.disclosure().hides_identifiers()
+            && matches!(question.by, Some(By::Channel | By::Touchpoint | By::Survey | By::Agent))
+        {
+            self.hide_identifiers(&mut outcome);
         }
-        Ok(outcomes)
+        outcome
     }
 
     /// Leaves out the groups whose names, which senders choose, can contain an identifier.
@@ -205,7 +220,7 @@ impl Population<'_> {
     }
 
     fn body(&self, question: &Question, outcome: Outcome) -> MeasureBody {
-        let MeasureGroupBody { value, n, customers, num, den, classes, .. } =
+        let MeasureGroupBody { value, n, customers, num, den, classes, interval, .. } =
             group((String::new(), outcome.total));
         MeasureBody {
             name: question.measure.name().to_owned(),
@@ -226,28 +241,11 @@ impl Population<'_> {
             left_out: outcome.left_out,
             truncated: outcome.truncated,
             building: self.building(),
+            interval,
+            time_zone: Some(self.zone().name().to_owned()),
+            ..MeasureBody::default()
         }
     }
-}
-
-pub(crate) fn question(measure: Measure, days: &RangeInclusive<Day>) -> Question {
-    let (from, to) = days.clone().into_inner();
-    let lacks_period = from == Day(0) && measure.needs_period();
-    Question::new(measure, if lacks_period { first_day(to, PERIOD_DAYS_DEFAULT) } else { from }, to)
-}
-
-/// The question for a measure that the program names.
-pub(crate) fn named(
-    name: &str,
-    by: Option<By>,
-    days: &RangeInclusive<Day>,
-) -> Result<Question, Error> {
-    let measure = Measure::parse(name).map_err(|error| Error::Inconsistent(error.to_string()))?;
-    Ok(Question { by, ..question(measure, days) })
-}
-
-pub(crate) fn first_day(last: Day, days: u32) -> Day {
-    Day(last.0.saturating_sub(days - 1))
 }
 
 pub(crate) fn group((key, figure): (String, Figure)) -> MeasureGroupBody {
@@ -259,15 +257,10 @@ pub(crate) fn group((key, figure): (String, Figure)) -> MeasureGroupBody {
         num: json_number(figure.num),
         den: figure.den,
         classes: figure.classes.into_iter().collect(),
+        interval: figure.interval.and_then(interval),
     }
 }
 
-/// Parses a day. A time stands for its UTC day.
-pub(crate) fn day(name: &str, text: Option<&str>) -> Result<Option<Day>, Error> {
-    let parse = |text| {
-        Timestamp::parse_rfc3339(&format!("{text}T00:00:00Z"))
-            .or_else(|_| Timestamp::parse_rfc3339(text))
-    };
-    let day = text.map(|text| parse(text).map(Timestamp::day)).transpose();
-    day.map_err(|_| invalid(format!("`{name}`: expected a day such as 2026-01-31")))
+fn interval(Interval { low, high }: Interval) -> Option<IntervalBody> {
+    Some(IntervalBody { low: json_number(low)?, high: json_number(high)? })
 }

@@ -1,19 +1,21 @@
-//! The members of a segment: their pages, a preview, their persona, and the reason for one of them.
+//! The members of a segment: their pages, their persona, and the reason for one of them.
+
+mod preview;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use acquaint_access::{Action, Caller, Disclosed, with_sections};
+use acquaint_access::{Action, Caller, Disclosed};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     ConditionBody, CountBody, EvaluationBound, MembersBody, MembersQuery, MembershipBody,
-    PersonaBody, SegmentMemberBody, SegmentRequest,
+    PersonaBody, SegmentMemberBody,
 };
 use acquaint_api::limits::{MEMBERS_PAGE_DEFAULT, MEMBERS_PAGE_MAX};
 use acquaint_api::profiles::Section;
-use acquaint_cx::{Condition, Customer, Definitions, WORK_MAX};
+use acquaint_cx::{Customer, Definitions, WORK_MAX};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS, ProfileId};
@@ -21,14 +23,11 @@ use acquaint_query::{Depth, MEASURED_DATA, ReadContext, page_size, profile_key};
 use serde_json::Value;
 
 use crate::Segments;
-use crate::definitions::{check_namespaces, condition, invalid_segment, readable};
+use crate::definitions::{condition, readable};
 use crate::masks::description;
 use crate::population::Population;
 use crate::profile_id::{standings_of, stored};
 
-/// The customers that a preview evaluates, and the members that it lists.
-const PREVIEW_CUSTOMERS: u64 = 5_000;
-const PREVIEW_MEMBERS: usize = 20;
 /// The members that a persona is taken from, and the entries of each of its lists.
 const PERSONA_MEMBERS: u64 = 500;
 const PERSONA_ENTRIES: usize = 10;
@@ -58,43 +57,6 @@ impl Segments {
             population.page(&ids, limit, population.total()?)
         };
         self.read_population(caller, Action::ReadMembers, Some(name.to_owned()), read).await
-    }
-
-    /// The number of the customers for whom a condition holds, and some of them.
-    pub async fn preview_segment(
-        self: &Arc<Self>,
-        caller: &Caller,
-        request: &SegmentRequest,
-    ) -> Result<MembersBody, Error> {
-        let when = request.when.as_ref().unwrap_or(&Value::Null);
-        check_namespaces(&*self.local.workspace(caller.workspace)?, when, "/when")?;
-        let condition = Condition::parse(when).map_err(invalid_segment)?;
-        let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());
-        let read = move |population: &Population<'_>| {
-            let context = population.context;
-            let (known, disclosure) =
-                (&context.workspace.experience.definitions, context.disclosure());
-            known.check(&name, &condition).map_err(invalid_segment)?;
-            let reads = with_sections(known.reads(&condition), &context.workspace.story.aliases);
-            disclosure.require_data(disclosure.shows_data(&reads), "the condition")?;
-            let (definitions, mut ids) = (known.with(&name, condition), Vec::new());
-            let mut is_undecided = false;
-            let (sample, is_all) =
-                population.sample(&definitions, PREVIEW_CUSTOMERS, |id, customer, _| {
-                    let moment = customer.at(population.at);
-                    ids.extend(moment.is_member(&name).then_some(id));
-                    is_undecided |= moment.is_over_budget();
-                    moment.work()
-                })?;
-            let found = ids.len() as u64;
-            let total = if is_all { found } else { found * population.total()? / sample };
-            let mut page = population.page(&ids, PREVIEW_MEMBERS, total)?;
-            page.truncated |= is_undecided;
-            page.bounds.extend(is_undecided.then_some(EvaluationBound::CustomerWork));
-            page.bounds.extend((!is_all).then_some(EvaluationBound::Sample));
-            Ok(MembersBody { next: None, sampled: !is_all, ..page })
-        };
-        self.read_population(caller, Action::ReadMembers, None, read).await
     }
 
     /// The measured facts about the members of a segment.
@@ -257,10 +219,10 @@ impl Population<'_> {
             total,
             next: (ids.len() > limit).then(|| id_text(ids[limit - 1])),
             building: self.building(),
-            sampled: false,
             truncated: bounds.iter().any(|bound| *bound != EvaluationBound::WorkspaceTurn),
             bounds,
             position: self.position.clone(),
+            ..MembersBody::default()
         })
     }
 

@@ -1,0 +1,63 @@
+//! The events of a customer as measures and conditions count them: each order and answer once.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_profile::reading::{OrderStep, Role};
+use acquaint_profile::{Day, Profile, Timestamp};
+use acquaint_story::Story;
+
+use super::questionnaire::keep_last_answers;
+use super::{Event, History};
+use crate::Zone;
+
+/// The name of all placed orders, also of cancelled and unpaid ones: each ends a cart. No condition
+/// can have this name, because it is not plain.
+pub(crate) const ORDERED: &str = "#ordered";
+
+/// Events by their plain names, in the order of time.
+pub(super) type ByName<'a> = BTreeMap<&'a str, Vec<&'a Event>>;
+
+/// The sorted events, and the same by their names.
+pub(super) fn counted<'a>(history: &'a History, story: &Story) -> (Vec<&'a Event>, ByName<'a>) {
+    let orders = story.orders.iter().filter(|order| order.settlement.is_of_counted_source());
+    let origins = BTreeMap::from_iter(orders.map(|order| {
+        let (time, message_id) = &order.origin;
+        ((time, message_id, &order.sender), order.settlement.counts())
+    }));
+    let (mut events, mut by_name) = (Vec::from_iter(history.events()), ByName::new());
+    events.sort();
+    keep_last_answers(&mut events);
+    events.retain(|&event| {
+        let mut list = |name: &'a str| by_name.entry(name).or_default().push(event);
+        let placed = event.report.as_ref().filter(|_| event.role == Role::Order(OrderStep::Placed));
+        let order = placed.and_then(|one| origins.get(&(&one.time, &one.message_id, &one.sender)));
+        let counts = placed.is_none() || order == Some(&true);
+        // The invoice of an order is no further order, but it is still `Invoice Paid`.
+        let is_payment = placed.is_some_and(|report| !report.name.contains("order"));
+        if counts {
+            list(&event.name);
+        }
+        if counts || is_payment {
+            event.other_names.iter().for_each(|name| list(name));
+        }
+        if order.is_some() && !is_payment {
+            list(ORDERED);
+        }
+        placed.is_none() || order.is_some()
+    });
+    (events, by_name)
+}
+
+/// The starts of the days with a visit. The profile adds the UTC days that the events lack.
+pub(super) fn active_days(profile: &Profile, history: &History, zone: &Zone) -> Vec<Timestamp> {
+    let (stored, seen) = (profile.rollup.active_days.iter(), profile.rollup.seen);
+    if zone.is_utc() {
+        return stored.map(Day::start).collect();
+    }
+    let visits = history.events().filter(|event| event.is_visit).map(|event| event.time);
+    let visits = Vec::from_iter(visits.chain(seen.last));
+    let covered = BTreeSet::from_iter(visits.iter().map(|time| time.day()));
+    let mut days = BTreeSet::from_iter(stored.filter(|day| !covered.contains(day)));
+    days.extend(visits.into_iter().map(|time| zone.day(time)));
+    days.into_iter().map(|day| zone.start(day)).collect()
+}

@@ -1,0 +1,50 @@
+//! The state of the relation with a customer: waiting, recommending, or cancelled.
+
+use acquaint_profile::Timestamp;
+
+use crate::Moment;
+use crate::settings::{Survey, Tone};
+use crate::span::Span;
+
+/// The time for which a recommendation holds.
+const ADVOCACY: Span = Span::Days(180);
+/// The events that end a cancellation, as an order does.
+const RETURNS: [&str; 4] = [
+    "subscription_started",
+    "subscription_created",
+    "subscription_resumed",
+    "subscription_reactivated",
+];
+
+impl Moment<'_> {
+    /// The cases without a first reply. Nobody closes a conversation, so it counts for 30 days.
+    pub(super) fn waiting_cases(&self) -> usize {
+        let cases = self.customer.cases.iter().filter(|case| case.expects_reply);
+        let waiting = cases.filter(|case| {
+            self.knows(case.opened)
+                && case.responded.map_or(case.is_waiting, |time| !self.knows(time))
+                && (case.is_ticket || self.is_within(case.opened, Span::MONTH))
+        });
+        waiting.count()
+    }
+
+    /// The time of the cancellation that holds.
+    pub(super) fn cancelled(&self) -> Option<Timestamp> {
+        let cancelled = *self.window(&self.customer.cancellations, None, |time| *time).last()?;
+        let returns = RETURNS.iter().filter_map(|name| Some(self.events(name, None).last()?.time));
+        returns.chain(self.last_order()).all(|time| time <= cancelled).then_some(cancelled)
+    }
+
+    /// The time of the recommendation that holds.
+    pub(super) fn recommended(&self) -> Option<Timestamp> {
+        let answers = self.customer.answers.iter().filter(|(event, answer)| {
+            answer.survey == Survey::Nps
+                && answer.tone() == Some(Tone::Positive)
+                && self.knows(event.time)
+        });
+        let invite = self.events("invite_sent", None).last().copied();
+        let latest = answers.map(|(event, _)| *event).chain(invite).map(|event| event.time).max();
+        let latest = latest.filter(|time| self.is_within(*time, ADVOCACY))?;
+        self.bad_experiences(ADVOCACY).iter().all(|bad| bad.time < latest).then_some(latest)
+    }
+}

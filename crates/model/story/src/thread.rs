@@ -1,0 +1,55 @@
+//! Threads: the texts of a conversation or a ticket, with their sides and times.
+
+use acquaint_profile::Timestamp;
+use acquaint_profile::reading::Side;
+use acquaint_profile::rollup::Sender;
+
+use crate::Report;
+
+/// The texts that a thread keeps.
+const WORDS_MAX: usize = 12;
+
+/// A thread.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Thread {
+    /// The first text of the customer and the latest texts, oldest first.
+    pub words: Vec<Words>,
+    /// The number of other texts.
+    pub left_out: u64,
+}
+
+/// A text in a thread.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Words {
+    /// The time.
+    pub time: Timestamp,
+    /// The name of the event.
+    pub event: String,
+    /// The side that speaks.
+    pub side: Option<Side>,
+    /// The agent, unless the customer speaks.
+    pub agent: Option<String>,
+    /// The text.
+    pub text: String,
+    /// The sender.
+    pub sender: Sender,
+}
+
+impl Thread {
+    /// Adds the text of a later report, if it has one.
+    pub(crate) fn add(&mut self, report: &Report, side: Option<Side>) {
+        self.words.extend(report.text.clone().map(|text| Words {
+            time: report.time,
+            event: report.event.clone().unwrap_or_default(),
+            side,
+            agent: report.agent.clone().filter(|_| side != Some(Side::Customer)),
+            text,
+            sender: report.sender.clone(),
+        }));
+        if self.words.len() > WORDS_MAX {
+            let is_request = matches!(self.words[0].side, Some(Side::Customer) | None);
+            self.words.remove(usize::from(is_request));
+            self.left_out += 1;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+//! The preview of a condition: its members, and what it could not compare.
+
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller, with_sections};
+use acquaint_api::experience::{EvaluationBound, FieldCoverageBody, MembersBody, SegmentRequest};
+use acquaint_cx::{Condition, Coverage, FieldCoverage};
+use acquaint_error::Error;
+use serde_json::Value;
+
+use crate::Segments;
+use crate::definitions::{check_namespaces, invalid_segment};
+use crate::population::Population;
+
+/// The customers that a preview evaluates, and the members that it lists.
+const PREVIEW_CUSTOMERS: u64 = 5_000;
+const PREVIEW_MEMBERS: usize = 20;
+
+impl Segments {
+    /// The number of the customers for whom a condition holds, and some of them.
+    pub async fn preview_segment(
+        self: &Arc<Self>,
+        caller: &Caller,
+        request: &SegmentRequest,
+    ) -> Result<MembersBody, Error> {
+        let when = request.when.as_ref().unwrap_or(&Value::Null);
+        check_namespaces(&*self.local.workspace(caller.workspace)?, when, "/when")?;
+        let condition = Condition::parse(when).map_err(invalid_segment)?;
+        let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());
+        let read = move |population: &Population<'_>| {
+            let context = population.context;
+            let (known, disclosure) =
+                (&context.workspace.experience.definitions, context.disclosure());
+            known.check(&name, &condition).map_err(invalid_segment)?;
+            let reads = with_sections(known.reads(&condition), &context.workspace.story.aliases);
+            disclosure.require_data(disclosure.shows_data(&reads), "the condition")?;
+            let (definitions, mut ids) = (known.previewing(&name, &condition), Vec::new());
+            let (mut is_undecided, mut coverage) = (false, Coverage::of(&condition));
+            let (sample, is_all) =
+                population.sample(&definitions, PREVIEW_CUSTOMERS, |id, customer, _| {
+                    let moment = customer.at(population.at);
+                    ids.extend(moment.is_member(&name).then_some(id));
+                    is_undecided |= moment.is_over_budget();
+                    coverage.add(&moment);
+                    moment.work()
+                })?;
+            let found = ids.len() as u64;
+            let total = if is_all { found } else { found * population.total()? / sample };
+            let mut page = population.page(&ids, PREVIEW_MEMBERS, total)?;
+            page.truncated |= is_undecided;
+            page.bounds.extend(is_undecided.then_some(EvaluationBound::CustomerWork));
+            page.bounds.extend((!is_all).then_some(EvaluationBound::Sample));
+            for field in coverage.finish() {
+                let FieldCoverage { pointer, kind, name, customers, not_compared, nearest } = field;
+                // The other names can be those of hidden data, or contain an identifier.
+                let nearest = nearest.filter(|_| disclosure.restriction().is_none());
+                let (kind, evaluated) = (kind.to_owned(), sample);
+                let body = FieldCoverageBody {
+                    pointer,
+                    kind,
+                    name,
+                    evaluated,
+                    customers,
+                    not_compared,
+                    nearest,
+                };
+                page.warnings.extend(warning(&body, is_all));
+                page.fields.push(body);
+            }
+            Ok(MembersBody { next: None, sampled: !is_all, ..page })
+        };
+        self.read_population(caller, Action::ReadMembers, None, read).await
+    }
+}
+
+fn warning(field: &FieldCoverageBody, is_all: bool) -> Option<String> {
+    let FieldCoverageBody { kind, name, evaluated, customers, not_compared, nearest, .. } = field;
+    if *customers == 0 {
+        let among = if is_all { String::new() } else { format!(" in a sample of {evaluated}") };
+        let proposal = nearest.as_ref().map(|name| format!("; the nearest name is `{name}`"));
+        return Some(format!(
+            "no customer{among} has the {kind} `{name}`{}",
+            proposal.unwrap_or_default()
+        ));
+    }
+    let values = if *not_compared == 1 { "value" } else { "values" };
+    (*not_compared > 0).then(|| {
+        format!(
+            "cannot compare {not_compared} {values} of the {kind} `{name}`: another type or an \
+             ambiguous spelling counts as missing"
+        )
+    })
+}
