@@ -33,6 +33,7 @@ pub mod cluster;
 pub mod context;
 mod error_code;
 pub mod experience;
+mod exported_fact;
 #[cfg(test)]
 mod fuzz;
 pub mod keys;
@@ -53,6 +54,7 @@ mod token;
 pub mod tracking;
 
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
+pub use exported_fact::{ExportedFact, SafeguardFactBody, SafeguardKind};
 pub use lifecycle::{erasure, retention, scrub};
 pub use page_token::PageToken;
 pub use position::Position;

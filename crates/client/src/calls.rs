@@ -1,6 +1,5 @@
 //! The calls of the HTTP API: one method per route.
 
-use acquaint_api::ReadOptions;
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
@@ -20,6 +19,7 @@ use acquaint_api::profiles::{
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody};
+use acquaint_api::{ExportedFact, ReadOptions};
 use reqwest::{Method, RequestBuilder, Response};
 
 use crate::client::parameters;
@@ -175,6 +175,14 @@ impl Client {
         self.read(self.authorized(Method::PUT, &["v1", "facts", &fact.id]).json(fact)).await
     }
 
+    /// States any fact of an export again, also a safeguard. Repeating it changes nothing.
+    pub async fn restore_exported_fact(
+        &self,
+        fact: &ExportedFact,
+    ) -> Result<ExportedFact, ClientError> {
+        self.read(self.authorized(Method::PUT, &["v1", "facts", fact.id()]).json(fact)).await
+    }
+
     /// Undoes an operator fact. Undoing a fact twice is not an error.
     pub async fn undo_fact(&self, id: &str) -> Result<(), ClientError> {
         self.command(self.authorized(Method::DELETE, &["v1", "facts", id])).await
@@ -308,7 +316,8 @@ impl Client {
     }
 
     /// Streams all profiles, interactions and operator facts. Each line is an
-    /// [`ExportLine`](acquaint_api::profiles::ExportLine).
+    /// [`ExportLine`](acquaint_api::profiles::ExportLine), or has a safeguard as an
+    /// [`ExportedFact`].
     pub async fn export(&self, at: &ReadOptions) -> Result<Response, ClientError> {
         let request = self.authorized(Method::GET, &["v1", "export"]);
         self.call(request.query(&parameters(at))).await

@@ -53,11 +53,6 @@ pub enum FactStatement {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         effect: Option<RevocationBody>,
     },
-    /// A decision stays, although its evidence was erased or has expired. Only exports have it.
-    Safeguard {
-        /// The decision.
-        safeguard: super::SafeguardBody,
-    },
 }
 
 /// The effect of revoking the statements of a source on the interactions that were stored then.

@@ -160,7 +160,6 @@ pub(super) fn line(fact: &FactBody) -> String {
         FactStatement::NeverLink { a, b } => format!("never-link {a} {b}"),
         FactStatement::Block { key } => format!("block {key}"),
         FactStatement::Split { key } => format!("split {key}"),
-        FactStatement::Safeguard { safeguard } => format!("safeguard: {}", safeguard.says()),
         FactStatement::Revoke { source } => format!("revoke {source}"),
         FactStatement::RevokeStatements { source, effect } => {
             format!("revoke {source} --statements{}", effect.map(effect_text).unwrap_or_default())

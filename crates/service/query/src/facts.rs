@@ -37,7 +37,7 @@ pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
     Ok(FactsBody { truncated: true, ..list })
 }
 
-/// The response body of a fact.
+/// The response body of an operator fact.
 pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody, Error> {
     let disclosed = context.disclosed_fact(&row.fact)?;
     let key = |identifier: &EvidenceIdentifier| {
@@ -55,11 +55,8 @@ pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody,
             Statement::RevokeStatements(source) => {
                 FactStatement::RevokeStatements { source: source.0.clone(), effect: None }
             }
-            Statement::Safeguard(safeguard) => {
-                let gone = || Error::Inconsistent("a safeguard has no identifier".into());
-                FactStatement::Safeguard {
-                    safeguard: context.safeguard(safeguard)?.ok_or_else(gone)?,
-                }
+            Statement::Safeguard(_) => {
+                return Err(Error::Inconsistent("a safeguard is no operator fact".into()));
             }
             Statement::RevokeMessage(revoked) => FactStatement::RevokeMessage {
                 key: key(&revoked.identifier),

@@ -1,5 +1,8 @@
 //! Keeps operator facts from bringing an erased person back. A fact stores its identifiers, and
 //! gives them a profile.
+//!
+//! A fact is checked before and after it is stored. The eraser reads the facts after the marks are
+//! stored, so either it finds the fact, or the second check finds the marks.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,11 +10,12 @@ use std::time::Duration;
 use acquaint_access::Workspace;
 use acquaint_api::ErrorCode;
 use acquaint_error::Error;
-use acquaint_identity::{EvidenceIdentifier, FactId, Reader, RowKey, RowValue};
+use acquaint_identity::{EvidenceIdentifier, Fact, FactId, Reader, RowKey, RowValue, Statement};
 use acquaint_profile::{Identifier, Timestamp};
 use acquaint_query::ReadContext;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::Graph;
+use acquaint_storage::command::IdentityCommand;
 
 use crate::Node;
 
@@ -47,6 +51,29 @@ impl Node {
             }
         }
         Ok(())
+    }
+
+    /// Erases and refuses those of some new facts that an erasure has overtaken.
+    pub(super) async fn confirm_unerased(
+        &self,
+        workspace: &Arc<Workspace>,
+        facts: &[Fact],
+    ) -> Result<(), Error> {
+        self.learn_of_erasures().await;
+        let mut result = Ok(());
+        for fact in facts {
+            let named = match &fact.statement {
+                Statement::RevokeMessage(message) => vec![&message.identifier],
+                other => other.ends(),
+            };
+            let checked = self.check_unerased(workspace, &named, Timestamp(fact.at_ms)).await;
+            if let Err(Error::Refused { code: ErrorCode::IdentifierBlocked, .. }) = checked {
+                let erase = IdentityCommand::EraseFact { workspace: workspace.id, fact: fact.id };
+                self.decide(workspace, &erase).await?;
+            }
+            result = result.and(checked);
+        }
+        result
     }
 
     /// Refuses the fact of an export, if an erasure has left only its id.

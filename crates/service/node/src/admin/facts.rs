@@ -37,12 +37,7 @@ impl Node {
 
     /// Adds a fact of an export, with its id and time. Repeating it changes nothing.
     pub async fn restore_fact(&self, caller: &Caller, fact: &FactBody) -> Result<FactBody, Error> {
-        let invalid = |name: &str| {
-            let message = format!("invalid `{name}`: expected that of an exported fact");
-            Error::refused(ErrorCode::InvalidRequest, message)
-        };
-        let id = fact.id.parse().map_err(|_| invalid("id"))?;
-        let at = Timestamp::parse_rfc3339(&fact.time).map_err(|_| invalid("time"))?;
+        let (id, at) = id_and_time(&fact.id, &fact.time, false)?;
         let request = FactRequest {
             statement: fact.statement.clone(),
             author: fact.author.clone(),
@@ -87,9 +82,7 @@ impl Node {
             FactStatement::Block { key }
             | FactStatement::Split { key }
             | FactStatement::RevokeMessage { key, .. } => vec![key],
-            FactStatement::Revoke { .. }
-            | FactStatement::RevokeStatements { .. }
-            | FactStatement::Safeguard { .. } => {
+            FactStatement::Revoke { .. } | FactStatement::RevokeStatements { .. } => {
                 return Ok(action.on(&id.to_string()).about([ALL_CUSTOMERS]));
             }
         };
@@ -126,13 +119,9 @@ impl Node {
             at_ms: at.0,
         };
         self.check_unerased(&workspace, &fact.statement.ends(), at).await?;
-        if id.is_of_safeguard() != matches!(fact.statement, Statement::Safeguard(_)) {
-            let message =
-                "invalid fact: a safeguard comes from an export, and has an id of its own kind";
-            return Err(Error::refused(ErrorCode::InvalidRequest, message));
-        }
         let command = IdentityCommand::State { workspace: workspace.id, fact: fact.clone() };
         self.decide(&workspace, &command).await?;
+        self.confirm_unerased(&workspace, std::slice::from_ref(&fact)).await?;
         if let Statement::RevokeMessage(message) = &fact.statement {
             self.exclude_message(&workspace, &fact, message).await?;
         }
@@ -283,9 +272,6 @@ impl Node {
                 bounded("source", source)?;
                 Ok(Statement::RevokeStatements(Source(stored_source(source).to_owned())))
             }
-            FactStatement::Safeguard { safeguard } => {
-                self.safeguard(workspace, safeguard).map(Statement::Safeguard)
-            }
             FactStatement::Revoke { source } => {
                 bounded("source", source)?;
                 Ok(Statement::Revoke(Source(source.clone())))
@@ -327,6 +313,21 @@ pub(crate) fn new_fact_id(at: Timestamp) -> FactId {
     let mut id: [u8; 16] = rand::rng().random();
     id[..8].copy_from_slice(&at.0.to_be_bytes());
     FactId(id)
+}
+
+/// The id and the time of an exported fact. Safeguards have their own range of ids.
+pub(super) fn id_and_time(
+    id: &str,
+    time: &str,
+    is_safeguard: bool,
+) -> Result<(FactId, Timestamp), Error> {
+    let invalid = |name: &str| {
+        let message = format!("invalid `{name}`: expected that of an exported fact");
+        Error::refused(ErrorCode::InvalidRequest, message)
+    };
+    let id = id.parse::<FactId>().ok().filter(|id| id.is_of_safeguard() == is_safeguard);
+    let id = id.ok_or_else(|| invalid("id"))?;
+    Ok((id, Timestamp::parse_rfc3339(time).map_err(|_| invalid("time"))?))
 }
 
 fn unknown_fact() -> Error {

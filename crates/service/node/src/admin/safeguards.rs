@@ -1,24 +1,49 @@
-//! Reads the safeguards of an export, with the hashes of this workspace.
+//! States the safeguards of an export, with the hashes of this workspace.
 
-use acquaint_access::Workspace;
-use acquaint_api::ErrorCode;
+use acquaint_access::{Action, Caller, Workspace};
 use acquaint_api::limits::MESSAGE_IDENTIFIERS_MAX as KEYS_MAX;
 use acquaint_api::profiles::{KeptPeriodBody, SafeguardBody, SafeguardEffect};
+use acquaint_api::{ErrorCode, SafeguardFactBody};
 use acquaint_error::Error;
 use acquaint_identity::{
-    Day, DayRange, KeptOwners, KeyId, OwnershipPeriod, PERIODS_MAX, Safeguard,
+    Day, DayRange, Fact, KeptOwners, KeyId, OwnershipPeriod, PERIODS_MAX, Safeguard, Statement,
 };
 use acquaint_profile::Timestamp;
+use acquaint_storage::command::IdentityCommand;
+use acquaint_storage::row::ALL_CUSTOMERS;
 
-use super::facts::identifier;
+use super::facts::{bounded, id_and_time, identifier};
 use crate::Node;
 
 impl Node {
-    pub(super) fn safeguard(
+    /// Adds a safeguard of an export, with its id and time. Repeating it changes nothing.
+    pub(crate) async fn restore_safeguard(
         &self,
-        workspace: &Workspace,
-        body: &SafeguardBody,
-    ) -> Result<Safeguard, Error> {
+        caller: &Caller,
+        body: &SafeguardFactBody,
+    ) -> Result<(), Error> {
+        let (id, at) = id_and_time(&body.id, &body.time, true)?;
+        let state = async {
+            self.local.check_space()?;
+            let workspace = self.local.workspace(caller.workspace)?;
+            bounded("author", &body.author)?;
+            bounded("reason", &body.reason)?;
+            self.learn_of_erasures().await;
+            self.check_id_unerased(&workspace, id)?;
+            let fact = Fact {
+                id,
+                statement: Statement::Safeguard(self.safeguard(&workspace, &body.safeguard)?),
+                author: body.author.clone(),
+                reason: body.reason.clone(),
+                at_ms: at.0,
+            };
+            self.decide(&workspace, &IdentityCommand::State { workspace: workspace.id, fact }).await
+        };
+        let operation = Action::RestoreFact.on(&id.to_string()).about([ALL_CUSTOMERS]);
+        self.audit.audited_change(caller, operation, state).await
+    }
+
+    fn safeguard(&self, workspace: &Workspace, body: &SafeguardBody) -> Result<Safeguard, Error> {
         let matching = self.local.serving(workspace)?.1.rules.rules.matching.clone();
         let vertex = |key: &str| {
             identifier(workspace, key).map(|one| matching.key_of(one.rank, &one.canonical).vertex)

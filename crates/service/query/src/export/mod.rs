@@ -26,11 +26,14 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use acquaint_access::{Disclosed, now};
-use acquaint_api::profiles::{ExportLine, WithheldBody};
+use acquaint_api::profiles::WithheldBody;
+use acquaint_api::{ExportedFact, SafeguardFactBody, SafeguardKind};
 use acquaint_error::Error;
-use acquaint_identity::{IdentifierId, KeyId, Statement};
+use acquaint_identity::{FactRow, IdentifierId, KeyId, Statement};
+use acquaint_profile::Timestamp;
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, KeyRange, Order, Slot, codec};
+use serde::Serialize;
 
 use self::chunks::{Chunks, Ended};
 use crate::context::ReadContext;
@@ -134,16 +137,34 @@ impl<'a> Export<'a> {
             };
             after = Some(last.fact.id);
             for row in page.iter().filter(|row| row.undone.is_none()) {
-                if let Statement::Safeguard(safeguard) = &row.fact.statement
-                    && self.context.safeguard(safeguard)?.is_none()
-                {
-                    continue;
+                if let Some(fact) = exported_fact(&self.context, row)? {
+                    self.chunks.line(&FactLine { fact })?;
                 }
-                let fact = facts::body(&self.context, row)?;
-                self.chunks.line(&ExportLine::Fact(Box::new(fact)))?;
             }
         }
     }
+}
+
+/// The line of a fact.
+#[derive(Serialize)]
+struct FactLine {
+    fact: ExportedFact,
+}
+
+/// The exported form of a fact. `None` for a safeguard whose identifiers are gone.
+fn exported_fact(context: &ReadContext<'_>, row: &FactRow) -> Result<Option<ExportedFact>, Error> {
+    let Statement::Safeguard(safeguard) = &row.fact.statement else {
+        return Ok(Some(ExportedFact::Operator(facts::body(context, row)?)));
+    };
+    let Some(safeguard) = context.safeguard(safeguard)? else { return Ok(None) };
+    Ok(Some(ExportedFact::Safeguard(SafeguardFactBody {
+        id: row.fact.id.to_string(),
+        kind: SafeguardKind::Safeguard,
+        safeguard,
+        author: row.fact.author.clone(),
+        reason: row.fact.reason.clone(),
+        time: Timestamp(row.fact.at_ms).to_string(),
+    })))
 }
 
 /// Writes the line of an interaction, if it is visible.

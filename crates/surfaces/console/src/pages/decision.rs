@@ -85,7 +85,6 @@ pub(super) fn words(statement: &FactStatement) -> Markup {
             }
             FactStatement::Split { key } => { (identifier(key)) " is a profile of its own" }
             FactStatement::Block { key } => { (identifier(key)) " identifies no customer" }
-            FactStatement::Safeguard { safeguard } => { (text(&safeguard.says())) }
             FactStatement::Revoke { source } => {
                 "The source " (text(source)) " links no identifiers"
             }

@@ -34,8 +34,8 @@ const EXPORT_FILE: &str = "attachment; filename=\"export.ndjson\"";
     tag = "export",
     params(ReadParameters),
     responses(
-        (status = 200, description = "Lines of JSON.", content_type = "application/x-ndjson",
-            body = acquaint_api::profiles::ExportLine),
+        (status = 200, description = "Lines of JSON. A `fact` can also be a `SafeguardFactBody`.",
+            content_type = "application/x-ndjson", body = acquaint_api::profiles::ExportLine),
         (status = 503, description = "Too many exports are running.", body = ErrorBody),
     ),
 )]
