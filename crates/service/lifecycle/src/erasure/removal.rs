@@ -77,7 +77,7 @@ impl Lifecycle {
         // Without a fact that keeps two people apart, remaining evidence would merge them.
         self.local.catch_up().await?;
         let group = self.local.workspace(workspace)?.identity_group;
-        for fact in facts.erased {
+        for fact in self.read(workspace, move |context| facts.erased(context)).await? {
             let command = IdentityCommand::EraseFact { workspace, fact };
             self.local.replica().decide(group, &command, self.local.wait_max()).await?;
         }

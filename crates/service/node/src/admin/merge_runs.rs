@@ -126,18 +126,21 @@ impl Node {
         // The plan can be from before an erasure.
         let named = Vec::from_iter(plan.links.iter().flat_map(|(link, _)| link.ends()));
         self.check_unerased(&workspace, &named, Timestamp(plan.at_ms)).await?;
-        let command = |(link, pair): &(Statement, DuplicateBody)| {
-            let fact = run.fact(caller, link.clone(), pair.score, plan.at_ms);
-            Ok(IdentityCommand::State { workspace: workspace.id, fact })
+        let fact = |(link, pair): &(Statement, DuplicateBody)| {
+            run.fact(caller, link.clone(), pair.score, plan.at_ms)
         };
-        let commands: Vec<_> = plan.links.iter().map(command).collect();
+        let facts: Vec<_> = plan.links.iter().map(fact).collect();
+        let command = |fact| Ok(IdentityCommand::State { workspace: workspace.id, fact });
+        let commands: Vec<_> = facts.iter().cloned().map(command).collect();
         if !commands.is_empty() {
             let workspace = &workspace;
             let state = |command| async move { self.decide(workspace, &command).await };
             let merged: Vec<_> = plan.links.iter().flat_map(|(link, _)| customers(link)).collect();
             let operation = Action::MergeDuplicates.on(&run.id()).about(merged);
             let stated = stream::iter(commands).try_for_each_concurrent(IN_FLIGHT, state);
-            self.audit.audited_change(caller, operation, stated).await?;
+            let stated = self.audit.audited_change(caller, operation, stated).await;
+            // A step that has failed can have stored some facts.
+            stated.and(self.confirm_unerased(workspace, &facts).await)?;
             self.duplicates.count_merges(plan.links.len());
         }
         Ok(())

@@ -1,11 +1,16 @@
 //! An anchors group stops the message of a sender that has not learned of an erasure, and an
-//! erasure needs no new command while a node lacks them.
+//! erasure needs no new command while a node lacks them. No fact passes an erasure.
 
+use std::task::{Context, Waker};
+use std::time::Duration;
+
+use acquaint_api::ErrorCode;
 use acquaint_api::erasure::ErasureRequest;
+use acquaint_node::{Node, Timestamp};
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, COMMANDS};
 use acquaint_storage::row::{EntryRow, ErasureRow, ErasureSurvey, PayloadRow};
 use acquaint_storage::{GroupId, Key, NameHash, Read, codec};
-use serde_json::json;
+use serde_json::{from_value, json};
 
 use super::cluster::Cluster;
 use super::support::{caller, ingest, lookup, open, track, until};
@@ -57,4 +62,56 @@ async fn an_erasure_beside_an_older_node_has_no_survey_and_lifts_no_refusal() {
     ingest(node, &[json!({"type": "page", "userId": "ada", "context": context})]).await;
     assert!(lookup(node, "user_id:ada").await.unwrap().consents.unwrap_or_default().is_empty());
     cluster.shutdown().await;
+}
+
+async fn erase_ada(node: &Node) {
+    let request = ErasureRequest { keys: vec!["user_id:ada".into()], ..ErasureRequest::default() };
+    node.lifecycle.erase(&caller(node), "e", &request).await.unwrap();
+    until("the erasure", || !node.local.workspaces().erasures().has_uncleared()).await;
+}
+
+async fn count_facts(node: &Node) -> usize {
+    node.query.list_facts(&caller(node)).await.unwrap().facts.len()
+}
+
+/// A fact between the plan and the marks of a request has such a time.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_takes_a_fact_with_a_later_time() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    ingest(&node, &["ada", "bob", "eve"].map(|user| track("1", user, "Viewed"))).await;
+    let time = Timestamp(acquaint_access::now().0 + 600_000).to_string();
+    for (id, key) in [("01", "user_id:ada"), ("02", "user_id:eve")] {
+        let fact = json!({"id": id.repeat(16), "kind": "never_link", "a": key, "b": "user_id:bob",
+            "author": "test", "reason": "two people", "time": time});
+        node.restore_fact(&caller(&node), &from_value(fact).unwrap()).await.unwrap();
+    }
+    erase_ada(&node).await;
+    assert_eq!(count_facts(&node).await, 1);
+    assert!(lookup(&node, "user_id:ada").await.is_err());
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_fact_that_an_erasure_overtakes_erases_itself() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    ingest(&node, &["ada", "bob"].map(|user| track("1", user, "Viewed"))).await;
+    let fact = json!({"kind": "never_link", "a": "user_id:ada", "b": "user_id:bob",
+        "author": "test", "reason": "two people"});
+    let (caller, fact) = (caller(&node), from_value(fact).unwrap());
+    // The request pauses as soon as its fact is stored.
+    let mut stating = Box::pin(node.put_fact(&caller, &fact));
+    while count_facts(&node).await == 0 {
+        assert!(stating.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        node.local.barrier().await.unwrap();
+    }
+    // No eraser finds the fact, as if it had already read them all.
+    node.stop_workers().await;
+    let request = ErasureRequest { keys: vec!["user_id:ada".into()], ..ErasureRequest::default() };
+    node.lifecycle.erase(&caller, "e", &request).await.unwrap();
+    assert_eq!(stating.await.unwrap_err().code(), ErrorCode::IdentifierBlocked);
+    assert_eq!(count_facts(&node).await, 0);
+    node.shutdown().await;
 }
