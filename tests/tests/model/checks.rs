@@ -131,6 +131,18 @@ pub(super) async fn the_erased_stay_erased(run: &Run) {
     }
 }
 
+/// Law: a figure of the population is the sum of the figures in the profiles.
+pub(super) async fn the_figures_add_up(run: &Run) {
+    let export = String::from_utf8(run.server.export_settled().await).unwrap();
+    let lines = export.lines().map(|line| line.parse::<Value>().unwrap());
+    let orders: u64 = lines.map(|line| Customer::of(&line["profile"]).orders).sum();
+    until(&run.server, "the orders of all profiles", async || {
+        let (_, revenue) = run.server.get("/v1/measures/revenue").await;
+        revenue["n"] == orders && revenue["value"] == 5 * orders
+    })
+    .await;
+}
+
 /// Invariant: only a later grant with a certain time lifts a refusal.
 pub(super) fn doubt_grants_nothing(run: &Run, now: &Observed) {
     for person in run.people.all.iter().filter(|person| !person.is_erased) {
@@ -163,7 +175,7 @@ pub(super) fn no_entry_has_fired(run: &Run, before: &Observed) {
 }
 
 /// Invariant: the receiver's audience has only members who have granted, and lacks none of them
-/// unless a transition says why, or a restore has told the receiver to read the members again.
+/// unless maintenance has admitted them, or a restore has told the receiver to read them again.
 pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
     let members = now.customers.values().filter(|one| one.is_member && one.has_granted);
     let expected: BTreeSet<_> = members.map(|one| one.logins.clone()).collect();
@@ -176,9 +188,7 @@ pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
                 if trigger["kind"] == "entered" { entered.insert(id) } else { entered.remove(&id) };
         }
         let transitions = transitions(run).await;
-        let is_quiet =
-            |one: &&Value| one["reason"] == "maintenance" || one["reason"] == "id_changed";
-        let quiet = transitions.iter().filter(is_quiet);
+        let quiet = transitions.iter().filter(|one| one["reason"] == "maintenance");
         let quiet = quiet.map(|one| one["profileId"].as_str().unwrap().to_owned());
         let quiet = quiet.chain(run.restored_audience.clone()).collect();
 

@@ -84,6 +84,7 @@ async fn check_history(seed: u64, further: usize) {
         let after = Observed::of(&run).await;
         checks::the_data_decides_the_profiles(&mut run).await;
         checks::the_erased_stay_erased(&run).await;
+        checks::the_figures_add_up(&run).await;
         checks::doubt_grants_nothing(&run, &after);
         if step.is_maintenance() {
             checks::maintenance_is_no_news(step, &before, &after);

@@ -29,12 +29,15 @@ pub(crate) struct Origin {
     pub(crate) ids: BTreeSet<IdentifierId>,
     is_by_operator: bool,
     is_by_maintenance: bool,
+    /// Whether one of them has become several.
+    is_split: bool,
 }
 
 impl Origin {
     fn add(&mut self, other: &Self) {
         self.is_by_operator |= other.is_by_operator;
         self.is_by_maintenance |= other.is_by_maintenance;
+        self.is_split |= other.is_split;
         self.ids.extend(other.ids.iter().take(PREVIOUS_MAX - self.ids.len()));
     }
 }
@@ -95,11 +98,17 @@ impl Lineage {
             for change in changes.into_iter().filter(|change| !change.old.is_empty()) {
                 let is_by_operator = matches!(change.cause, Cause::Fact(_) | Cause::Undo(_));
                 // An erasure also withdraws the facts about its person.
-                let is_by_maintenance =
-                    matches!(change.cause, Cause::Retracted(_) | Cause::Rules(_))
-                        || matches!(change.cause, Cause::Fact(fact) if fact.is_of_safeguard())
-                        || change.old.iter().any(|id| is_being_erased(*id));
-                let mut origin = Origin { ids: BTreeSet::new(), is_by_operator, is_by_maintenance };
+                let is_by_maintenance = matches!(
+                    change.cause,
+                    Cause::Retracted(_) | Cause::Rules(_)
+                ) || matches!(change.cause, Cause::Fact(id) | Cause::Undo(id) if id.is_of_safeguard())
+                    || change.old.iter().any(|id| is_being_erased(*id));
+                let mut origin = Origin {
+                    ids: BTreeSet::new(),
+                    is_by_operator,
+                    is_by_maintenance,
+                    is_split: change.new.len() > 1,
+                };
                 for id in &change.old {
                     let first = || Origin { ids: [*id].into(), ..Origin::default() };
                     origin.add(&lineage.origins.remove(id).unwrap_or_else(first));
@@ -182,6 +191,7 @@ impl Before<'_> {
         definitions: &ExperienceRow,
         cause: MembershipCause,
     ) {
+        let is_split = self.ancestry.origin.as_ref().is_some_and(|origin| origin.is_split);
         for segment in definitions.segments.values() {
             let (id, is_redefined) = (segment.id, self.is_redefined(segment, new, cause));
             let cause = if is_redefined { MembershipCause::Definition } else { cause };
@@ -195,13 +205,29 @@ impl Before<'_> {
                 new.forfeited.extend(own.forfeited.get(&id));
             }
             let admission = match self.change(new, |row| row.was_in_audience(segment), cause) {
+                // Each part of a split needs its own entry. The standings show which one has it.
+                _ if is_split && new.was_in_audience(segment) => Some(cause),
                 // The trigger can have another purpose.
                 None if is_redefined && is_member(new) => Some(cause),
-                None => self.own.and_then(|own| own.admissions.get(&id).copied()),
+                None => self.kept_admission(id, new, cause),
                 changed => changed,
             };
             new.admissions.extend(admission.map(|cause| (id, cause)));
         }
+    }
+
+    /// The cause of the last change in an audience. After a loss by maintenance it is no news any
+    /// more: the lost part can have the customer's entry.
+    fn kept_admission(
+        &self,
+        segment: u32,
+        new: &CustomerRow,
+        cause: MembershipCause,
+    ) -> Option<MembershipCause> {
+        let own = self.own?;
+        let kept = *own.admissions.get(&segment)?;
+        let has_lost = cause == MembershipCause::Rebuild && new.interactions < own.interactions;
+        Some(if has_lost && kept != MembershipCause::Succession { cause } else { kept })
     }
 
     /// The cause of the change in a set of customers, if there is one.

@@ -16,7 +16,7 @@ use acquaint_storage::row::{
 
 use crate::Segments;
 use crate::evaluator::cause::Lineage;
-use crate::evaluator::standing::{Comparison, Present};
+use crate::evaluator::standing::{Comparison, Cover, Present};
 use crate::profile_id::{is_of_identity, standings_of, stored, successor};
 use crate::rows::{CustomerRow, Rows, WorkspaceProgress};
 
@@ -76,9 +76,12 @@ impl<'a> Differences<'a> {
     /// Compares a profile id, and the earlier ids whose exits follow it.
     pub(crate) fn add(&mut self, id: IdentifierId) -> Result<(), Error> {
         self.compare(id)?;
+        // Its next comparison needs the earlier ids that have left it.
+        let is_deferred = self.is_waiting(id)? || self.later.contains(&id);
         for merged in self.standings(id)?.merged.clone() {
             let earlier = IdentifierId(merged.0);
-            if self.compare(earlier)? != Some(id) && !self.later.contains(&earlier) {
+            let has_left = self.compare(earlier)? != Some(id) && !self.later.contains(&earlier);
+            if has_left && !is_deferred {
                 self.standings(id)?.merged.remove(&merged);
                 self.entries += 1;
             }
@@ -129,8 +132,16 @@ impl<'a> Differences<'a> {
         let (view, workspace) = (&self.context.view, self.context.workspace);
         let earlier = previous.iter().map(|id| standings_of(view, workspace.id, *id));
         let earlier = &earlier.collect::<Result<Vec<_>, _>>()?;
+        let cover = match present {
+            Present::Own(row) if self.has_audiences => self.cover(id, row, &before, earlier)?,
+            _ => Some(Cover::default()),
+        };
+        let Some(cover) = &cover else {
+            self.later.insert(id);
+            return Ok(None);
+        };
         let withdrawn = &self.withdrawn(holder, row.as_deref(), &before)?;
-        let comparison = Comparison { present, earlier, withdrawn, at: self.at };
+        let comparison = Comparison { present, earlier, cover, withdrawn, at: self.at };
         let (now, mut transitions) = comparison.run(&workspace.experience.row, &before);
         transitions.retain(|one| self.has_audiences || !one.is_of_audience);
         if now != before.segments {
@@ -150,6 +161,50 @@ impl<'a> Differences<'a> {
             self.entries += own.segments.len() + own.merged.len();
         }
         Ok(is_open.then_some(holder))
+    }
+
+    /// The cover of a customer. None if the graph has a split that the row lacks.
+    fn cover(
+        &mut self,
+        id: IdentifierId,
+        row: &CustomerRow,
+        before: &StandingsRow,
+        earlier: &[StandingsRow],
+    ) -> Result<Option<Cover>, Error> {
+        let mut cover = Cover::default();
+        let may_enter = |segment: &u32| {
+            let place = before.segments.get(segment).map_or(Audience::Outside, |one| one.audience);
+            matches!(place, Audience::Outside | Audience::Covered)
+        };
+        if !row.segments.iter().any(may_enter) {
+            return Ok(Some(cover));
+        }
+        let merged = earlier.iter().chain([before]).flat_map(|one| &one.merged);
+        let mut others = BTreeSet::from_iter(merged.map(|one| IdentifierId(one.0)));
+        others.extend(&row.previous);
+        others.remove(&id);
+        for other in others {
+            let open = self.open_entries(other)?;
+            let is_listed = before.merged.contains(&stored(other));
+            if open.is_empty() && !is_listed {
+                continue;
+            }
+            match successor(self.context, ProfileId(stored(other)))? {
+                Some(view) if view.canonical == id => cover.segments.extend(open),
+                Some(_) if self.is_unsettled(id)? => return Ok(None),
+                Some(_) => cover.has_parted |= is_listed,
+                None => {}
+            }
+        }
+        Ok(Some(cover))
+    }
+
+    /// The segments in which the entry of an id has fired, or may have.
+    fn open_entries(&mut self, id: IdentifierId) -> Result<Vec<u32>, Error> {
+        let is_open =
+            |one: &Standing| matches!(one.audience, Audience::Entered | Audience::Unknown);
+        let standings = self.standings(id)?.segments.iter();
+        Ok(standings.filter(|(_, one)| is_open(one)).map(|(segment, _)| *segment).collect())
     }
 
     fn holder(&mut self, id: IdentifierId, before: &StandingsRow) -> Result<Holder, Error> {
@@ -175,10 +230,8 @@ impl<'a> Differences<'a> {
 
     /// A row from before or during the erasure of its customer counts as none.
     fn unless_erased(&self, id: IdentifierId, row: CustomerRow) -> Holder {
-        // A row of an earlier program lacks the time.
-        let known_ms = if row.known_ms == 0 { self.progress.began_ms } else { row.known_ms };
         match self.segments.erased(self.rows.workspace, id) {
-            Some(erased) if erased.time.0 > known_ms => Holder::Nobody,
+            Some(erased) if erased.time.0 > row.known_ms => Holder::Nobody,
             _ => Holder::Customer(id, Box::new(row)),
         }
     }

@@ -4,8 +4,9 @@
 //! - An entry into the audience fires only for news.
 //! - An entry that has fired stays open under its profile id, also after a merge. Its exit fires
 //!   under this id, whatever the cause is. The triggers of an id therefore alternate.
+//! - After a split, a part enters unless an open entry leads to it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::Timestamp;
 use acquaint_storage::row::{
@@ -26,11 +27,21 @@ pub(crate) enum Present<'a> {
     Gone,
 }
 
+/// The open entries of a customer's earlier ids.
+#[derive(Default)]
+pub(crate) struct Cover {
+    /// The segments in which such an id still leads to the customer.
+    pub(crate) segments: BTreeSet<u32>,
+    /// Whether such an id has gone to another customer since the last comparison.
+    pub(crate) has_parted: bool,
+}
+
 /// The inputs of the comparison for one profile id.
 pub(crate) struct Comparison<'a> {
     pub(crate) present: Present<'a>,
     /// The standings of the customer's previous ids.
     pub(crate) earlier: &'a [StandingsRow],
+    pub(crate) cover: &'a Cover,
     /// The times at which consents have ended. Only [`Audience::Unknown`] needs them.
     pub(crate) withdrawn: &'a BTreeMap<String, Timestamp>,
     pub(crate) at: Timestamp,
@@ -115,10 +126,14 @@ impl Comparison<'_> {
         let cause = row.admissions.get(&id).or(row.causes.get(&id));
         let cause = cause.copied().unwrap_or(MembershipCause::Rebuild);
         let is_inside = has_consent && row.segments.contains(&id);
+        let is_uncovered = self.cover.has_parted
+            && !self.cover.segments.contains(&id)
+            && cause != MembershipCause::Succession;
         let silence = match (is_inside, before) {
             (true, Audience::Outside) if self.own().is_some() => {
                 self.enter(segment, standing, cause)?
             }
+            (true, Audience::Covered) if is_uncovered => self.enter(segment, standing, cause)?,
             (true, Audience::Entered) | (false, Audience::Outside) => return None,
             (true, _) => {
                 // The customer's present id has inherited the place.
@@ -154,6 +169,10 @@ impl Comparison<'_> {
                 () if had(Audience::Muted) => Audience::Muted,
                 () => Audience::Quiet,
             };
+            return None;
+        }
+        if self.cover.segments.contains(&segment.id) {
+            standing.audience = Audience::Covered;
             return None;
         }
         let pause = segment.cooldown.as_ref().map_or(i64::MIN, |(_, ms)| *ms);

@@ -105,6 +105,44 @@ async fn an_exit_has_the_profile_id_of_its_entry() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn each_member_has_one_entry_after_a_split() {
+    for has_backlog in [false, true] {
+        let mut shop = Shop::new().await;
+        if has_backlog {
+            shop.node.segments.simulate_short_turns();
+        }
+        shop.put("gold", gold(json!({}))).await.unwrap();
+        let users = ["ada", "bob"];
+        shop.send(&users.map(|user| tier(user, "tin"))).await;
+        let mut ids = [shop.id("ada").await, shop.id("bob").await];
+        ids.sort();
+        // The id of the merged customer has an entry, the other id has one, or both have.
+        for early in [&users[..0], &users[..1], &users[1..], &users[..]] {
+            for user in early {
+                shop.send(&[tier(user, "gold")]).await;
+            }
+            let fact = shop.link("ada", "bob").await.unwrap();
+            shop.settle().await;
+            shop.send(&users.map(|user| tier(user, "gold"))).await;
+            shop.service.undo_fact(&fact).await.unwrap();
+            let expected = |kind| ids.clone().map(|id| (id, kind));
+            assert_eq!(triggers(&mut shop).await, expected("entered"), "{early:?}");
+            shop.send(&users.map(|user| tier(user, "tin"))).await;
+            assert_eq!(triggers(&mut shop).await, expected("exited"), "{early:?}");
+        }
+        shop.node.shutdown().await;
+    }
+}
+
+/// The profile ids and kinds of the new triggers, sorted.
+async fn triggers(shop: &mut Shop) -> Vec<(String, &'static str)> {
+    let fired = shop.transitions().await.into_iter().filter(|one| one.fired);
+    let mut triggers = Vec::from_iter(fired.map(|one| (one.profile_id, one.kind.as_str())));
+    triggers.sort();
+    triggers
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_merge_that_brings_the_consent_is_an_entry() {
     let mut shop = Shop::new().await;
     shop.put("gold", gold(json!({"purpose": "mail"}))).await.unwrap();

@@ -78,7 +78,10 @@ async fn retention_fires_no_entry() {
         shop.settle().await;
     }
     let entries = ["entered maintenance"; 3].join(", ");
-    assert_eq!(shop.told().await, entries + ", inherited id_changed");
+    assert_eq!(
+        shop.told().await,
+        format!("audience entered maintenance, {entries}, inherited id_changed")
+    );
     shop.node.shutdown().await;
 }
 
