@@ -181,6 +181,17 @@ fn writes_return_while_links_are_cut_under_a_layout() {
     check("writes_return_while_links_are_cut_under_a_layout", 5, &KINDS);
 }
 
+async fn check_serves_beside_a_loss(server: &Server) {
+    let is_named = |health: Value| health["problems"].to_string().contains("no read index");
+    until("the report of the loss", async || is_named(health(server).await)).await;
+    assert_eq!(server.get("/health/ready").await.0, 200);
+    let write_one = async |number| {
+        write(server, &format!("customer-{number}"), 1).await.then_some(()).ok_or(())
+    };
+    let writes = (0..CUSTOMERS).map(|number| Box::pin(write_one(number)));
+    assert!(select_ok(writes).await.is_ok(), "no group takes a message");
+}
+
 #[test]
 fn a_lost_group_leaves_the_nodes_ready_for_the_others() {
     isolated("a_lost_group_leaves_the_nodes_ready_for_the_others", Isolation::Network, async {
@@ -198,17 +209,21 @@ fn a_lost_group_leaves_the_nodes_ready_for_the_others() {
             |id| votes_in(id, "anchors") && !votes_in(id, "identity") && !votes_in(id, "registry");
         let lost = ids.iter().position(has_only_anchors).unwrap_or_else(|| panic!("{status}"));
         cluster.inject(Fault::Kill(u8::try_from(lost).unwrap()));
-        let mut others = servers(&cluster);
-        others.remove(lost);
-        for server in others {
-            let is_named = |health: Value| health["problems"].to_string().contains("no read index");
-            until("the report of the loss", async || is_named(health(server).await)).await;
-            assert_eq!(server.get("/health/ready").await.0, 200);
-            let write_one = async |number| {
-                write(server, &format!("customer-{number}"), 1).await.then_some(()).ok_or(())
-            };
-            let writes = (0..CUSTOMERS).map(|number| Box::pin(write_one(number)));
-            assert!(select_ok(writes).await.is_ok(), "no group takes a message");
+        let others = (0..ids.len()).filter(|node| *node != lost);
+        for node in others.clone() {
+            check_serves_beside_a_loss(&cluster.nodes[node].server).await;
+        }
+        for node in others.clone() {
+            cluster.nodes[node].server.kill_nine();
+            cluster.nodes[node].server.spawn();
+        }
+        for server in others.map(|node| &cluster.nodes[node].server) {
+            until("the start beside the loss", async || {
+                let response = server.http().get(server.url("/health/ready")).send().await;
+                response.is_ok_and(|response| response.status() == 200)
+            })
+            .await;
+            check_serves_beside_a_loss(server).await;
         }
     });
 }

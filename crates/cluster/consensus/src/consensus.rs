@@ -202,9 +202,14 @@ impl<R: Runtime> Consensus<R> {
     }
 
     /// The time since a leader with a majority last gave this node the read index of a group.
-    /// `None` before the first one.
+    /// Before the first one, it is the time since the start.
     pub fn unconfirmed_for(&self, group: GroupId) -> Option<Duration> {
-        self.barriers.as_ref()?.unconfirmed_for(group)
+        Some(self.barriers.as_ref()?.unconfirmed_for(group))
+    }
+
+    /// The last read index of a group, also from a round in which another group gave none.
+    pub fn last_read_index(&self, group: GroupId) -> Option<u64> {
+        self.barriers.as_ref()?.last_read_index(group)
     }
 
     /// The time for which this node has received read indexes, and not applied them in time.

@@ -134,6 +134,12 @@ impl Search {
         self.indexed_position().is_some()
     }
 
+    /// Whether searches on this node use an index from before these log indexes.
+    pub fn is_behind(&self, indexes: &FeedCursor) -> bool {
+        self.has_index()
+            && indexes.groups().any(|(group, index)| self.indexed().borrow().at(group) < index)
+    }
+
     /// Sets the gauges of the index.
     pub fn read_metrics(&self) {
         let (size, metrics) = (self.index().size(), &self.metrics);

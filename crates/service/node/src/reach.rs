@@ -11,7 +11,7 @@ use acquaint_storage::GroupId;
 
 /// The age of the last read index at which a group counts as lost, and the time after which a node
 /// counts as behind. It is longer than an election and the failed attempt before it.
-const LOST_AFTER: Duration = Duration::from_secs(15);
+pub(crate) const LOST_AFTER: Duration = Duration::from_secs(15);
 /// The same age if most voters of the group are silent too.
 const SILENT_LOST_AFTER: Duration = Duration::from_secs(4);
 

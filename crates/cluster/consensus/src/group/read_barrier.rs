@@ -59,8 +59,9 @@ pub(crate) struct Barriers<R: Runtime> {
     /// not be `Sync`.
     arrived: Mutex<WatchSenderOf<R, u64>>,
     last: Mutex<Option<Arc<ReadPoint<R>>>>,
-    /// The start of the last round in which each group gave a read index.
-    confirmed: Mutex<BTreeMap<GroupId, R::Instant>>,
+    /// The last read index of each group, with the start of its round.
+    confirmed: Mutex<BTreeMap<GroupId, (u64, R::Instant)>>,
+    started: R::Instant,
     /// The start of the first of the last rounds whose indexes this node has not applied in time.
     behind_since: Mutex<Option<R::Instant>>,
     counters: Arc<Counters>,
@@ -91,6 +92,7 @@ impl<R: Runtime> Barriers<R> {
             arrived: Mutex::new(sender),
             last: Mutex::default(),
             confirmed: Mutex::default(),
+            started: R::Instant::now(),
             behind_since: Mutex::default(),
             counters,
         });
@@ -135,8 +137,12 @@ impl<R: Runtime> Barriers<R> {
         self.last.lock().clone()
     }
 
-    pub(crate) fn unconfirmed_for(&self, group: GroupId) -> Option<Duration> {
-        self.confirmed.lock().get(&group).map(Instant::elapsed)
+    pub(crate) fn unconfirmed_for(&self, group: GroupId) -> Duration {
+        self.confirmed.lock().get(&group).map_or(self.started, |(_, began)| *began).elapsed()
+    }
+
+    pub(crate) fn last_read_index(&self, group: GroupId) -> Option<u64> {
+        self.confirmed.lock().get(&group).map(|(index, _)| *index)
     }
 
     pub(crate) fn behind_for(&self) -> Option<Duration> {
@@ -211,7 +217,7 @@ impl<R: Runtime> Rounds<R> {
             for (id, index) in self.ask_leaders(&unknown, is_beacon).await {
                 match index {
                     ReadIndex::At(index) => {
-                        self.barriers.confirmed.lock().insert(id, began);
+                        self.barriers.confirmed.lock().insert(id, (index, began));
                         indexes.insert(id, index);
                         unknown.remove(&id);
                     }

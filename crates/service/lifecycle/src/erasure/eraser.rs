@@ -14,7 +14,7 @@ use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::{ErasurePlace, Progress, ReadGuarantee, Worker};
 use acquaint_storage::command::{AnchorsCommand, LifecycleCommand};
-use acquaint_storage::row::{ErasurePlan, ErasureRow, FenceRow};
+use acquaint_storage::row::{ErasurePlan, ErasureProgress, ErasureRow, FenceRow};
 use acquaint_storage::{GroupId, Key, Read};
 use futures::future::{BoxFuture, try_join_all};
 use tokio::time::timeout;
@@ -76,6 +76,26 @@ impl Lifecycle {
                 self.wait_for_pending().await?;
             }
             self.wait_for_search().await;
+        }
+        Ok(())
+    }
+
+    /// Fails if a replica or the index of this node can have an erased person. It replaces
+    /// [`Self::catch_up_with_erasures`] while a group has no majority.
+    pub fn check_erasures_applied(&self) -> Result<(), Error> {
+        let is_restored = self.local.row().generation > 0;
+        let is_missing = |progress: &ErasureProgress| match &progress.cleared {
+            _ if progress.files.is_some() => false,
+            Some(cleared) => {
+                let mut own = self.local.groups().filter(|group| group.is_local());
+                own.any(|group| group.applied() < cleared.at(group.id()))
+                    || self.search.is_behind(cleared)
+            }
+            None => progress.answers.is_some() || is_restored,
+        };
+        if self.local.workspaces().erasures().any_open(is_missing) {
+            let message = "cannot apply an erasure: a group has no majority".to_owned();
+            return Err(Error::Unavailable { message });
         }
         Ok(())
     }

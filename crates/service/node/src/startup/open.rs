@@ -16,6 +16,7 @@ use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
 use acquaint_replica::{FeedTrimmer, Refolder, Replica};
 use acquaint_segments::{MeasureGauges, SegmentEvaluator};
+use acquaint_storage::GroupId;
 use acquaint_storage::row::NodeRow;
 use acquaint_transport::{ClusterId, NodeId, TcpOptions, TcpTransport};
 use acquaint_usage::SourceWriter;
@@ -132,11 +133,16 @@ impl Node {
 
     /// Writes the configuration to the registry, after which the node is ready.
     pub(crate) async fn provision(&self) -> Result<(), Error> {
-        for group in self.local.groups() {
+        self.provision_without(&BTreeSet::new()).await
+    }
+
+    /// The same beside groups that have no majority.
+    pub(crate) async fn provision_without(&self, lost: &BTreeSet<GroupId>) -> Result<(), Error> {
+        for group in self.local.groups().filter(|group| !lost.contains(&group.id())) {
             group.recovered(PROVISION_TIMEOUT).await?;
         }
         self.local.workspaces().reload()?;
-        provision(self).await?;
+        provision(self, lost).await?;
         if self.local.workspaces().are_open() {
             self.local.config().check_open().map_err(Error::Configuration)?;
         }
@@ -147,19 +153,40 @@ impl Node {
         }
         if self.is_only_voter() {
             self.begin_current_rules().await?;
-        } else {
+        } else if lost.is_empty() {
             // The first barrier covers what the node has missed, the second what was written
             // meanwhile. A rolling update stops the next node as soon as this one is ready.
             self.local.barrier().await?;
             self.local.barrier().await?;
+        } else {
+            self.catch_up_without(lost).await?;
         }
-        self.lifecycle.catch_up_with_erasures(self.is_only_voter()).await?;
+        match lost.is_empty() {
+            true => self.lifecycle.catch_up_with_erasures(self.is_only_voter()).await?,
+            false => self.lifecycle.check_erasures_applied()?,
+        }
         if self.local.config().backup.is_enabled() {
             self.start_worker(Archiver::new(&self.backup));
             self.start_worker(BaseWriter::new(&self.backup));
             self.start_worker(Inspector::new(&self.backup));
         }
         self.set_ready();
+        Ok(())
+    }
+
+    /// Applies the last read index of each other group. A barrier would need all groups.
+    async fn catch_up_without(&self, lost: &BTreeSet<GroupId>) -> Result<(), Error> {
+        let consensus = self.local.replica().consensus();
+        for group in consensus.groups().filter(|group| !lost.contains(&group.id())) {
+            let index =
+                consensus.last_read_index(group.id()).ok_or_else(|| Error::Unavailable {
+                    message: format!(
+                        "cannot catch up with {}: it has given no read index",
+                        group.id()
+                    ),
+                })?;
+            group.reach(index, PROVISION_TIMEOUT).await?;
+        }
         Ok(())
     }
 

@@ -46,9 +46,9 @@ pub(crate) fn slot_map(store: &Store, row: &NodeRow) -> Result<SlotMap, Error> {
 }
 
 /// Creates missing workspaces, and imports the access keys of those that never had any.
-pub(crate) async fn provision(node: &Node) -> Result<(), Error> {
+pub(crate) async fn provision(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(), Error> {
     register(node, RegistryCommand::SetSlotMap(*node.local.slot_map())).await?;
-    set_slots(node).await?;
+    set_slots(node, lost).await?;
     let open = [default_workspace()];
     let config = node.local.config();
     let configured = match config.workspaces.as_slice() {
@@ -73,13 +73,13 @@ pub(crate) async fn provision(node: &Node) -> Result<(), Error> {
     Ok(())
 }
 
-/// Sets the slot map of every anchors group, once.
-async fn set_slots(node: &Node) -> Result<(), Error> {
+/// Sets the slot map of every anchors group that is not lost, once.
+async fn set_slots(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(), Error> {
     let map = *node.local.slot_map();
     for number in 0..map.anchors_groups {
         let group = GroupId::Anchors(number);
         let known = node.local.store().view().get::<SlotMap>(&Key::Slots { group })?;
-        if known.is_some_and(|known| known.version >= map.version) {
+        if lost.contains(&group) || known.is_some_and(|known| known.version >= map.version) {
             continue;
         }
         let command = AnchorsCommand::SetSlots(map);
