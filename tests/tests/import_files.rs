@@ -121,3 +121,32 @@ async fn people_at_one_address_stay_apart_and_earlier_rows_count_once() {
     );
     assert_eq!(import(&server, "old.csv", &["--auto"])["duplicate"], 3);
 }
+
+#[tokio::test]
+async fn a_delivery_is_imported_and_lifts_no_cancellation() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let states = [
+        ("paid", "delivered"),
+        ("cancelled", "cancelled"),
+        ("Storniert", "cancelled"),
+        ("annulée", "cancelled"),
+        ("failed", "cancelled"),
+    ];
+    let mut table = "Order ID,Customer ID,Total,Status,Date,Shipped At,Delivered At\n".to_owned();
+    for (id, (status, _)) in states.iter().enumerate() {
+        table += &format!("A{id},ada,10,{status},2025-03-01,2025-03-02,2025-03-04\n");
+    }
+    std::fs::write(server.dir().join("orders.csv"), table).unwrap();
+    // Release 9af08902 proposed this target.
+    import(
+        &server,
+        "orders.csv",
+        &["--auto", "--map", "Delivered At=properties.delivered_at:date"],
+    );
+    assert_eq!(import(&server, "orders.csv", &["--auto"])["duplicate"], states.len());
+    for (id, (status, state)) in states.iter().enumerate() {
+        let page = profile(&server, &format!("user_id:ada/orders?id=A{id}")).await;
+        assert_eq!(page["orders"][0]["state"], *state, "{status}: {page}");
+    }
+    assert_eq!(profile(&server, "user_id:ada").await["orders"]["XXX"]["orders"], 1);
+}

@@ -270,3 +270,20 @@ fn the_repetitions_of_an_ods_file_are_limited() {
         assert!(error.contains(expected), "{error}");
     }
 }
+
+#[test]
+fn a_delivery_is_a_further_message_and_stays_a_property() {
+    for (cell, property, time) in [
+        ("2025-03-04", "2025-03-04", json!("2025-03-04T00:00:00Z")),
+        ("2025-03-04 09:30", "2025-03-04T09:30:00Z", json!("2025-03-04T09:30:00Z")),
+        ("lost", "lost", Value::Null),
+    ] {
+        let messages = json!(auto(format!(
+            "Order ID,Customer ID,Total,Date,Delivered At\n\
+             1,ada,5,2025-03-01T10:00:00Z,2025-03-02\n2,ada,5,2025-03-01T10:00:00Z,{cell}\n"
+        )));
+        assert_eq!(messages[1]["event"], "Order Delivered");
+        assert_eq!(messages[2]["properties"]["delivered_at"], property);
+        assert_eq!(messages[3]["timestamp"], time);
+    }
+}

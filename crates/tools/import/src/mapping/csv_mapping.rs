@@ -11,7 +11,7 @@
 
 use csv::StringRecord;
 
-use super::column_names::numbered;
+use super::column_names::{member, numbered};
 use super::csv_target::{EXPECTED, Formats, Target};
 use super::draft::{Draft, object};
 use crate::error::Error;
@@ -217,6 +217,17 @@ fn parse(origin: &str, text: &str) -> Result<Target, Error> {
 }
 
 impl Columns {
+    /// The property that a column of deliveries fills too. The derived ids of stored orders
+    /// depend on it.
+    fn property_of_delivery(&self, index: usize, target: &Target) -> Option<Target> {
+        let property =
+            target.is_delivery().then(|| target.as_property(member(&self.names[index])))?;
+        let constants = self.constants.iter().map(|(target, _)| target);
+        let is_taken =
+            self.targets.iter().flatten().chain(constants).any(|one| one.excludes(&property));
+        (!is_taken).then_some(property)
+    }
+
     /// The filled cells of the mapped columns, with their indexes.
     fn cells<'a>(
         &'a self,
@@ -259,6 +270,12 @@ impl Columns {
             let named = |text: &str| format!("column `{}`: {text}", self.names[index]);
             let before = draft.remarks.len();
             target.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
+            if let Some(property) = self.property_of_delivery(index, target) {
+                // The remarks on the cell are made already.
+                let remarks = draft.remarks.len();
+                property.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
+                draft.remarks.truncate(remarks);
+            }
             draft.remarks[before..].iter_mut().for_each(|remark| *remark = named(remark));
             currency = currency.or(target.currency(text));
         }

@@ -129,7 +129,9 @@ impl FromStr for Target {
         let (destination, usual) = match parts[..] {
             _ if parts.contains(&"") => return Err(unknown()),
             ["channel"] => (at(&["context", "channel"]), Kind::Text),
-            ["timestamp"] | ["order", "cancelled" | "shipped"] => (at(&parts), Kind::Time),
+            ["timestamp"] | ["order", "cancelled" | "shipped" | "delivered"] => {
+                (at(&parts), Kind::Time)
+            }
             [member] if MEMBERS.contains(&member) => (at(&parts), Kind::Text),
             ["item", "price" | "quantity" | "total"] | ["order", "refunded"] => {
                 (at(&parts), Kind::Number)
@@ -189,7 +191,16 @@ impl Target {
     }
 
     pub(crate) fn is_time(&self) -> bool {
-        self.kind == Kind::Time
+        self.kind == Kind::Time || self.is_delivery()
+    }
+
+    pub(crate) fn is_delivery(&self) -> bool {
+        self.is_at(&["order", "delivered"])
+    }
+
+    /// The target of the same type in a property.
+    pub(crate) fn as_property(&self, name: String) -> Self {
+        Self { destination: Destination::Path(vec!["properties".into(), name]), ..self.clone() }
     }
 
     pub(crate) fn is_typed(&self) -> bool {
@@ -222,9 +233,10 @@ impl Target {
         AMOUNTS.iter().any(|name| self.is_at(&["properties", name]) || self.is_at(&["item", name]))
     }
 
-    /// Whether no time, consent or total depends on the type of the value.
+    /// Whether a message is of use also if the value does not have its type.
     pub(crate) fn is_free(&self) -> bool {
         ["traits", "properties", "item"].iter().any(|root| self.is_at(&[root])) && !self.is_amount()
+            || self.is_delivery()
     }
 
     /// The currency that the cell of an amount names.
@@ -273,7 +285,8 @@ impl Target {
                 _ => consents::opt_out(message, purpose, Value::Null),
             },
             Destination::Path(path) => {
-                let value = match self.kind.value(text, formats) {
+                let kind = if self.is_time() { Kind::Time } else { self.kind };
+                let value = match kind.value(text, formats) {
                     Err(error) if formats.keeps_odd_cells == Some(true) && self.is_free() => {
                         draft.remarks.push(format!("kept as text: {error}"));
                         text.into()

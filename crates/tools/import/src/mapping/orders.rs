@@ -2,9 +2,11 @@
 //!
 //! - The values of the order may be in one of its rows, or in all.
 //! - Without a total of its own, it has the sum of its items.
-//! - A refund, a cancellation and the shipping are further events.
+//! - A refund, a cancellation, the shipping and the delivery are further events.
+//! - The status is newer than the dates beside it.
 
 use acquaint_api::limits::MESSAGE_BYTES_MAX;
+use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Members, object};
@@ -16,6 +18,11 @@ const PRODUCTS_BYTES_MAX: usize = MESSAGE_BYTES_MAX / 4 * 3;
 const AMOUNTS: [&str; 4] = ["revenue", "total", "value", "amount"];
 /// The members in which the rows of an order must agree.
 const DECISIVE: [&str; 6] = ["userId", "email", "revenue", "currency", "status", "refunded"];
+/// The times of a parcel, each with its event.
+const PARCEL_STEPS: [(&str, &str); 2] =
+    [("shipped", "Order Shipped"), ("delivered", "Order Delivered")];
+/// The statuses that a node reads as a cancellation which no parcel lifts.
+const FINAL_STATUSES: [&str; 4] = ["cancelled", "canceled", "voided", "void"];
 
 /// Joins the rows of one order.
 pub(crate) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
@@ -98,6 +105,9 @@ fn add_steps(order: &mut Draft) -> Result<(), String> {
     let total = AMOUNTS.iter().find_map(|name| properties.get(*name)?.as_f64());
     let status = steps["status"].as_str().unwrap_or_default();
     let is_cancelled = steps.get("cancelled").is_some() || WORDS.cancelled.has(status);
+    // A node prefers the property `status`.
+    let is_final = !properties.contains_key("status")
+        && FINAL_STATUSES.iter().any(|word| word.eq_ignore_ascii_case(status));
     let refunded = steps["refunded"].as_f64().map(f64::abs).filter(|amount| *amount > 0.0);
     let is_refunded = refunded.is_some() || WORDS.refunded.has(status);
     let Some(id) = properties.get("order_id").cloned() else {
@@ -106,8 +116,10 @@ fn add_steps(order: &mut Draft) -> Result<(), String> {
             false => Ok(()),
         };
     };
-    if let time @ Some(_) = steps.get("shipped") {
-        order.add_event("Order Shipped", time, json!({"order_id": id}));
+    for (step, event) in PARCEL_STEPS {
+        if let time @ Some(_) = steps.get(step).filter(|time| instant(time).is_some()) {
+            order.add_event(event, time, json!({"order_id": id}));
+        }
     }
     if is_refunded {
         // A file has the sum of all refunds. By its id, that of a later file is not added to it.
@@ -120,5 +132,16 @@ fn add_steps(order: &mut Draft) -> Result<(), String> {
     if is_cancelled {
         order.add_event("Order Cancelled", steps.get("cancelled"), json!({"order_id": id}));
     }
+    // A later parcel would lift that cancellation. It keeps its time, on which its id depends.
+    let cancelled = steps.get("cancelled").or(order.message.get("timestamp")).and_then(instant);
+    let parcel = PARCEL_STEPS.iter().filter_map(|(step, _)| steps.get(step));
+    let latest = parcel.max_by_key(|time| instant(time));
+    if WORDS.cancelled.has(status) && !is_final && latest.and_then(instant) > cancelled {
+        order.add_event("Order Cancelled", latest, json!({"order_id": id}));
+    }
     Ok(())
+}
+
+fn instant(time: &Value) -> Option<Timestamp> {
+    time.as_str()?.parse().ok()
 }

@@ -199,6 +199,10 @@ impl<'a> Planner<'a> {
                     .add(&format!("`{}` has no full dates: `{value}`", column.name));
             }
             "order.status" if self.varies(column) => "item.status".to_owned(),
+            "order.delivered" => match column.kind() {
+                kind @ (":date" | ":time") if !self.varies(column) => format!("{target}{kind}"),
+                _ => return,
+            },
             // Beside a first name, `Name` is the last name.
             "traits.name"
                 if member(&column.name) == "name"
