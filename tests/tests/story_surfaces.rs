@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 use acquaint_testing::{Server, ServerOptions};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::agents::{text, tool, track};
 
@@ -104,4 +104,78 @@ async fn an_agent_reads_orders_and_keeps_one_of_two_promises() {
     tool(&server, "record_interaction", note("Promise Kept", Some(id))).await;
     let open = read(json!({"customer": ada, "show": "matters", "state": "open"})).await;
     assert!(text(&open).contains("A new lid") && !text(&open).contains(id), "{open}");
+}
+
+/// Sends events of Ada, one a minute.
+async fn events(server: &Server, events: impl IntoIterator<Item = (&str, Value)>) {
+    for (minute, (event, properties)) in (10..).zip(events) {
+        let message = json!({"type": "track", "userId": "ada", "event": event,
+            "properties": properties, "timestamp": format!("2025-04-01T10:{minute}:00Z")});
+        track(server, &message).await;
+    }
+}
+
+async fn card(server: &Server, budget: u32, topic: &str) -> String {
+    let arguments = json!({"customer": "user_id:ada", "budget": budget, "topic": topic});
+    text(&tool(server, "customer_context", arguments).await).to_owned()
+}
+
+#[tokio::test]
+async fn a_ticket_shows_each_text_once_and_keeps_its_reply() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let reply = |from: &str, text: &str| {
+        ("Ticket Replied", json!({"id": "T1", "from": from, "text": text}))
+    };
+    let opening = ("Ticket Opened", json!({"id": "T1", "subject": "Printer", "text": "It jams"}));
+    let reminders =
+        (0..12).map(|number| reply("customer", &format!("Is there any news on day {number}?")));
+    let end = [
+        reply("agent", "Use tray 2"),
+        reply("customer", "Thanks"),
+        ("Ticket Solved", json!({"id": "T1", "reason": "advice", "text": "Works again"})),
+    ];
+    events(&server, [opening].into_iter().chain(reminders).chain(end)).await;
+    let (whole, outline) =
+        (card(&server, 8_000, "all").await, output(&server, "matters user_id:ada", 0));
+    for part in ["It jams", "Use tray 2", "Thanks", "advice", "Works again", "in the timeline"] {
+        for shown in [&whole, &outline] {
+            assert_eq!(shown.matches(part).count(), 1, "{part}: {shown}");
+        }
+    }
+    assert!(outline.contains("10:23 UTC agent: Use tray 2"), "{outline}");
+    for topic in ["tray", "printer"] {
+        let small = card(&server, 320, topic).await;
+        assert!(small.contains(r#"agent in ticket T1: "Use tray 2""#), "{small}");
+        assert!(small.contains("Left out"), "{small}");
+    }
+}
+
+#[tokio::test]
+async fn unanswered_cases_and_doubtful_orders_are_marked() {
+    let server = shop().await;
+    let orders = [
+        ("Order Completed", json!({"order_id": "A-1", "total": 40, "currency": "EUR"})),
+        ("Order Completed", json!({"order_id": "A-3", "total": 5, "status": "pending"})),
+    ];
+    events(&server, orders).await;
+    let chat = json!({"type": "track", "userId": "ada", "event": "Live Chat Message Sent",
+        "properties": {"message_body": "Is anybody there?"}});
+    track(&server, &chat).await;
+    track(&server, &json!({"type": "identify", "userId": "bob"})).await;
+    check(
+        &server,
+        &[
+            ("matters user_id:ada", 0, "ticket 7: open, unanswered since 2025-03-06"),
+            ("conversations user_id:ada", 0, "unanswered since 2025-03-05"),
+            ("orders user_id:ada", 0, "order A-3: placed, unpaid"),
+            ("orders user_id:ada", 0, "note: counted as a renewal"),
+            ("lookup user_id:bob", 0, "no visit, known since"),
+            ("lookup user_id:bob --fields measures", 0, "unknown"),
+        ],
+    );
+    let card = card(&server, 8_000, "all").await;
+    let open = card.lines().skip_while(|line| *line != "open matters:").skip(1);
+    let open = open.take_while(|line| line.starts_with('-'));
+    assert_eq!(open.filter(|line| line.contains("unanswered")).count(), 2, "{card}");
+    assert!(card.contains("A-3: placed, unpaid") && card.contains("as a renewal"), "{card}");
 }

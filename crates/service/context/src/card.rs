@@ -233,8 +233,8 @@ fn is_about(fact: &Fact, topic: &[String]) -> bool {
     if topic.is_empty() {
         return false;
     }
-    let text = fact.text.to_lowercase();
-    topic.iter().any(|word| text.contains(word.as_str()))
+    let mut texts = fact.subject.iter().chain([&fact.text]).map(|text| text.to_lowercase());
+    texts.any(|text| topic.iter().any(|word| text.contains(word.as_str())))
 }
 
 #[cfg(test)]
@@ -255,6 +255,7 @@ mod tests {
                 time: source.as_ref().map(|_| "2026-01-02T00:00:00Z".to_owned()),
                 source,
                 weight,
+                subject: None,
             },
         )
     }

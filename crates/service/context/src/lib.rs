@@ -30,7 +30,7 @@ mod wording;
 pub use candidates::question;
 pub use facts::name as customer_name;
 pub use fence::{clean, fence};
-pub use outline::{Outline, duration_text, product_text};
+pub use outline::{Outline, beside_thread, duration_text, product_text};
 pub use preferences::{effective, is_same_name};
 pub use selection::Selection;
 pub use service::{candidates, context};
@@ -39,4 +39,6 @@ pub use statement::{
 };
 pub use story_page::StoryPage;
 pub use tokens::count as count_tokens;
-pub use wording::{condition_text, experience_rows, measure_caveats, measure_text};
+pub use wording::{
+    condition_text, coverage_text, experience_rows, interval_text, measure_caveats, measure_text,
+};

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_api::story::{ConversationBody, MatterBody, OrderBody, ProductBody, StoryEventBody};
+use acquaint_api::story::{
+    ConversationBody, MatterBody, OrderBody, ProductBody, StoryEventBody, WordsBody,
+};
 
 use crate::clean;
 
@@ -37,6 +39,16 @@ pub fn duration_text(seconds: u64) -> String {
     format!("{} {unit}", (seconds as f64 * 10.0 / length).round() / 10.0)
 }
 
+/// The part of a matter's `text` or `update` that its thread lacks, such as a reason.
+pub fn beside_thread(text: Option<&str>, thread: &[WordsBody]) -> Option<String> {
+    let text = text?;
+    if thread.iter().any(|words| words.text == text) {
+        return None;
+    }
+    let reason = thread.iter().find_map(|words| text.strip_suffix(&words.text)?.strip_suffix("; "));
+    Some(reason.unwrap_or(text).to_owned())
+}
+
 impl Outline for OrderBody {
     fn outline(&self) -> String {
         let currency = self.currency.as_ref().map(|code| format!(" {code}")).unwrap_or_default();
@@ -45,12 +57,14 @@ impl Outline for OrderBody {
             self.id.as_deref(),
             [
                 Some(self.state.as_str().replace('_', " ")),
+                self.unpaid.then(|| "unpaid".to_owned()),
                 self.amount.as_ref().map(|amount| format!("{amount}{currency}")),
                 self.refunded.as_ref().map(|amount| format!("{amount}{currency} refunded")),
                 Some(format!("on {}", self.channel)),
                 unverified(self.claimed),
             ],
         );
+        lines.add("note", [self.note.clone()]);
         for product in &self.products {
             let id = product.name.as_ref().and(product.id.clone());
             let price = product.price.as_ref().map(|price| format!("{price} each"));
@@ -78,6 +92,7 @@ impl Outline for MatterBody {
             Some(&self.id),
             [
                 Some(if self.overdue { "overdue" } else { self.state.as_str() }.to_owned()),
+                self.waiting_since.as_deref().map(unanswered),
                 self.due_at.as_ref().map(|due| format!("due {}", minute(due))),
                 Some(format!("on {}", self.channel)),
                 self.agent.as_ref().map(|agent| format!("with {agent}")),
@@ -86,11 +101,13 @@ impl Outline for MatterBody {
             ],
         );
         lines.add("subject", [self.subject.clone()]);
-        lines.add("text", [self.text.clone()]);
+        lines.add("text", [beside_thread(self.text.as_deref(), &self.words)]);
         if let Some(opened) = self.opened_at.as_ref().filter(|time| **time != self.updated_at) {
             lines.add(&minute(opened), [Some("opened".to_owned())]);
         }
-        lines.add(&minute(&self.updated_at), [Some(self.last_step.clone()), self.update.clone()]);
+        lines.thread(&self.words, self.words_left_out);
+        let update = beside_thread(self.update.as_deref(), &self.words);
+        lines.add(&minute(&self.updated_at), [Some(self.last_step.clone()), update]);
         lines.add("details", named(&self.details));
         lines.0
     }
@@ -105,6 +122,7 @@ impl Outline for ConversationBody {
                 Some(format!("on {}", self.channel)),
                 Some(format!("started {}", minute(&self.started_at))),
                 self.ended_at.as_ref().map(|time| format!("ended {}", minute(time))),
+                self.waiting_since.as_deref().map(unanswered),
             ],
         );
         lines.add("subject", [self.subject.clone()]);
@@ -115,13 +133,7 @@ impl Outline for ConversationBody {
             let [peak, end] = [sentiment.peak, sentiment.end].map(|one| one.0 as f64 / 1_000.0);
             lines.add("sentiment (-1 to 1)", [Some(format!("peak {peak}, end {end}"))]);
         }
-        for words in &self.words {
-            let doubt = if words.claimed { " (unverified)" } else { "" };
-            let label = format!("{} {}{doubt}", minute(&words.time), words.side.as_str());
-            lines.add(&label, [Some(words.text.clone())]);
-        }
-        let left_out = (self.words_left_out > 0).then(|| self.words_left_out.to_string());
-        lines.add("further texts in the timeline", [left_out]);
+        lines.thread(&self.words, self.words_left_out);
         lines.add("details", named(&self.details));
         lines.0
     }
@@ -153,6 +165,15 @@ impl Lines {
     fn add(&mut self, label: &str, parts: impl IntoIterator<Item = Option<String>>) {
         self.0.extend(line(label, parts).map(|line| format!("  {line}")));
     }
+
+    fn thread(&mut self, thread: &[WordsBody], left_out: u64) {
+        for words in thread {
+            let doubt = if words.claimed { " (unverified)" } else { "" };
+            let label = format!("{} {}{doubt}", minute(&words.time), words.side.as_str());
+            self.add(&label, [Some(words.text.clone())]);
+        }
+        self.add("further texts in the timeline", [(left_out > 0).then(|| left_out.to_string())]);
+    }
 }
 
 /// A label with the parts that are present. Without any, there is no line.
@@ -163,6 +184,10 @@ fn line(label: &str, parts: impl IntoIterator<Item = Option<String>>) -> Option<
 
 fn named(details: &BTreeMap<String, String>) -> impl Iterator<Item = Option<String>> {
     details.iter().map(|(name, value)| Some(format!("{name} {value}")))
+}
+
+fn unanswered(since: &str) -> String {
+    format!("unanswered since {}", minute(since))
 }
 
 fn unverified(is_claimed: bool) -> Option<String> {

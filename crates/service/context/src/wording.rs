@@ -1,10 +1,13 @@
 //! Measures and conditions in words, the same on a page and on a terminal.
 
-use acquaint_api::experience::{CustomerMeasuresBody, EmotionBody, MeasureBody, PointsBody};
+use acquaint_api::experience::{
+    CustomerMeasuresBody, EmotionBody, FieldCoverageBody, IntervalBody, MeasureBody, PointsBody,
+};
 use acquaint_api::profiles::ProfileBody;
 use serde_json::{Map, Number, Value};
 
 use crate::duration_text;
+use crate::facts::counted;
 
 /// The fields that name the kind of a single condition.
 const KINDS: [&str; 15] = [
@@ -36,13 +39,31 @@ pub fn measure_text(measure: &MeasureBody, value: Option<&Number>) -> String {
         "points" => format!("{value:+.1}"),
         "money" => format!("{value:.2} {measured_in}"),
         "score" => format!("{value:.1} ({measured_in})"),
-        "seconds" if measure.name.ends_with(".mean") => duration_text(value.round() as u64),
-        // A quantile is the upper edge of its class.
-        "seconds" => format!("≤ {}", duration_text(value.round() as u64)),
+        "seconds" => duration_text(value.round() as u64),
         "days" => format!("{value} days"),
         "per_1000" => format!("{value:.1} ‰"),
         _ => value.to_string(),
     }
+}
+
+/// A confidence interval of a measure, such as `41.2 to 58.8 %`.
+pub fn interval_text(measure: &MeasureBody, interval: &IntervalBody) -> String {
+    let [low, high] = [&interval.low, &interval.high].map(|end| measure_text(measure, Some(end)));
+    let without_unit = low.split(' ').next().unwrap_or_default();
+    format!("{without_unit} to {high}")
+}
+
+/// The customers of a preview who have a field. The text is not cleaned.
+pub fn coverage_text(field: &FieldCoverageBody) -> String {
+    let FieldCoverageBody { kind, name, customers, evaluated, not_compared, .. } = field;
+    let mut text = format!("{kind} `{name}`: present for {customers} of {evaluated} customers");
+    text.extend((*not_compared > 0).then(|| format!("; values not compared: {not_compared}")));
+    text
+}
+
+/// Whether a customer has no signal of risk. A caller who may not read it lacks the friction too.
+pub(crate) fn is_risk_unknown(measures: &CustomerMeasuresBody) -> bool {
+    measures.risk.is_none() && measures.friction.is_some()
 }
 
 /// The reasons why a measure does not cover all data.
@@ -121,6 +142,9 @@ impl Rows {
     }
 
     fn feelings(&mut self, measures: &CustomerMeasuresBody) {
+        let waiting = measures.counts.get("waiting_cases").filter(|count| **count > 0);
+        self.add("unanswered", waiting.map(|count| counted(*count, "case")), []);
+        self.add("risk", is_risk_unknown(measures).then_some("unknown"), []);
         for (label, points) in [("risk", &measures.risk), ("friction", &measures.friction)] {
             let Some(PointsBody { score, reasons }) = points else { continue };
             let reasons = reasons.iter().map(|one| Some(format!("+{} {}", one.points, one.says)));

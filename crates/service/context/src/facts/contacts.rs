@@ -1,6 +1,7 @@
 //! Conversations: one fact for each text, and one for the course of the conversation.
 //!
-//! The last contact is the latest conversation in which the business did not speak alone.
+//! - The last contact is the latest conversation in which the business did not speak alone.
+//! - A recent conversation without a reply is an open matter.
 
 use acquaint_api::story::{ConversationBody, Side, WordsBody};
 use jiff::Timestamp;
@@ -8,11 +9,13 @@ use jiff::Timestamp;
 use super::feelings::number;
 use super::line::Line;
 use super::{Fact, counted};
-use crate::ages::{duration, recency};
+use crate::ages::{day, days, duration, recency};
 use crate::section::Section;
 
 /// The characters below which a text is seldom more than a greeting or thanks.
 const SHORT_CHARS: usize = 20;
+/// The days for which a conversation without a reply is open, as in the measure `waiting_cases`.
+const OPEN_DAYS: i64 = 30;
 
 pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mut Vec<Fact>) {
     let is_real = |one: &ConversationBody| {
@@ -20,34 +23,56 @@ pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mu
             || one.messages.keys().any(|side| !matches!(side.as_str(), "agent" | "bot"))
     };
     let last = conversations.iter().position(is_real).unwrap_or(0);
+    let mut open_rank = 0;
     for (index, one) in conversations.iter().enumerate() {
+        let waited = one.waiting_since.as_ref().and_then(|since| days(now, since));
+        let as_open = waited.is_some_and(|days| days < OPEN_DAYS).then(|| {
+            open_rank += 1;
+            (Section::Open, recency(now, &one.updated_at) / open_rank)
+        });
+        let as_earlier =
+            (Section::Contacts, recency(now, &one.updated_at) * 4 / (index as u64 + 3));
         let (section, weight) = match index == last {
             true => (Section::LastContact, 100),
-            false => (Section::Contacts, recency(now, &one.updated_at) * 4 / (index as u64 + 3)),
+            false => as_open.unwrap_or(as_earlier),
         };
         let request = one.words.iter().position(|words| {
             words.side == Side::Customer && words.text.chars().count() >= SHORT_CHARS
         });
         for (later, (place, words)) in (0..).zip(one.words.iter().enumerate().rev()) {
-            let share = match words.text.chars().count() < SHORT_CHARS || words.side == Side::Bot {
+            let share = match is_slight(words) {
                 true => 15,
                 false if request == Some(place) => 100,
                 false => 200 / (later + 2),
             };
             facts.push(said(words, &one.channel, section).weighing(weight * share / 100));
         }
-        let share = if one.words.is_empty() || one.handovers > 0 { 70 } else { 25 };
-        facts.extend(course(one).map(|line| {
-            line.fact(section).of(&one.updated_at, &one.source).weighing(weight * share / 100)
-        }));
+        let is_notable = one.words.is_empty() || one.handovers > 0 || waited.is_some();
+        let share = if is_notable { 70 } else { 25 };
+        let (section, weight) = as_open.unwrap_or((section, weight * share / 100));
+        facts.extend(
+            course(one)
+                .map(|line| line.fact(section).of(&one.updated_at, &one.source).weighing(weight)),
+        );
     }
 }
 
-fn said(words: &WordsBody, channel: &str, section: Section) -> Fact {
+/// Whether a text is that of a bot, or too short to say much.
+pub(super) fn is_slight(words: &WordsBody) -> bool {
+    words.text.chars().count() < SHORT_CHARS || words.side == Side::Bot
+}
+
+/// The start of a line with a text: its side, or else its event.
+pub(super) fn speaker(words: &WordsBody) -> Line {
     let is_unknown = words.side == Side::Unknown;
     let mut line = Line::new(if is_unknown { words.event.as_str() } else { words.side.as_str() });
     line.add(if is_unknown { " with " } else { " " }, words.agent.as_ref());
     line.add(" ", (words.claimed && words.side == Side::Agent).then_some("(unverified)"));
+    line
+}
+
+fn said(words: &WordsBody, channel: &str, section: Section) -> Fact {
+    let mut line = speaker(words);
     line.add(" on ", Some(channel));
     line.quote(": ", Some(&words.text));
     line.fact(section).of(&words.time, &words.source)
@@ -61,6 +86,7 @@ fn course(one: &ConversationBody) -> Option<Line> {
     };
     let mut line = Line::new(start.as_str());
     line.text(" about ", one.subject.as_ref());
+    line.add(", unanswered since ", one.waiting_since.as_deref().map(day));
     let has_spoken = |agent| one.words.iter().any(|words| words.agent.as_ref() == Some(agent));
     line.add(", ", (one.handovers > 0).then(|| counted(one.handovers, "hand-over")));
     let names_agents =

@@ -6,6 +6,7 @@ use acquaint_api::profiles::ProfileBody;
 use super::line::Line;
 use super::{Fact, counted};
 use crate::section::Section;
+use crate::wording::is_risk_unknown;
 
 /// The name in `truncated` if the measures lack older events.
 pub(super) const TRUNCATED: &str = "experience";
@@ -33,6 +34,7 @@ pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
 }
 
 fn add_details(measures: &CustomerMeasuresBody, line: &mut Line) {
+    line.detail("; ", is_risk_unknown(measures).then_some("risk of leaving unknown"));
     line.detail(
         "; friction from ",
         measures.friction.as_ref().filter(|own| own.score > 0).map(why),

@@ -18,8 +18,8 @@ use crate::ages::age;
 use crate::section::Section;
 
 pub use customer::name;
-use words::{counted, words_of};
-pub(crate) use words::{trait_value, value_text};
+use words::words_of;
+pub(crate) use words::{counted, trait_value, value_text};
 
 /// A fact about a customer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,11 +35,21 @@ pub(crate) struct Fact {
     pub(crate) source: Option<String>,
     /// The importance within its section, in percent.
     pub(crate) weight: u64,
+    /// The subject of its ticket. A topic finds the fact by it, too.
+    pub(crate) subject: Option<String>,
 }
 
 impl Fact {
     pub(crate) fn new(section: Section, text: impl Into<String>) -> Self {
-        Self { section, text: text.into(), brief: None, time: None, source: None, weight: 100 }
+        Self {
+            section,
+            text: text.into(),
+            brief: None,
+            time: None,
+            source: None,
+            weight: 100,
+            subject: None,
+        }
     }
 
     fn of(self, time: &str, source: &str) -> Self {
@@ -70,7 +80,7 @@ pub(crate) fn facts(profile: &ProfileBody, now: Timestamp) -> Vec<Fact> {
     feelings::add(profile, now, &mut facts);
     facts.extend(measures::fact(profile));
     if let Some(story) = &profile.story {
-        facts.extend(story.matters.iter().map(|matter| matters::fact(matter, now)));
+        matters::add(&story.matters, now, &mut facts);
         orders::add(&story.orders, now, &mut facts);
         contacts::add(&story.conversations, now, &mut facts);
         events::add(profile, &story.events, now, &mut facts);

@@ -27,6 +27,7 @@ fn line(order: &OrderBody) -> Line {
     let state = order.state.as_str().replace('_', " ");
     let mut line = Line::new(format!("{}: {state}", order.id.as_deref().unwrap_or("without id")));
     line.add(", ", order.claimed.then_some("unconfirmed"));
+    line.add(", ", order.unpaid.then_some("unpaid"));
     line.add(", ", order.amount.as_ref());
     line.add(" ", order.amount.as_ref().and(order.currency.as_ref()));
     line.add(", refund ", order.refunded.as_ref().filter(|_| order.refunded != order.amount));
@@ -53,6 +54,7 @@ fn line(order: &OrderBody) -> Line {
         line.text(", reason: ", step.reason.as_ref());
         line.properties(&step.details, is_essential);
     }
+    line.text("; ", order.note.as_ref());
     line
 }
 

@@ -34,7 +34,7 @@ pub(crate) fn trait_value(body: &TraitBody) -> &Value {
 }
 
 /// A number with its noun, such as `2 orders`.
-pub(super) fn counted(count: u64, noun: &str) -> String {
+pub(crate) fn counted(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
