@@ -169,11 +169,12 @@ impl ProfileText {
             (Some(first), Some(last)) => {
                 format!("{} to {}, ", minute_without_zone(first), minute(last))
             }
+            (Some(first), None) => format!("no visit, known since {}, ", minute(first)),
             _ => String::new(),
         };
         let days = match &profile.active_days {
-            Some(days) => format!(" on {}", counted(days.count, "day")),
-            None => String::new(),
+            Some(days) if days.count > 0 => format!(" on {}", counted(days.count, "day")),
+            _ => String::new(),
         };
         self.row("Seen", &format!("{span}{}{days}", counted(seen.interactions, "interaction")));
         let channels = profile.channels.iter().flatten();

@@ -10,8 +10,17 @@ use acquaint_client::Client;
 use crate::commands::experience::text;
 use crate::terminal::print;
 
-const MEASURES: [&str; 7] =
-    ["nps", "csat", "ces", "repeat_purchase_rate", "churn", "first_response", "fcr"];
+const MEASURES: [&str; 9] = [
+    "nps",
+    "csat",
+    "ces",
+    "revenue",
+    "repeat_purchase_rate",
+    "churn",
+    "first_response",
+    "waiting",
+    "fcr",
+];
 /// The wait for the evaluation of all customers. After it, the tables have a note.
 const WAIT_MAX: Duration = Duration::from_secs(120);
 const PAUSE: Duration = Duration::from_millis(200);

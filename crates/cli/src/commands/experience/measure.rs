@@ -13,10 +13,10 @@ pub(crate) struct Population {
     /// Only the present members of this segment
     #[arg(long, value_name = "NAME")]
     segment: Option<String>,
-    /// First UTC day, such as 2026-01-31; by default the period has no start
+    /// First day in the workspace's time zone, such as 2026-01-31; by default there is none
     #[arg(long, value_name = "DAY")]
     from: Option<String>,
-    /// Last UTC day; by default today
+    /// Last day; by default today
     #[arg(long, value_name = "DAY")]
     to: Option<String>,
     /// Length of the period, such as 30d
@@ -36,9 +36,10 @@ impl Population {
 /// The arguments of `measure`.
 #[derive(Debug, Args)]
 pub(crate) struct Arguments {
-    /// Measure, such as nps, csat or churn; without one, all are listed
+    /// Measure, such as nps, revenue or churn; without one, all are listed
     name: Option<String>,
-    /// Groups: day, week, channel, touchpoint, agent, nps_class, class, stage, cause or survey
+    /// Groups: day, week, month, channel, touchpoint, agent, nps_class, class, stage, cause or
+    /// survey
     #[arg(long, value_name = "GROUPING", requires = "name")]
     by: Option<String>,
     /// Answers that count: responses (all), or customers (the newest of each)

@@ -40,7 +40,7 @@ enum Command {
     },
     /// Fit the forecast of orders and lifetime values to the stored orders
     Fit {
-        /// Last UTC day; by default that of the last order
+        /// Last day; by default that of the last order
         #[arg(long, value_name = "DAY")]
         until: Option<String>,
         /// Last days, on which a fit to the earlier ones is tested; by default half of all

@@ -1,11 +1,13 @@
 //! Measures, journeys and segments as tables. An incomplete result ends with a note.
 
 use acquaint_api::experience::{
-    CommentsBody, EvaluationBound, ForecastBody, JourneyBody, MeasureBody, MeasuresBody,
-    MembersBody, MembershipBody, PersonaBody, SegmentBody, SegmentState, SegmentsBody,
-    TransitionsBody,
+    CommentsBody, EvaluationBound, ForecastBody, IntervalBody, JourneyBody, MeasureBody,
+    MeasuresBody, MembersBody, MembershipBody, PersonaBody, SegmentBody, SegmentState,
+    SegmentsBody, TransitionsBody,
 };
-use acquaint_context::{condition_text, measure_caveats, measure_text};
+use acquaint_context::{
+    condition_text, coverage_text, interval_text, measure_caveats, measure_text,
+};
 
 use crate::terminal::{counted, grouped, minute, printable, table};
 
@@ -13,6 +15,14 @@ fn building(thousandths: Option<u16>) -> String {
     let note =
         |done: u16| format!("note: incomplete; {} % of the customers are evaluated\n", done / 10);
     thousandths.map(note).unwrap_or_default()
+}
+
+fn warnings(warnings: &[String]) -> String {
+    warnings.iter().map(|warning| format!("warning: {}\n", printable(warning))).collect()
+}
+
+fn interval(measure: &MeasureBody, interval: Option<&IntervalBody>) -> String {
+    cell(interval.map(|interval| interval_text(measure, interval)))
 }
 
 fn cell(value: Option<impl ToString>) -> String {
@@ -30,17 +40,19 @@ pub(crate) fn measures(body: &MeasuresBody) -> String {
         [
             one.name.clone(),
             measure_text(one, one.value.as_ref()),
+            cell(one.previous.as_ref().map(|before| measure_text(one, before.value.as_ref()))),
             grouped(one.n),
             one.says.clone() + mark,
         ]
     });
-    table(["measure", "value", "n", "meaning"], rows)
-        + &building(body.measures.first().and_then(|one| one.building))
+    // All measures have the same notes on the request and on the node.
+    let notes = body.measures.first().map(|one| warnings(&one.warnings) + &building(one.building));
+    table(["measure", "value", "before", "n", "meaning"], rows) + &notes.unwrap_or_default()
 }
 
 pub(super) fn measure(one: &MeasureBody) -> String {
     let mut text = format!(
-        "{}: {} (n = {}, {})\n{}, {}until {}\n",
+        "{}: {} (n = {}, {})\n{}, {}until {}{}\n",
         one.name,
         measure_text(one, one.value.as_ref()),
         grouped(one.n),
@@ -48,7 +60,15 @@ pub(super) fn measure(one: &MeasureBody) -> String {
         one.says,
         one.from.as_ref().map(|day| format!("from {day} ")).unwrap_or_default(),
         one.to,
+        one.time_zone.as_ref().map(|zone| format!(" ({zone})")).unwrap_or_default(),
     );
+    if let Some(interval) = &one.interval {
+        text += &format!("95 % interval: {}\n", interval_text(one, interval));
+    }
+    if let Some(before) = &one.previous {
+        let (value, n) = (measure_text(one, before.value.as_ref()), grouped(before.n));
+        text += &format!("before: {value} (n = {n}), from {} until {}\n", before.from, before.to);
+    }
     text.extend((!one.classes.is_empty()).then(|| counts(&one.classes) + "\n"));
     if !one.groups.is_empty() {
         let rows = one.groups.iter().map(|group| {
@@ -57,12 +77,13 @@ pub(super) fn measure(one: &MeasureBody) -> String {
                 measure_text(one, group.value.as_ref()),
                 grouped(group.n),
                 counts(&group.classes),
+                interval(one, group.interval.as_ref()),
             ]
         });
-        text = text + "\n" + &table(["group", "value", "n", "classes"], rows);
+        text = text + "\n" + &table(["group", "value", "n", "classes", "95 % interval"], rows);
     }
     text.extend(measure_caveats(one).iter().map(|caveat| format!("note: {caveat}\n")));
-    text + &building(one.building)
+    text + &warnings(&one.warnings) + &building(one.building)
 }
 
 pub(crate) fn journey(journey: &JourneyBody) -> String {
@@ -74,7 +95,8 @@ pub(crate) fn journey(journey: &JourneyBody) -> String {
             counts(steps.map(|step| (&step.to, &step.count))),
         ]
     });
-    let columns = ["touchpoint", "friction", "touches", "drop_offs", "csat", "ces", "peak_end"];
+    let columns =
+        ["touchpoint", "friction", "touches", "drop_offs", "nps", "csat", "ces", "peak_end"];
     let touchpoints = journey.touchpoints.iter().map(|one| {
         columns.map(|name| match (name, one.measures.get(name)) {
             ("touchpoint", _) => printable(&one.name),
@@ -85,7 +107,8 @@ pub(crate) fn journey(journey: &JourneyBody) -> String {
         })
     });
     let stages = table(["stage", "customers", "steps to"], stages);
-    format!("{stages}\n{}{}", table(columns, touchpoints), building(journey.building))
+    let notes = warnings(&journey.warnings) + &building(journey.building);
+    format!("{stages}\n{}{notes}", table(columns, touchpoints))
 }
 
 pub(super) fn comments(body: &CommentsBody) -> String {
@@ -102,11 +125,14 @@ pub(super) fn comments(body: &CommentsBody) -> String {
         )
     });
     let none = body.comments.is_empty().then(|| "no comments\n".to_owned());
-    comments.chain(none).collect::<String>() + &building(body.building)
+    comments.chain(none).collect::<String>() + &warnings(&body.warnings) + &building(body.building)
 }
 
 pub(crate) fn forecast(fit: &ForecastBody) -> String {
-    let parameters = fit.parameters.iter().map(|(name, value)| format!("{name} {value}"));
+    let parameters = fit.parameters.iter().map(|(name, value)| {
+        let mark = if fit.at_bounds.contains(name) { " (at its bound)" } else { "" };
+        format!("{name} {value}{mark}")
+    });
     let test = fit.holdout.as_ref().map_or_else(
         || "too few orders for a test".to_owned(),
         |test| {
@@ -121,6 +147,7 @@ pub(crate) fn forecast(fit: &ForecastBody) -> String {
     );
     let (buyers, parameters) = (counted(fit.customers, "buyer"), Vec::from_iter(parameters));
     format!("forecast from {buyers} until {}: {}\n{test}\n", fit.until, parameters.join(", "))
+        + &warnings(&fit.warnings)
 }
 
 fn size(segment: &SegmentBody) -> String {
@@ -166,6 +193,8 @@ pub(super) fn members(page: &MembersBody) -> String {
     let mut text =
         format!("{}{about}{}\n", rows.unwrap_or_default(), counted(page.total, "customer"));
     text.extend(page.next.as_ref().map(|next| format!("continue with --page {next}\n")));
+    text.extend(page.fields.iter().map(|field| printable(&coverage_text(field)) + "\n"));
+    text += &warnings(&page.warnings);
     text += &notes(page.truncated, &page.bounds);
     text + &building(page.building)
 }
@@ -215,4 +244,21 @@ pub(super) fn transitions(page: &TransitionsBody) -> String {
         format!("{time}  {} {kind} {} ({cause}{fired})\n", one.profile_id, one.segment)
     });
     lines.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_forecast_at_its_bounds_says_so() {
+        let text = forecast(&ForecastBody {
+            parameters: [("a".into(), 1.into()), ("b".into(), 8_103.into())].into(),
+            at_bounds: vec!["b".into()],
+            warnings: vec!["nobody leaves".into()],
+            ..ForecastBody::default()
+        });
+        assert!(text.contains("a 1, b 8103 (at its bound)\n"), "{text}");
+        assert!(text.ends_with("warning: nobody leaves\n"), "{text}");
+    }
 }
