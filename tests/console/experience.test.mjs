@@ -23,7 +23,7 @@ test("each kind of number leads to its customers", async () => {
     [nps.locator("svg a"), weeks.groups[0]],
     [nps.locator("a.good"), await group("nps", "class", "promoter")],
     [page.locator("li", { hasText: "Retention" }).locator("a"), await group("retention", "class", "yes")],
-    [page.locator("a.stage"), await group("stages", "stage", "awareness")],
+    [page.locator("a.stage", { hasText: "retention" }), await group("stages", "stage", "retention")],
     [page.locator("a.step", { hasText: "purchase" }), await group("transitions", "stage", "awareness>purchase")],
     [page.locator("tr", { hasText: "checkout" }).locator("a"), await group("friction.events", "touchpoint", "checkout")],
   ]) {
@@ -31,6 +31,43 @@ test("each kind of number leads to its customers", async () => {
     const html = await (await page.request.get(NODES[0] + path)).text();
     assert.match(html, new RegExp(`"count">${customers} customer`), path);
   }
+});
+
+test("an empty period leads to the whole history, and links keep its days", async () => {
+  await send(...["01", "03"].map((month) => ({
+    type: "track", userId: "early", event: "Order Completed", timestamp: `2011-${month}-15T10:00:00Z`,
+    properties: { order_id: `E${month}`, total: 21, currency: "CHF" },
+  })));
+  await evaluated();
+  await open(page, "/experience?within=7d&from=2011-03-01&to=2011-04-30", "Period before: 21.00 CHF");
+  await page.locator(".headlines a", { hasText: "21.00 CHF" }).first().click();
+  await see(page, "1 Mar 2011 to 30 Apr 2011");
+  await open(page, "/experience/measure?name=revenue&currency=CHF", "older data exist");
+  await follow(page, "Show the whole history");
+  await see(page, "42.00 CHF");
+  assert.equal(await card(page, "By month").locator("circle").count(), 2);
+  await open(page, "/experience?to=2012-12-31", "older data exist");
+  await follow(page, "Show the whole history");
+  for (const text of ["by month", "95 % interval", "Unanswered cases", "lapsed"]) await see(page, text);
+  await see(card(page, "Worst touchpoints"), "NPS");
+});
+
+test("a profile shows threads as text, and marks what waits", async () => {
+  await send({ type: "identify", userId: "listed" }, ...[
+    ["Ticket Opened", { id: "T1", text: "It jams" }],
+    ["Ticket Replied", { id: "T1", from: "agent", text: "Use tray <2>" }],
+    ["Ticket Replied", { id: "T1", from: "customer", text: "Thanks" }],
+    ["Ticket Opened", { id: "T2", subject: "Toner" }],
+    ["Order Completed", { order_id: "P1", total: 5, status: "pending" }],
+  ].map(([event, properties], minute) => (
+    { type: "track", userId: "asker", event, properties, timestamp: `2025-04-01T10:0${minute}:00Z` })));
+  await open(page, customer("user_id:asker"), "unanswered since 1 Apr 2025");
+  await see(card(page, "Recent orders"), "unpaid");
+  for (const text of ["It jams", "Use tray <2>", "Thanks"]) {
+    assert.equal(await card(page, "Open matters").getByText(text).count(), 1, text);
+  }
+  await open(page, customer("user_id:listed"), "No visit");
+  await see(card(page, "Experience"), "unknown");
 });
 
 test("a profile has its measures, and the reason of each segment", async () => {
@@ -50,7 +87,10 @@ test("the form counts while typing, keeps a refused draft, and stores a segment"
   await row.getByLabel("Subject").fill("ordrs");
   await see(page.locator("#results code"), "orders");
   await row.getByLabel("Kind").selectOption("Trait");
+  await row.getByLabel("Subject").fill("flor");
+  await see(page.locator("#results .notice"), "floor");
   await row.getByLabel("Subject").fill("floor");
+  await see(page, "present for 3 of");
   await see(page, /^2 customers/);
   await page.getByLabel("Name").fill("campers");
   await page.getByLabel("Description").fill("<b>Upstairs");

@@ -12,7 +12,8 @@ use futures::FutureExt;
 use futures::future::{join_all, join5};
 use maud::{Markup, html};
 
-use super::measure::{self, PERIODS, TITLES};
+use super::measure::{self, TITLES};
+use super::period;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
@@ -20,11 +21,14 @@ use crate::view::{
 };
 
 const TRENDS: [&str; 3] = ["nps", "csat", "ces"];
+/// The measures whose absence in a period leads to a look at older data.
+const BASICS: [&str; 3] = ["orders", "touches", "nps"];
 /// The measure and the heading of each column of touchpoints.
-const COLUMNS: [(&str, &str); 6] = [
+const COLUMNS: [(&str, &str); 7] = [
     ("friction", "Friction ‰"),
     ("touches", "Touches"),
     ("drop_offs", "Drop-offs"),
+    ("nps", "NPS"),
     ("csat", "CSAT %"),
     ("ces", "CES"),
     ("peak_end", "Peak–end"),
@@ -33,8 +37,8 @@ const COMMENTS_MAX: usize = 6;
 const TOUCHPOINTS_MAX: usize = 12;
 
 pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page, ServiceError> {
-    let (population, at) = (measure::population(fields), ReadOptions::default());
-    let by = if fields.get("within") == Some("7d") { "day" } else { "week" };
+    let (population, at) = (period::population(fields), ReadOptions::default());
+    let by = period::grouping(fields);
     let query = MeasureQuery { by: Some(by.into()), ..measure::query(fields) };
     // Each read waits a moment for a node that is behind, so they wait together.
     let (segments, all, trends, journey, said) = join5(
@@ -47,18 +51,16 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
     .boxed()
     .await;
     let (segments, all) = (segments?.segments, all?.measures);
+    let older = older_data(service, &all, fields).boxed().await;
     let segments = segments.iter().filter(|one| one.state != SegmentState::Disabled);
     let segments = [("", "All customers")]
         .into_iter()
         .chain(segments.map(|one| (one.name.as_str(), one.name.as_str())));
     let content = html! {
         .outcome {
-            (heading("Experience", "Every number leads to its customers. Days are in UTC."))
+            (heading("Experience", "Every number leads to its customers."))
             form.controls action=(Url::of("/experience")) data-updates="results" {
-                label {
-                    "Period"
-                    select name="within" { (options(PERIODS, Some(measure::period(fields)))) }
-                }
+                (period::inputs(fields))
                 label {
                     "Segment" select name="segment" { (options(segments, fields.get("segment"))) }
                 }
@@ -66,7 +68,11 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
             }
         }
         #results .stack {
-            (members::building(all.first().and_then(|one| one.building)))
+            @if let Some(one) = all.first() {
+                p.quiet { (period::days(one)) }
+                (members::building(one.building)) (members::warnings(&one.warnings))
+            }
+            (older.unwrap_or_default())
             .trends {
                 @for one in &trends {
                     (one.as_ref().map_or_else(problem, |one| course(one, by, fields)))
@@ -84,10 +90,25 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
     Ok(Area::Experience.page("Experience", content))
 }
 
+async fn older_data(
+    service: &impl Service,
+    all: &[MeasureBody],
+    fields: &Fields,
+) -> Option<Markup> {
+    for name in BASICS {
+        let Some(one) = all.iter().find(|one| one.name == name) else { continue };
+        let notice = period::older_data(service, one, fields, Url::of("/experience")).await;
+        if notice.is_some() {
+            return notice;
+        }
+    }
+    None
+}
+
 fn course(one: &MeasureBody, by: &str, fields: &Fields) -> Markup {
     let url = measure::url(one, fields);
     let content = html! {
-        (measure::figure(one, &url))
+        (measure::figure(one, &url)) div { (measure::comparison(one)) }
         (trend::plot(one, by, &url).unwrap_or_else(|| empty("No survey was answered.")))
         (measure::classes(one, &url))
     };
@@ -100,8 +121,14 @@ fn headlines(all: &[MeasureBody], fields: &Fields) -> Markup {
         ul.figures.headlines {
             @for one in names.filter_map(|name| all.iter().find(|one| one.name == name)) {
                 li title=(one.says) {
-                    small { (measure::title(one)) }
-                    (measure::figure(one, &measure::url(one, fields)))
+                    small {
+                        (measure::title(one))
+                        // Retention and churn have a start also in the whole history.
+                        @if let Some(from) = one.from.as_ref().filter(|_| one.from != all[0].from) {
+                            " since " (day(from))
+                        }
+                    }
+                    (measure::figure(one, &measure::url(one, fields))) (measure::comparison(one))
                 }
             }
         }
@@ -132,7 +159,7 @@ fn map(journey: &JourneyBody, fields: &Fields) -> Markup {
                 }
             }
         }
-        small { "The customers in each stage today, and the steps out of it during the period." }
+        small { "The customers in each stage on the last day, and the period's steps out of it." }
     };
     card("Journey map", content)
 }

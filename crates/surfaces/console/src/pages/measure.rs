@@ -2,53 +2,42 @@
 
 use acquaint_api::experience::{MeasureBody, MeasureQuery, PopulationQuery};
 use acquaint_api::{ReadOptions, Service, ServiceError};
-use acquaint_context::{measure_caveats, measure_text};
+use acquaint_context::{interval_text, measure_caveats, measure_text};
 use maud::{Markup, html};
 
+use super::period;
 use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
-    Url, card, day, empty, heading, members, more, number, sentence, spaced, text, trend,
+    Url, card, empty, heading, hidden, members, more, number, sentence, spaced, text, trend,
 };
 
-pub(super) const PERIODS: [(&str, &str); 5] = [
-    ("7d", "7 days"),
-    ("30d", "30 days"),
-    ("90d", "90 days"),
-    ("182d", "Half a year"),
-    ("365d", "A year"),
-];
 /// The measures that the overview shows first.
-pub(super) const TITLES: [(&str, &str); 11] = [
+pub(super) const TITLES: [(&str, &str); 15] = [
     ("nps", "Net Promoter Score"),
     ("csat", "Satisfaction (CSAT)"),
     ("ces", "Customer effort (CES)"),
+    ("revenue", "Revenue"),
+    ("revenue.net", "Revenue after refunds"),
+    ("orders", "Orders"),
+    ("aov", "Order value"),
     ("retention", "Retention"),
     ("churn", "Churn"),
     ("repeat_purchase_rate", "Repeat purchases"),
-    ("aov", "Order value"),
+    ("loop_closed", "Feedback addressed"),
+    ("waiting", "Unanswered cases"),
     ("first_response", "First response, median"),
     ("resolution", "Resolution, median"),
     ("fcr", "Resolved at first contact"),
-    ("loop_closed", "Feedback addressed"),
 ];
-const GROUPINGS: [&str; 7] =
-    ["week", "day", "channel", "touchpoint", "stage", "nps_class", "agent"];
-
-pub(super) fn period(fields: &Fields) -> &str {
-    fields.get("within").unwrap_or("90d")
-}
-
-pub(super) fn population(fields: &Fields) -> PopulationQuery {
-    let (segment, within) = (fields.text("segment"), Some(period(fields).to_owned()));
-    PopulationQuery { segment, within, ..PopulationQuery::default() }
-}
+const GROUPINGS: [&str; 8] =
+    ["month", "week", "day", "channel", "touchpoint", "stage", "nps_class", "agent"];
 
 pub(super) fn query(fields: &Fields) -> MeasureQuery {
-    let PopulationQuery { segment, within, .. } = population(fields);
+    let PopulationQuery { segment, from, to, within } = period::population(fields);
     let [by, currency, scale] = ["by", "currency", "scale"].map(|name| fields.text(name));
-    MeasureQuery { segment, within, by, currency, scale, ..MeasureQuery::default() }
+    MeasureQuery { segment, from, to, within, by, currency, scale, ..MeasureQuery::default() }
 }
 
 pub(super) fn url(measure: &MeasureBody, fields: &Fields) -> Url {
@@ -79,6 +68,21 @@ pub(super) fn figure(measure: &MeasureBody, url: &Url) -> Markup {
     }
 }
 
+/// The interval of a measure, and its value in the period before.
+pub(super) fn comparison(measure: &MeasureBody) -> Markup {
+    html! {
+        @if let Some(interval) = &measure.interval {
+            small { "95 % interval: " (text(&interval_text(measure, interval))) }
+        }
+        @if let Some(before) = &measure.previous {
+            small title={ (before.from) " to " (before.to) } {
+                "Period before: " (text(&measure_text(measure, before.value.as_ref())))
+                @if before.n > 0 { " " (n(before.n)) }
+            }
+        }
+    }
+}
+
 pub(super) fn classes(measure: &MeasureBody, url: &Url) -> Markup {
     html! {
         .actions {
@@ -102,19 +106,31 @@ pub(super) async fn page(
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
     let (name, at) = (fields.required::<String>("name")?, ReadOptions::default());
-    let by = fields.get("by").unwrap_or("week");
+    let by = fields.get("by").unwrap_or(period::grouping(fields));
     let query = MeasureQuery { by: Some(by.into()), ..query(fields) };
     let measure = service.measure(&name, &query, &at).await?;
     let [group, class, page] = ["group", "class", "page"].map(|name| fields.text(name));
     let query = MeasureQuery { group, class, page, ..query };
     let customers = service.measure_customers(&name, &query, &at).await?;
     let url = url(&measure, fields);
+    let address = Url::of("/experience/measure");
+    let without_period = address.clone().with("name", name.as_str());
+    let older = period::older_data(service, &measure, fields, without_period).await;
     let about = html! {
-        @if let Some(from) = &measure.from { (day(from)) " to " } (day(&measure.to))
+        (period::days(&measure))
         @if let Some(segment) = &query.segment { ", in the segment " (text(segment)) }
     };
     let content = html! {
-        (heading(title(&measure), about))
+        .outcome {
+            (heading(title(&measure), about))
+            form.controls action=(address) {
+                @for name in ["name", "segment", "by", "currency", "scale"] {
+                    @if let Some(value) = fields.get(name) { (hidden(name, value)) }
+                }
+                (period::inputs(fields)) button { "Show" }
+            }
+        }
+        (older.unwrap_or_default())
         .columns {
             .stack { (summary(&measure, fields)) (groups(&measure, by, &url, viewer)) }
             .stack {
@@ -135,7 +151,7 @@ fn summary(measure: &MeasureBody, fields: &Fields) -> Markup {
     let (url, unit) =
         (url(measure, fields), if measure.unit == "money" { "currency" } else { "scale" });
     let content = html! {
-        (figure(measure, &url)) (classes(measure, &url))
+        (figure(measure, &url)) div { (comparison(measure)) } (classes(measure, &url))
         @for caveat in measure_caveats(measure) { small { (sentence(&caveat)) } }
         .actions {
             @for other in &measure.also_in {
@@ -164,6 +180,9 @@ fn groups(measure: &MeasureBody, by: &str, url: &Url, viewer: &Viewer) -> Markup
             @for group in &measure.groups {
                 li {
                     .what { (text(&group.key)) }
+                    @if let Some(interval) = &group.interval {
+                        small title="95 % interval" { (text(&interval_text(measure, interval))) }
+                    }
                     a.number href=(url.clone().with("by", by).with("group", group.key.as_str())) {
                         (text(&measure_text(measure, group.value.as_ref()))) " " (n(group.n))
                     }

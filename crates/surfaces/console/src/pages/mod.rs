@@ -9,6 +9,7 @@ mod experience;
 mod failure;
 mod identity;
 mod measure;
+mod period;
 mod review;
 mod search;
 mod segments;

@@ -12,14 +12,15 @@ use crate::layout::Page;
 use crate::request::{Fields, Part};
 use crate::view::{Url, empty, incomplete, more, number, story};
 
-/// The orders and the remarks on the profile, at most.
+/// The entries of each list on the profile, at most.
 const LISTED_MAX: usize = 4;
 
 /// The cards that open a profile: open matters, the last conversation, orders and remarks.
 pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
     let open = recent.matters.iter().filter(|one| one.state == MatterState::Open);
     let mut open = Vec::from_iter(open);
-    open.sort_by_key(|one| !one.overdue);
+    open.sort_by_key(|one| (!one.overdue, one.waiting_since.is_none()));
+    let waiting = recent.conversations.iter().skip(1).filter(|one| one.waiting_since.is_some());
     let remarks = recent.events.iter().filter(|one| one.kind != StoryEventKind::Routine);
     let list = |title: &str, path, all: &str, entries: Markup| {
         html! {
@@ -40,6 +41,9 @@ pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
         }))
         (list("Last conversation", "/conversations", "All conversations", html! {
             @if let Some(last) = recent.conversations.first() { (story::conversation(last)) }
+        }))
+        (list("Earlier, without a reply", "/conversations", "All conversations", html! {
+            @for one in waiting.take(LISTED_MAX) { (story::conversation(one)) }
         }))
         (list("Recent orders", "/orders", "All orders", html! {
             @for one in recent.orders.iter().take(LISTED_MAX) { (story::order(one)) }

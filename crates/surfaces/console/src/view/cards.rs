@@ -35,6 +35,8 @@ pub(crate) fn figures(profile: &ProfileBody) -> Markup {
                 (figure("Interactions", number(seen.interactions), html! { "on " (channels) }))
                 @if let (Some(first), Some(last)) = (&seen.first, &seen.last) {
                     (figure("Last seen", day(last), html! { "first on " (day(first)) }))
+                } @else if let Some(first) = &seen.first {
+                    (figure("Last seen", "No visit", html! { "known since " (day(first)) }))
                 }
             }
             @if let Some(sentiment) = &profile.sentiment {

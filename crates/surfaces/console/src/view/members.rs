@@ -1,9 +1,10 @@
 //! The customers of a segment or of a measure.
 
 use acquaint_api::experience::{MembersBody, SegmentMemberBody};
+use acquaint_context::coverage_text;
 use maud::{Markup, html};
 
-use super::text::{counted, day, text};
+use super::text::{counted, day, sentence, text};
 use super::url::Url;
 
 /// The link to a customer, by the best name that the viewer may see.
@@ -25,6 +26,8 @@ pub(crate) fn list(page: &MembersBody, segment: Option<&str>) -> Markup {
             @if page.sampled { small { "An estimate from a sample." } }
         }
         (building(page.building))
+        (warnings(&page.warnings))
+        @for field in &page.fields { small { (sentence(&coverage_text(field))) } }
         @if page.truncated {
             p.notice.warn { "Some customers have more interactions than an evaluation reads." }
         }
@@ -38,6 +41,11 @@ pub(crate) fn list(page: &MembersBody, segment: Option<&str>) -> Markup {
             }
         }
     }
+}
+
+/// The warnings of a response.
+pub(crate) fn warnings(warnings: &[String]) -> Markup {
+    html! { @for warning in warnings { p.notice.warn { (sentence(warning)) } } }
 }
 
 /// The notice on numbers that are still incomplete.

@@ -37,7 +37,9 @@ pub(super) fn percent(share: f64) -> String {
 /// A lane for each channel from its first to its last use, with the latest interactions as dots.
 pub(crate) fn journey(profile: &ProfileBody, latest: &[InteractionBody]) -> Option<Markup> {
     let seen = profile.seen.as_ref()?;
-    let axis = Axis { first: seen.first.as_ref()?, last: seen.last.as_ref()? };
+    // The dots include acts of the business, which can follow the last visit.
+    let last = latest.iter().map(|one| &one.time).fold(seen.last.as_ref()?, Ord::max);
+    let axis = Axis { first: seen.first.as_ref()?, last };
     let mut lanes: Vec<_> = seen.by_channel.iter().collect();
     lanes.sort_by_key(|(_, span)| &span.first);
     let count = |channel| profile.channels.as_ref()?.get(channel).copied().map(number);

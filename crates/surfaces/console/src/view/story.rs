@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use acquaint_api::story::{
     ConversationBody, MatterBody, MatterState, OrderBody, OrderState, ProductBody, Side,
-    StoryEventBody,
+    StoryEventBody, WordsBody,
 };
-use acquaint_context::{duration_text, product_text};
+use acquaint_context::{beside_thread, duration_text, product_text};
 use maud::{Markup, html};
 
-use super::text::{counted, day, minute, score, spaced, text};
+use super::text::{counted, day, minute, score, sentence, spaced, text};
 
 /// A matter, with the control that closes it.
 pub(crate) fn matter(one: &MatterBody, control: Markup) -> Markup {
@@ -18,19 +18,23 @@ pub(crate) fn matter(one: &MatterBody, control: Markup) -> Markup {
         MatterState::Open => ("warn", "open"),
         MatterState::Closed => ("good", one.last_step.as_str()),
     };
-    let mut words = one.subject.iter().chain(&one.text);
+    let opening = beside_thread(one.text.as_deref(), &one.words);
+    let update = beside_thread(one.update.as_deref(), &one.words);
+    let mut words = one.subject.iter().chain(&opening);
     html! {
         li {
             .what {
                 p {
                     span.badge.(tone) { (text(state)) } (unverified(one.claimed)) " "
+                    (unanswered(one.waiting_since.as_deref()))
                     strong { (text(words.next().map_or("No subject", String::as_str))) }
                 }
                 @for more in words { p { (text(more)) } }
+                (thread(&one.words, one.words_left_out))
                 @if one.opened_at.as_ref() != Some(&one.updated_at) {
                     p {
                         span.quiet { (text(&one.last_step)) " " (day(&one.updated_at)) " " }
-                        @if let Some(update) = &one.update { (text(update)) }
+                        @if let Some(update) = &update { (text(update)) }
                     }
                 }
                 small.facts {
@@ -62,9 +66,11 @@ pub(crate) fn order(one: &OrderBody) -> Markup {
             .what {
                 p {
                     span.badge.(tone) { (spaced(one.state.as_str())) } (unverified(one.claimed)) " "
+                    @if one.unpaid { span.badge.warn { "unpaid" } " " }
                     strong { (text(one.id.as_deref().unwrap_or("No number"))) } " "
                     (products(&one.products))
                 }
+                @if let Some(note) = &one.note { small { (sentence(note)) } }
                 small.facts {
                     @for step in &one.steps {
                         span {
@@ -95,7 +101,7 @@ pub(crate) fn conversation(one: &ConversationBody) -> Markup {
     html! {
         li { .what {
             p {
-                span.badge { (text(&one.channel)) } " "
+                span.badge { (text(&one.channel)) } " " (unanswered(one.waiting_since.as_deref()))
                 strong { (text(one.subject.as_ref().unwrap_or(&one.event))) }
             }
             small.facts {
@@ -110,23 +116,31 @@ pub(crate) fn conversation(one: &ConversationBody) -> Markup {
                 }
                 (details(&one.details))
             }
-            @for words in &one.words {
-                @let is_ours = matches!(words.side, Side::Agent | Side::Bot);
-                p.words.ours[is_ours] title=(words.time) {
-                    small {
-                        @if words.side == Side::Unknown { (text(&words.event)) }
-                        @else { (words.side.as_str()) }
-                        @if let (true, Some(agent)) = (is_ours, &words.agent) { " " (text(agent)) }
-                        (unverified(words.claimed))
-                    }
-                    (text(&words.text))
-                }
-            }
-            @if one.words_left_out > 0 {
-                small { "The timeline has " (counted(one.words_left_out, "further text")) "." }
-            }
+            (thread(&one.words, one.words_left_out))
         } }
     }
+}
+
+fn thread(thread: &[WordsBody], left_out: u64) -> Markup {
+    html! {
+        @for words in thread {
+            @let is_ours = matches!(words.side, Side::Agent | Side::Bot);
+            p.words.ours[is_ours] {
+                small {
+                    @if words.side == Side::Unknown { (text(&words.event)) }
+                    @else { (words.side.as_str()) }
+                    @if let (true, Some(agent)) = (is_ours, &words.agent) { " " (text(agent)) }
+                    ", " (minute(&words.time)) (unverified(words.claimed))
+                }
+                (text(&words.text))
+            }
+        }
+        @if left_out > 0 { small { "The timeline has " (counted(left_out, "further text")) "." } }
+    }
+}
+
+fn unanswered(since: Option<&str>) -> Markup {
+    html! { @if let Some(since) = since { span.badge.bad { "unanswered since " (day(since)) } " " } }
 }
 
 /// A note, an answer, a failure or another notable event.

@@ -1,4 +1,4 @@
-//! Texts, numbers and times. All times are in UTC, as the days of the API are.
+//! Texts, numbers and times. All times are in UTC.
 
 use acquaint_api::profiles::Thousandths;
 use acquaint_context::clean;

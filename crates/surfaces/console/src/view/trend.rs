@@ -1,4 +1,4 @@
-//! A measure over days or weeks: a line of its values above the bars of their n.
+//! A measure over days, weeks or months: a line of its values above the bars of their n.
 
 use acquaint_api::experience::{MeasureBody, MeasureGroupBody};
 use acquaint_context::measure_text;
@@ -13,6 +13,8 @@ use super::url::Url;
 const LABELS_MAX: (f64, u64) = (15.0, 999);
 /// The shares of the height for the line and for the bars.
 const HEIGHTS: (f64, f64) = (0.58, 0.2);
+/// The mean length of a month.
+const MONTH_DAYS: f64 = 365.25 / 12.0;
 
 struct Point<'a> {
     date: Date,
@@ -20,22 +22,24 @@ struct Point<'a> {
     group: &'a MeasureGroupBody,
 }
 
-/// The plot of a measure `by` day or week. Each point leads to its group at this address.
+/// The plot of a measure `by` day, week or month. Each point leads to its group at this address.
 pub(crate) fn plot(measure: &MeasureBody, by: &str, url: &Url) -> Option<Markup> {
-    let step = match by {
-        "day" => 1.0,
-        "week" => 7.0,
+    let (step, first_day) = match by {
+        "day" => (1.0, ""),
+        "week" => (7.0, ""),
+        "month" => (MONTH_DAYS, "-01"),
         _ => return None,
     };
     let points = measure.groups.iter().filter_map(|group| {
-        Some(Point { date: group.key.parse().ok()?, value: group.value.as_ref()?.as_f64()?, group })
+        let date = format!("{}{first_day}", group.key).parse().ok()?;
+        Some(Point { date, value: group.value.as_ref()?.as_f64()?, group })
     });
     let points = Vec::from_iter(points);
     let (first, last) = (points.first()?, points.last()?);
     let low = points.iter().min_by(|a, b| a.value.total_cmp(&b.value))?;
     let high = points.iter().max_by(|a, b| a.value.total_cmp(&b.value))?;
     let n_max = points.iter().map(|point| point.group.n).max()?.max(1);
-    let slot = |point: &Point<'_>| f64::from((point.date - first.date).get_days()) / step;
+    let slot = |point: &Point<'_>| (f64::from((point.date - first.date).get_days()) / step).round();
     let (slots, range) = (slot(last) + 1.0, high.value - low.value);
     let x = |point, offset: f64| percent((slot(point) + offset) / slots);
     let y = |point: &Point<'_>| {

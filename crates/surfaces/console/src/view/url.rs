@@ -34,7 +34,8 @@ impl Url {
 
     /// The page of a measure, for the customers and the period of a request.
     pub(crate) fn measure(name: &str, fields: &Fields) -> Self {
-        Self::of("/experience/measure").with("name", name).keeping(fields, &["within", "segment"])
+        let population = ["within", "from", "to", "segment"];
+        Self::of("/experience/measure").with("name", name).keeping(fields, &population)
     }
 
     /// The page that a request leads back to.
