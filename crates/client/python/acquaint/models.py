@@ -113,6 +113,7 @@ class CommentsBody(_CommentsBody, total=False):
     """The recent comments of dissatisfied customers."""
 
     building: Optional[int]
+    warnings: list[str]  # The differences between the period and the requested one, in words.
 
 
 class ComparedProfileBody(TypedDict):
@@ -213,6 +214,7 @@ class ConversationBody(_ConversationBody, total=False):
     id: Optional[str]  # The conversation id.
     sentiment: Optional[PeakEndBody]
     subject: Optional[str]  # The subject or topic.
+    waitingSince: Optional[str]
 
 
 class _ConversationsPage(TypedDict):
@@ -501,11 +503,19 @@ class FactStatement7(_FactStatement7, total=False):
     effect: Optional[RevocationBody]
 
 
-class FactStatement8(TypedDict):
-    """A decision stays, although its evidence was erased or has expired."""
+class _FieldCoverageBody(TypedDict):
+    customers: int  # The number of those who have the field.
+    evaluated: int  # The number of evaluated customers.
+    kind: str  # The kind, such as `trait`, `event` or `property`.
+    name: str  # The name in the condition.
+    notCompared: int
+    pointer: str  # The place of its leaf in the definition, as a JSON pointer.
 
-    kind: Literal["safeguard"]
-    safeguard: SafeguardBody  # The decision.
+
+class FieldCoverageBody(_FieldCoverageBody, total=False):
+    """A field of a condition among the customers that a preview has evaluated."""
+
+    nearest: Optional[str]  # The most similar name that customers have, if none has this one.
 
 
 class _ForecastBody(TypedDict):
@@ -517,14 +527,16 @@ class _ForecastBody(TypedDict):
 class ForecastBody(_ForecastBody, total=False):
     """A fitted BG/NBD model of orders."""
 
+    atBounds: list[str]  # The parameters that have reached a bound of the fit.
     holdout: Optional[HoldoutBody]
+    warnings: list[str]  # The reasons to doubt the forecast, in words.
 
 
 class ForecastRequest(TypedDict, total=False):
     """The orders to which the forecast is fitted."""
 
     holdoutDays: Optional[int]
-    until: Optional[str]  # The last UTC day; by default that of the last order.
+    until: Optional[str]  # The last day; by default that of the last order.
 
 
 class _Fragment(TypedDict):
@@ -595,9 +607,16 @@ class InteractionBody(_InteractionBody, total=False):
     withheld: list[WithheldBody]  # The members that the caller may not see, or sees in part.
 
 
+class IntervalBody(TypedDict):
+    """A confidence interval, in the unit of its measure."""
+
+    high: float  # The upper end.
+    low: float  # The lower end.
+
+
 class _JourneyBody(TypedDict):
     stages: list[JourneyStageBody]  # The stages in their order: the measure `stages` by `stage`.
-    touchpoints: list[TouchpointBody]  # The touchpoints, most friction first.
+    touchpoints: list[TouchpointBody]
     transitions: list[JourneyStepBody]
 
 
@@ -605,6 +624,7 @@ class JourneyBody(_JourneyBody, total=False):
     """The journey of a population."""
 
     building: Optional[int]
+    warnings: list[str]  # The differences between the period and the requested one, in words.
 
 
 class JourneyStageBody(TypedDict):
@@ -769,6 +789,9 @@ class MatterBody(_MatterBody, total=False):
     subject: Optional[str]  # The promise, or the subject.
     text: Optional[str]  # The words of the opening.
     update: Optional[str]  # The words or the reason of the latest further step.
+    waitingSince: Optional[str]
+    words: list[WordsBody]
+    wordsLeftOut: int  # The number of other texts.
 
 
 class _MattersPage(TypedDict):
@@ -806,10 +829,14 @@ _MeasureBodyRest = TypedDict(
         "classes": "dict[str, int]",
         "from": "Optional[str]",
         "groups": "list[MeasureGroupBody]",
+        "interval": "Optional[IntervalBody]",
         "measuredIn": "Optional[str]",
         "num": "Optional[float]",
+        "previous": "Optional[PreviousBody]",
+        "timeZone": "Optional[str]",
         "truncated": "bool",
         "value": "Optional[float]",
+        "warnings": "list[str]",
     },
     total=False,
 )
@@ -830,6 +857,7 @@ class MeasureGroupBody(_MeasureGroupBody, total=False):
     """A measure of one group."""
 
     classes: dict[str, int]  # The parts of `n` by class, such as `detractor`.
+    interval: Optional[IntervalBody]
     num: Optional[float]  # The exact numerator.
     value: Optional[float]  # The value.
 
@@ -850,10 +878,12 @@ class MembersBody(_MembersBody, total=False):
 
     bounds: list[EvaluationBound]  # The bounds that the evaluation has reached.
     building: Optional[int]
+    fields: list[FieldCoverageBody]  # The fields that the condition names.
     next: Optional[str]  # The token of the next page, if there is one.
     position: Optional[str]  # The position that the page includes.
     sampled: bool  # Whether `total` is an estimate from a sample.
     truncated: bool
+    warnings: list[str]
 
 
 class _MembershipBody(TypedDict):
@@ -942,8 +972,10 @@ class OrderBody(_OrderBody, total=False):
     claimed: bool  # Whether only sources whose orders do not count have reported it.
     currency: Optional[str]  # The currency.
     id: Optional[str]  # The order id.
+    note: Optional[str]  # The way in which ambiguous messages were counted, in words.
     placedAt: Optional[str]  # The time at which it was placed, RFC 3339.
     refunded: Optional[str]  # The sum of its refunds in its currency.
+    unpaid: bool  # Whether it is pending, failed or unavailable, and therefore no revenue.
 
 
 class _OrderStepBody(TypedDict):
@@ -1070,6 +1102,24 @@ class PreferencesBody(_PreferencesBody, total=False):
     segments: Optional[list[str]]  # The names of the segments, if they were requested.
     truncated: list[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
+
+
+_PreviousBody = TypedDict(
+    "_PreviousBody",
+    {
+        "from": "str",
+        "n": "int",
+        "to": "str",
+    },
+    total=True,
+)
+
+
+class PreviousBody(_PreviousBody, total=False):
+    """A measure in the period before the requested one, in the same currency or scale."""
+
+    interval: Optional[IntervalBody]
+    value: Optional[float]  # The value.
 
 
 class ProductBody(TypedDict, total=False):
@@ -1590,7 +1640,7 @@ EvaluationBound = Literal["customer_interactions", "customer_work", "workspace_t
 # The statement of a fact.
 FactStatement = Union[
     FactStatement1, FactStatement2, FactStatement3, FactStatement4, FactStatement5, FactStatement6,
-    FactStatement7, FactStatement8,
+    FactStatement7,
 ]
 Matching = Literal["exact", "similar", "partial"]
 # The kind of a matter.

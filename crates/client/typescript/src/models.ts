@@ -145,6 +145,8 @@ export interface components {
             building?: number | null;
             /** @description Up to 20 comments, newest first. */
             comments: components["schemas"]["CommentBody"][];
+            /** @description The differences between the period and the requested one, in words. */
+            warnings?: string[];
         };
         /** @description A profile with its compared values. */
         ComparedProfileBody: {
@@ -276,6 +278,8 @@ export interface components {
             subject?: string | null;
             /** @description The time of the latest message, RFC 3339. */
             updatedAt: string;
+            /** @description The time since which the customer waits for a first reply, RFC 3339. */
+            waitingSince?: string | null;
             /** @description The first text of the customer and the latest texts, oldest first. */
             words: components["schemas"]["WordsBody"][];
             /**
@@ -349,8 +353,8 @@ export interface components {
             /** @description The lifetime value by currency, the main one first. */
             clv?: components["schemas"]["LifetimeValueBody"][];
             /**
-             * @description `open_cases`, `open_promises`, `overdue_promises`, `contacts_7d`, `contacts_30d` and
-             *     `invites`.
+             * @description `open_cases`, `waiting_cases`, `open_promises`, `overdue_promises`, `contacts_7d`,
+             *     `contacts_30d` and `invites`.
              */
             counts?: {
                 [key: string]: number;
@@ -660,14 +664,37 @@ export interface components {
             kind: "revoke_statements";
             /** @description The name of the key, such as that of an agent. */
             source: string;
-        } | {
-            /** @enum {string} */
-            kind: "safeguard";
-            /** @description The decision. */
-            safeguard: components["schemas"]["SafeguardBody"];
+        };
+        /** @description A field of a condition among the customers that a preview has evaluated. */
+        FieldCoverageBody: {
+            /**
+             * Format: int64
+             * @description The number of those who have the field.
+             */
+            customers: number;
+            /**
+             * Format: int64
+             * @description The number of evaluated customers.
+             */
+            evaluated: number;
+            /** @description The kind, such as `trait`, `event` or `property`. */
+            kind: string;
+            /** @description The name in the condition. */
+            name: string;
+            /** @description The most similar name that customers have, if none has this one. */
+            nearest?: string | null;
+            /**
+             * Format: int64
+             * @description The number of values that could not be compared, such as `many` with a number.
+             */
+            notCompared: number;
+            /** @description The place of its leaf in the definition, as a JSON pointer. */
+            pointer: string;
         };
         /** @description A fitted BG/NBD model of orders. */
         ForecastBody: {
+            /** @description The parameters that have reached a bound of the fit. */
+            atBounds?: string[];
             /**
              * Format: int64
              * @description The customers with an order.
@@ -680,6 +707,8 @@ export interface components {
             };
             /** @description The last day. */
             until: string;
+            /** @description The reasons to doubt the forecast, in words. */
+            warnings?: string[];
         };
         /** @description The orders to which the forecast is fitted. */
         ForecastRequest: {
@@ -689,7 +718,7 @@ export interface components {
              *     most 365.
              */
             holdoutDays?: number | null;
-            /** @description The last UTC day; by default that of the last order. */
+            /** @description The last day; by default that of the last order. */
             until?: string | null;
         };
         /** @description A piece of a value. */
@@ -804,6 +833,19 @@ export interface components {
              */
             withheld?: components["schemas"]["WithheldBody"][];
         };
+        /** @description A confidence interval, in the unit of its measure. */
+        IntervalBody: {
+            /**
+             * Format: double
+             * @description The upper end.
+             */
+            high: number;
+            /**
+             * Format: double
+             * @description The lower end.
+             */
+            low: number;
+        };
         /** @description The journey of a population. */
         JourneyBody: {
             /**
@@ -814,10 +856,12 @@ export interface components {
             building?: number | null;
             /** @description The stages in their order: the measure `stages` by `stage`. */
             stages: components["schemas"]["JourneyStageBody"][];
-            /** @description The touchpoints, most friction first. */
+            /** @description The touchpoints, worst first: by their friction events and detractors for a touch. */
             touchpoints: components["schemas"]["TouchpointBody"][];
             /** @description The steps between stages: the measure `transitions` by `stage`, with keys `from>to`. */
             transitions: components["schemas"]["JourneyStepBody"][];
+            /** @description The differences between the period and the requested one, in words. */
+            warnings?: string[];
         };
         /** @description A stage of the journey. */
         JourneyStageBody: {
@@ -1023,6 +1067,15 @@ export interface components {
             update?: string | null;
             /** @description The time of the latest step, RFC 3339. */
             updatedAt: string;
+            /** @description The time since which the customer waits for a first reply, RFC 3339. */
+            waitingSince?: string | null;
+            /** @description The thread of a ticket: the first text of the customer and the latest texts, oldest first. */
+            words?: components["schemas"]["WordsBody"][];
+            /**
+             * Format: int64
+             * @description The number of other texts. The timeline has them.
+             */
+            wordsLeftOut?: number;
         };
         /**
          * @description The kind of a matter.
@@ -1084,6 +1137,7 @@ export interface components {
              * @description The groups that are left out: agents with an `n` below 5, and names that a mask hides.
              */
             hiddenGroups: number;
+            interval?: components["schemas"]["IntervalBody"] | null;
             /**
              * Format: int64
              * @description The scores that are left out, because they are outside their scale.
@@ -1103,8 +1157,11 @@ export interface components {
              * @description The exact numerator.
              */
             num?: number | null;
+            previous?: components["schemas"]["PreviousBody"] | null;
             /** @description The meaning. */
             says: string;
+            /** @description The time zone of the days, such as `UTC` or `Europe/Berlin`. */
+            timeZone?: string | null;
             /** @description The last day. */
             to: string;
             /** @description Whether a limit on the groups, or on the interactions of a customer, was reached. */
@@ -1116,6 +1173,8 @@ export interface components {
              * @description The value. Null without data.
              */
             value?: number | null;
+            /** @description The differences between the period and the requested one, in words. */
+            warnings?: string[];
         };
         /** @description A measure of one group. */
         MeasureGroupBody: {
@@ -1133,6 +1192,7 @@ export interface components {
              * @description The denominator.
              */
             den: number;
+            interval?: components["schemas"]["IntervalBody"] | null;
             /** @description The day, channel, touchpoint or other value that the group shares. */
             key: string;
             /**
@@ -1166,6 +1226,8 @@ export interface components {
              *     response is incomplete.
              */
             building?: number | null;
+            /** @description The fields that the condition names. Only in a preview. */
+            fields?: components["schemas"]["FieldCoverageBody"][];
             /** @description The customers, in a fixed order. */
             members: components["schemas"]["SegmentMemberBody"][];
             /** @description The token of the next page, if there is one. */
@@ -1181,6 +1243,8 @@ export interface components {
             total: number;
             /** @description Whether some customers have more interactions, or need more work, than an evaluation allows. */
             truncated?: boolean;
+            /** @description The names that no customer has, the values that were not compared, or a changed period. */
+            warnings?: string[];
         };
         /** @description The reason why a customer is a member of a segment, or is none. */
         MembershipBody: {
@@ -1283,7 +1347,7 @@ export interface components {
          * @enum {string}
          */
         Note: "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived" | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart" | "time_corrected" | "time_doubtful" | "revoked" | "reduced";
-        /** @description An order: all messages of a customer with one order id. */
+        /** @description An order: all messages of a customer with one order id. Each renewal is an order of its own. */
         OrderBody: {
             /** @description The amount, such as `129.90`. */
             amount?: string | null;
@@ -1297,6 +1361,8 @@ export interface components {
             currency?: string | null;
             /** @description The order id. An order or a refund without one stands alone. */
             id?: string | null;
+            /** @description The way in which ambiguous messages were counted, in words. */
+            note?: string | null;
             /** @description The parcels. */
             parcels: components["schemas"]["ParcelBody"][];
             /** @description The time at which it was placed, RFC 3339. Absent if no message reports this. */
@@ -1311,6 +1377,8 @@ export interface components {
             state: components["schemas"]["OrderState"];
             /** @description The latest steps, oldest first. */
             steps: components["schemas"]["OrderStepBody"][];
+            /** @description Whether it is pending, failed or unavailable, and therefore no revenue. */
+            unpaid?: boolean;
             /** @description The time of the latest step, RFC 3339. */
             updatedAt: string;
         };
@@ -1494,6 +1562,24 @@ export interface components {
             truncated?: string[];
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /** @description A measure in the period before the requested one, in the same currency or scale. */
+        PreviousBody: {
+            /** @description The first day. */
+            from: string;
+            interval?: components["schemas"]["IntervalBody"] | null;
+            /**
+             * Format: int64
+             * @description The number of answers, orders, conversations or customers that it rests on.
+             */
+            n: number;
+            /** @description The last day. */
+            to: string;
+            /**
+             * Format: double
+             * @description The value. Null without data.
+             */
+            value?: number | null;
         };
         /** @description A product of an order. Numbers are texts, as they were sent. */
         ProductBody: {
@@ -2077,8 +2163,8 @@ export interface components {
         /** @description A touchpoint of the journey. */
         TouchpointBody: {
             /**
-             * @description Its groups in the measures `touches`, `friction`, `drop_offs`, `csat`, `ces` and `peak_end`,
-             *     as far as it has data.
+             * @description Its groups in the measures `touches`, `friction`, `drop_offs`, `nps`, `csat`, `ces` and
+             *     `peak_end`, as far as it has data.
              */
             measures: {
                 [key: string]: components["schemas"]["MeasureGroupBody"];
@@ -2304,6 +2390,7 @@ export type EvaluationBound = components['schemas']['EvaluationBound'];
 export type ExperienceBody = components['schemas']['ExperienceBody'];
 export type FacetValue = components['schemas']['FacetValue'];
 export type FactStatement = components['schemas']['FactStatement'];
+export type FieldCoverageBody = components['schemas']['FieldCoverageBody'];
 export type ForecastBody = components['schemas']['ForecastBody'];
 export type ForecastRequest = components['schemas']['ForecastRequest'];
 export type Fragment = components['schemas']['Fragment'];
@@ -2311,6 +2398,7 @@ export type Highlight = components['schemas']['Highlight'];
 export type HoldoutBody = components['schemas']['HoldoutBody'];
 export type IdentifierBody = components['schemas']['IdentifierBody'];
 export type InteractionBody = components['schemas']['InteractionBody'];
+export type IntervalBody = components['schemas']['IntervalBody'];
 export type JourneyBody = components['schemas']['JourneyBody'];
 export type JourneyStageBody = components['schemas']['JourneyStageBody'];
 export type JourneyStepBody = components['schemas']['JourneyStepBody'];
@@ -2352,6 +2440,7 @@ export type PointsReasonBody = components['schemas']['PointsReasonBody'];
 export type PreferenceBody = components['schemas']['PreferenceBody'];
 export type PreferenceRequest = components['schemas']['PreferenceRequest'];
 export type PreferencesBody = components['schemas']['PreferencesBody'];
+export type PreviousBody = components['schemas']['PreviousBody'];
 export type ProductBody = components['schemas']['ProductBody'];
 export type ProfileBody = components['schemas']['ProfileBody'];
 export type RejectReason = components['schemas']['RejectReason'];

@@ -148,7 +148,7 @@ export interface AnyMessage extends Partial<TrackMessage>, IdentifyMessage {
 }
 
 export interface ForecastOptions {
-  /** The last UTC day of the orders. */
+  /** The last day of the orders. A `Date` stands for its UTC day. */
   until?: Time | null;
   /** The last days, on which a fit to the earlier ones is tested. */
   holdoutDays?: number | null;
@@ -174,16 +174,16 @@ export interface TransitionsOptions extends ReadOptions {
 export interface PopulationOptions extends ReadOptions {
   /** Only the present members of this segment. */
   segment?: string;
-  /** The first UTC day, such as `2026-01-31`. */
+  /** The first day in the workspace's time zone, such as `2026-01-31`. A `Date` is its UTC day. */
   from?: Time;
-  /** The last UTC day; by default today. */
+  /** The last day; by default today. */
   to?: Time;
   /** The length of the period instead of `from`, such as `30d`. */
   within?: string;
 }
 
 export interface MeasureOptions extends PopulationOptions {
-  /** The groups, such as `day`, `week`, `channel`, `touchpoint` or `agent`. */
+  /** The groups, such as `day`, `week`, `month`, `channel`, `touchpoint` or `agent`. */
   by?: string;
   /** Whether all answers count, or the newest of each customer. */
   basis?: "responses" | "customers";

@@ -26,7 +26,7 @@ export function day<T>(time: Time | T): string | T {
   return time instanceof Date ? time.toISOString().slice(0, 10) : time;
 }
 
-/** The options of a population, whose period consists of UTC days. */
+/** The options of a population, whose period consists of days. */
 export function inDays(options: PopulationOptions): PopulationOptions {
   return { ...options, from: day(options.from), to: day(options.to) };
 }
