@@ -1,17 +1,17 @@
 """The measures of a population in SQL. Each is a sum of rows `p, t, place, num, den`."""
 
+from functools import partial
+
+from intervals import adjusted_wald, poisson, student, wilson
+
 PERCENT = "ratio(100 * sum(num), sum(den), 10)"
 COUNT = "count(*)"
-EDGES = [30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400, 28_800, 86_400, 172_800, 604_800]
+SUM = "sum(num)"
+MEDIAN, P90 = "quantile_disc(num, 0.5)", "quantile_disc(num, 0.9)"
 
 
 def mean(steps: int) -> str:
     return f"ratio(sum(num), sum(den), {steps})"
-
-
-def quantile(share: float) -> str:
-    edge = " ".join(f"WHEN quantile_disc(num, {share}) <= {one} THEN {one}" for one in EDGES)
-    return f"CASE {edge} ELSE max(num) END"
 
 
 def rows(source: str, num: str = "1", time: str = "t", den: str = "1") -> str:
@@ -27,16 +27,20 @@ def feedback(side: str, num: str) -> str:
 
 
 WAITS = rows("cases", "waited / 1000", "opened")
-RESOLUTIONS = rows("cases", "(closed - opened) / 1000", "closed")
+ANSWERED = "cases WHERE NOT waiting"
+RESOLUTIONS = rows(ANSWERED, "(closed - opened) / 1000", "closed")
 EUROS = "orders WHERE currency = 'EUR'"
-SURVEYS = rows("events WHERE e ~ 'Survey.*'", "e = 'Survey Answered'", den="e = 'Survey Sent'")
-VISITS = rows("messages m LEFT JOIN events USING (p, t) WHERE m.visit", "0")
+NET = rows("money WHERE currency = 'EUR'", "net", den="is_order")
+VISITS = rows("messages v LEFT JOIN events USING (p, t) WHERE v.visit", "0")
+KNOWN_VISITS = f"{VISITS} AND p IN (SELECT p FROM messages WHERE identifiers LIKE '%user_id:%')"
 CARTS = (
     """steps WHERE e = 'Product Added' AND least(again, clock()) > least(ordered, t + hrs(24))"""
 )
-IS_FIRST = "reopened IS NULL AND id NOT IN (SELECT earlier FROM repeats)"
+ENDINGS = "events WHERE e IN ('Trial Ended', 'Subscription Cancelled', 'Account Deleted')"
+DECIDED = "coalesce(ended, if(waiting OR NOT is_ticket, opened, NULL)) + days(7)"
+IS_FIRST = "NOT waiting AND reopened IS NULL AND id NOT IN (SELECT earlier FROM repeats)"
 LAST_VISITS = """events WHERE visit
-    QUALIFY coalesce(day_of(lead(t) OVER (PARTITION BY p ORDER BY t)) - day_of(t) > 30, true)"""
+    QUALIFY coalesce(date_of(lead(t) OVER (PARTITION BY p ORDER BY t)) - date_of(t) > 30, true)"""
 
 MEASURES = {
     "nps": (answers("nps", "(score >= 9)::INT - (score <= 6)::INT"), PERCENT),
@@ -45,29 +49,32 @@ MEASURES = {
     "ces": (answers("ces", "score"), mean(10)),
     "ces.easy": (answers("ces", "score >= 5"), PERCENT),
     "ces.net": (answers("ces", "(score >= 6)::INT - (score <= 3)::INT"), PERCENT),
-    "response_rate": (SURVEYS, PERCENT),
+    "response_rate": (rows("surveys", "answered"), PERCENT),
     "review.mean": (answers("review", "score"), mean(10)),
     "sentiment": (rows("events", "s"), mean(1000)),
     "peak_end": (rows("cases", "peak_end", "updated"), mean(1000)),
     "orders": (rows("orders"), COUNT),
     "aov": (rows(EUROS, "amount"), mean(100)),
-    "clv.historic": (rows(EUROS, "net"), mean(100)),
+    "revenue": (rows(EUROS, "amount"), SUM),
+    "revenue.net": (NET, SUM),
+    "clv.historic": (NET, mean(100)),
     "purchase_frequency": (rows("orders"), mean(100)),
     "repeat_purchase_rate": (rows("orders"), PERCENT),
     "purchase_rate": (f"{rows('orders')} UNION ALL {VISITS}", PERCENT),
     "cart_abandoned": (rows(CARTS, "ordered > t + hrs(24)"), PERCENT),
-    "retention": (VISITS, PERCENT),
-    "churn": (VISITS, PERCENT),
-    "cancelled": (rows("events WHERE e = 'Trial Ended'"), COUNT),
-    "first_response": (WAITS, quantile(0.5)),
-    "first_response.p90": (WAITS, quantile(0.9)),
+    "retention": (KNOWN_VISITS, PERCENT),
+    "churn": (KNOWN_VISITS, PERCENT),
+    "cancelled": (rows(ENDINGS), COUNT),
+    "first_response": (WAITS, MEDIAN),
+    "first_response.p90": (WAITS, P90),
     "first_response.mean": (WAITS, mean(10)),
     "within_2h": (rows("cases", "waited <= hrs(2)", "opened"), PERCENT),
-    "resolution": (RESOLUTIONS, quantile(0.5)),
-    "resolution.p90": (RESOLUTIONS, quantile(0.9)),
+    "waiting": (rows("cases WHERE waiting", time="opened"), COUNT),
+    "resolution": (RESOLUTIONS, MEDIAN),
+    "resolution.p90": (RESOLUTIONS, P90),
     "resolution.mean": (RESOLUTIONS, mean(10)),
-    "fcr": (rows("cases", IS_FIRST, "ended + hrs(7 * 24)"), PERCENT),
-    "reopen_rate": (rows("cases", "reopened IS NOT NULL", "ended"), PERCENT),
+    "fcr": (rows("cases", IS_FIRST, DECIDED), PERCENT),
+    "reopen_rate": (rows(ANSWERED, "reopened IS NOT NULL", "ended"), PERCENT),
     "handovers": (rows("cases", "handovers", "opened"), mean(100)),
     "loop_closed": (feedback("customer", "closed IS NOT NULL"), PERCENT),
     "loop_closed.days": (feedback("customer", "(closed - opened) / hrs(24)"), mean(10)),
@@ -78,10 +85,21 @@ MEASURES = {
         "ratio(1000 * sum(num), sum(den), 10)",
     ),
     "friction.events": (rows("frictions"), COUNT),
-    "drop_offs": (rows(LAST_VISITS, time="(day_of(t) + 31) * hrs(24)"), COUNT),
+    "drop_offs": (rows(LAST_VISITS, time="start_of(date_of(t) + 31)"), COUNT),
 }
-UNITS = {"csat.mean": {"scale": "1-5"}, "aov": {"currency": "EUR"}}
-UNITS["clv.historic"] = UNITS["aov"]
+UNITS = {name: {"currency": "EUR"} for name in ["aov", "revenue", "revenue.net", "clv.historic"]}
+UNITS["csat.mean"] = {"scale": "1-5"}
+PERCENTILES = {name for name, (_, value) in MEASURES.items() if value in (MEDIAN, P90)}
+INTERVALS = {name: wilson for name, (_, value) in MEASURES.items() if value == PERCENT} | {
+    "nps": adjusted_wald,
+    "ces.net": adjusted_wald,
+    "csat.mean": partial(student, 1, 5),
+    "review.mean": partial(student, 1, 5),
+    "ces": partial(student, 1, 7),
+    "sentiment": partial(student, -1, 1),
+    "peak_end": partial(student, -1, 1),
+    "friction": poisson,
+}
 
 # The measures in which each customer counts once, and what a customer adds.
 OF_CUSTOMERS = {
@@ -89,13 +107,14 @@ OF_CUSTOMERS = {
     "purchase_frequency": "sum(num)",
     "repeat_purchase_rate": "(sum(num) >= 2)::INT",
     "purchase_rate": "max(num)",
-    "retention": "(p IN (SELECT p FROM present))::INT",
-    "churn": "(p NOT IN (SELECT p FROM present))::INT",
+    "retention": "(p IN (SELECT p FROM terms WHERE back = r.back - 1))::INT",
+    "churn": "(p NOT IN (SELECT p FROM terms WHERE back = r.back - 1))::INT",
     "cancelled": "1",
 }
 KEYS = {
-    "day": "iso(t)[:10]",
-    "week": "date_trunc('week', epoch_ms(t))::DATE::TEXT",
+    "day": "date_of(t)::TEXT",
+    "week": "date_trunc('week', date_of(t))::DATE::TEXT",
+    "month": "strftime(date_of(t), '%Y-%m')",
     "channel": "place.channel",
     "touchpoint": "place.touchpoint",
     "agent": "place.agent",
@@ -105,18 +124,20 @@ KEYS = {
 
 
 def figures(name: str, by: str, far: int, near: int, members: str) -> str:
-    """The rows `key, value, n, customers` for the days from `far` to `near` ago.
+    """The rows `key, value, n, customers, sum, squares` for the days from `far` to `near` ago.
 
-    The key of the total is empty.
+    The key of the total is empty, and that of the period before is `previous`.
     """
     terms, value = MEASURES[name]
-    period = "earlier" if name in ("retention", "churn") else "present"
-    keyed = f"SELECT unnest(['', {KEYS[by].format(near=near)}]) k, * FROM {period} r"
+    back = int(name in ("retention", "churn"))
+    keys = f"if(back = {back}, ['', {KEYS[by].format(near=near)}], ['previous'])"
+    keyed = f"SELECT unnest({keys}) k, * FROM terms r WHERE back IN ({back}, {back + 1})"
     if name in OF_CUSTOMERS:
-        keyed = f"SELECT k, p, {OF_CUSTOMERS[name]} num, 1 den FROM ({keyed}) GROUP BY k, p"
+        keyed = f"""SELECT k, p, {OF_CUSTOMERS[name]} num, max(den) den FROM ({keyed}) r
+            GROUP BY k, p, back"""
     return f"""
-        WITH terms AS (FROM ({terms}) WHERE num IS NOT NULL AND t <= clock() AND p IN ({members})),
-            present AS (FROM terms WHERE ago(t) BETWEEN {near} AND {far}),
-            earlier AS (FROM terms WHERE ago(t) BETWEEN {far + 1} AND {2 * far - near + 1})
-        SELECT k, {value}, sum(den), count(DISTINCT p) FROM ({keyed}) WHERE k IS NOT NULL
-        GROUP BY k HAVING k = '' OR sum(den) >= {5 if by == "agent" else 0}"""
+        WITH terms AS (SELECT *, floor((ago(t) - {near}) / {far - near + 1}) back FROM ({terms})
+            WHERE num IS NOT NULL AND t <= clock() AND p IN ({members}))
+        SELECT k, {value}, sum(den), count(DISTINCT p), sum(num), sum(num ** 2)
+        FROM ({keyed}) WHERE k IS NOT NULL
+        GROUP BY k HAVING k IN ('', 'previous') OR sum(den) >= {5 if by == "agent" else 0}"""

@@ -3,15 +3,18 @@
 from node import Json
 
 ORDER, ADDED = "Order Completed", "Product Added"
-REVENUE = "(x->>'revenue')::DECIMAL(12, 2)"
 
 
 def of(event: str, value: str, where: str = "true", table: str = "steps") -> str:
     return f"(SELECT {value} FROM {table} WHERE p = c.p AND e LIKE '{event}' AND {where})"
 
 
-def trait(path: str, arrow: str = "->>") -> str:
-    return of("identify", f"arg_max(traits, t){arrow}'$.{path}'", table="messages")
+def orders(value: str, where: str = "true") -> str:
+    return f"(SELECT {value} FROM orders WHERE p = c.p AND {where})"
+
+
+def trait(path: str) -> str:
+    return of("identify", f"arg_max(traits, t)->>'$.{path}'", table="messages")
 
 
 def count(event: str, where: str) -> str:
@@ -19,18 +22,19 @@ def count(event: str, where: str) -> str:
 
 
 TIER, CITY, RENEWS = trait("tier"), trait("address.city"), f"ms({trait('renews')})"
-# As JSON, a text keeps its quotes and is no number.
-AGE = f"try_cast({trait('age', '->')}::TEXT AS DOUBLE)"
+AGE = f"try_cast({trait('age')} AS DOUBLE)"
+BIRTHDAY = f"('2024' || ({trait('birthday')})[5:])::DATE"
 IS_GRANTED = "arg_max((x->>'granted')::BOOL AND ms(x->>'expires_at') > clock(), t)"
 
 CONDITIONS: list[tuple[Json, str]] = [
     ({"trait": "tier", "is": "GOLD", "fold": True}, f"lower({TIER}) = 'gold'"),
     ({"trait": "tier", "is_not": "gold"}, f"{TIER} IS DISTINCT FROM 'gold'"),
-    ({"trait": "tier", "exists": False}, f"{TIER} IS NULL"),
+    ({"trait": "tier", "exists": False}, f"coalesce(trim({TIER}), '') = ''"),
     ({"trait": "age", "at_least": 30, "less_than": 64}, f"{AGE} >= 30 AND {AGE} < 64"),
     ({"trait": "age", "more_than": 30, "at_most": 64}, f"{AGE} > 30 AND {AGE} <= 64"),
     ({"trait": "tags", "not_in": ["a", "b"]}, f"NOT coalesce({trait('tags')} ~ '.*[ab].*', false)"),
     ({"trait": "address.city", "starts_with": "Ber", "contains": "li"}, f"{CITY} = 'Berlin'"),
+    ({"trait": "birthday", "within_next": "2w"}, f"{BIRTHDAY} - today() BETWEEN 0 AND 13"),
     ({"trait": "renews", "within_next": "2w"}, f"ago({RENEWS}) BETWEEN -13 AND 0"),
     ({"trait": "renews", "within_last": "200h"}, f"clock() - {RENEWS} BETWEEN 0 AND hrs(200)"),
     (
@@ -42,31 +46,38 @@ CONDITIONS: list[tuple[Json, str]] = [
         {"group": "plan", "is": "pro"},
         of("group", "bool_or((traits->>'plan') = 'pro')", table="messages"),
     ),
-    ({"identifier": "user_id", "ends_with": "3"}, count("%", "identifiers LIKE '%3\"%'") + " > 0"),
+    (
+        {"identifier": "user_id", "ends_with": "3"},
+        of("identify", "bool_or(identifiers LIKE '%user_id:%3\"%')", table="messages"),
+    ),
     ({"consent": "email", "is": True}, of("Consent Updated", IS_GRANTED)),
-    ({"did": ORDER, "times": {"is": 1}, "within": "30d"}, count(ORDER, "ago(t) < 30") + " = 1"),
+    ({"did": ORDER, "times": {"is": 1}, "within": "30d"}, orders("count(*) = 1", "ago(t) < 30")),
     ({"did_not": ADDED, "within": "48h"}, count(ADDED, "clock() - t < hrs(48)") + " = 0"),
     (
         {"did": ORDER, "where": {"category": {"in": ["camping", "ski"]}}, "channel": "web"},
-        count(ORDER, "(x->>'$.products[0].category') != 'hiking' AND channel = 'web'") + " > 0",
+        orders("bool_or(category != 'hiking' AND place.channel = 'web')"),
     ),
     (
         {"did": ORDER, "sum": "revenue", "at_least": 250.5, "between": ["90d", "30d"]},
-        of(ORDER, f"sum({REVENUE}) >= 250.5", "ago(t) BETWEEN 30 AND 89"),
+        orders("sum(amount) >= 250.5", "ago(t) BETWEEN 30 AND 89"),
     ),
     (
         {"did": "page", "where": {"name": "Home", "load_ms": {"more_than": 3_000}}},
         count("page", "(x->>'load_ms')::INT > 3000") + " > 0",
     ),
-    ({"first_did": ORDER, "within": "60d"}, of(ORDER, "ago(min(t)) < 60")),
+    ({"first_did": ORDER, "within": "60d"}, orders("ago(min(t)) < 60")),
     (
         {"last_did": ORDER, "before": "20d", "where": {"revenue": {"at_least": 150}}},
-        of(ORDER, f"ago(max(t)) >= 20 AND arg_max({REVENUE}, t) >= 150"),
+        orders("ago(max(t)) >= 20 AND arg_max(amount, t) >= 150"),
     ),
-    ({"did": ADDED, "then": ORDER, "within": "1m"}, count(ADDED, "ordered - t <= 60000") + " > 0"),
+    ({"did": ADDED, "then": ORDER, "within": "1m"}, count(ADDED, "bought - t <= 60000") + " > 0"),
     (
         {"did": ADDED, "then_not": ORDER, "within": "24h"},
-        of(ADDED, "arg_max(least(ordered, clock()) - t, t) > hrs(24)"),
+        of(ADDED, "arg_max(least(bought, clock()) - t, t) > hrs(24)"),
+    ),
+    (
+        {"did": "Survey Answered", "times": {"at_least": 3}},
+        of("Survey Answered", "count(*) >= 3", table="responses"),
     ),
     ({"seen": True, "within": "10d"}, "days_since_seen < 10"),
     (

@@ -1,10 +1,13 @@
--- The orders, cases, friction and stages in an export, for the events of stream.py.
--- `p` is a profile id, `t` a time in milliseconds, and `e` the name of an event.
+-- The orders, cases, friction and stages in an export, for the events of stream.py. The rules are
+-- those of docs/reference/story.md and measures.md.
+-- `p` is a profile id, `m` a message id, `t` a time in milliseconds, and `e` the name of an event.
 
 CREATE MACRO hrs(n) AS n::BIGINT * 3600000;
-CREATE MACRO day_of(t) AS t // hrs(24);
-CREATE MACRO ago(t) AS day_of(clock()) - day_of(t);
-CREATE MACRO ms(text) AS epoch_ms(text::TIMESTAMP);
+CREATE MACRO days(n) AS n::BIGINT * 86400000;
+CREATE MACRO date_of(t) AS make_timestamptz(t::BIGINT * 1000)::DATE;
+CREATE MACRO start_of(d) AS epoch_ms(d::TIMESTAMPTZ);
+CREATE MACRO ago(t) AS today() - date_of(t);
+CREATE MACRO ms(text) AS epoch_ms(text::TIMESTAMPTZ);
 CREATE MACRO iso(t) AS strftime(epoch_ms(t::BIGINT), '%Y-%m-%dT%H:%M:%S.%gZ');
 -- A quotient, rounded half away from zero in integers.
 CREATE MACRO ratio(num, den, steps) AS sign(num)
@@ -12,106 +15,203 @@ CREATE MACRO ratio(num, den, steps) AS sign(num)
         // (2000000 * nullif(den::HUGEINT, 0))) / steps;
 
 CREATE TABLE messages AS
-SELECT i->>'profileId' p, ms(i->>'time') t, i->>'type' kind, i->>'channel' channel,
-    if(kind = 'track', i->>'event', kind) e, i->'properties' x, i->'traits' traits,
-    i->>'identifiers' identifiers, i->>'trust' trust, (x->>'sentiment')::DECIMAL(4, 3) s,
-    e NOT IN ('Order Refunded', 'Order Cancelled', 'Live Chat Message Received', 'Ticket Replied',
-        'Ticket Solved', 'Survey Sent', 'Promise Made', 'Promise Kept', 'Feedback Addressed',
-        'Email Delivered') visit
+SELECT i->>'profileId' p, i->>'messageId' m, ms(i->>'time') t, i->>'type' kind,
+    i->>'channel' channel, if(kind = 'track', i->>'event', kind) e, i->'properties' x,
+    i->'traits' traits, i->>'identifiers' identifiers, i->>'trust' trust,
+    (x->>'sentiment')::DECIMAL(4, 3) s, coalesce(x->>'revenue', x->>'total')::DECIMAL(12, 2) amount,
+    coalesce(x->>'ticket_id', x->>'conversation_id') case_id,
+    coalesce(x->>'from', if(e ~ '.*(Received|Replied|Solved)', 'agent', 'customer')) side,
+    e IN ('Order Refunded', 'Credit Note Issued') OR coalesce(amount < 0, false) is_refund,
+    e IN ('Order Completed', 'Invoice Paid', 'Subscription Renewed') AND NOT is_refund places,
+    CASE WHEN kind IN ('identify', 'group') THEN trust = 'public'
+        WHEN e ~ 'Order.*' THEN e = 'Order Completed' AND NOT is_refund
+        ELSE side NOT IN ('agent', 'bot') AND e NOT IN ('Survey Sent', 'Promise Made',
+            'Promise Kept', 'Feedback Addressed', 'Email Delivered', 'Credit Note Issued',
+            'Invoice Issued', 'Invoice Paid', 'Subscription Renewed', 'Trial Ended') END visit
 FROM (SELECT json->'interaction' i FROM lines) WHERE p IS NOT NULL;
 
 CREATE TABLE events AS
-SELECT *, {channel: channel, agent: x->>'agent_id', touchpoint: coalesce(x->>'touchpoint', CASE
-    WHEN e = 'Product Viewed' THEN 'catalog' WHEN e = 'Product Added' THEN 'cart'
-    WHEN e ~ '(Checkout|Coupon).*' THEN 'checkout' WHEN e ~ 'Order.*' THEN 'order'
-    WHEN e ~ '(Ticket|Promise).*' THEN 'support' ELSE channel END)} place
-FROM messages WHERE kind IN ('track', 'page') AND trust = 'server';
+SELECT *, {channel: channel, agent: x->>'agent_id',
+        touchpoint: coalesce(x->>'touchpoint', touchpoint, channel)} place,
+    side = 'customer' AND (x->>'emotion') IN ('angry', 'disappointed') is_negative,
+    e = 'Complaint Filed' OR (e ~ '.*(Opened|Given)' AND (x->>'type') = 'complaint') is_complaint
+FROM messages LEFT JOIN touchpoints
+    ON event = if(is_refund, 'Order Refunded', if(places, 'Order Completed', e))
+WHERE kind IN ('track', 'page') AND (trust = 'server' OR e != 'Order Completed');
 
--- Each event with the time of the next one of its name, and that of the next order.
+-- The messages about orders. Of those with an effect, the latest decides, and then the highest.
+CREATE TABLE entries AS
+SELECT *, coalesce(x->>'order_id', x->>'invoice_id', x->>'subscription_id', m) id,
+    CASE WHEN e = 'Order Cancelled' OR (x->>'status') = 'voided' THEN 'cancelled'
+        WHEN e ~ 'Order (Pending|Failed)' OR (x->>'status') ~ 'pending|unavailable' THEN 'unpaid'
+        WHEN places OR e ~ 'Order (Paid|Shipped|Delivered)' THEN 'counts'
+    END::ENUM('unpaid', 'counts', 'cancelled') effect
+FROM events WHERE e ~ 'Order.*' OR is_refund OR places;
+
+-- Each entry with the time of its payment: the first one under its id, or a renewal.
+CREATE TABLE ledger AS
+WITH RECURSIVE payments AS (SELECT p, id, min(t) placed FROM entries WHERE places GROUP BY ALL
+    UNION SELECT p, id, min(t) FROM payments JOIN entries USING (p, id) WHERE places AND CASE
+        WHEN e = 'Subscription Renewed' OR (x->>'subscription_id') IS NOT NULL
+            THEN t - placed >= days(6)
+        WHEN e = 'Order Completed' THEN t - placed BETWEEN days(27) AND days(32) END GROUP BY ALL)
+SELECT *, (SELECT max(placed) FROM payments WHERE p = n.p AND id = n.id AND placed <= t) placed
+FROM entries n;
+
+CREATE TABLE placements AS
+SELECT p, id, placed t, arg_min(place, t) place, min(x->>'currency') currency,
+    min(x->>'$.products[0].category') category, arg_max(amount, t) FILTER (NOT is_refund) amount,
+    arg_max(effect, (ledger.t, effect)) = 'counts' counts
+FROM ledger WHERE placed IS NOT NULL GROUP BY p, id, placed;
+
+-- A further message about the same payment is no touch.
+DELETE FROM events WHERE places AND (p, t) NOT IN (SELECT (p, t) FROM placements);
+
+CREATE TABLE orders AS FROM placements WHERE counts;
+
+CREATE TABLE refunds AS
+SELECT r.p, r.t, r.place, x->>'currency' currency, coalesce(counts, true) counts,
+    least(abs(r.amount), o.amount + abs(r.amount) - sum(abs(r.amount)) OVER of_order) refunded
+FROM ledger r LEFT JOIN placements o ON (o.p, o.id, o.t) = (r.p, r.id, placed)
+WHERE is_refund WINDOW of_order AS (PARTITION BY r.p, r.id, placed ORDER BY r.t)
+QUALIFY refunded > 0 AND (o.counts IS NOT false OR row_number() OVER of_order = 1);
+
+CREATE TABLE money AS
+SELECT p, t, place, currency, amount net, true is_order FROM orders
+UNION ALL SELECT p, t, place, currency, -refunded, false FROM refunds WHERE counts;
+
+-- Each event with the time of the next one of its name, of the next order that counts, and of the
+-- next placed one.
 CREATE TABLE steps AS
 SELECT *, coalesce(lead(t) OVER (PARTITION BY p, e ORDER BY t), 2 * clock()) again,
-    coalesce(min(if(e = 'Order Completed', t, NULL)) OVER (PARTITION BY p ORDER BY t DESC),
+    coalesce((SELECT min(t) FROM orders WHERE p = n.p AND t >= n.t), 2 * clock()) bought,
+    coalesce(min(t) FILTER (places AND e = 'Order Completed') OVER (PARTITION BY p ORDER BY t DESC),
         2 * clock()) ordered
-FROM events;
-
-CREATE TABLE orders AS
-SELECT p, min(t) t, arg_min(place, t) place, min(x->>'currency') currency,
-    min(x->>'$.products[0].category') category, min((x->>'revenue')::DECIMAL(12, 2)) amount,
-    amount - coalesce(sum((x->>'total')::DECIMAL(12, 2)), 0) net
-FROM events WHERE e ~ 'Order.*' GROUP BY p, x->>'order_id' HAVING NOT bool_or(e ~ '.*Cancelled');
+FROM events n;
 
 CREATE TABLE cases AS
-SELECT p, coalesce(x->>'ticket_id', x->>'conversation_id') id, bool_or(e ~ 'Ticket.*') is_ticket,
-    min(x->>'topic') topic, min(t) opened, max(t) updated,
+SELECT p, case_id id, bool_or(e ~ 'Ticket.*') is_ticket, min(x->>'topic') topic,
+    min(x->>'order_id') reference, min(t) opened, max(t) updated,
     {channel: arg_min(channel, t), agent: arg_max(place.agent, t),
         touchpoint: arg_min(place.touchpoint, t)} place,
-    min(t) FILTER (e ~ '.*(Received|Replied)') - opened waited,
+    min(t) FILTER (side = 'agent' AND (x->>'internal') IS NULL) replied, replied IS NULL waiting,
+    coalesce(replied, clock()) - opened > hrs(2) late,
+    coalesce(replied, if(late, hrs(clock() // hrs(1) + 1), NULL)) - opened waited,
     if(arg_max(e, t) ~ '.*(Ended|Solved)', updated, NULL) closed,
     max(t) FILTER (e ~ '.*Reopened') reopened, coalesce(closed, reopened) ended,
-    greatest(count(DISTINCT x->>'agent_id') - 1, 0) handovers,
-    (first(s ORDER BY abs(s) DESC NULLS LAST, s) + arg_max(s, t)) * 0.5 peak_end
+    bool_or(side = 'bot') has_bot,
+    greatest(count(DISTINCT x->>'agent_id') + has_bot::INT - 1, 0) handovers,
+    first(s ORDER BY abs(s) DESC NULLS LAST, s) peak, (peak + arg_max(s, t)) * 0.5 peak_end,
+    coalesce(peak >= 0.5 AND arg_max(s, t) > 0, false) friendly
 FROM events WHERE e ~ '(Ticket|Live Chat).*' GROUP BY 1, 2;
 
 CREATE TABLE repeats AS
-SELECT a.id earlier, b.id later FROM cases a JOIN cases b USING (p, topic)
-WHERE b.opened > a.opened AND b.opened <= coalesce(a.closed, a.opened) + hrs(7 * 24);
+SELECT a.id earlier, b.id later FROM cases a JOIN cases b USING (p)
+WHERE (a.topic = b.topic OR a.reference = b.reference) AND NOT b.friendly
+    AND b.opened > a.opened AND b.opened <= coalesce(a.closed, a.opened) + days(7);
 
 CREATE TABLE matters AS
 SELECT p, min(t) opened, nullif(max(t), opened) closed, arg_min(place, t) place,
     min(ms(x->>'due_at')) due, min(x->>'from') side
 FROM events WHERE e ~ '(Promise|Feedback).*' GROUP BY p, x->>'promise_id', x->>'feedback_id';
 
+-- The answers that are not replaced, also those without a valid score.
+CREATE TABLE responses AS
+WITH given AS (SELECT *, coalesce(x->>'survey', 'review') survey,
+        coalesce(x->>'score', x->>'rating')::INT score, coalesce(x->>'scale', '1-5') scale,
+        split_part(scale, '-', 1)::INT low, split_part(scale, '-', 2)::INT high,
+        score BETWEEN low AND high is_valid,
+        coalesce(case_id, x->>'order_id', x->>'product_id', x->>'response_id') about,
+        (SELECT max(t) FROM events WHERE p = a.p AND e = 'Survey Sent' AND t <= a.t
+            AND (x->>'survey') = (a.x->>'survey')) asked
+        FROM events a WHERE e IN ('Survey Answered', 'Product Reviewed')),
+    dropped AS (SELECT if(a.is_valid AND NOT b.is_valid, b.m, a.m) m
+        FROM given a JOIN given b USING (p, survey)
+        WHERE a.t < b.t AND a.about IS NOT DISTINCT FROM b.about AND (a.about IS NOT NULL
+            OR (a.place.touchpoint = b.place.touchpoint AND a.asked IS NOT DISTINCT FROM b.asked
+                AND b.t - a.t <= if(a.t - a.asked <= days(30), days(30), hrs(1)))))
+FROM given ANTI JOIN dropped USING (m);
+
+DELETE FROM events
+WHERE e IN ('Survey Answered', 'Product Reviewed') AND m NOT IN (SELECT m FROM responses);
+
 CREATE TABLE answers AS
-SELECT a.p, t, c.id case_id, coalesce(x->>'survey', 'review') survey,
+SELECT a.p, m, t, case_id, survey, score, scale, high,
     {channel: channel, agent: c.place.agent, touchpoint: a.place.touchpoint} place,
-    coalesce(x->>'score', x->>'rating')::INT score, coalesce(x->>'scale', '1-5') scale,
-    split_part(scale, '-', 1)::INT low, split_part(scale, '-', 2)::INT high,
     CASE survey WHEN 'nps' THEN if(score >= 9, 'promoter', if(score <= 6, 'detractor', 'passive'))
         WHEN 'ces' THEN if(score >= 5, 'easy', if(score <= 3, 'difficult', 'neutral'))
         ELSE if(score >= high - 1, 'satisfied', if(score <= low + 1, 'dissatisfied', 'neutral'))
-    END AS class, survey = 'csat' AND class = 'dissatisfied' is_low
-FROM events a LEFT JOIN cases c ON c.id = (x->>'conversation_id')
-WHERE e IN ('Survey Answered', 'Product Reviewed') AND score BETWEEN low AND high;
+    END AS class
+FROM responses a LEFT JOIN cases c ON c.id = case_id WHERE is_valid;
+
+-- The unanswered surveys are a stack. A survey is answered once the stack is lower than with it.
+CREATE TABLE surveys AS
+WITH moves AS (SELECT p, t, place, x->>'survey' survey, 1 step FROM events WHERE e = 'Survey Sent'
+        UNION ALL SELECT p, t, place, survey, -1 FROM responses),
+    stack AS (SELECT *, sum(step) OVER (PARTITION BY p, survey ORDER BY t) height FROM moves)
+SELECT *, min(height) OVER (PARTITION BY p, survey ORDER BY t DESC) < height answered
+FROM stack QUALIFY step = 1;
 
 CREATE TABLE frictions AS
-SELECT p, t, place, 5 points FROM events WHERE e IN ('Application Crashed', 'Order Refunded')
-UNION ALL SELECT p, t, place, 2 FROM events WHERE e = 'Coupon Denied'
-UNION ALL SELECT p, t, place, 1 FROM events WHERE (x->>'load_ms')::INT > 3000
-UNION ALL SELECT p, t, place, 10 FROM events WHERE s <= -0.5
-UNION ALL SELECT p, t, events.place, 15 FROM events JOIN answers USING (p, t) WHERE is_low
-UNION ALL SELECT p, t, place, 10 FROM steps
+SELECT p, t, place, case_id, 5 points FROM events WHERE e ~ '.*(Crashed|Failed)'
+UNION ALL SELECT p, t, place, NULL, 5 FROM refunds
+UNION ALL SELECT p, t, place, NULL, 2 FROM events WHERE e = 'Coupon Denied'
+UNION ALL SELECT p, t, place, NULL, 1 FROM events WHERE (x->>'load_ms')::INT > 3000
+UNION ALL SELECT p, t, place, case_id, 10 FROM events WHERE s <= -0.5 OR is_negative
+UNION ALL SELECT p, t, place, case_id, 15 FROM events WHERE is_complaint
+    OR m IN (SELECT m FROM answers WHERE survey = 'csat' AND class = 'dissatisfied')
+UNION ALL SELECT p, t, place, NULL, 10 FROM steps
     WHERE e = 'Checkout Step Viewed' AND least(again, ordered, clock()) > t + hrs(24)
-UNION ALL SELECT p, opened, place, 15 FROM cases WHERE id IN (SELECT later FROM repeats)
-UNION ALL SELECT p, reopened, place, 15 FROM cases WHERE reopened IS NOT NULL
-UNION ALL SELECT p, opened + hrs(2), place, 10 FROM cases WHERE waited > hrs(2)
-UNION ALL SELECT p, opened, place, 5 FROM cases WHERE handovers = 1
-UNION ALL SELECT p, due, place, 20 FROM matters WHERE due < coalesce(closed, clock());
+UNION ALL SELECT p, opened, place, id, 15 FROM cases WHERE id IN (SELECT later FROM repeats)
+UNION ALL SELECT p, reopened, place, id, 15 FROM cases WHERE reopened IS NOT NULL
+UNION ALL SELECT p, opened + hrs(2), place, id, 10 FROM cases WHERE late
+UNION ALL SELECT p, opened, place, id, 5 FROM cases, range(2) r(n)
+    WHERE n < handovers + (has_bot AND waiting AND late)::INT
+UNION ALL SELECT p, due, place, NULL, 20 FROM matters WHERE due < coalesce(closed, clock());
+
+-- The signals of bad experiences. `d` is the day to which one belongs, and `began` tells the cases,
+-- complaints and answers apart. Other labels and friction count until the day has one of these.
+CREATE TABLE signals AS
+WITH given AS (SELECT p, updated t, id case_id FROM cases WHERE peak_end <= -0.4
+        UNION ALL SELECT p, t, case_id FROM answers WHERE class IN ('detractor', 'dissatisfied')
+        UNION ALL SELECT p, t, case_id FROM events
+            WHERE is_complaint OR (is_negative AND case_id IS NOT NULL)),
+    explicit AS (SELECT s.p, t, ago(coalesce(opened, t)) d, coalesce(opened, t) began
+        FROM given s LEFT JOIN cases ON id = case_id),
+    others AS (SELECT p, t, ago(t) d FROM events WHERE is_negative AND case_id IS NULL
+        UNION ALL SELECT f.p, t, ago(coalesce(opened, t)) d
+            FROM frictions f LEFT JOIN cases ON id = case_id
+            QUALIFY sum(points) OVER (PARTITION BY f.p, d ORDER BY t) >= 15)
+FROM explicit UNION ALL SELECT *, NULL FROM others o
+WHERE NOT EXISTS (FROM explicit WHERE p = o.p AND d = o.d AND t <= o.t);
 
 CREATE TABLE bad AS
-WITH talks AS (FROM cases WHERE peak_end <= -0.4),
-    explained AS (SELECT p, ago(unnest([opened, updated])) d FROM talks
-        UNION SELECT p, ago(t) FROM answers WHERE is_low)
-SELECT p, ago(updated) d FROM talks
-UNION ALL SELECT p, ago(t) FROM answers ANTI JOIN talks ON id = case_id WHERE is_low
-UNION ALL (SELECT p, ago(t) FROM frictions GROUP BY ALL HAVING sum(points) >= 15
-    EXCEPT FROM explained);
+SELECT p, max(t) t FROM signals GROUP BY p, d, began
+QUALIFY began IS NOT NULL OR count(*) OVER (PARTITION BY p, d) = 1;
+
+-- The periods in which the condition of a stage holds. The highest rank is the stage.
+CREATE TABLE spans AS
+WITH praise AS (SELECT p, t FROM events WHERE e = 'Invite Sent'
+        UNION ALL SELECT p, t FROM answers WHERE class = 'promoter'),
+    comebacks AS (SELECT p, t FROM orders
+        UNION ALL SELECT p, t FROM events WHERE e ~ 'Subscription (Started|Resumed)')
+SELECT p, 0 rank, 'awareness' stage, min(t) since, NULL::BIGINT till FROM messages GROUP BY p
+UNION ALL SELECT p, 1, 'consideration', lead(t, 2) OVER (PARTITION BY p ORDER BY t),
+    start_of(date_of(t) + 30) FROM events WHERE e = 'Product Viewed'
+UNION ALL SELECT p, 2, 'purchase', min(t), NULL FROM orders GROUP BY p
+UNION ALL SELECT p, 3, 'retention', min(t, 2)[2], NULL FROM orders GROUP BY p
+UNION ALL SELECT p, 4, 'advocacy', t, least(start_of(date_of(t) + 180),
+    (SELECT min(t) FROM signals WHERE p = a.p AND t >= a.t)) FROM praise a
+UNION ALL SELECT p, 5, 'lapsed', start_of(date_of(t) + 180),
+    lead(t) OVER (PARTITION BY p ORDER BY t) FROM orders
+UNION ALL SELECT p, 6, 'cancelled', t, (SELECT min(t) FROM comebacks WHERE p = c.p AND t > c.t)
+    FROM events c WHERE e IN ('Subscription Cancelled', 'Account Deleted')
+UNION ALL SELECT p, 7, 'support', opened,
+    if(is_ticket, closed, least(replied, start_of(date_of(opened) + 30))) FROM cases;
 
 CREATE TABLE stages AS
-WITH instants AS (SELECT DISTINCT p,
-        unnest([t, hrs(24) * (day_of(t) + 30), hrs(24) * (day_of(t) + 365)]) u FROM messages),
-    counts AS (SELECT i.p, u,
-        count(*) FILTER (e = 'Invite Sent' AND day_of(u) - day_of(t) < 365) invited,
-        count(*) FILTER (e = 'Order Completed' AND day_of(u) - day_of(t) < 30) bought,
-        count(*) FILTER (e = 'Product Viewed' AND day_of(u) - day_of(t) < 30) viewed
-        FROM instants i LEFT JOIN events ON events.p = i.p AND t <= u
-        WHERE u <= clock() GROUP BY 1, 2),
-    staged AS (SELECT p, u, CASE
-        WHEN invited > 0 OR (SELECT arg_max(score, t) FROM answers
-            WHERE p = c.p AND t <= u AND survey = 'nps') >= 9 THEN 'advocacy'
-        WHEN EXISTS (FROM cases WHERE p = c.p AND is_ticket AND opened <= u
-            AND coalesce(closed > u, true)) THEN 'support'
-        WHEN (SELECT count(*) FROM orders WHERE p = c.p AND t <= u) >= 2 THEN 'retention'
-        WHEN bought = 1 THEN 'purchase' WHEN viewed >= 3 THEN 'consideration' ELSE 'awareness'
-        END stage FROM counts c)
-SELECT p, u t, stage, lag(stage) OVER (PARTITION BY p ORDER BY u) previous FROM staged
+WITH instants AS (SELECT DISTINCT p, unnest([since, till]) t FROM spans),
+    staged AS (SELECT p, t, arg_max(stage, rank) stage FROM instants JOIN spans USING (p)
+        WHERE t BETWEEN since AND clock() AND coalesce(t < till, true) GROUP BY ALL)
+SELECT *, lag(stage) OVER (PARTITION BY p ORDER BY t) previous FROM staged
 QUALIFY stage IS DISTINCT FROM previous;
