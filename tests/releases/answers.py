@@ -2,6 +2,7 @@
 
 import json
 import re
+import tomllib
 from collections.abc import Iterator
 
 from node import ADMIN, Json, Node, until
@@ -40,6 +41,19 @@ def is_complete(status: int, body: Json) -> bool:
     # Without a scrub, the step `files` of a receipt stays open.
     steps = [one[step] for one in body.get("erasures", []) for step in ["answers", "backups"]]
     return all("done" in step for step in steps)
+
+
+def wait_for_sweeps(node: Node) -> None:
+    """Waits until the stored interactions of every workspace are read by the present rules."""
+    node.settle()
+    config = tomllib.loads((node.folder / "acquaint.toml").read_text())
+    keys = [workspace["token"][0]["token"] for workspace in config["workspace"]]
+
+    def is_swept(key: str) -> bool:
+        status, body = node.request("GET /v1/measures/orders?consistency=strong", key=key)
+        return status == 200 and is_complete(status, body)
+
+    until("the end of the sweeps", lambda: all(map(is_swept, keys)))
 
 
 def by_name(export: list[Json]) -> Json:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from answers import CLOCK
+from answers import CLOCK, wait_for_sweeps
 from node import Node, extract, until
 
 FOLDER, KEY = "backup", "backup.key"
@@ -33,5 +33,5 @@ def restored(node: Node, sample: Path, *flags: str) -> Iterator[None]:
     node.command("backup", "verify", *source)
     node.command("restore", *source, "--data-dir", "data", *flags)
     with node.running(CLOCK):
-        node.settle()
+        wait_for_sweeps(node)
         yield

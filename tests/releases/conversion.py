@@ -14,7 +14,7 @@ import unittest
 from contextlib import ExitStack
 from pathlib import Path
 
-from answers import CLOCK
+from answers import CLOCK, wait_for_sweeps
 from history import fact, login, send
 from node import HERE, WAIT_S_MAX, Json, Node, free_address, until
 from replay import FIRST_RELEASE, unpacked
@@ -26,6 +26,7 @@ CHANGES = "GET /v1/identity/changes"
 
 def export(node: Node) -> Json:
     with node.running(CLOCK):
+        wait_for_sweeps(node)
         return node.ok("GET /v1/export")
 
 

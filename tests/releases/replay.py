@@ -15,8 +15,8 @@ from pathlib import Path
 import backup
 import layout
 import surface
-from answers import CLOCK, ask, by_name, differences, unexplained
-from node import HERE, Json, Node, extract
+from answers import CLOCK, ask, by_name, differences, unexplained, wait_for_sweeps
+from node import HERE, Json, Node, extract, until
 
 # Its data is converted at the start.
 FIRST_RELEASE = "25b63bb"
@@ -52,7 +52,9 @@ def replay(program: Path, sample: Path) -> list[str]:
                 facts = node.ok("GET /v1/facts")["facts"]
         problems = [f"unreadable row: {row}" for row in node.rows() if is_unreadable(row)]
         with node.running(CLOCK):
-            node.settle()
+            wait_for_sweeps(node)
+            commands = commands_of(node)
+            problems += fired_by_upgrade(node)
             names = (sample / "surface.txt").read_text().splitlines()
             gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
             compare("export", export, by_name(node.ok("GET /v1/export")))
@@ -63,6 +65,7 @@ def replay(program: Path, sample: Path) -> list[str]:
             problems += [f"removed or renamed: {name}" for name in sorted(gone)]
         if (sample / "backup.tar.gz").exists():
             with backup.restored(node, sample):
+                problems += fired_by_upgrade(node)
                 compare("restored export", export, by_name(node.ok("GET /v1/export")))
                 for question in read_lines(sample / "answers.ndjson"):
                     was = question.get("restored", question["answer"])
@@ -80,11 +83,25 @@ def replay(program: Path, sample: Path) -> list[str]:
             compare("imported export", export, by_name(node.ok("GET /v1/export")))
     if (sample / "cluster.tar.gz").exists():
         with layout.unpacked(program, sample) as nodes:
+            # The sweeps of a cluster begin only with the newest commands.
+            until("new commands", lambda: all(commands_of(one) == commands for one in nodes))
+            for one in nodes:
+                wait_for_sweeps(one)
             for question in read_lines(sample / "cluster.ndjson"):
                 now = ask(nodes[question["node"]], question)
                 compare(question["name"], question["answer"], now)
             problems += layout.change(nodes)
     return [*problems, *unexplained(found, read_lines(sample / "corrections.ndjson"))]
+
+
+def commands_of(node: Node) -> int:
+    return node.ok("GET /v1/cluster")["commands"]
+
+
+def fired_by_upgrade(node: Node) -> list[str]:
+    """The transitions that have fired, except those of `gold`, which a recorded answer lists."""
+    changes = node.ok("GET /v1/segments/changes?cursor=start&limit=1000")["changes"]
+    return [f"fired: {one}" for one in changes if one["fired"] and one["segment"] != "gold"]
 
 
 def prepare_import(node: Node, file: Path, facts: list[Json]) -> None:
