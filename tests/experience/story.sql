@@ -80,15 +80,6 @@ CREATE TABLE money AS
 SELECT p, t, place, currency, amount net, true is_order FROM orders
 UNION ALL SELECT p, t, place, currency, -refunded, false FROM refunds WHERE counts;
 
--- Each event with the time of the next one of its name, of the next order that counts, and of the
--- next placed one.
-CREATE TABLE steps AS
-SELECT *, coalesce(lead(t) OVER (PARTITION BY p, e ORDER BY t), 2 * clock()) again,
-    coalesce((SELECT min(t) FROM orders WHERE p = n.p AND t >= n.t), 2 * clock()) bought,
-    coalesce(min(t) FILTER (places AND e = 'Order Completed') OVER (PARTITION BY p ORDER BY t DESC),
-        2 * clock()) ordered
-FROM events n;
-
 CREATE TABLE cases AS
 SELECT p, case_id id, bool_or(e ~ 'Ticket.*') is_ticket, min(x->>'topic') topic,
     min(x->>'order_id') reference, min(t) opened, max(t) updated,
@@ -151,6 +142,15 @@ WITH moves AS (SELECT p, t, place, x->>'survey' survey, 1 step FROM events WHERE
     stack AS (SELECT *, sum(step) OVER (PARTITION BY p, survey ORDER BY t) height FROM moves)
 SELECT *, min(height) OVER (PARTITION BY p, survey ORDER BY t DESC) < height answered
 FROM stack QUALIFY step = 1;
+
+-- Each event with the time of the next one of its name, of the next order that counts, and of the
+-- next placed one.
+CREATE TABLE steps AS
+SELECT *, coalesce(lead(t) OVER (PARTITION BY p, e ORDER BY t), 2 * clock()) again,
+    coalesce((SELECT min(t) FROM orders WHERE p = n.p AND t >= n.t), 2 * clock()) bought,
+    coalesce(min(t) FILTER (places AND e = 'Order Completed') OVER (PARTITION BY p ORDER BY t DESC),
+        2 * clock()) ordered
+FROM events n;
 
 CREATE TABLE frictions AS
 SELECT p, t, place, case_id, 5 points FROM events WHERE e ~ '.*(Crashed|Failed)'
