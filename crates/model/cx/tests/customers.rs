@@ -142,6 +142,7 @@ fn explicit_signals_are_bad_experiences() {
 fn a_risk_needs_a_signal() {
     let risk = |sent| measures(&[sent]).risk.map(|risk| risk.score);
     assert_eq!(risk(event(NOW - 31 * DAY, "Ticket Opened")), None);
+    assert_eq!(risk(answer(NOW, "nps", 11)), None);
     assert_eq!(risk(order(NOW, 5)), Some(0));
     assert_eq!(risk(event(NOW - 2 * DAY, "Subscription Cancelled")), Some(50));
 }

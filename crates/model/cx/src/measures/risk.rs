@@ -96,7 +96,9 @@ impl Moment<'_> {
     fn has_signal(&self) -> bool {
         self.orders() > 0
             || self.all_events(None).iter().any(|event| {
-                event.answer.is_some() || event.sentiment.is_some() || event.emotion.is_some()
+                event.answer.as_ref().is_some_and(|answer| answer.score.is_some())
+                    || event.sentiment.is_some()
+                    || event.emotion.is_some()
             })
     }
 }
