@@ -7,7 +7,7 @@ import {
 /** The heights of the pictures that need another one than the default. */
 const HEIGHTS = {
   "sign-in": 680, profile: 1070, identity: 1500, candidates: 720, "what-if": 860, decisions: 320,
-  cluster: 960, experience: 1545, segments: 840, "segment-form": 730, try: 800,
+  cluster: 960, experience: 1900, segments: 840, "segment-form": 730, try: 800,
 };
 const [WIDTH, HEIGHT] = [1240, 600];
 

@@ -52,11 +52,12 @@ pub(super) async fn present(client: &Client) -> anyhow::Result<()> {
     body.measures.retain(|one| MEASURES.contains(&one.name.as_str()));
     let (journey, segments) = (client.journey(&query, &at).await?, client.segments(&at).await?);
     print(&[text::measures(&body), text::journey(&journey), text::segments(&segments)].join("\n"))?;
-    // A small sample has too few orders.
-    if client.experience().await?.forecast.is_none()
-        && let Err(error) = client.fit_forecast(&ForecastRequest::default()).await
-    {
-        eprintln!("profiles have no predicted lifetime value: {error}");
+    if client.experience().await?.forecast.is_none() {
+        match client.fit_forecast(&ForecastRequest::default()).await {
+            Ok(fit) => print(&format!("\n{}", text::forecast(&fit)))?,
+            // A small sample has too few orders.
+            Err(error) => eprintln!("profiles have no predicted lifetime value: {error}"),
+        }
     }
     Ok(())
 }

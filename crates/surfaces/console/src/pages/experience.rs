@@ -52,6 +52,7 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
     .await;
     let (segments, all) = (segments?.segments, all?.measures);
     let older = older_data(service, &all, fields).boxed().await;
+    let forecast = service.experience().boxed().await.ok().and_then(|body| body.forecast);
     let segments = segments.iter().filter(|one| one.state != SegmentState::Disabled);
     let segments = [("", "All customers")]
         .into_iter()
@@ -83,6 +84,9 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
             .columns {
                 @if let Ok(journey) = &journey { .wider { (touchpoints(journey, fields)) } }
                 (said.as_ref().map_or_else(problem, comments))
+            }
+            @if let Some(doubtful) = forecast.filter(|fit| !fit.warnings.is_empty()) {
+                (card("Forecast of orders", members::warnings(&doubtful.warnings)))
             }
             (all_measures(&all, fields))
         }

@@ -77,7 +77,7 @@ pub(super) fn comparison(measure: &MeasureBody) -> Markup {
         @if let Some(before) = &measure.previous {
             small title={ (before.from) " to " (before.to) } {
                 "Period before: " (text(&measure_text(measure, before.value.as_ref())))
-                @if before.n > 0 { " " (n(before.n)) }
+                @if before.interval.is_some() { ", " (n(before.n)) }
             }
         }
     }
@@ -156,7 +156,7 @@ fn summary(measure: &MeasureBody, fields: &Fields) -> Markup {
         .actions {
             @for other in &measure.also_in {
                 a.button href=(Url::measure(&measure.name, fields).with(unit, other.as_str())) {
-                    "Show " (text(other))
+                    span { "Show " (text(other)) }
                 }
             }
         }

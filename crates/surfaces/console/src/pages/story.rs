@@ -42,11 +42,11 @@ pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
         (list("Last conversation", "/conversations", "All conversations", html! {
             @if let Some(last) = recent.conversations.first() { (story::conversation(last)) }
         }))
-        (list("Earlier, without a reply", "/conversations", "All conversations", html! {
-            @for one in waiting.take(LISTED_MAX) { (story::conversation(one)) }
-        }))
         (list("Recent orders", "/orders", "All orders", html! {
             @for one in recent.orders.iter().take(LISTED_MAX) { (story::order(one)) }
+        }))
+        (list("Earlier, without a reply", "/conversations", "All conversations", html! {
+            @for one in waiting.take(LISTED_MAX) { (story::conversation(one)) }
         }))
         (list("Notes and events", "/timeline", "All interactions", html! {
             @for one in remarks.take(LISTED_MAX) { (story::remark(one)) }

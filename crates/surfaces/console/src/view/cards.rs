@@ -31,7 +31,8 @@ pub(crate) fn figures(profile: &ProfileBody) -> Markup {
                 }))
             }
             @if let Some(seen) = &profile.seen {
-                @let channels = counted(seen.by_channel.len() as u64, "channel");
+                @let channels = profile.channels.as_ref().map(|all| all.len());
+                @let channels = counted(channels.unwrap_or(seen.by_channel.len()) as u64, "channel");
                 (figure("Interactions", number(seen.interactions), html! { "on " (channels) }))
                 @if let (Some(first), Some(last)) = (&seen.first, &seen.last) {
                     (figure("Last seen", day(last), html! { "first on " (day(first)) }))
