@@ -76,10 +76,10 @@ pub(crate) async fn provision(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(
 /// Sets the slot map of every anchors group that is not lost, once.
 async fn set_slots(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(), Error> {
     let map = *node.local.slot_map();
-    for number in 0..map.anchors_groups {
-        let group = GroupId::Anchors(number);
+    let groups = (0..map.anchors_groups).map(GroupId::Anchors);
+    for group in groups.filter(|group| !lost.contains(group)) {
         let known = node.local.store().view().get::<SlotMap>(&Key::Slots { group })?;
-        if lost.contains(&group) || known.is_some_and(|known| known.version >= map.version) {
+        if known.is_some_and(|known| known.version >= map.version) {
             continue;
         }
         let command = AnchorsCommand::SetSlots(map);
