@@ -6,7 +6,10 @@ use std::time::Duration;
 
 use acquaint_api::ErrorCode;
 use acquaint_api::erasure::ErasureRequest;
+use acquaint_audit::AuditWriter;
+use acquaint_consensus::TokioRuntime;
 use acquaint_node::{Node, Timestamp};
+use acquaint_replica::RunningWorker;
 use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, COMMANDS};
 use acquaint_storage::row::{EntryRow, ErasureRow, ErasureSurvey, PayloadRow};
 use acquaint_storage::{GroupId, Key, NameHash, Read, codec};
@@ -109,9 +112,12 @@ async fn a_fact_that_an_erasure_overtakes_erases_itself() {
     }
     // No eraser finds the fact, as if it had already read them all.
     node.stop_workers().await;
+    let audit = AuditWriter::new(&node.audit);
+    let audit = RunningWorker::<TokioRuntime>::start(audit, node.local.counters());
     let request = ErasureRequest { keys: vec!["user_id:ada".into()], ..ErasureRequest::default() };
     node.lifecycle.erase(&caller, "e", &request).await.unwrap();
     assert_eq!(stating.await.unwrap_err().code(), ErrorCode::IdentifierBlocked);
     assert_eq!(count_facts(&node).await, 0);
+    audit.stop().await;
     node.shutdown().await;
 }
