@@ -47,7 +47,8 @@ async fn every_identifier_leads_to_the_one_profile() {
     assert_eq!(body["sentiment"]["mostNegative"]["score"], -0.5);
     assert_eq!(
         body["activeDays"],
-        json!({"count": 4, "first": "2026-01-02", "last": "2026-01-05"})
+        json!({"count": 2, "first": "2026-01-03", "last": "2026-01-04"}),
+        "the identify of a server is no visit"
     );
     node.shutdown().await;
 }
