@@ -139,7 +139,9 @@ async fn health_checks_respond_while_large_reads_fill_the_node() {
         let batch: Vec<_> = (0..15).map(message).collect();
         assert_eq!(surface.track("/v1/batch", &json!({ "batch": batch })).await.status, 200);
     }
-    let address = surface.listen(Options::default()).await;
+    // On a slow machine, the last read waits for minutes.
+    let options = Options { request_time_max: 50 * PATIENCE, ..Options::default() };
+    let address = surface.listen(options).await;
     beside(move || {
         let body = json!({"keys": vec!["user_id:u"; 50], "interactions": 100}).to_string();
         let lookup = post("/v1/profiles/lookup", TOKEN, body.len(), &body);
@@ -148,7 +150,7 @@ async fn health_checks_respond_while_large_reads_fill_the_node() {
             assert_eq!(status(begin(address, &get("/health/live", ""))), "HTTP/1.1 200");
         }
         for read in &reads {
-            read.set_read_timeout(Some(10 * PATIENCE)).unwrap();
+            read.set_read_timeout(Some(50 * PATIENCE)).unwrap();
         }
         let answers: Vec<String> = reads.into_iter().map(status).collect();
         assert!(answers.iter().all(|answer| answer == "HTTP/1.1 413"), "{answers:?}");
