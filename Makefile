@@ -293,9 +293,9 @@ bench-programs: tools
 	$(CARGO) build $(MEASURE) --workspace --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
 
 .PHONY: bench-quick
-bench-quick: bench-programs ## Print six ratios in a few minutes, add them to the history
+bench-quick: bench-programs ## Print eight ratios and processor costs, add them to the history
 	"$(MEASURED)/bench" quick
 
 .PHONY: bench
-bench: bench-programs ## Write docs/benchmarks.md (an hour; ONE=help lists the others)
+bench: bench-programs ## Write docs/benchmarks.md (hours; ONE=help lists the others)
 	"$(MEASURED)/bench" $(or $(ONE),full)

@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from segments import call, load, node, seconds
+from segments import bytes_below, call, load, node, seconds
 
 SINGLES, QUIET_SECONDS, LOOKUPS_PER_SECOND, KEYS_MAX = 9, 10, 500, 16
 
@@ -49,7 +49,7 @@ def beside_lookups(api: str, users: range, work: Callable[[], object]) -> str:
 
 
 def megabytes(data: Path) -> str:
-    return f"{sum(file.stat().st_size for file in data.rglob('*')) / 1e6:.1f} MB"
+    return f"{bytes_below(data) / 1e6:.1f} MB"
 
 
 def mark(api: str, marks: int) -> None:

@@ -11,14 +11,15 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-SEGMENTS, BATCH, LOAD_SECONDS = 100, 500, 10
+SEGMENTS, BATCH, LOAD_SECONDS, WAIT_SECONDS = 100, 500, 10, 3600
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 Json = dict[str, Any]
 
@@ -31,14 +32,14 @@ def call(url: str, body: Json | None = None, method: str | None = None) -> Any:
 
 
 @contextmanager
-def node(program: str, enabled: bool) -> Iterator[tuple[str, Path]]:
+def node(program: str, enabled: bool, sections: str = "") -> Iterator[tuple[str, Path]]:
     with socket.create_server(("127.0.0.1", 0)) as free:
         address = f"127.0.0.1:{free.getsockname()[1]}"
     with tempfile.TemporaryDirectory() as folder:
         config = Path(folder, "acquaint.toml")
         config.write_text(
             f'data_dir = "{folder}/data"\nlisten = "{address}"\n'
-            f"[experience]\nenabled = {json.dumps(enabled)}\n"
+            f"[experience]\nenabled = {json.dumps(enabled)}\n{sections}"
         )
         quiet = subprocess.DEVNULL
         process = subprocess.Popen([program, "serve", "--config", config], stdout=quiet, stderr=quiet)
@@ -87,8 +88,32 @@ def load(api: str, profiles: int) -> None:
         list(pool.map(send, range(0, 5 * profiles, BATCH)))
 
 
+def caught_up(api: str) -> None:
+    """Waits until search and measures have all messages."""
+    deadline = time.monotonic() + WAIT_SECONDS
+    while time.monotonic() < deadline:
+        try:
+            call(f"{api}/search?q=missing&consistency=strong")
+            if "building" not in call(f"{api}/measures/nps?consistency=strong"):
+                return
+        except urllib.error.HTTPError as error:
+            if error.code != 503:
+                raise
+        time.sleep(0.1)
+    sys.exit(f"search and measures have not caught up in {WAIT_SECONDS} s")
+
+
+def bytes_below(folder: Path) -> int:
+    """The size of all files. A running node can delete some meanwhile."""
+    total = 0
+    for file in folder.rglob("*"):
+        with suppress(FileNotFoundError):
+            total += file.stat().st_size
+    return total
+
+
 def settle(api: str, segment: str) -> None:
-    while "building" in call(f"{api}/segments/{segment}/members?limit=1"):
+    while "building" in call(f"{api}/segments/{segment}/members?limit=1&consistency=strong"):
         pass
 
 
@@ -136,7 +161,7 @@ def main(program: str, profiles: int = 100_000, rate: int = 1_000) -> None:
         times = latencies(api, profiles, rate)
         p50, p99 = (times[len(times) * share // 100] for share in (50, 99))
         print(f"message to transition at {rate}/s: p50 {p50:.2f} s, p99 {p99:.2f} s")
-        size = sum(file.stat().st_size for file in (data / "experience").iterdir())
+        size = bytes_below(data / "experience")
         print(f"local results, with their write-ahead log: {size // profiles} bytes for a profile")
 
 

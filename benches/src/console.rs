@@ -13,7 +13,7 @@ const CHROMIUM: [&str; 2] = ["/usr/bin/chromium", "/usr/bin/google-chrome"];
 
 pub(crate) async fn run() -> Result<(), String> {
     scripts::install("openapi")?;
-    scripts::run(&mut scripts::command("tests/console/install.sh"))?;
+    scripts::run(scripts::command("tests/console/install.sh").stdout(std::io::stderr()))?;
     let chromium = CHROMIUM.into_iter().find(|program| Path::new(program).is_file());
     let chromium = chromium.ok_or(format!("cannot find {}", CHROMIUM.join(" or ")))?;
 
@@ -22,7 +22,8 @@ pub(crate) async fn run() -> Result<(), String> {
         ServerOptions { anchors_groups: 2, workspace: "audit = { reads = 1.0 }", ..usual };
     let node = Server::start(&options).await;
     let sample = node.dir().join("sample.ndjson").display().to_string();
-    scripts::run(Command::new(binary()).args(["generate", "--until", "now", "--out", &sample]))?;
+    let generate = ["generate", "--until", "now", "--out", &sample];
+    scripts::run(Command::new(binary()).args(generate).stdout(std::io::stderr()))?;
     run_command(&node, &["import", &sample])?;
 
     scripts::run(

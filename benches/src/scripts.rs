@@ -24,6 +24,7 @@ pub(crate) fn run(command: &mut Command) -> Result<(), String> {
 }
 
 /// Installs the missing tools for a purpose of `deploy/install-tools.sh`.
+/// Its output is no result, so it goes to standard error.
 pub(crate) fn install(purpose: &str) -> Result<(), String> {
-    run(command("deploy/install-tools.sh").arg(purpose))
+    run(command("deploy/install-tools.sh").arg(purpose).stdout(std::io::stderr()))
 }

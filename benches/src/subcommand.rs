@@ -42,8 +42,26 @@ const SUBCOMMANDS: &[Subcommand] = &[
     Subcommand {
         name: "quick",
         task: Task::Set(Mode::Quick),
-        summary: "six ratios, into benches/history.ndjson",
+        summary: "eight ratios and the costs, into benches/history.ndjson",
         settings: "SIZE [--out FOLDER]",
+    },
+    Subcommand {
+        name: "costs",
+        task: Task::Set(Mode::Costs),
+        summary: "processor time of an operation, until the node is idle",
+        settings: "BENCH_PROFILES BENCH_SECONDS BENCH_ONLY=operations",
+    },
+    Subcommand {
+        name: "peers",
+        task: Task::Set(Mode::Peers),
+        summary: "the five main ratios to PostgreSQL and etcd, with short turns",
+        settings: "SIZE",
+    },
+    Subcommand {
+        name: "sustained",
+        task: Task::Set(Mode::Sustained),
+        summary: "sustained ingest with and without search and measures",
+        settings: "BENCH_PROFILES BENCH_SECONDS",
     },
     Subcommand {
         name: "compare",
@@ -62,6 +80,24 @@ const SUBCOMMANDS: &[Subcommand] = &[
         task: Task::Set(Mode::Conversation),
         summary: "contexts and preferences beside plain lookups",
         settings: "SIZE",
+    },
+    Subcommand {
+        name: "sizes",
+        task: Task::Set(Mode::Sizes),
+        summary: "the directory of a sample beside its JSON; memory of what-if",
+        settings: "",
+    },
+    Subcommand {
+        name: "options",
+        task: Task::Set(Mode::Variants),
+        summary: "audit of reads, numbers of groups, a layout",
+        settings: "SIZE",
+    },
+    Subcommand {
+        name: "resume",
+        task: Task::Set(Mode::Resume),
+        summary: "the sections that the last run of `full` lacks",
+        settings: "[--before JSON] [--json FILE] [--out FOLDER]",
     },
     Subcommand {
         name: "report",
@@ -116,6 +152,12 @@ const SUBCOMMANDS: &[Subcommand] = &[
         task: Task::Script("benches/erasure.py"),
         summary: "one erasure, many beside lookups, the scrub, the marks",
         settings: "[PROFILES [ERASURES [MARKS]]]",
+    },
+    Subcommand {
+        name: "backup",
+        task: Task::Script("benches/backups.py"),
+        summary: "a backup: ingest, a base beside lookups, a restore",
+        settings: "[PROFILES]",
     },
     Subcommand {
         name: "duplicates",
@@ -200,7 +242,11 @@ impl Task {
     }
 
     fn has_peers(self) -> bool {
-        matches!(self, Self::Set(Mode::Full | Mode::Quick | Mode::Growth) | Self::Search)
+        matches!(
+            self,
+            Self::Set(Mode::Full | Mode::Quick | Mode::Growth | Mode::Peers | Mode::Sustained)
+                | Self::Search
+        )
     }
 
     /// Checks the programs of a measurement, and installs its peers.

@@ -1,6 +1,7 @@
 //! The tests of the benchmarks.
 
 mod allocator;
+mod backlog;
 mod change;
 mod compare;
 mod contender;

@@ -2,9 +2,11 @@
 
 #![allow(clippy::unwrap_used)]
 
+use std::time::Duration;
+
 use acquaint_benches::set::full::read_json;
-use acquaint_benches::set::markdown::{digits, duration, grouped, report};
-use acquaint_benches::set::results::Results;
+use acquaint_benches::set::markdown::{costs, digits, duration, grouped, report};
+use acquaint_benches::set::results::{Cost, Results};
 
 #[test]
 fn a_report_names_the_unequal_conditions_of_its_runs() {
@@ -44,4 +46,14 @@ fn numbers_are_made_readable() {
         [0.0, 2.55, 123.0, 1_500.0, 2e6].map(duration),
         ["–", "2.5 µs", "123 µs", "1.50 ms", "2.00 s"]
     );
+}
+
+#[test]
+fn a_cost_counts_until_idle_and_in_cached_lookups() {
+    let table = costs(&[
+        Cost::new(Cost::UNIT, "lookup", 100_000, [1, 5, 5].map(Duration::from_secs)),
+        Cost::new("load", "message", 10_000, [5, 7, 10].map(Duration::from_secs)),
+    ]);
+    let rows: Vec<String> = table.lines().skip(2).map(|line| line.replace(' ', "")).collect();
+    assert_eq!(rows, ["|lookup|100,000|40.0|40.0|1.00|", "|message|10,000|200|500|12.5|"]);
 }

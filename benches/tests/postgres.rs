@@ -140,3 +140,43 @@ async fn postgres_resolves_and_merges() {
     postgres.settle().await.expect("it settles");
     assert!(postgres.bytes().await.expect("it answers") > 0);
 }
+
+/// The values of a query with one column of text.
+async fn column(postgres: &Postgres, query: &str) -> Vec<String> {
+    let connection = Connection::open(postgres.address).await.expect("it accepts");
+    let rows = connection.client.query(query, &[]).await.expect("it answers");
+    rows.iter().map(|row| row.get(0)).collect()
+}
+
+#[tokio::test]
+async fn the_search_of_postgres_follows_its_batches() {
+    const TEXTS: &str = "SELECT content FROM customers ORDER BY 1";
+    const VERSIONS: &str = "SELECT xmin::text FROM customers ORDER BY id";
+    let base = std::env::temp_dir();
+    let postgres = match Postgres::start_with(&base, &[("shared_buffers", "24MB")]).await {
+        Err(error @ PeerError::Missing { .. }) => {
+            return skip("the_search_of_postgres_follows_its_batches", &error.to_string());
+        }
+        started => started.expect("the server starts"),
+    };
+    assert_eq!(column(&postgres, "SHOW shared_buffers").await, ["24MB"]);
+    let session = postgres.session().await.expect("it accepts connections");
+    let (ada, bob, none) = (("user_id", "ada"), ("user_id", "bob"), json!({}));
+    write(&session, &[message("1", 1_000, &[ada], &json!({ "city": "Turin" }))]).await;
+    let mut search = postgres.maintain_search().await.expect("it has its extensions");
+    write(&session, &[message("2", 2_000, &[bob], &none)]).await;
+    assert_eq!(column(&postgres, TEXTS).await, ["bob", "turin ada"]);
+
+    let versions = column(&postgres, VERSIONS).await;
+    write(&session, &[message("3", 3_000, &[ada], &none)]).await;
+    assert_eq!(column(&postgres, VERSIONS).await, versions, "a view changes no text");
+
+    let properties = r#"{"order_id":"o7"}"#.to_owned();
+    let order = PeerMessage { properties, ..message("4", 4_000, &[bob], &none) };
+    write(&session, &[order, message("5", 5_000, &[ada], &json!({ "city": "Malmö" }))]).await;
+    assert_eq!(column(&postgres, TEXTS).await, ["bob o7", "malmo ada"]);
+
+    write(&session, &[message("6", 6_000, &[ada, bob, ("phone", "555")], &none)]).await;
+    assert_eq!(column(&postgres, TEXTS).await, ["555 malmo ada bob o7"]);
+    assert_eq!(search.find("bob malm").await.expect("it answers").len(), 1);
+}

@@ -4,6 +4,8 @@
 
 use std::process::{Command, Output};
 
+use acquaint_benches::set::sections::planned;
+
 fn bench(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_bench")).args(arguments).output().unwrap()
 }
@@ -28,5 +30,14 @@ fn unknown_words_are_named() {
         let output = bench(arguments);
         assert_eq!(output.status.code(), Some(1), "{output:?}");
         assert!(String::from_utf8_lossy(&output.stderr).starts_with(expected), "{output:?}");
+    }
+}
+
+#[test]
+fn each_section_of_the_report_names_a_subcommand() {
+    let help = String::from_utf8(bench(&[]).stdout).unwrap();
+    for section in planned(1_000) {
+        let name = section.subcommand.split(' ').next().unwrap();
+        assert!(help.contains(&format!("\n  {name} ")), "{name}");
     }
 }

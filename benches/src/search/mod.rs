@@ -93,7 +93,7 @@ fn ask_all(index: &SearchIndex, questions: &[Question]) {
     });
     print(&scores, times);
     for question in missed.iter().take(10) {
-        println!("missed: {:?} {}", question.kind, question.query);
+        eprintln!("missed: {:?} {}", question.kind, question.query);
     }
 }
 

@@ -5,9 +5,10 @@ use std::path::Path;
 use acquaint_bench::{Population, Settings, Target, Workload, load};
 use acquaint_testing::{Server, binary};
 
+use super::backlog::drained;
 use super::contender::{Heading, Runs, measure, reason};
 use super::lookups::{CONNECTIONS, settings};
-use super::node::{indexed, runs as contender, target_of, use_program};
+use super::node::{runs as contender, target_of, use_program};
 use super::options::Options;
 use super::peers::{Peer, etcd_puts, if_installed};
 use super::results::{Part, Row};
@@ -41,7 +42,7 @@ pub(crate) async fn loaded_nodes(
     let target = target_of(&servers.each_ref());
     let population = Population { profiles: profiles(options), talkers: 0, seed: 1 };
     load(&target, population).await.map_err(reason)?;
-    indexed(&target).await?;
+    drained(&target).await?;
     Ok((servers, target))
 }
 

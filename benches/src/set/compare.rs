@@ -19,9 +19,10 @@ use std::time::Duration;
 use acquaint_bench::{BenchError, Report, Settings, Target, Workload, run_mirrored};
 use acquaint_testing::{Server, binary, total_processor_time, until_idle};
 
+use super::backlog::drained;
 use super::change::{Change, Quotient};
 use super::contender::{IDLE_WITHIN, Runs, Sample, reason};
-use super::node::{Node, indexed};
+use super::node::Node;
 use super::options::{CACHE_BYTES, Options};
 use super::{cluster, ingests, lookups};
 
@@ -207,7 +208,7 @@ impl Nodes {
     /// Waits until the nodes are idle. Returns their processor time since their start.
     async fn idle(&self) -> Result<Duration, String> {
         let pids: Vec<u32> = self.servers.iter().map(Server::pid).collect();
-        indexed(&self.target).await?;
+        drained(&self.target).await?;
         until_idle(&pids, IDLE_TIME_MAX, IDLE_WITHIN).await?;
         total_processor_time(&pids)
     }

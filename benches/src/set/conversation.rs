@@ -1,5 +1,5 @@
-//! The latency of contexts and of preferences at half of their highest rate, beside plain lookups
-//! and constant bytes at the same rate.
+//! Conversations: a message and the read after it, with all their work. Also the latency of cached
+//! contexts and preferences at half of their highest rate, beside plain lookups and constant bytes.
 
 use acquaint_bench::{Pace, Settings, Workload};
 use acquaint_testing::binary;
@@ -8,7 +8,40 @@ use super::contender::{Heading, Runs, measure};
 use super::lookups::{CONNECTIONS, STEADY_SHARE, settings};
 use super::node::{self, Floor, Node};
 use super::options::{CACHE_BYTES, Options};
-use super::results::Part;
+use super::peers::{Peer, postgres_conversations};
+use super::results::{Part, Row};
+use crate::peers::Postgres;
+
+/// A message and the lookup of its customer, beside the same in PostgreSQL.
+pub(crate) async fn with_lookups(
+    options: &Options,
+    node: &Node,
+    postgres: &Peer<Postgres>,
+    runs: &mut Runs,
+) -> Result<Row, String> {
+    let contenders = vec![
+        node.runs_until_idle(settings(options, Workload::MidConversation, CONNECTIONS)),
+        postgres_conversations(postgres, options, CONNECTIONS),
+    ];
+    let heading = heading_of("conversation-lookup", "a message and its lookup");
+    measure(heading, contenders, options.rounds, runs).await
+}
+
+/// A message and the context of its customer.
+pub(crate) async fn with_contexts(
+    options: &Options,
+    node: &Node,
+    runs: &mut Runs,
+) -> Result<Row, String> {
+    node.load_tokenizer().await?;
+    let alone = node.runs_until_idle(settings(options, Workload::ContextChanged, CONNECTIONS));
+    let heading = heading_of("conversation-context", "a message and its context");
+    measure(heading, vec![alone], options.rounds, runs).await
+}
+
+fn heading_of<'a>(id: &'a str, title: &'a str) -> Heading<'a> {
+    Heading { id, part: Part::Conversations, title, unit: "messages/s", connections: CONNECTIONS }
+}
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let node = Node::start(&binary(), CACHE_BYTES).await?;

@@ -8,18 +8,23 @@ use acquaint_testing::binary;
 
 use super::cluster::{self, Cluster};
 use super::contender::Runs;
+use super::costs::Costs;
 use super::ingests::Ingests;
 use super::lookups::{self, Lookups};
 use super::node::Node;
-use super::options::{CACHE_BYTES, CACHE_BYTES_COLD, METHOD, Options, create_folder_of};
-use super::peers::{self, Peer};
+use super::options::{
+    ANSWERS_BYTES_MAX, CACHE_BYTES, CACHE_BYTES_COLD, CORE_MEMORY_BYTES, MEMORY_BYTES, METHOD,
+    Options, create_folder_of,
+};
+use super::peers::{self, POSTGRES_EQUAL, POSTGRES_INDEXED, Peer};
 use super::results::{Results, Row};
-use super::{growth, identity, machine, markdown, pictures, store};
+use super::{conversation, growth, identity, machine, markdown, pictures, sections, store};
 use crate::peers::{Etcd, Postgres, Redis};
 use crate::{nodes, program};
 
-/// The default size of the cache of responses. It is not configured: the baseline has no such key.
-pub const ANSWERS_BYTES_MAX: u64 = 64 << 20;
+/// The length of a cost's measurement and of a conversation, in turns of the other rows.
+const COST_TURNS: u32 = 10;
+const CONVERSATION_TURNS: u32 = 5;
 
 /// Sizes and versions that are only available while servers run.
 #[derive(Default)]
@@ -55,6 +60,9 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     drop(cluster);
     rows.push(identity::row(options, &mut runs).await?);
     rows.extend(growth::rows(options, dir.path(), &mut known.sizes, &mut runs).await?);
+    let long = Options { time: options.time * COST_TURNS, ..options.clone() };
+    let costs = Costs::load(&long).await?.measure(&[], &mut runs).await?;
+    rows.extend(conversations(options, dir.path(), &mut runs).await?);
     let results = Results {
         date: machine::date(),
         commit: machine::commit(options),
@@ -69,9 +77,57 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
         minutes: begun.elapsed().as_secs_f64() / 60.0,
         sizes: known.sizes,
         rows,
+        costs,
+        sections: sections::planned(options.profiles),
     };
     write_json(&options.json, &results)?;
-    render(options, &results, before.as_ref())
+    complete(options, results, before.as_ref())
+}
+
+/// Continues a run whose sections failed or were interrupted.
+pub(crate) fn resume(options: &Options) -> Result<(), String> {
+    let (results, commit) = (read_json(&options.json)?, machine::commit(options));
+    if results.commit != commit {
+        return Err(format!("cannot resume the run of {} with {commit}", results.commit));
+    }
+    complete(options, results, earlier_results(options)?.as_ref())
+}
+
+/// Measures and stores each missing section, and writes the report.
+fn complete(
+    options: &Options,
+    mut results: Results,
+    before: Option<&Results>,
+) -> Result<(), String> {
+    let mut failures = Vec::new();
+    for place in 0..results.sections.len() {
+        let (begun, section) = (Instant::now(), &mut results.sections[place]);
+        if section.output.is_some() {
+            continue;
+        }
+        eprintln!("bench {}", section.subcommand);
+        match sections::measure(section, results.profiles) {
+            Ok(output) => section.output = Some(output),
+            Err(reason) => failures.push(format!("`{}` ({reason})", section.subcommand)),
+        }
+        results.minutes += begun.elapsed().as_secs_f64() / 60.0;
+        write_json(&options.json, &results)?;
+    }
+    render(options, &results, before)?;
+    if failures.is_empty() {
+        return Ok(());
+    }
+    Err(format!("the report lacks {}: continue with `make bench ONE=resume`", failures.join(", ")))
+}
+
+/// Conversations, on stores that no other row has enlarged.
+async fn conversations(options: &Options, dir: &Path, runs: &mut Runs) -> Result<[Row; 2], String> {
+    let long = Options { time: options.time * CONVERSATION_TURNS, ..options.clone() };
+    let node = Node::start(&binary(), CACHE_BYTES).await?;
+    node.load(options).await?;
+    let postgres = peers::postgres(dir, options).await?;
+    let contexts = conversation::with_contexts(&long, &node, runs).await?;
+    Ok([conversation::with_lookups(&long, &node, &postgres, runs).await?, contexts])
 }
 
 /// Results of a single node.
@@ -163,6 +219,8 @@ fn settings() -> Vec<(String, String)> {
         of("load generator and floors", &generator),
         of("benchmarks", &[("method", &METHOD.to_string())]),
         of("PostgreSQL", Postgres::SETTINGS),
+        of(POSTGRES_EQUAL, &[("shared_buffers", mib(CORE_MEMORY_BYTES).as_str())]),
+        of(POSTGRES_INDEXED, &[("shared_buffers", mib(MEMORY_BYTES).as_str())]),
         of("Redis", Redis::SETTINGS),
         of("etcd", Etcd::SETTINGS),
     ]

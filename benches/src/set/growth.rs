@@ -4,24 +4,21 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use acquaint_bench::{Kind, Latencies, Settings, Workload};
+use acquaint_bench::{Latencies, Settings, Workload};
 use acquaint_testing::{ImportOptions, Server, binary, import};
 use serde_json::{Value, json};
 
-use super::contender::{Contender, Heading, Runs, Sample, measure, measure_once, peer_reason};
-use super::ingests::BATCHES_CONNECTIONS;
+use super::contender::{Contender, Heading, Runs, Sample, measure};
 use super::lookups::{CONNECTIONS, settings};
 use super::node::{self, Node};
 use super::options::{CACHE_BYTES, Options};
-use super::peers::{self, POSTGRES_MERGE, Write};
 use super::results::{Part, Row};
+use super::sizes::population_bytes;
+use super::{backlog, peers, sustained};
 
-/// The length of sustained ingest, in turns of the other rows.
-const SUSTAINED_TURNS: u32 = 120;
-const BATCH: usize = 100;
 /// The profiles of the large node, as a multiple of the population.
 const GROWTH: usize = 10;
-/// The interactions of each side of a small merge. Those of a large one are as many as the profiles.
+/// The interactions of each side of a small merge. A large one has as many as the profiles.
 const FEW_INTERACTIONS: usize = 10;
 /// The merges of one turn.
 const MERGES: usize = 50;
@@ -49,7 +46,10 @@ pub(crate) async fn rows(
     let contenders = vec![large.runs(uniform(&grown)), of_small];
     let mut rows = vec![measure(lookups, contenders, options.rounds, runs).await?];
     drop(large);
-    rows.push(sustained(options, dir, &small, runs).await?);
+    let postgres = peers::postgres(dir, options).await?;
+    rows.push(sustained::of_full_node(options, dir, &small, &postgres, runs).await?);
+    drop(postgres);
+    rows.push(sustained::of_core(options, dir, runs).await?);
     rows.push(merges(options, &small, runs).await?);
     Ok(rows)
 }
@@ -61,58 +61,32 @@ fn heading<'a>(id: &'a str, title: &'a str, unit: &'a str, connections: usize) -
 /// A node with a population and warm caches.
 async fn loaded(options: &Options, sizes: &mut Vec<(String, String)>) -> Result<Node, String> {
     let mut node = Node::start(&binary(), CACHE_BYTES).await?;
-    node.load(options).await?;
-    node.caught_up().await?;
-    let peak = node.memory_bytes("VmHWM");
+    let mut size = |name: &str, value: String| {
+        sizes.push((format!("{} profiles: {name}", options.profiles), value));
+    };
+    let seconds = |time: Duration| format!("{:.1}", time.as_secs_f64());
+    let took = node.send_population(options).await?.took;
+    let answered = Instant::now();
+    size("seconds to load them", seconds(took));
+    backlog::caught_up(&node.target).await?;
+    size("seconds from then until search and measures have caught up", seconds(answered.elapsed()));
+    backlog::quiet(node.server.pid(), took).await?;
+    let peak = node::memory_bytes(node.server.pid(), "VmHWM");
     node.restart(CACHE_BYTES).await?;
     let lookups = settings(options, Workload::LookupUniform, CONNECTIONS);
     node::turn(&node.target, &Settings { time: options.time * 10, ..lookups }).await?;
+    let (disk, json) = (node.bytes_on_disk(), population_bytes(options));
+    size("directory at rest / JSON", format!("{:.2}", disk as f64 / json as f64));
     let measured = [
-        ("bytes on disk at rest", Some(node.bytes_on_disk())),
+        ("bytes of the messages as JSON", Some(json)),
+        ("bytes on disk at rest", Some(disk)),
         ("most resident bytes while loading", peak),
-        ("resident bytes under lookups", node.memory_bytes("VmRSS")),
+        ("resident bytes under lookups", node::memory_bytes(node.server.pid(), "VmRSS")),
     ];
     for (name, bytes) in measured {
-        let bytes = bytes.map_or("unknown".to_owned(), |bytes| bytes.to_string());
-        sizes.push((format!("{} profiles: {name}", options.profiles), bytes));
+        size(name, bytes.map_or("unknown".to_owned(), |bytes| bytes.to_string()));
     }
     Ok(node)
-}
-
-/// Ingest without a pause. Its time ends when the background work has caught up.
-async fn sustained(
-    options: &Options,
-    dir: &Path,
-    node: &Node,
-    runs: &mut Runs,
-) -> Result<Row, String> {
-    let (workload, time) = (Workload::IngestNewAndKnown, options.time * SUSTAINED_TURNS);
-    let long = &Options { time, warm_up: Duration::ZERO, ..options.clone() };
-    let since = move |begun: Instant, sample: Sample| Sample {
-        per_second: sample.per_second * time.div_duration_f64(begun.elapsed()),
-        ..sample
-    };
-    let postgres = peers::postgres(dir, options).await?;
-    let of_node = Contender::new("node", move |run| async move {
-        let (begun, usual) = (Instant::now(), settings(long, workload, BATCHES_CONNECTIONS));
-        let sample = node::turn(&node.target, &Settings { run, batch: BATCH, ..usual }).await?;
-        node.caught_up().await?;
-        Ok(since(begun, sample))
-    });
-    let of_peer = match &postgres {
-        Err(reason) => Contender::missing(POSTGRES_MERGE, reason.clone()),
-        Ok(postgres) => Contender::new(POSTGRES_MERGE, move |run| async move {
-            let (begun, kind) = (Instant::now(), Kind::of(workload, long.profiles));
-            let clients = BATCHES_CONNECTIONS;
-            let turn = peers::write_once(postgres, long, Write::Merge, kind, BATCH, clients, run);
-            let sample = turn.await?;
-            postgres.settle().await.map_err(peer_reason)?;
-            Ok(since(begun, sample))
-        }),
-    };
-    let title = format!("new and known people, batches of {BATCH}, for {} s", time.as_secs());
-    let heading = heading("sustained-ingest", &title, "messages/s", BATCHES_CONNECTIONS);
-    measure_once(heading, vec![of_node, of_peer], runs).await
 }
 
 /// A merge of two huge profiles beside one of two small ones.
@@ -134,6 +108,7 @@ async fn merges(options: &Options, node: &Node, runs: &mut Runs) -> Result<Row, 
         contenders
             .push(Contender::new(name, move |_| merge(&node.server, keys.clone(), interactions)));
     }
+    backlog::drained(&node.target).await?;
     let title = format!("a merge of {} interactions a side, and its lookup", options.profiles);
     measure(heading("growth-merge", &title, "merges/s", 1), contenders, options.rounds, runs).await
 }

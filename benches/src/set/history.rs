@@ -11,6 +11,7 @@ use serde::Serialize;
 use super::machine;
 use super::options::{METHOD, Options};
 use super::ratio::Ratio;
+use super::results::Cost;
 use crate::program;
 
 /// One quick run.
@@ -38,10 +39,17 @@ pub(crate) struct Entry {
     steal: BTreeMap<&'static str, f64>,
     /// The reasons of ratios that are `null`.
     missing: BTreeMap<&'static str, String>,
+    /// Earlier lines do not have them.
+    costs: Vec<Cost>,
 }
 
 impl Entry {
-    pub(crate) fn new(options: &Options, rocksdb: &'static str, ratios: &[Ratio]) -> Self {
+    pub(crate) fn new(
+        options: &Options,
+        rocksdb: &'static str,
+        ratios: &[Ratio],
+        costs: Vec<Cost>,
+    ) -> Self {
         let digits = |number: f64| (number * 1e4).round() / 1e4;
         let value = |ratio: &Ratio| (ratio.name, ratio.value().ok().map(|one| digits(one.median)));
         let rates = |ratio: &Ratio| (ratio.name, ratio.rates().map(|rate| rate.map(f64::round)));
@@ -62,6 +70,7 @@ impl Entry {
             rates: ratios.iter().map(rates).collect(),
             steal: ratios.iter().filter_map(steal).collect(),
             missing: ratios.iter().filter_map(reason).collect(),
+            costs,
         }
     }
 }

@@ -135,6 +135,27 @@ pub(crate) fn settings(options: &Options, workload: Workload, connections: usize
     }
 }
 
+/// Lookups of all customers beside PostgreSQL alone.
+pub(crate) async fn uniform(
+    options: &Options,
+    node: &Node,
+    postgres: &Peer<Postgres>,
+    runs: &mut Runs,
+) -> Result<Row, String> {
+    let contenders = vec![
+        node.runs(settings(options, Workload::LookupUniform, CONNECTIONS)),
+        postgres_lookups(postgres, options, options.profiles, CONNECTIONS),
+    ];
+    let heading = Heading {
+        id: "lookup-uniform",
+        part: Part::Lookups,
+        title: "all customers, uniform",
+        unit: "lookups/s",
+        connections: CONNECTIONS,
+    };
+    measure(heading, contenders, options.rounds, runs).await
+}
+
 /// Lookups of all customers with a cache that is much smaller than the store.
 pub(crate) async fn cold(
     options: &Options,

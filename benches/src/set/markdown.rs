@@ -3,13 +3,16 @@
 use std::fmt::Write;
 
 use super::machine::PROGRAM;
-use super::peers::{ETCD_PUT, POSTGRES_LOOKUP, POSTGRES_MERGE};
+use super::peers::{
+    ETCD_PUT, POSTGRES_CONVERSATION, POSTGRES_EQUAL, POSTGRES_INDEXED, POSTGRES_LOOKUP,
+    POSTGRES_MERGE,
+};
 use super::pictures::Picture;
 use super::prose;
-use super::results::{Outcome, Part, Results, Row, Spread};
+use super::results::{Cost, Outcome, Part, Results, Row, Section, Spread};
 
 /// The ratios for judging changes: a row, another contender and a description.
-const RATIOS: [(&str, &str, &str); 8] = [
+const RATIOS: [(&str, &str, &str); 13] = [
     ("lookup-hot", "constant bytes", "hot lookup / constant bytes"),
     ("lookup-hot", POSTGRES_LOOKUP, "hot lookup / PostgreSQL join"),
     (
@@ -30,6 +33,11 @@ const RATIOS: [(&str, &str, &str); 8] = [
     ("ingest-known-one-client", "fdatasync", "one client, one message at a time / fdatasync"),
     ("cluster-ingest-known-1", ETCD_PUT, "three nodes, single messages / etcd put"),
     ("identity-resolve", super::identity::HASH_MAP, "identity in memory / hash map of identifiers"),
+    ("lookup-uniform", POSTGRES_LOOKUP, "lookup of all customers / PostgreSQL join"),
+    ("sustained-ingest", POSTGRES_MERGE, "sustained ingest / PostgreSQL resolve-and-merge"),
+    ("sustained-ingest", POSTGRES_INDEXED, "sustained ingest / PostgreSQL with search indexes"),
+    ("sustained-core", POSTGRES_EQUAL, "sustained ingest without search and measures / PostgreSQL"),
+    ("conversation-lookup", POSTGRES_CONVERSATION, "a message and its lookup / PostgreSQL"),
 ];
 
 /// The whole report.
@@ -38,6 +46,10 @@ pub fn report(results: &Results, before: Option<&Results>, pictures: &[Picture])
     text.push_str(prose::OPENING);
     machine(&mut text, results, before);
     ratios(&mut text, results, before);
+    if !results.costs.is_empty() {
+        text.push_str(prose::COSTS);
+        text.push_str(&costs(&results.costs));
+    }
     for (part, heading, note) in prose::PARTS {
         let rows: Vec<&Row> = results.rows.iter().filter(|row| row.part == part).collect();
         if rows.is_empty() {
@@ -50,8 +62,39 @@ pub fn report(results: &Results, before: Option<&Results>, pictures: &[Picture])
         table(&mut text, part, &rows, before);
     }
     text.push_str(prose::READING);
-    text.push_str(prose::FIGURES);
+    if results.sections.is_empty() {
+        text.push_str(prose::EARLIER);
+    }
+    for one in &results.sections {
+        section(&mut text, one);
+    }
+    text.push_str(prose::ACCURACY);
     text
+}
+
+/// The table of processor costs. Its columns are aligned, because a terminal shows it too.
+pub fn costs(costs: &[Cost]) -> String {
+    let line = |title: &str, [items, answered, idle, relative]: [String; 4]| {
+        format!("| {title:<31} | {items:>9} | {answered:>19} | {idle:>13} | {relative:>14} |\n")
+    };
+    let heads = ["measured", "µs until the answer", "µs until idle", "cached lookups"];
+    let mut text = line("operation", heads.map(String::from));
+    text.push_str("|---|--:|--:|--:|--:|\n");
+    let unit = costs.iter().find(|cost| cost.id == Cost::UNIT && cost.idle_us > 0.0);
+    for cost in costs {
+        let relative = unit.map_or("–".to_owned(), |unit| digits(cost.idle_us / unit.idle_us));
+        let [answered, idle] = [cost.answered_us, cost.idle_us].map(digits);
+        text.push_str(&line(&cost.title, [grouped(cost.items as f64), answered, idle, relative]));
+    }
+    text
+}
+
+fn section(text: &mut String, Section { heading, note, subcommand, output }: &Section) {
+    let _ = write!(text, "\n## {heading}\n\n{note}\n\n`make bench ONE=\"{subcommand}\"`");
+    let _ = match output {
+        Some(output) => writeln!(text, ":\n\n```text\n{output}\n```"),
+        None => writeln!(text, " did not complete in this run."),
+    };
 }
 
 fn pairs(text: &mut String, heads: [&str; 2], pairs: &[(String, String)]) {
@@ -146,6 +189,11 @@ fn ratios(text: &mut String, results: &Results, before: Option<&Results>) {
     text.push_str("|---|---|---|");
     text.push_str(if before.is_some() { "---|---|\n" } else { "\n" });
     for (id, other, what) in RATIOS {
+        // An earlier run lacks some contenders.
+        let row = results.rows.iter().find(|row| row.id == id);
+        if row.is_none_or(|row| row.others.iter().all(|one| one.name != other)) {
+            continue;
+        }
         let found = of(results, id, other);
         let cell = found.map_or("–".to_owned(), |ratio| format!("**{}**", digits(ratio.median)));
         let rounds = found.map_or("–".to_owned(), range);

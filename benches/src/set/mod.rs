@@ -4,15 +4,18 @@
 //!   them. A ratio is the median of the ratios of the rounds.
 //! - A peer that is not installed leaves its ratios empty, with the reason. The other results are
 //!   complete. Any other failure ends the run before it writes results, a report or history.
+//!   Only the [`sections`] of a full run fail one by one.
 //! - `ACQUAINT_TEST_BIN` sets another binary to measure, and `BENCH_COMMIT` its commit. Variables
 //!   that begin with `ACQUAINT_TEST_` are passed on to it. `BENCH_PROFILES`, `BENCH_SECONDS` (may
 //!   be a fraction) and `BENCH_ROUNDS` set the size.
 
+pub mod backlog;
 pub mod change;
 mod cluster;
 mod compare;
 pub mod contender;
 mod conversation;
+mod costs;
 pub mod full;
 mod growth;
 mod history;
@@ -29,8 +32,13 @@ mod prose;
 mod quick;
 pub mod ratio;
 pub mod results;
+pub mod sections;
+mod sizes;
 pub mod steal;
 pub mod store;
+mod sustained;
+mod variants;
+mod versus;
 
 use options::{Mode, Options};
 
@@ -43,6 +51,12 @@ pub(crate) async fn run(mode: Mode, arguments: &[String]) -> Result<(), String> 
         Mode::Compare => compare::run(&options).await,
         Mode::Conversation => conversation::run(&options).await,
         Mode::Growth => growth::run(&options).await,
+        Mode::Costs => costs::run(&options).await,
+        Mode::Peers => versus::run(&options).await,
+        Mode::Sustained => sustained::run(&options).await,
+        Mode::Sizes => sizes::run(&options).await,
+        Mode::Variants => variants::run(&options).await,
+        Mode::Resume => full::resume(&options),
         Mode::Report => full::render_again(&options),
     }
 }

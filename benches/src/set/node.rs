@@ -4,13 +4,14 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use acquaint_bench::{
-    BenchError, Customer, HttpSession, Keys, Loaded, Population, Settings, Talker, Target, load,
-    run, run_with,
+    Customer, HttpSession, Keys, Loaded, Population, Report, Settings, Talker, Target, load, run,
+    run_with,
 };
 use acquaint_testing::{Server, ServerOptions, TOKEN, WRITE_KEY_SERVER};
 use serde_json::Value;
 
-use super::contender::{Contender, Sample, reason, until_idle};
+use super::backlog::{self, Reading, drained};
+use super::contender::{Contender, Sample, reason};
 use super::options::Options;
 use crate::nodes::options;
 use crate::{FloorServer, bytes_below};
@@ -19,14 +20,8 @@ use crate::{FloorServer, bytes_below};
 const TEST_VARIABLES: &str = "ACQUAINT_TEST_";
 /// The number of responses whose mean length sets the size of a floor's response.
 const ANSWERS: usize = 32;
-/// The longest wait for the search index, and the pause between two requests.
-const INDEXED_WITHIN: Duration = Duration::from_secs(1_800);
-const INDEXED_PAUSE: Duration = Duration::from_millis(100);
-/// The same for the evaluator of segments, and the line of the metrics with its lag.
-const EVALUATED_WITHIN: Duration = Duration::from_secs(7_200);
-const EVALUATED_PAUSE: Duration = Duration::from_millis(500);
-const UNEVALUATED: &str = "acquaint_segments_oldest_unevaluated_seconds ";
 
+const ONLY_CORE: &str = "[search]\nenabled = false\n[experience]\nenabled = false\n";
 const SECOND_WORKSPACE: &str = r#"
 [[workspace]]
 name = "idle"
@@ -37,6 +32,8 @@ secret = "ffeeddccbbaa99887766554433221100ffeeddccbbaa99887766554433221100"
 pub(crate) struct Node {
     pub(crate) server: Server,
     pub(crate) target: Target,
+    /// Whether it keeps a search index and measures.
+    derives: bool,
 }
 
 impl Node {
@@ -50,31 +47,77 @@ impl Node {
         Self::start_with(program, &options).await
     }
 
-    async fn start_with(program: &Path, options: &ServerOptions) -> Result<Self, String> {
+    /// A node without search and measures.
+    pub(crate) async fn start_core(program: &Path, cache_bytes: u64) -> Result<Self, String> {
+        let options = ServerOptions { sections: ONLY_CORE, ..options(cache_bytes) };
+        Ok(Self { derives: false, ..Self::start_with(program, &options).await? })
+    }
+
+    pub(crate) async fn start_with(
+        program: &Path,
+        options: &ServerOptions,
+    ) -> Result<Self, String> {
         let mut server = Server::prepare(options);
         use_program(&mut server, program);
         server.try_restart().await?;
         let target = target_of(&[&server]);
-        Ok(Self { server, target })
+        Ok(Self { server, target, derives: true })
     }
 
-    /// Restarts the node on the same store.
-    pub(crate) async fn restart(&mut self, cache_bytes: u64) -> Result<(), String> {
+    pub(crate) async fn stop(&mut self) -> Result<(), String> {
         let ended = self.server.stop().await;
         if !ended.success() {
             return Err(format!("the node ended with {ended}:\n{}", self.server.log()));
         }
+        Ok(())
+    }
+
+    /// Restarts the node on the same store.
+    pub(crate) async fn restart(&mut self, cache_bytes: u64) -> Result<(), String> {
+        self.stop().await?;
         self.server.configure(&options(cache_bytes));
         self.server.try_restart().await
     }
 
-    /// Loads the population into the store.
+    /// Loads the population into the store, and waits for search and measures.
     pub(crate) async fn load(&self, options: &Options) -> Result<Loaded, String> {
+        let loaded = self.send_population(options).await?;
+        drained(&self.target).await?;
+        Ok(loaded)
+    }
+
+    /// The same until the last answer.
+    pub(crate) async fn send_population(&self, options: &Options) -> Result<Loaded, String> {
         let population =
             Population { profiles: options.profiles, talkers: options.talkers, seed: 1 };
-        let loaded = load(&self.target, population).await.map_err(reason)?;
-        indexed(&self.target).await?;
-        Ok(loaded)
+        load(&self.target, population).await.map_err(reason)
+    }
+
+    /// Reads some contexts, because the first one loads the tokenizer.
+    pub(crate) async fn load_tokenizer(&self) -> Result<(), String> {
+        self.answer_bytes(&self.customer_lookups("/context")).await.map(drop)
+    }
+
+    /// Runs a workload without a warm-up, so that the report counts every operation. None may fail.
+    pub(crate) async fn counted(&self, settings: Settings) -> Result<Report, String> {
+        let settings = Settings { warm_up: Duration::ZERO, ..settings };
+        let report = run(&self.target, &settings).await.map_err(reason)?;
+        Sample::from(report.clone()).without_errors()?;
+        Ok(report)
+    }
+
+    /// A contender whose time has all requests of a workload, and ends when this node is idle.
+    pub(crate) fn runs_until_idle(&self, settings: Settings) -> Contender<'_> {
+        Contender::new("node", move |number| {
+            let settings = Settings { run: number, ..settings.clone() };
+            async move {
+                let (begun, time) = (Instant::now(), settings.time);
+                let report = self.counted(settings).await?;
+                let took = self.idle(time).await?.at - begun;
+                let per_second = report.items as f64 / took.as_secs_f64();
+                Ok(Sample { per_second, ..Sample::from(report) })
+            }
+        })
     }
 
     /// A contender that runs a workload against this node.
@@ -86,34 +129,12 @@ impl Node {
         bytes_below(&self.server.data_dir())
     }
 
-    /// Waits until search and segments have caught up, and compactions take no more processor time.
-    pub(crate) async fn caught_up(&self) -> Result<(), String> {
-        let begun = Instant::now();
-        indexed(&self.target).await?;
-        // The evaluator pauses between its steps, so an idle process proves nothing.
-        while begun.elapsed() < self.unevaluated_for().await? {
-            if begun.elapsed() > EVALUATED_WITHIN {
-                return Err(format!("the segments have not caught up in {EVALUATED_WITHIN:?}"));
-            }
-            tokio::time::sleep(EVALUATED_PAUSE).await;
+    /// Waits for search, measures and compactions after a load of this length. Returns their end.
+    pub(crate) async fn idle(&self, time: Duration) -> Result<Reading, String> {
+        if self.derives {
+            backlog::caught_up(&self.target).await?;
         }
-        until_idle().await
-    }
-
-    /// The time since the evaluator last had no work left. An earlier program has no evaluator.
-    async fn unevaluated_for(&self) -> Result<Duration, String> {
-        let mut session = HttpSession::new(self.target.node_of(0));
-        let page = session.send(&self.target.get("/metrics")).await.map_err(reason)?;
-        let page = String::from_utf8_lossy(&page);
-        let seconds = page.lines().find_map(|line| line.strip_prefix(UNEVALUATED)?.parse().ok());
-        Ok(seconds.map_or(Duration::ZERO, Duration::from_secs_f64))
-    }
-
-    /// A size in the status of the process, such as `VmRSS`. `None` without `/proc`.
-    pub(crate) fn memory_bytes(&self, name: &str) -> Option<u64> {
-        let status = std::fs::read_to_string(format!("/proc/{}/status", self.server.pid())).ok()?;
-        let line = status.lines().find(|line| line.starts_with(name))?;
-        Some(line.split_whitespace().nth(1)?.parse::<u64>().ok()? << 10)
+        backlog::quiet(self.server.pid(), time).await
     }
 
     /// The linkage of RocksDB in the process: `static`, `shared`, or `unknown` without `/proc`.
@@ -165,26 +186,11 @@ pub(crate) fn target_of(servers: &[&Server]) -> Target {
     Target::new(nodes, Some(TOKEN.into()), Some(WRITE_KEY_SERVER.into()))
 }
 
-/// Waits until the search indexes have all changes. Their backlog would slow the next contender.
-pub(crate) async fn indexed(target: &Target) -> Result<(), String> {
-    let search = target.get("/v1/search?q=missing&consistency=strong");
-    let begun = Instant::now();
-    for node in target.nodes() {
-        let mut session = HttpSession::new(node.clone());
-        loop {
-            match session.send(&search).await {
-                // An earlier program has no search.
-                Ok(_) | Err(BenchError::Refused { status: 404, .. }) => break,
-                Err(BenchError::Refused { status: 503, .. })
-                    if begun.elapsed() < INDEXED_WITHIN =>
-                {
-                    tokio::time::sleep(INDEXED_PAUSE).await;
-                }
-                Err(error) => return Err(reason(error)),
-            }
-        }
-    }
-    Ok(())
+/// A size in the status of a process, such as `VmRSS`. `None` without `/proc`.
+pub(crate) fn memory_bytes(pid: u32, name: &str) -> Option<u64> {
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    let line = status.lines().find(|line| line.starts_with(name))?;
+    Some(line.split_whitespace().nth(1)?.parse::<u64>().ok()? << 10)
 }
 
 /// A contender that runs a workload.
@@ -195,10 +201,10 @@ pub(crate) fn runs<'a>(name: &str, target: &'a Target, settings: Settings) -> Co
     })
 }
 
-/// Runs a workload, and waits for the search index.
+/// Runs a workload, and waits for search and measures.
 pub(crate) async fn turn(target: &Target, settings: &Settings) -> Result<Sample, String> {
     let report = run(target, settings).await.map_err(reason)?;
-    indexed(target).await?;
+    drained(target).await?;
     Ok(Sample::from(report))
 }
 

@@ -13,6 +13,12 @@ pub enum Mode {
     Compare,
     Conversation,
     Growth,
+    Costs,
+    Peers,
+    Sustained,
+    Sizes,
+    Variants,
+    Resume,
     Report,
 }
 
@@ -26,6 +32,8 @@ pub struct Options {
     /// The measured time of one contender in one round.
     pub time: Duration,
     pub warm_up: Duration,
+    /// The time for which sustained ingest sends messages.
+    pub sustained: Duration,
     pub rounds: usize,
     /// The number of identifiers in the identity benchmark.
     pub identifiers: usize,
@@ -50,6 +58,15 @@ pub struct Options {
 pub(crate) const METHOD: u32 = 2;
 /// The cache size of a single node's store, and of the shared buffers of PostgreSQL.
 pub(crate) const CACHE_BYTES: u64 = 256 << 20;
+/// The default size of the cache of responses. It is not configured: the baseline has no such key.
+pub const ANSWERS_BYTES_MAX: u64 = 64 << 20;
+/// The write buffers of a node's store.
+const WRITE_BUFFERS_BYTES: u64 = 256 << 20;
+/// The default memory of the search index and of the measures.
+pub const DERIVED_MEMORY_BYTES: u64 = (64 + 32) << 20;
+/// All caches and buffers of a node without search and measures, and of one with them.
+pub(crate) const CORE_MEMORY_BYTES: u64 = CACHE_BYTES + ANSWERS_BYTES_MAX + WRITE_BUFFERS_BYTES;
+pub(crate) const MEMORY_BYTES: u64 = CORE_MEMORY_BYTES + DERIVED_MEMORY_BYTES;
 /// The cache size for reads of a store that does not fit.
 pub(crate) const CACHE_BYTES_COLD: u64 = 8 << 20;
 
@@ -59,10 +76,14 @@ impl Options {
     pub fn parse(mode: Mode, arguments: &[String]) -> Result<Self, String> {
         let is_quick = mode == Mode::Quick;
         let (profiles, seconds, rounds) = match mode {
-            Mode::Full | Mode::Growth => (100_000.0, 1.0, 5.0),
+            Mode::Full | Mode::Growth | Mode::Sustained | Mode::Resume => (100_000.0, 1.0, 5.0),
+            Mode::Costs => (100_000.0, 10.0, 1.0),
+            Mode::Peers => (100_000.0, 1.0, 3.0),
             Mode::Quick => (20_000.0, 2.0, 3.0),
             Mode::Compare => (20_000.0, 0.5, 20.0),
-            Mode::Conversation | Mode::Report => (100_000.0, 2.0, 5.0),
+            Mode::Conversation | Mode::Sizes | Mode::Variants | Mode::Report => {
+                (100_000.0, 2.0, 5.0)
+            }
         };
         let base = repository();
         let mut options = Self {
@@ -70,6 +91,7 @@ impl Options {
             talkers: 512,
             time: Duration::from_secs_f64(number("BENCH_SECONDS", seconds)?),
             warm_up: Duration::ZERO,
+            sustained: Duration::ZERO,
             rounds: number("BENCH_ROUNDS", rounds)? as usize,
             identifiers: if is_quick { 30_000 } else { 100_000 },
             has_other_program: std::env::var_os("ACQUAINT_TEST_BIN").is_some(),
@@ -81,6 +103,8 @@ impl Options {
             command: String::new(),
         };
         options.warm_up = options.time.mul_f64(0.25);
+        let sustained_turns: u32 = if mode == Mode::Peers { 20 } else { 120 };
+        options.sustained = options.time * sustained_turns;
         let set = |name: &str| std::env::var(name).map(|value| format!("{name}={value} "));
         let variables = ["BENCH_PROFILES", "BENCH_SECONDS", "BENCH_ROUNDS"];
         let variables: String = variables.iter().filter_map(|name| set(name).ok()).collect();

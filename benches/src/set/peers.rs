@@ -2,6 +2,7 @@
 
 use std::path::Path;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use acquaint_bench::{
     BenchError, Customer, Ingest, Kind, Message, Pace, Plan, Session, Talker, Work, drive,
@@ -11,7 +12,7 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::contender::{Contender, Sample, peer_reason, reason};
-use super::options::Options;
+use super::options::{CACHE_BYTES, Options};
 use crate::peers::{
     Etcd, EtcdSession, PeerError, PeerMessage, Postgres, PostgresSession, Redis, RedisSession,
 };
@@ -22,6 +23,9 @@ const LOAD_CONNECTIONS: usize = 8;
 const ETCD_VALUE_BYTES: usize = 400;
 
 pub(crate) const POSTGRES_MERGE: &str = "PostgreSQL resolve-and-merge";
+pub(crate) const POSTGRES_EQUAL: &str = "PostgreSQL with equal memory";
+pub(crate) const POSTGRES_INDEXED: &str = "PostgreSQL with search indexes and equal memory";
+pub(crate) const POSTGRES_CONVERSATION: &str = "PostgreSQL resolve-and-merge and join";
 pub(crate) const POSTGRES_INSERT: &str = "PostgreSQL insert-only";
 pub(crate) const POSTGRES_LOOKUP: &str = "PostgreSQL join";
 pub(crate) const REDIS_GET: &str = "Redis GET";
@@ -110,6 +114,26 @@ impl Session for PostgresLookup {
     }
 }
 
+/// A message, and then the lookup of its login.
+struct PostgresConversation(PostgresSession);
+
+impl Session for PostgresConversation {
+    type Operation = (PeerMessage, String);
+
+    async fn prepare(&mut self, operation: &Self::Operation) -> Result<(), BenchError> {
+        let written = self.0.resolve_and_merge(std::slice::from_ref(&operation.0)).await;
+        match written.map_err(peer_error)?.new {
+            0 => Err(BenchError::Partial("a duplicate message")),
+            _ => Ok(()),
+        }
+    }
+
+    async fn call(&mut self, operation: &Self::Operation) -> Result<(), BenchError> {
+        let found = self.0.lookup("user_id", &operation.1).await.map_err(peer_error)?;
+        found.map(drop).ok_or(BenchError::Partial("a missing profile"))
+    }
+}
+
 struct RedisGet(RedisSession);
 
 impl Session for RedisGet {
@@ -140,7 +164,18 @@ fn plan(options: &Options) -> Plan {
 
 /// PostgreSQL with the population.
 pub(crate) async fn postgres(dir: &Path, options: &Options) -> Result<Peer<Postgres>, String> {
-    let peer = if_installed(Postgres::start(dir).await)?;
+    postgres_with(dir, options, CACHE_BYTES).await
+}
+
+/// The same with shared buffers of this size.
+pub(crate) async fn postgres_with(
+    dir: &Path,
+    options: &Options,
+    buffers_bytes: u64,
+) -> Result<Peer<Postgres>, String> {
+    let buffers = format!("{}MB", buffers_bytes >> 20);
+    let peer =
+        if_installed(Postgres::start_with(dir, &[("shared_buffers", buffers.as_str())]).await)?;
     let Ok(postgres) = &peer else { return Ok(peer) };
     let all = Arc::new(std::sync::atomic::AtomicUsize::new(0));
     let (profiles, talkers) = (options.profiles, options.talkers);
@@ -265,6 +300,38 @@ pub(crate) fn postgres_lookups<'a>(
             all.push((PostgresLookup(session), logins(customers, run, connection)));
         }
         let measured = drive(all, &plan(options)).await.map_err(reason)?;
+        Ok(Sample::from(measured))
+    })
+}
+
+/// Messages and lookups of the customers with nine anchors, in the same waves as for the node.
+pub(crate) fn postgres_conversations<'a>(
+    postgres: &'a Peer<Postgres>,
+    options: &'a Options,
+    connections: usize,
+) -> Contender<'a> {
+    let postgres = match postgres {
+        Ok(postgres) => postgres,
+        Err(reason) => return Contender::missing(POSTGRES_CONVERSATION, reason.clone()),
+    };
+    let wave = (options.talkers / connections).max(1);
+    Contender::new(POSTGRES_CONVERSATION, move |run| async move {
+        let mut all = Vec::new();
+        for connection in 0..connections {
+            let session = postgres.session().await.map_err(peer_reason)?;
+            let mut count = 0_usize;
+            let work = move || {
+                let talker = Talker { number: (count % wave) * connections + connection };
+                let message = talker.says(run, (count / wave) as u64);
+                count += 1;
+                Work::one((peer_message(&message), talker.user()))
+            };
+            all.push((PostgresConversation(session), work));
+        }
+        let (begun, waves) =
+            (Instant::now(), Plan { wave, warm_up: Duration::ZERO, ..plan(options) });
+        let mut measured = drive(all, &waves).await.map_err(reason)?;
+        measured.took = begun.elapsed();
         Ok(Sample::from(measured))
     })
 }

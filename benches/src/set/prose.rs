@@ -7,8 +7,6 @@ pub(crate) const OPENING: &str = "\
 # Benchmarks
 
 `make bench` writes this page from one run on one machine. [Measuring](operating/measuring.md) explains how to measure your own store.
-The program of dfc007ef was built without link-time optimisation, and refreshed most responses of mid-conversation lookups outside
-the timing. Its growth, sustained ingest and memory are from `make bench ONE=growth` on the same machine.
 
 - **A ratio compares two contenders in the same round**: they take turns, round by round, so that a drift of the machine meets both. A
   cell shows the median of the ratios of all rounds, with the lowest and the highest in brackets.
@@ -18,15 +16,26 @@ the timing. Its growth, sustained ingest and memory are from `make bench ONE=gro
   repeated, up to twice the number of rounds in all. The rounds with the least steal count, whatever their rates.
 - **Load generator, node and peers share the cores** of the machine, for every contender alike.
 - **A turn begins when all servers are idle**, so that the background work of one does not slow another. Indexing, compactions and vacuum
-  after a turn are outside the timing, so **rates of ingest are those of a burst**. [Options](#options) has longer turns.
-  At full speed the search index falls behind: a rate of ingest that it can follow for hours is lower.
+  after a turn are outside the timing, so **rates of ingest are those of a burst**.
+  [Sustained ingest](#sustained-ingest-and-growth) counts that work too.
 - **Contenders receive equal work.** Lookups ask for other customers in each run, and a merge joins profiles of earlier batches.
 - **A turn has few large batches.** With fewer than 100 requests in a turn, p99 and p99.9 are its slowest request.
 - **Closed loop** unless a table says otherwise: each connection sends its next request after the answer.
 ";
 
-/// The figures of other commands, which end the report.
-pub(crate) const FIGURES: &str = include_str!("figures.txt");
+/// The figures of separate runs, for results without sections.
+pub(crate) const EARLIER: &str = include_str!("earlier.txt");
+/// The figures that depend on no machine and no build, which end the report.
+pub(crate) const ACCURACY: &str = include_str!("accuracy.txt");
+
+/// The text before the table of costs.
+pub(crate) const COSTS: &str = "
+## Processor time
+
+The node's processor time for one operation varies less than a rate. It counts until a strong search and a strong read of a measure are
+complete, and the node then takes at most a tenth of a core. `make bench ONE=costs` prints this table alone.
+
+";
 
 /// The text after the tables.
 pub(crate) const READING: &str = "
@@ -40,6 +49,8 @@ pub(crate) const READING: &str = "
 | mid-conversation / constant bytes | lookups right after a write of the same customer; only the lookups are timed, in waves of 512 until the last answer, while the floor runs without pauses | background work after the writes: these messages have no texts, which would cost the search index more |
 | ingest / PostgreSQL resolve-and-merge | durable ingest with identity, one prepared statement for each batch; PostgreSQL does less: no rules, no way back, no sources of traits | the latency of fdatasync, which both wait for; compactions and vacuum that begin during a turn; batches of PostgreSQL wait for each other if they share a customer, more often in a small population |
 | ingest / PostgreSQL insert-only | the price of identity and profiles over storing messages | as above |
+| sustained ingest / PostgreSQL with equal memory | the node without search and measures; PostgreSQL's shared buffers equal the sum of the node's caches and write buffers | one long turn, so a drift of the machine meets one contender; the file system's cache has no limit for either |
+| sustained ingest / PostgreSQL with search indexes | the full node, with equal memory; each batch also updates the full-text and trigram indexes of the [search benchmark](#search), for the customers whose text changes; PostgreSQL keeps no measures | as above |
 | one client / fdatasync | the share of a message's time that is one sync of the disk | a disk with a cache that survives power loss syncs in microseconds and moves the ratio down |
 | three nodes / etcd put | single messages with identity beside bare puts of 400 bytes; both on a majority of three disks, which here is one disk | six processes on the same cores; one disk syncs for all |
 | identity / hash map | the resolver in memory beside a hash map that counts the identifiers of the same messages; they alternate every 1,000 messages | size of the processor's caches, which both share |
@@ -49,7 +60,7 @@ of 8 MiB keeps its cache of responses, and reads through the file system's cache
 ";
 
 /// The tables in their order, each with a note.
-pub(crate) const PARTS: [(Part, &str, &str); 8] = [
+pub(crate) const PARTS: [(Part, &str, &str); 9] = [
     (
         Part::Lookups,
         "Lookups",
@@ -69,6 +80,12 @@ pub(crate) const PARTS: [(Part, &str, &str); 8] = [
         "Sustained ingest and growth",
         "Sustained ingest is one long turn. Its time ends when compactions, search and measures have caught up; \
          for PostgreSQL, after `VACUUM ANALYZE` and a checkpoint. Both nodes of the lookups have the same caches.",
+    ),
+    (
+        Part::Conversations,
+        "Conversations",
+        "Each customer with nine anchors sends a message and is then read. The rate counts the time of both, and of the node's work until \
+         it is idle. PostgreSQL's time ends with its last answer. Latencies are those of the read.",
     ),
     (
         Part::Mixed,

@@ -1,5 +1,7 @@
 //! The results of a run in the form in which they are printed, stored and compared.
 
+use std::time::Duration;
+
 use acquaint_bench::Machine;
 use serde::{Deserialize, Serialize};
 
@@ -24,6 +26,48 @@ pub struct Results {
     /// Sizes by name: bytes on disk, bytes of a response, caches.
     pub sizes: Vec<(String, String)>,
     pub rows: Vec<Row>,
+    /// Earlier runs have none.
+    #[serde(default)]
+    pub costs: Vec<Cost>,
+    /// Earlier runs have none.
+    #[serde(default)]
+    pub sections: Vec<Section>,
+}
+
+/// The processor time of the node for one message or lookup.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Cost {
+    pub id: String,
+    pub title: String,
+    /// The number of measured messages or lookups.
+    pub items: u64,
+    /// Until the last answer.
+    pub answered_us: f64,
+    /// Until the node is idle.
+    pub idle_us: f64,
+}
+
+impl Cost {
+    /// The id of a cached lookup, with which the others are compared.
+    pub const UNIT: &'static str = "hot";
+
+    /// From the processor times of the node at three instants.
+    pub fn new(id: &str, title: &str, items: u64, [begun, answered, idle]: [Duration; 3]) -> Self {
+        let each = |end: Duration| end.saturating_sub(begun).as_micros() as f64 / items as f64;
+        let (id, title) = (id.to_owned(), title.to_owned());
+        Self { id, title, items, answered_us: each(answered), idle_us: each(idle) }
+    }
+}
+
+/// A section of the report that quotes a subcommand.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Section {
+    pub heading: String,
+    pub note: String,
+    /// Its name and its arguments.
+    pub subcommand: String,
+    /// `None` until it has succeeded.
+    pub output: Option<String>,
 }
 
 /// A row of the report: the node and other contenders with the same work.
@@ -50,6 +94,7 @@ pub enum Part {
     Lookups,
     Ingest,
     Growth,
+    Conversations,
     Mixed,
     Rates,
     Cluster,

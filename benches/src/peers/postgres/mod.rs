@@ -90,6 +90,14 @@ impl Postgres {
     /// # Errors
     /// PostgreSQL is not installed, or it does not start.
     pub async fn start(base: &Path) -> Result<Self, PeerError> {
+        Self::start_with(base, &[]).await
+    }
+
+    /// The same with settings that replace those of [`Self::SETTINGS`].
+    ///
+    /// # Errors
+    /// PostgreSQL is not installed, or it does not start.
+    pub async fn start_with(base: &Path, settings: &[(&str, &str)]) -> Result<Self, PeerError> {
         let failed = PeerError::failed(PEER, "start");
         let directories = version_directories();
         let initdb = find_program("initdb", &directories)?;
@@ -117,7 +125,7 @@ impl Postgres {
             .arg(&data)
             .args(["-h", "127.0.0.1", "-p", &address.port().to_string()])
             .current_dir(directory.path());
-        for (name, value) in Self::SETTINGS {
+        for (name, value) in [Self::SETTINGS, settings].concat() {
             command.arg("-c").arg(format!("{name}={value}"));
         }
         let log = directory.path().join("log");

@@ -27,6 +27,7 @@ CREATE INDEX ON customers USING gin (content gin_trgm_ops);
 ANALYZE customers;
 SET pg_trgm.word_similarity_threshold = 0.5;
 ";
+const MAINTENANCE: &str = include_str!("search.sql");
 /// Rows of one insertion.
 const BATCH: usize = 10_000;
 /// The number of results, as of a page of ours.
@@ -41,6 +42,18 @@ pub struct PostgresSearch {
 }
 
 impl Postgres {
+    /// Builds the table from the stored profiles. Every later batch keeps it current.
+    ///
+    /// # Errors
+    /// The server refuses, for example because its extensions are not installed.
+    pub async fn maintain_search(&self) -> Result<PostgresSearch, PeerError> {
+        let connection = Connection::open(self.address).await?;
+        for statements in [TABLE, MAINTENANCE, INDEXES] {
+            connection.client.batch_execute(statements).await.map_err(said("build the search"))?;
+        }
+        Ok(PostgresSearch { connection, statements: BTreeMap::new() })
+    }
+
     /// Builds a table from pairs of an id and all texts of a customer.
     ///
     /// # Errors
