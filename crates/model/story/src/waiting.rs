@@ -2,6 +2,7 @@
 //!
 //! - Only an employee replies. A bot and an internal note do not.
 //! - A reply in a ticket also answers its conversations, and the other way round.
+//! - A ticket that follows an answered exchange after more than a day needs a reply of its own.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +15,8 @@ use crate::{Conversation, Matter};
 const CALLS: &[&str] = &["call", "phone", "voice"];
 /// Words of calls that nobody has taken.
 const IN_VAIN: &[&str] = &["missed", "voicemail"];
+/// The time after an answered exchange in which a new ticket is a part of it.
+const HANDOVER_MS_MAX: i64 = 24 * 3_600_000;
 
 /// Whether a message of a conversation needs a reply.
 pub(crate) fn is_request(reading: &Reading<'_>, side: Option<Side>) -> bool {
@@ -57,27 +60,52 @@ pub(crate) fn is_internal(reading: &Reading<'_>) -> bool {
         || reading.value(&["public"]) == Some(&Value::Bool(false))
 }
 
-/// Marks the tickets and conversations without a first reply.
-pub(crate) fn mark(matters: &mut [Matter], conversations: &mut [Conversation]) {
-    let mut answered: BTreeMap<String, Timestamp> = BTreeMap::new();
-    let tickets = matters.iter().filter(|one| one.kind == MatterKind::Ticket);
-    let of_tickets = tickets.map(|one| (&one.keys, one.responded.max(one.closed)));
-    for (keys, time) in of_tickets.chain(conversations.iter().map(|one| (&one.keys, one.responded)))
-    {
-        let Some(time) = time else { continue };
+impl Conversation {
+    /// Whether it was answered and over long before a ticket that names it.
+    pub fn is_settled_before(&self, opened: Timestamp) -> bool {
+        self.responded.is_some() && self.updated < earliest_handover(opened)
+    }
+}
+
+fn earliest_handover(opened: Timestamp) -> Timestamp {
+    Timestamp(opened.0.saturating_sub(HANDOVER_MS_MAX))
+}
+
+/// The latest time under each id of tickets and conversations.
+#[derive(Clone, Default)]
+struct Latest(BTreeMap<String, Timestamp>);
+
+impl Latest {
+    fn add(&mut self, keys: &[String], time: Option<Timestamp>) {
+        let Some(time) = time else { return };
         for key in keys {
-            let latest = answered.entry(key.clone()).or_insert(time);
+            let latest = self.0.entry(key.clone()).or_insert(time);
             *latest = time.max(*latest);
         }
     }
-    let is_answered = |keys: &[String], since: Option<Timestamp>| {
-        keys.iter().filter_map(|key| answered.get(key)).any(|time| Some(*time) >= since)
-    };
+
+    fn has_since(&self, keys: &[String], since: Timestamp) -> bool {
+        keys.iter().filter_map(|key| self.0.get(key)).any(|time| *time >= since)
+    }
+}
+
+/// Marks the tickets and conversations without a first reply.
+pub(crate) fn mark(matters: &mut [Matter], conversations: &mut [Conversation]) {
+    let mut replies = Latest::default();
+    for ticket in matters.iter().filter(|one| one.kind == MatterKind::Ticket) {
+        replies.add(&ticket.keys, ticket.responded.max(ticket.closed));
+    }
+    let mut exchanges = replies.clone();
+    for one in conversations.iter() {
+        replies.add(&one.keys, one.responded);
+        exchanges.add(&one.keys, one.responded.map(|_| one.updated));
+    }
     for ticket in matters.iter_mut().filter(|one| one.expects_reply()) {
         // A ticket is often opened after the first reply in its chat.
-        ticket.waiting = ticket.opened.filter(|_| !is_answered(&ticket.keys, None));
+        let is_answered = |opened| exchanges.has_since(&ticket.keys, earliest_handover(opened));
+        ticket.waiting = ticket.opened.filter(|opened| !is_answered(*opened));
     }
     for one in conversations.iter_mut().filter(|one| one.expects_reply && one.responded.is_none()) {
-        one.waiting = one.asked.filter(|_| !is_answered(&one.keys, one.asked));
+        one.waiting = one.asked.filter(|asked| !replies.has_since(&one.keys, *asked));
     }
 }

@@ -64,3 +64,16 @@ fn a_request_waits_for_an_employee() {
         assert_eq!(waiting.flatten().count().to_string(), expected, "{lines}");
     }
 }
+
+#[test]
+fn an_old_chat_does_not_answer_a_new_ticket() {
+    for (hours, is_waiting) in [(0, false), (23, false), (25, true)] {
+        let mut sent = script(
+            r#"desk: Live Chat Message Sent {"conversation_id": "c"}
+            desk: Live Chat Message Received {"conversation_id": "c"}
+            desk: Ticket Opened {"ticket_id": 1, "conversation_id": "c"}"#,
+        );
+        sent[2].time.0 += hours * 3_600_000;
+        assert_eq!(story(&sent, DEFAULT).matters[0].waiting.is_some(), is_waiting, "{hours}");
+    }
+}

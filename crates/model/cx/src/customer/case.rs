@@ -131,15 +131,18 @@ impl Customer<'_> {
         let (mut cases, mut tickets) = (Vec::new(), BTreeMap::new());
         for ticket in self.matters(MatterKind::Ticket) {
             let case = Case::of_ticket(ticket, self.place(&ticket.origin));
-            tickets.extend(case.ids.iter().map(|id| (id.clone(), cases.len())));
+            tickets.extend(case.ids.iter().map(|id| (id.clone(), (cases.len(), ticket.opened))));
             cases.push(case);
         }
         for one in &self.story.conversations {
             let ids = one.keys.clone();
             let is_outbound =
                 one.asked.is_none() && one.messages.keys().next().is_some_and(Option::is_some);
-            let index = match ids.iter().find_map(|id| tickets.get(id)) {
-                Some(index) => *index,
+            let mut named = ids.iter().filter_map(|id| tickets.get(id));
+            let ticket =
+                named.find(|(_, opened)| !opened.is_some_and(|at| one.is_settled_before(at)));
+            let index = match ticket {
+                Some((index, _)) => *index,
                 None if is_outbound => continue,
                 None => {
                     let place = Place { agent: None, ..self.place(&one.origin) };
