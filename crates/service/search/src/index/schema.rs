@@ -7,7 +7,7 @@ use tantivy::{Index, TantivyDocument, Term};
 
 use super::Profile;
 use super::terms::{DocumentTerms, Terms};
-use super::tokenizer::{NAME, TERM_END, TermsTokenizer};
+use super::tokenizer::{NAME, TermsTokenizer};
 use crate::{Error, Measure, ProfileDocument};
 
 /// The version of the documents in an index. Change it with the terms, the columns or the text
@@ -85,12 +85,7 @@ impl Schema {
         let terms = DocumentTerms::of(document);
         let mut row = TantivyDocument::new();
         row.add_text(self.words, terms.words);
-        let mut keys = String::new();
-        for key in terms.keys {
-            keys.push_str(&key);
-            keys.push(TERM_END);
-        }
-        row.add_text(self.keys, keys);
+        row.add_text(self.keys, terms.keys);
         let [a, b, c, d, e, f, g, h, ..] = document.id.0.0;
         row.add_u64(self.tie, u64::from_be_bytes([a, b, c, d, e, f, g, h]));
         row.add_u64(self.digest, digest);

@@ -17,8 +17,6 @@
 //! - Every term begins with its workspace, so no search reads a term of another one.
 //! - The field is at the end, so one range of terms has a word in all fields.
 
-use std::collections::BTreeSet;
-
 use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
 use data_encoding::HEXLOWER;
 
@@ -46,6 +44,8 @@ const NUMBERED_NAME_CHARS_MIN: usize = 3;
 const FACET_BYTES_MAX: usize = 48;
 /// The size of the workspace, class and field in most terms.
 const FRAME_BYTES_USUAL: usize = 32;
+/// The size of the words of a small document, and that of its other terms.
+const TERMS_BYTES_USUAL: usize = 1_024;
 
 /// The class of a term. The letters are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,12 +110,15 @@ pub(crate) struct Terms(pub(crate) WorkspaceId);
 impl Terms {
     /// A term without a field, or the start of terms with one.
     pub(crate) fn start(self, class: Class, content: &str) -> String {
-        // Without `format!`: a document has about a hundred terms.
         let mut term = String::with_capacity(content.len() + FRAME_BYTES_USUAL);
-        HEXLOWER.encode_append(&self.0.0.to_be_bytes(), &mut term);
-        term.push(class.letter());
-        term.push_str(content);
+        self.append_start(&mut term, class, content);
         term
+    }
+
+    fn append_start(self, text: &mut String, class: Class, content: &str) {
+        HEXLOWER.encode_append(&self.0.0.to_be_bytes(), text);
+        text.push(class.letter());
+        text.push_str(content);
     }
 
     /// The term of a content in a field.
@@ -254,22 +257,27 @@ fn facet_value(name: &str, value: &str) -> Option<String> {
 pub(super) struct DocumentTerms {
     /// The terms with positions, as the tokenizer reads them.
     pub(super) words: String,
-    /// The other terms.
-    pub(super) keys: BTreeSet<String>,
+    /// The other terms in the same form. A repeated one counts once.
+    pub(super) keys: String,
 }
 
 impl DocumentTerms {
     pub(super) fn of(document: &ProfileDocument) -> Self {
         let terms = Terms(document.workspace);
         let id = document.id.to_string();
-        let mut keys = BTreeSet::from([
+        let mut keys = Vec::from([
             terms.start(Class::Everyone, ""),
             terms.start(Class::Edition, &document.edition.to_string()),
         ]);
         keys.extend(document.consents.iter().map(|consent| terms.consent(consent)));
         let expiring = document.expiring_consents.iter();
         keys.extend(expiring.map(|(consent, expires)| terms.consent_until(consent, *expires)));
-        let mut all = Self { words: String::new(), keys };
+        let text = || String::with_capacity(TERMS_BYTES_USUAL);
+        let mut all = Self { words: text(), keys: text() };
+        for key in keys {
+            all.keys.push_str(&key);
+            all.keys.push(TERM_END);
+        }
         for (field, value) in document.values(&id) {
             all.add(terms, field, value);
         }
@@ -277,17 +285,17 @@ impl DocumentTerms {
     }
 
     fn add(&mut self, terms: Terms, field: Field<'_>, value: &str) {
+        let mut end = String::with_capacity(FRAME_BYTES_USUAL);
+        end.push(SEPARATOR);
+        field.append_to(&mut end);
+        end.push(TERM_END);
         for ValueTerm { class, content, is_form, .. } in value_terms(field, value) {
-            let term = terms.in_field(class, &content, field);
-            if !class.has_positions() {
-                self.keys.insert(term);
-                continue;
+            let text = if class.has_positions() { &mut self.words } else { &mut self.keys };
+            if is_form && class.has_positions() {
+                text.push(SAME_PLACE);
             }
-            if is_form {
-                self.words.push(SAME_PLACE);
-            }
-            self.words.push_str(&term);
-            self.words.push(TERM_END);
+            terms.append_start(text, class, &content);
+            text.push_str(&end);
         }
         self.words.push(BREAK);
     }
@@ -405,7 +413,7 @@ mod tests {
             "00000001nfloor\u{1f}c008000000000000\u{1f}taddress.floor",
             "00000001vfloor\u{1f}3\u{1f}taddress.floor",
         ] {
-            assert!(terms.keys.contains(key), "{key:?} {:?}", terms.keys);
+            assert!(terms.keys.split(TERM_END).any(|own| own == key), "{key:?} {:?}", terms.keys);
         }
     }
 }
