@@ -184,6 +184,45 @@ fn a_write_that_needs_rows_from_a_hung_disk_gets_a_response() {
     isolated(name, Isolation::Mounts, writes_need_the_disk());
 }
 
+async fn lookups_need_the_disk() {
+    let mut node = node(Host::loopback(), 600);
+    node.server.restart().await;
+    for first in (0..VISITORS).step_by(100) {
+        assert_eq!(visit(&node, WRITE_KEY_SERVER, first..first + 100).await.unwrap(), 200);
+    }
+    assert_eq!(track(&node, "known").await, 200);
+    node.server.stop().await;
+    node.server.restart().await;
+    drop_cached_pages(&node.server.data_dir());
+    let client = || reqwest::Client::builder().timeout(WRITTEN_WITHIN).build().unwrap();
+    let look_up = |client: &reqwest::Client, key: &str| {
+        let url = node.server.url(&format!("/v1/profiles/{key}"));
+        let sent = client.get(url).bearer_auth(TOKEN).send();
+        tokio::spawn(async move { sent.await?.error_for_status()?.text().await })
+    };
+    let (connected, others) = (client(), client());
+    let expected = look_up(&connected, "user_id:u-known").await.unwrap().unwrap();
+
+    node.disk.hang();
+    let keys = (0..VISITORS).step_by(20).map(|number| format!("anonymous_id:browser-{number}"));
+    let cold: Vec<_> = keys.map(|key| look_up(&others, &key)).collect();
+    tokio::time::sleep(IDLE).await;
+    let meanwhile = look_up(&connected, "user_id:u-known").await;
+    let waiting = cold.iter().filter(|one| !one.is_finished()).count();
+    node.disk.resume();
+    assert_eq!(meanwhile.unwrap().unwrap(), expected);
+    assert!(waiting > 0, "no lookup has needed the disk");
+    for lookup in cold {
+        lookup.await.unwrap().unwrap();
+    }
+}
+
+#[test]
+fn lookups_that_wait_for_a_hung_disk_do_not_block_others() {
+    let name = "lookups_that_wait_for_a_hung_disk_do_not_block_others";
+    isolated(name, Isolation::Mounts, lookups_need_the_disk());
+}
+
 async fn the_node_stops() {
     let mut node = node(Host::loopback(), 3);
     node.server.restart().await;

@@ -93,13 +93,14 @@ impl<'a> ReadContext<'a> {
         Self::of_replica(local.replica(), workspace, disclosure, budget, part_bytes_max)
     }
 
-    /// A context for a thread of a runtime. Its reads fail if they are large, or need the disk.
+    /// A context for a thread of a runtime. Its reads fail if they are large.
     pub(crate) fn inline(
         local: &'a LocalReplica,
         workspace: &'a Workspace,
         disclosure: Disclosure,
+        memory_only: bool,
     ) -> Result<Self, Error> {
-        let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only: true, cancelled: None };
+        let budget = ReadBudget { bytes_max: INLINE_BYTES_MAX, memory_only, cancelled: None };
         Self::new(local, workspace, disclosure, Some(budget))
     }
 

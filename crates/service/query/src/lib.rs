@@ -1,7 +1,7 @@
 //! The queries about customers.
 //!
 //! ```text
-//! lookup ─► cached answer? ─┬─► small, and in memory? ─► on the thread of the request
+//! lookup ─► cached answer? ─┬─► small, disk is quick? ─► on the thread of the request
 //! short page of a timeline ─┘       └ no ─┐
 //! every other read ───────────────────────┴─► pool: fair between workspaces, bounded
 //! ```
@@ -48,6 +48,7 @@ pub use context::ReadContext;
 pub use disclosed::is_complete;
 pub use export::chunks::ExportTimes;
 pub use fold::attribution::Attribution;
+pub use fold::shelves::Depth;
 pub use fold::{Fold, Folded};
 pub use lookup::one;
 pub use options::{
@@ -57,4 +58,4 @@ pub use query::Query;
 pub use render::event_names::EventNames;
 pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};
-pub use story::{Depth, Past, StoryPart, Told};
+pub use story::{Past, StoryPart, Told};

@@ -7,6 +7,8 @@ use prometheus::{IntCounter, IntGauge, Registry};
 pub(crate) struct Metrics {
     /// Reads that wait for a thread.
     pub(crate) reads_waiting: IntGauge,
+    /// Reads that began again in the pool.
+    pub(crate) reads_repeated: IntCounter,
     /// Single lookups that were answered with cached bytes.
     pub(crate) answer_cache_hits: IntCounter,
     /// Single lookups that needed a fold.
@@ -28,6 +30,13 @@ impl Metrics {
                 IntGauge::new(
                     "acquaint_reads_waiting",
                     "Reads that wait for a thread; above read.waiting_max they fail with 503.",
+                )?,
+            )?,
+            reads_repeated: registered(
+                registry,
+                IntCounter::new(
+                    "acquaint_reads_repeated_total",
+                    "Reads that began again in the pool: large, remote, or on a slow disk.",
                 )?,
             )?,
             answer_cache_hits: registered(

@@ -28,6 +28,7 @@ use crate::lookup::answer_cache::AnswerCache;
 use crate::metrics::Metrics;
 use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
 use crate::threads::any_read;
+use crate::threads::disk_gate::DiskGate;
 use crate::threads::pool::ReadPool;
 use crate::{audit, doctor, facts, lookup, parsed, render, sources, timeline};
 
@@ -47,7 +48,8 @@ pub struct Query {
     answers: AnswerCache,
     /// The threads for large reads.
     reads: ReadPool,
-    metrics: Metrics,
+    pub(crate) disk_gate: DiskGate,
+    pub(crate) metrics: Metrics,
 }
 
 impl Query {
@@ -64,6 +66,7 @@ impl Query {
             usage: Arc::clone(usage),
             answers: AnswerCache::new(config.answers_bytes_max),
             reads: ReadPool::start(config.read.waiting_max).map_err(Error::Thread)?,
+            disk_gate: DiskGate::default(),
             metrics: Metrics::new(local.counters().registry())?,
         })
     }

@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use super::cluster::Cluster;
 use super::follower;
 use super::support::{
-    assert_same, caller, config, ingest, key, lookup_with, open, state, state_as, until,
+    assert_same, caller, config, counter, ingest, key, lookup_with, open, state, state_as, until,
 };
 
 fn event(user: &str, second: i64, event: &str, properties: Value) -> Value {
@@ -68,6 +68,62 @@ async fn clicks_hide_nothing_and_cost_nothing() {
         assert!(told.story.events.iter().any(|one| one.name == "seat_chosen"));
     }
     assert!(costs[0] > 0 && costs[0] == costs[1], "{costs:?}");
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn story_and_measures_read_each_interaction_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    let workspace = node.local.workspace(caller(&node).workspace).unwrap();
+    // A long history has its latest 64 rows, and one of each earlier event.
+    for (user, clicks, rows) in [("few", 3, 8), ("some", 100, 105), ("many", 400, 69)] {
+        let mut sent = history(user);
+        sent.extend((0..clicks).map(|at| event(user, 10 + at, "Product Viewed", json!({}))));
+        ingest(&node, &sent).await;
+        let context = ReadContext::for_derived_data(&node.local, &workspace).unwrap();
+        let view = context.profile(&key(&format!("user_id:{user}"))).unwrap();
+        let story = |folded| {
+            let disclosed = context.disclosed_of(&view, folded);
+            context.story(&view, folded, &disclosed, Depth::Recent).unwrap().story
+        };
+        let (alone, shared) = (context.fold(&view).unwrap(), context.fold(&view).unwrap());
+        let past = |depth| {
+            let (definitions, mut ids) = (&workspace.experience.definitions, Vec::new());
+            context
+                .past(&view, &shared, definitions, depth, |one| ids.push(one.message_id.clone()))
+                .unwrap();
+            ids
+        };
+        let recent = past(Depth::Recent);
+        assert_eq!(story(&shared), story(&alone), "{user}");
+        assert_eq!(past(Depth::Recent), recent, "{user}");
+        assert_eq!(shared.interactions_read(), rows, "{user}");
+        // A longer page continues after the kept rows.
+        let all = past(Depth::Notable);
+        assert!(all.len() == sent.len() && all.is_sorted_by(|a, b| a > b), "{user}: {all:?}");
+    }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lookup_of_rows_in_files_is_computed_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = config(directory.path(), 1);
+    // Their workers would read the rows first.
+    (config.search.enabled, config.experience.enabled) = (false, false);
+    let node = Node::open(config.clone()).await.unwrap();
+    ingest(&node, &history("ada")).await;
+    let expected = told(&node, "user_id:ada").await;
+    node.shutdown().await;
+    drop(node);
+
+    let node = Node::open(config).await.unwrap();
+    let misses = || node.local.store().statistics().unwrap().cache_misses;
+    let before = misses();
+    assert_eq!(told(&node, "user_id:ada").await, expected);
+    assert!(misses() > before, "the rows were not in memory");
+    assert_eq!(counter(&node, "acquaint_reads_repeated_total"), 0);
     node.shutdown().await;
 }
 

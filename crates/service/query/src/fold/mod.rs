@@ -14,8 +14,12 @@
 
 pub(crate) mod attribution;
 pub(crate) mod extent;
+pub(crate) mod kept;
+pub(crate) mod shelves;
 
+use std::cell::RefCell;
 use std::ops::{ControlFlow, RangeInclusive};
+use std::sync::Arc;
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
@@ -25,6 +29,8 @@ use acquaint_storage::row::{InteractionRow, RollupRow};
 use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 
 use self::extent::Part;
+use self::kept::KeptRows;
+use self::shelves::{Depth, Shelves};
 
 /// The size of a large rollup, with as many traits as an anchor can have.
 const ROLLUP_BYTES: usize = 1 << 20;
@@ -47,12 +53,30 @@ pub struct Folded {
     pub(crate) truncated: bool,
     /// Whether an interaction of the profile may have a note or a text.
     pub has_texts: bool,
+    /// The interactions that were read for it.
+    pub(crate) rows: RefCell<KeptRows>,
+    /// The same for the index of its notable interactions.
+    pub(crate) shelves: RefCell<Option<(Depth, Arc<Shelves>)>>,
+}
+
+impl Folded {
+    /// The number of times that one of its interactions was read from the store.
+    pub fn interactions_read(&self) -> u64 {
+        self.rows.borrow().reads
+    }
 }
 
 impl From<Fold<'_>> for Folded {
     fn from(sum: Fold<'_>) -> Self {
         let (truncated, has_texts) = (sum.is_full(), sum.has_texts || sum.is_full());
-        Self { truncated, has_texts, profile: Profile { rollup: sum.rollup } }
+        let profile = Profile { rollup: sum.rollup };
+        Self {
+            truncated,
+            has_texts,
+            profile,
+            rows: RefCell::default(),
+            shelves: RefCell::default(),
+        }
     }
 }
 

@@ -70,12 +70,13 @@ fn compute(
 
     let at = now();
     let disclosed = context.disclosed_of(&view, folded);
+    // First, because it reads the most interactions. The fold keeps them for the others.
+    let mut experience = ExperienceJson::of(context, &disclosed, &view, folded, options, at)?;
     let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
     let told = options.story.then(|| context.story(&view, folded, &disclosed, Depth::Recent));
     let told = told.transpose()?;
     let next_due = told.as_ref().and_then(|told| told.next_due(at));
     let story = told.map(|told| render::story::recent(told, &disclosed, at));
-    let mut experience = ExperienceJson::of(context, &disclosed, &view, folded, options, at)?;
     let ends = [folded.profile.valid_until(at), next_due, experience.valid_until];
     let mut withheld =
         disclosed.withheld(|section| options.has(section), options.has_interactions());

@@ -1,36 +1,42 @@
 //! Reads the index of notable interactions.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use acquaint_error::Error;
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, Timestamp};
 use acquaint_storage::{InteractionId, Key, KeyRange, Order};
 
-use super::Depth;
 use crate::context::ReadContext;
-use crate::fold::after;
 use crate::fold::extent::Part;
+use crate::fold::shelves::{Depth, Place, Shelves};
+use crate::fold::{Folded, after};
 
 /// The rows of an anchor that are read in one range, and not shelf by shelf.
 const SHORT_ROWS_MAX: usize = 128;
 
-/// A shelf, and whether it is that of public keys.
-type Place = (bool, Shelf);
-
-/// The rows of the index for a profile.
-pub(super) struct Shelves {
-    /// The keys of interactions by shelf, latest first: one more than its limit, if it has more.
-    pub(super) keys: BTreeMap<Place, Vec<Key>>,
-    /// Whether all notable interactions of the profile were found.
-    pub(super) has_all: bool,
-    /// Whether anchors were left out.
-    pub(super) truncated: bool,
+/// The rows of the index for the parts of a fold.
+pub(super) fn shelves(
+    context: &ReadContext<'_>,
+    parts: &[Part],
+    folded: &Folded,
+    depth: Depth,
+) -> Result<Arc<Shelves>, Error> {
+    let mut kept = folded.shelves.borrow_mut();
+    if let Some((_, shelves)) = kept.as_ref().filter(|(own, _)| *own == depth) {
+        return Ok(Arc::clone(shelves));
+    }
+    let rollup = &folded.profile.rollup;
+    let expected = (rollup.has_story() && !folded.truncated).then_some(rollup.story.notable);
+    let shelves = Arc::new(read(context, parts, depth, expected)?);
+    *kept = Some((depth, Arc::clone(&shelves)));
+    Ok(shelves)
 }
 
 /// Reads the anchors of a profile until it has the `expected` number of rows. Most anchors are
 /// browsers without any.
-pub(super) fn shelves(
+fn read(
     context: &ReadContext<'_>,
     parts: &[Part],
     depth: Depth,

@@ -20,55 +20,27 @@ use acquaint_access::Disclosed;
 use acquaint_cx::Data;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::reading::{Reading, Role, Shelf};
+use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
-use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{Key, Read, codec};
+use acquaint_storage::Key;
 use acquaint_story::{Report, Story};
 
 pub use page::StoryPart;
 pub use past::Past;
 
 use crate::context::ReadContext;
+use crate::fold::Folded;
 use crate::fold::extent::{Part, extent};
-use crate::fold::{Folded, astray};
+use crate::fold::shelves::{Depth, ROWS_MAX};
 use crate::timeline::latest_keys;
 use crate::{TimelineOptions, is_complete};
 
-/// The rows of one shelf, and those that are read without an index.
-const ROWS_MAX: usize = 4_000;
 /// The latest interactions of any kind in a recent story.
 const LATEST_ROWS: usize = 12;
 /// The names of events whose latest interaction a recent story has.
 const NAMES_MAX: usize = 24;
 /// The ranges that are read for them. A profile with many parts gets fewer names.
 const NAME_RANGES_MAX: usize = 256;
-
-/// The part of a story to read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Depth {
-    /// The latest notable interactions, and the latest other events of each name.
-    Recent,
-    /// All notable interactions.
-    Notable,
-    /// Those on one shelf.
-    Shelf(Shelf),
-    /// The matters and the conversations, which answer each other.
-    Service,
-}
-
-impl Depth {
-    fn rows_max(self, shelf: Shelf) -> usize {
-        match (self, shelf) {
-            (Self::Shelf(own), _) if own != shelf => 0,
-            (Self::Service, Shelf::Orders | Shelf::Remarks | Shelf::Events) => 0,
-            // An open matter can have any age.
-            (Self::Shelf(_) | Self::Service | Self::Notable, _) | (_, Shelf::Matters) => ROWS_MAX,
-            (Self::Recent, Shelf::Orders | Shelf::Contacts) => 200,
-            (Self::Recent, Shelf::Remarks | Shelf::Events) => 40,
-        }
-    }
-}
 
 /// A story as one caller may see it.
 #[derive(Default)]
@@ -121,21 +93,22 @@ impl ReadContext<'_> {
         let (rollup, parts) = (&folded.profile.rollup, extent(&self.workspace.namespaces, view));
         let mut reader = Reader {
             context: self,
+            folded,
             disclosed,
             read: BTreeSet::new(),
             reports: Vec::new(),
             bytes_left: self.part_bytes_max,
             truncated: !is_complete(view, folded),
         };
-        let expected = (rollup.has_story() && !folded.truncated).then_some(rollup.story.notable);
-        let shelves = index::shelves(self, &parts, depth, expected)?;
+        let shelves = index::shelves(self, &parts, folded, depth)?;
         reader.truncated |= shelves.truncated;
-        for ((_, shelf), keys) in shelves.keys {
-            reader.truncated |= !reader.add(&keys, depth.rows_max(shelf), true)?;
+        for ((_, shelf), keys) in &shelves.keys {
+            reader.truncated |= !reader.add(keys, depth.rows_max(*shelf), true)?;
         }
         if !shelves.has_all {
             let others = parts.iter().filter(|part| part.strand.is_some() || !rollup.has_story());
-            let keys = reader.latest(&others.cloned().collect::<Vec<_>>(), None, ROWS_MAX + 1)?;
+            let keys =
+                reader.latest_of(&others.cloned().collect::<Vec<_>>(), None, ROWS_MAX + 1)?;
             reader.truncated |= !reader.add(&keys, ROWS_MAX, false)?;
         }
         if depth == Depth::Recent {
@@ -147,6 +120,7 @@ impl ReadContext<'_> {
 
 struct Reader<'a> {
     context: &'a ReadContext<'a>,
+    folded: &'a Folded,
     disclosed: &'a Disclosed<'a>,
     read: BTreeSet<Key>,
     reports: Vec<Report>,
@@ -165,9 +139,8 @@ impl Reader<'_> {
             if self.bytes_left <= reserved {
                 return Ok(false);
             }
-            let sized = |bytes: &[u8]| Ok((codec::decode::<InteractionRow>(bytes)?, bytes.len()));
-            let (row, bytes) = self.context.view.get_bytes(key, sized)?.ok_or_else(astray)?;
-            self.bytes_left = self.bytes_left.saturating_sub(bytes);
+            let row = self.folded.rows.borrow_mut().get(&self.context.view, key)?;
+            self.bytes_left = self.bytes_left.saturating_sub(row.bytes);
             let sent = Reading::of(&row.interaction, aliases);
             if sent.role == Role::Routine && !with_routine {
                 continue;
@@ -213,7 +186,13 @@ impl Reader<'_> {
     }
 
     /// The keys of the latest interactions, or of those at one moment.
-    fn latest(
+    fn latest(&self, all: &[Part], at: Option<Timestamp>, limit: usize) -> Result<Vec<Key>, Error> {
+        let kept = self.folded.rows.borrow().latest_keys(at, limit);
+        kept.map_or_else(|| self.latest_of(all, at, limit), Ok)
+    }
+
+    /// The same for some parts of the profile, from the store.
+    fn latest_of(
         &self,
         parts: &[Part],
         at: Option<Timestamp>,

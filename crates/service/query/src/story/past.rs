@@ -9,11 +9,9 @@ use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifier, Interaction, Profile};
-use acquaint_storage::row::InteractionRow;
-use acquaint_storage::{Key, Read, codec};
+use acquaint_storage::Key;
 
 use super::{Depth, index};
-use crate::fold::astray;
 use crate::fold::extent::extent;
 use crate::{Folded, ReadContext, is_complete, timeline};
 
@@ -69,19 +67,15 @@ impl ReadContext<'_> {
         let next = timeline::latest(self, &disclosed, view, folded, limit, &mut add)?;
         if let Some(end) = next {
             self.view.refund(self.view.spent() - spent);
-            let (rollup, parts) = (&folded.profile.rollup, extent(&workspace.namespaces, view));
-            let expected =
-                (rollup.has_story() && !folded.truncated).then_some(rollup.story.notable);
+            let parts = extent(&workspace.namespaces, view);
             let is_older = |key: &&Key| matches!(key, Key::Interaction { time, row, .. } if (time.0, row.0) < (end.time, end.row));
             let mut bytes_left = self.part_bytes_max;
-            for keys in index::shelves(self, &parts, depth, expected)?.keys.values() {
+            for keys in index::shelves(self, &parts, folded, depth)?.keys.values() {
                 let reserved = bytes_left / 2;
                 for key in keys.iter().filter(is_older) {
-                    let sized =
-                        |bytes: &[u8]| Ok((codec::decode::<InteractionRow>(bytes)?, bytes.len()));
-                    let (row, bytes) = self.view.get_bytes(key, sized)?.ok_or_else(astray)?;
+                    let row = folded.rows.borrow_mut().get(&self.view, key)?;
                     add(&row.interaction)?;
-                    bytes_left = bytes_left.saturating_sub(bytes);
+                    bytes_left = bytes_left.saturating_sub(row.bytes);
                     if bytes_left <= reserved {
                         break;
                     }

@@ -1,5 +1,6 @@
 //! The threads on which reads run: that of the request, the pool, or one for an export.
 
+pub(crate) mod disk_gate;
 pub(crate) mod pool;
 
 use std::future::ready;
@@ -109,7 +110,8 @@ impl Query {
         })
     }
 
-    /// Runs a read on the thread of its request. `None` if it is too large, or needs the disk.
+    /// Runs a read on the thread of its request. `None` if it is too large, or needs a slow disk
+    /// or another node.
     pub(crate) fn read_inline<T>(
         &self,
         caller: &Caller,
@@ -118,12 +120,17 @@ impl Query {
         trail: &Option<Trail>,
         read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error>,
     ) -> Result<Option<T>, Error> {
-        let answer = ReadContext::inline(&self.local, workspace, disclosure).and_then(|context| {
+        let pass = if self.local.store().has_remote() { None } else { self.disk_gate.enter() };
+        let context = ReadContext::inline(&self.local, workspace, disclosure, pass.is_none());
+        let answer = context.and_then(|context| {
             let context = context.naming_sharers(names_sharers(caller)).with_trail(trail.clone());
             traced(&context, read(self, &context))
         });
         match answer {
-            Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => Ok(None),
+            Err(Error::ReadTooLarge { .. } | Error::Storage(StorageError::NotInMemory)) => {
+                self.metrics.reads_repeated.inc();
+                Ok(None)
+            }
             answer => answer.map(Some),
         }
     }

@@ -50,6 +50,8 @@ const HEALTH_CHECK: &[u8] = b"GET /health/";
 const STREAMS_MAX: u32 = 64;
 /// The length of the timer in [`tick`], which is below the time limits of a request.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
+/// The longest delay of other requests when the disk stops responding.
+const SPARE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The connections of one server.
 pub(crate) struct Connections {
@@ -105,7 +107,8 @@ impl Connections {
     /// Starts the threads.
     pub(crate) fn new(router: RouterSwitch, options: &Options) -> io::Result<Self> {
         let front = Threads::start(one_thread(), "http front")?;
-        let requests = Threads::start(runtime::Builder::new_multi_thread(), "http request")?;
+        let requests = Threads::start(with_spare_thread(), "http request")?;
+        front.1.spawn(wake_spare_thread(requests.1.clone()));
         requests.1.spawn(tick());
         Ok(Self::on(front, requests, router, options))
     }
@@ -290,6 +293,22 @@ async fn tick() {
     loop {
         tokio::time::sleep(TICK_INTERVAL).await;
     }
+}
+
+/// Lets another thread take over the sockets, if the one that polled them waits for the disk. Tokio
+/// wakes a parked thread only for a new task.
+async fn wake_spare_thread(requests: Handle) {
+    loop {
+        tokio::time::sleep(SPARE_INTERVAL).await;
+        requests.spawn(std::future::ready(()));
+    }
+}
+
+/// A thread for each processor, and one more: small reads may use the disk on all but one.
+fn with_spare_thread() -> runtime::Builder {
+    let mut builder = runtime::Builder::new_multi_thread();
+    builder.worker_threads(std::thread::available_parallelism().map_or(1, usize::from) + 1);
+    builder
 }
 
 fn one_thread() -> runtime::Builder {
