@@ -17,13 +17,15 @@ use std::sync::Arc;
 
 use acquaint_error::Error;
 use acquaint_feed::{FeedCursor, FeedHolds};
-use acquaint_identity::{ProfileView, Scope};
+use acquaint_identity::Scope;
 use acquaint_profile::{Day, IdentifierId, ProfileId, StrandId, WorkspaceId};
 use acquaint_query::{Attribution, ReadContext};
 use acquaint_replica::LocalReplica;
 use acquaint_storage::row::{AddedInteractions, AllChanged, FactSections, FeedChange};
 use parking_lot::Mutex;
 use tokio::sync::watch;
+
+use crate::Customer;
 
 /// The different anchors and profile ids after which no further page of the feed is read.
 const SUBJECTS_ENOUGH: usize = 4_096;
@@ -84,10 +86,9 @@ pub struct WorkspaceChanges {
 }
 
 /// The state of a profile after its changes.
-#[derive(Debug)]
 pub enum ChangedProfile {
     /// It is a customer.
-    Customer(ProfileView),
+    Customer(Customer),
     /// This id names no customer.
     Ended(ProfileId),
 }
@@ -148,7 +149,7 @@ impl Follower {
         cursor: &FeedCursor,
         end: impl FnOnce() -> Result<FeedCursor, Error>,
     ) -> Result<(), Error> {
-        let is_newer = cursor.groups().any(|(group, index)| index > self.current.at(group));
+        let is_newer = !self.current.includes(cursor);
         // A reader drops its own caches for these, which it has used for the reported profiles.
         let is_revised = workspaces.values().any(|changes| changes.all || changes.revised);
         let count: usize = self.reported.values().map(|ids| ids.lock().len()).sum();
@@ -167,7 +168,19 @@ impl Follower {
         self.holds.hold(self.name, cursor.clone());
     }
 
-    /// Continues after an earlier cursor.
+    /// Whether it has no further changes. Only later ones end the next wait.
+    pub fn is_at_end(&mut self, local: &LocalReplica) -> Result<bool, Error> {
+        self.news.mark_unchanged();
+        let end = local.replica().feed.end(&local.store().view())?;
+        Ok(self.cursor.as_ref().is_some_and(|cursor| cursor.includes(&end)))
+    }
+
+    /// Makes the last part and later ones report all their profiles.
+    pub fn forget_reported(&self) {
+        self.reported.values().for_each(|ids| ids.lock().clear());
+    }
+
+    /// Continues after another cursor.
     pub fn rewind(&mut self, to: FeedCursor) {
         self.reported.clear();
         self.cursor = Some(to);
@@ -183,6 +196,11 @@ impl Follower {
 }
 
 impl WorkspaceChanges {
+    /// Whether no single profile has changed.
+    pub fn is_empty(&self) -> bool {
+        self.subjects() == 0
+    }
+
     /// The number of different anchors and profile ids.
     fn subjects(&self) -> usize {
         self.ids.len() + self.added.len()
@@ -235,7 +253,7 @@ impl WorkspaceChanges {
             for identifier in whole.flat_map(|member| &member.identifiers) {
                 added.remove(&IdentifierId(identifier.id.0));
             }
-            changed(ChangedProfile::Customer(view))
+            changed(ChangedProfile::Customer(Customer::new(view)))
         };
         for id in self.ids {
             report(id, &mut self.added)?;

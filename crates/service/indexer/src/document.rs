@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
+use acquaint_follower::Customer;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::plain_name;
 use acquaint_profile::rollup::Tally;
@@ -30,25 +31,25 @@ const IDENTIFIER_TRAITS: [&str; 2] = ["email", "phone"];
 /// The document of a profile from a time on, within the limits of the index.
 pub(crate) fn document(
     context: &ReadContext<'_>,
-    view: &ProfileView,
+    customer: &Customer,
     stories: &StoryCache,
     at: Timestamp,
 ) -> Result<ProfileDocument, Error> {
-    let folded = context.fold(view)?;
+    let (view, folded) = (&customer.view, customer.folded(context)?);
     let id = ProfileId(IdentifierId(view.canonical.0));
-    let mut document = stories.document(context, id, view, &folded)?;
+    let mut document = stories.document(context, id, view, folded)?;
     add_identifiers(&mut document, context, view);
     add_traits(&mut document, context, &folded.profile);
     add_companies(&mut document, &folded.profile);
     add_scores(&mut document, &folded.profile);
     add_preferences(&mut document, &folded.profile, at);
-    if is_complete(view, &folded) {
+    if is_complete(view, folded) {
         add_consents(&mut document, &folded.profile);
     }
     add_counts(&mut document, context, &folded.profile);
     if folded.has_texts {
-        let disclosed = context.disclosed_of(view, &folded);
-        timeline::latest(context, &disclosed, view, &folded, INTERACTIONS_MAX, |interaction| {
+        let disclosed = context.disclosed_of(view, folded);
+        timeline::latest(context, &disclosed, view, folded, INTERACTIONS_MAX, |interaction| {
             add_texts(&mut document, interaction);
             // The texts are not larger than their rows, which the page counts.
             Ok(0)

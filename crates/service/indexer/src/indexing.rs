@@ -7,6 +7,7 @@
 //! ```
 //!
 //! - Every step reads the feed, so an index that is being built does not delay changes.
+//! - Between scans, the evaluator of segments usually reads the feed, and hands the documents over.
 //! - During a build, both indexes receive the changes. The old one serves, although changes from
 //!   before the build can be missing in it.
 //! - A step can be repeated. After a crash it begins with the progress of the last commit.
@@ -21,7 +22,7 @@ use std::time::{Duration, Instant};
 use acquaint_access::{Workspace, now};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{ChangedProfile, FeedPart, Followed, Follower};
+use acquaint_follower::{ChangedProfile, Customer, FeedPart, Followed, Follower};
 use acquaint_profile::WorkspaceId;
 use acquaint_query::ReadContext;
 use acquaint_search::{ProfileDocument, SearchIndex, Update};
@@ -29,17 +30,14 @@ use acquaint_search::{ProfileDocument, SearchIndex, Update};
 use crate::Search;
 use crate::document::document;
 use crate::error::{IndexFailure, index_error};
+use crate::handover::Task;
 use crate::progress::{IndexProgress, WorkspaceScan};
-use crate::story_cache::StoryCache;
 
 /// The name of this reader of the feed.
 const READER: &str = "search";
 /// Profiles of a whole workspace in one step. The next step can wait for them, and a commit for
 /// fewer profiles would take most of the time.
 const SCAN_PROFILES: usize = 1_000;
-
-/// The share of `search.memory_bytes_max` for the documents of one commit, and again for stories.
-const DOCUMENTS_SHARE: u64 = 4;
 
 /// The longest time without a commit. Until then, progress without documents is only in memory.
 const COMMIT_INTERVAL: Duration = Duration::from_secs(60);
@@ -51,10 +49,14 @@ const FAILURES_MAX: u32 = 12;
 /// The state of the indexer.
 pub(crate) struct Indexing {
     follower: Follower,
-    stories: StoryCache,
+    /// The time from which it has waited for the handover.
+    waiting: Option<Instant>,
+    /// Whether no step has ended yet. After a panic, the handover can be ahead of the index.
+    is_new: bool,
     /// None until the feed has given a cursor to begin with.
     progress: Option<IndexProgress>,
-    committed: Instant,
+    /// The end of the last commit.
+    pub(crate) committed: Instant,
     /// The steps that the index has failed since the last successful one.
     failures: u32,
 }
@@ -86,8 +88,19 @@ impl Indexing {
         });
         let stored = progress.as_ref().map(|progress| progress.feed.clone());
         let follower = Follower::new(&search.local, READER, stored);
-        let stories = StoryCache::new(documents_bytes_max(search));
-        Self { follower, stories, progress, committed: Instant::now(), failures: 0 }
+        Self {
+            follower,
+            waiting: None,
+            is_new: true,
+            progress,
+            committed: Instant::now(),
+            failures: 0,
+        }
+    }
+
+    /// Whether it knows of changes that the handover does not have yet.
+    pub(crate) fn is_waiting(&self) -> bool {
+        self.waiting.is_some()
     }
 
     /// Waits until there may be changes.
@@ -102,9 +115,13 @@ impl Indexing {
         {
             progress.has_gap = true;
         }
+        if std::mem::take(&mut self.is_new) {
+            search.handover.lock().close();
+        }
         let before = self.progress.clone();
         let done = self.try_step(search);
         if done.is_err() {
+            search.handover.lock().close();
             self.follower
                 .rewind(before.as_ref().map(|before| before.feed.clone()).unwrap_or_default());
             self.progress = before;
@@ -144,17 +161,64 @@ impl Indexing {
             self.begin_build(search, feed, has_gap)?;
             return Ok(Step::MORE);
         }
-        let changes = match (self.follower.next(&search.local)?, self.progress.take()) {
-            (Followed::Changes(changes), Some(progress)) => (changes, progress),
-            (Followed::Changes(FeedPart { cursor, .. }) | Followed::Lost(cursor), _) => {
-                self.begin_build(search, cursor, true)?;
-                return Ok(Step::MORE);
+        let since = self.waiting.take().unwrap_or_else(Instant::now);
+        let task = search.handover.lock().next_task(since, Instant::now());
+        match (task, self.progress.clone()) {
+            (Task::Commit(update, feed), Some(progress)) => {
+                self.commit_handed(search, update, IndexProgress { feed, ..progress })
             }
-        };
-        let (changes, mut progress) = changes;
+            (Task::Wait, _) => {
+                self.waiting = Some(since);
+                Ok(Step { more: false, indexed: None })
+            }
+            _ => self.read_feed(search, is_building),
+        }
+    }
+
+    /// Commits the documents of the handover.
+    fn commit_handed(
+        &mut self,
+        search: &Search,
+        mut update: Update,
+        progress: IndexProgress,
+    ) -> Result<Step, Error> {
+        for document in &mut update.documents {
+            document.edition = progress.edition(document.workspace);
+        }
+        self.follower.rewind(progress.feed.clone());
+        if !self.follower.is_at_end(&search.local)? {
+            self.waiting = Some(Instant::now());
+        }
+        self.end_step(search.index(), update, progress, false)
+    }
+
+    /// Reads and commits a part of the feed and a part of a workspace.
+    fn read_feed(&mut self, search: &Search, is_building: bool) -> Result<Step, Error> {
+        let (changes, mut progress) =
+            match (self.follower.next(&search.local)?, self.progress.take()) {
+                (Followed::Changes(changes), Some(progress)) => (changes, progress),
+                (Followed::Changes(FeedPart { cursor, .. }) | Followed::Lost(cursor), _) => {
+                    self.begin_build(search, cursor, true)?;
+                    return Ok(Step::MORE);
+                }
+            };
         let (mut update, more) = (Update::default(), changes.more);
-        add_changes(search, &self.stories, changes, &mut progress, &mut update)?;
-        add_scan(search, &self.stories, &mut progress, &mut update)?;
+        add_changes(search, changes, &mut progress, &mut update)?;
+        add_scan(search, &mut progress, &mut update)?;
+        if progress.scans.is_empty() {
+            search.handover.lock().open(progress.feed.clone());
+        }
+        let step = self.end_step(search.index(), update, progress, is_building)?;
+        Ok(Step { more: more || step.more, ..step })
+    }
+
+    fn end_step(
+        &mut self,
+        index: &SearchIndex,
+        update: Update,
+        mut progress: IndexProgress,
+        is_building: bool,
+    ) -> Result<Step, Error> {
         let has_documents = !(update.documents.is_empty()
             && update.removed.is_empty()
             && update.expired.is_empty());
@@ -167,7 +231,7 @@ impl Indexing {
         let is_complete = !is_scanning && !progress.has_gap;
         let indexed = is_complete.then(|| progress.feed.clone());
         self.progress = Some(progress);
-        Ok(Step { more: more || is_scanning, indexed })
+        Ok(Step { more: is_scanning, indexed })
     }
 
     /// Begins a new index of all workspaces. It includes the changes up to `feed`, because its
@@ -178,7 +242,8 @@ impl Indexing {
         feed: FeedCursor,
         has_gap: bool,
     ) -> Result<(), Error> {
-        self.stories.clear();
+        search.handover.lock().close();
+        search.stories.clear();
         let workspaces = search.local.workspaces().all();
         let workspaces = workspaces.iter().map(|workspace| workspace.id);
         let progress = IndexProgress { has_gap, ..IndexProgress::of_build(feed, workspaces) };
@@ -234,15 +299,14 @@ fn commit_part(
 /// Adds the changed profiles.
 fn add_changes(
     search: &Search,
-    stories: &StoryCache,
     changes: FeedPart,
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
-    let (index, bytes_max, mut bytes) = (search.index(), documents_bytes_max(search), 0);
+    let (index, bytes_max, mut bytes) = (search.index(), search.documents_bytes_max, 0);
     for (id, changes) in changes.workspaces {
         if changes.all || changes.revised {
-            stories.clear();
+            search.stories.clear();
         }
         if changes.all {
             progress.scan_again(id);
@@ -251,14 +315,15 @@ fn add_changes(
         let (context, at) = (ReadContext::for_derived_data(&search.local, &workspace)?, now());
         changes.for_each_profile(&context, |profile| {
             match profile {
-                ChangedProfile::Customer(view) => {
+                ChangedProfile::Customer(customer) => {
                     if bytes >= bytes_max {
                         // The progress is still that before these changes.
                         let is_building = index.build_cursor().is_some();
                         commit_part(index, std::mem::take(update), progress, is_building)?;
                         bytes = 0;
                     }
-                    let document = document(&context, &view, stories, at)?;
+                    let document = document(&context, &customer, &search.stories, at)?;
+                    search.metrics.own_reads.inc();
                     bytes += document.memory_bytes();
                     update.documents.push(ProfileDocument { edition, ..document });
                 }
@@ -274,7 +339,6 @@ fn add_changes(
 /// Adds the next profiles of the first workspace that is indexed as a whole.
 fn add_scan(
     search: &Search,
-    stories: &StoryCache,
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
@@ -286,11 +350,11 @@ fn add_scan(
     let page = context.resolve(|resolver| resolver.profiles(after, SCAN_PROFILES))?;
     let at = now();
     let mut bytes: usize = update.documents.iter().map(ProfileDocument::memory_bytes).sum();
-    let (bytes_max, mut last) = (documents_bytes_max(search), None);
-    for view in &page {
-        last = Some(view);
-        if context.is_customer(view)? {
-            let document = document(&context, view, stories, at)?;
+    let (bytes_max, mut last) = (search.documents_bytes_max, None);
+    for view in page {
+        last = Some(view.root);
+        if context.is_customer(&view)? {
+            let document = document(&context, &Customer::new(view), &search.stories, at)?;
             bytes += document.memory_bytes();
             update.documents.push(ProfileDocument { edition, ..document });
         }
@@ -300,7 +364,7 @@ fn add_scan(
     }
     match last {
         Some(last) => {
-            progress.scans[0] = WorkspaceScan { workspace: id, after: Some(last.root) };
+            progress.scans[0] = WorkspaceScan { workspace: id, after: Some(last) };
         }
         None => {
             progress.scans.pop_front();
@@ -308,11 +372,6 @@ fn add_scan(
         }
     }
     Ok(())
-}
-
-fn documents_bytes_max(search: &Search) -> usize {
-    usize::try_from(search.local.config().search.memory_bytes_max / DOCUMENTS_SHARE)
-        .unwrap_or(usize::MAX)
 }
 
 /// A workspace that the feed names. The registry of this node can be behind its other groups.

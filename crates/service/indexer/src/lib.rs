@@ -9,9 +9,11 @@
 //! - The index is derived data. Its directory can be deleted, which only costs a new build.
 //! - Lookups never read it.
 
+mod companion;
 mod directory;
 mod document;
 mod error;
+mod handover;
 mod indexer;
 mod indexing;
 mod metrics;

@@ -1,7 +1,7 @@
 //! The metrics of the search index.
 
 use acquaint_replica::registered;
-use prometheus::{IntGauge, Registry};
+use prometheus::{IntCounter, IntCounterVec, IntGauge, Opts, Registry};
 
 /// The metrics.
 pub(crate) struct Metrics {
@@ -15,11 +15,22 @@ pub(crate) struct Metrics {
     pub(crate) bytes: IntGauge,
     /// Log entries that the search index does not include yet.
     pub(crate) lag_entries: IntGauge,
+    /// Changed customers that were read once, for segments and for the index.
+    pub(crate) shared_reads: IntCounter,
+    /// Those that were read for the index alone.
+    pub(crate) own_reads: IntCounter,
 }
 
 impl Metrics {
     pub(crate) fn new(registry: &Registry) -> Result<Self, prometheus::Error> {
+        let reads = Opts::new(
+            "acquaint_search_changes_total",
+            "Changed customers, by whether their read was shared with segments and measures.",
+        );
+        let reads = registered(registry, IntCounterVec::new(reads, &["read"])?)?;
         Ok(Self {
+            shared_reads: reads.with_label_values(&["shared"]),
+            own_reads: reads.with_label_values(&["own"]),
             profiles: registered(
                 registry,
                 IntGauge::new("acquaint_search_profiles", "Profiles in the search index.")?,

@@ -14,13 +14,20 @@ use acquaint_replica::{LocalReplica, ReadGuarantee};
 use acquaint_search::{IndexScrub, SearchIndex};
 use acquaint_storage::ScrubStep;
 use acquaint_usage::Usage;
+use parking_lot::Mutex;
 use prometheus::IntGauge;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use crate::directory;
 use crate::error::index_error;
+use crate::handover::Handover;
 use crate::metrics::Metrics;
+use crate::story_cache::StoryCache;
 use crate::visibility::visibility;
+
+/// The share of `search.memory_bytes_max` for the documents of one commit, again for those that
+/// wait, and again for stories.
+const DOCUMENTS_SHARE: u64 = 4;
 
 /// The search for customers on a node.
 pub struct Search {
@@ -31,7 +38,13 @@ pub struct Search {
     index: SearchIndex,
     /// The changes that searches include.
     indexed: watch::Sender<FeedCursor>,
-    metrics: Metrics,
+    /// Locked while a document is made, so no thread of a runtime may wait for it.
+    pub(crate) handover: Mutex<Handover>,
+    /// Notified at the end of each shared part.
+    pub(crate) handed: Notify,
+    pub(crate) stories: StoryCache,
+    pub(crate) documents_bytes_max: usize,
+    pub(crate) metrics: Metrics,
 }
 
 impl Search {
@@ -42,6 +55,8 @@ impl Search {
         usage: &Arc<Usage>,
         query: &Arc<Query>,
     ) -> Result<Self, Error> {
+        let documents_bytes_max = local.config().search.memory_bytes_max / DOCUMENTS_SHARE;
+        let documents_bytes_max = usize::try_from(documents_bytes_max).unwrap_or(usize::MAX);
         Ok(Self {
             local: Arc::clone(local),
             audit: Arc::clone(audit),
@@ -49,6 +64,10 @@ impl Search {
             query: Arc::clone(query),
             index: directory::open(&local.config())?,
             indexed: watch::Sender::new(FeedCursor::default()),
+            handover: Mutex::default(),
+            handed: Notify::new(),
+            stories: StoryCache::new(documents_bytes_max),
+            documents_bytes_max,
             metrics: Metrics::new(local.counters().registry())?,
         })
     }

@@ -1,5 +1,6 @@
 //! Sets the metrics of segments, and computes those of measures in a worker.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
@@ -18,11 +19,14 @@ use crate::evaluator::NICENESS;
 use crate::measures::period::Period;
 use crate::metrics::{GAUGED, by};
 use crate::population::Population;
+use crate::rows::WorkspaceProgress;
 use crate::transitions::kind_and_cause;
 
 /// The shortest pause between two computations. A long one pauses for a multiple of its time.
 const INTERVAL: Duration = Duration::from_secs(5);
 const PAUSE_FACTOR: u32 = 50;
+/// Without a changed row, a figure changes only with the hour or the day of some time zone.
+const QUARTER_HOUR_MS: i64 = 15 * 60_000;
 /// The workspaces with gauges, and the most used touchpoints of each.
 const WORKSPACES_MAX: usize = 100;
 const TOUCHPOINTS_MAX: usize = 20;
@@ -133,12 +137,34 @@ pub struct MeasureGauges {
     segments: Weak<Segments>,
     /// The time of the last computation.
     took: Duration,
+    /// The inputs of the last computation.
+    inputs: Option<Inputs>,
+}
+
+/// All that the gauges depend on.
+#[derive(PartialEq)]
+struct Inputs {
+    workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
+    evaluations: u64,
+    gauged_segments: Vec<String>,
+    quarter_hour: i64,
+}
+
+impl Inputs {
+    fn of(segments: &Segments) -> Self {
+        Self {
+            workspaces: segments.results.evaluated.borrow().workspaces.clone(),
+            evaluations: segments.gauges.evaluations.get(),
+            gauged_segments: segments.local.config().experience.gauged_segments.clone(),
+            quarter_hour: segments.now().0 / QUARTER_HOUR_MS,
+        }
+    }
 }
 
 impl MeasureGauges {
     /// Creates the worker.
     pub fn new(segments: &Arc<Segments>) -> Self {
-        Self { segments: Arc::downgrade(segments), took: Duration::ZERO }
+        Self { segments: Arc::downgrade(segments), took: Duration::ZERO, inputs: None }
     }
 }
 
@@ -151,12 +177,18 @@ impl Worker for MeasureGauges {
         let Some(segments) = self.segments.upgrade() else {
             return Ok(Progress::Finished);
         };
+        let inputs = Some(Inputs::of(&segments));
+        if inputs == self.inputs {
+            self.took = Duration::ZERO;
+            return Ok(Progress::Idle);
+        }
         let began = Instant::now();
         let compute = |segments: &Arc<Segments>| {
             with_niceness(NICENESS, || segments.compute_measure_metrics())
         };
         segments.local.run_blocking(&segments, compute).await??;
         self.took = began.elapsed();
+        self.inputs = inputs;
         Ok(Progress::Idle)
     }
 

@@ -18,6 +18,7 @@ mod measures;
 mod members;
 mod metrics;
 mod population;
+mod postponed;
 mod profile_id;
 mod rows;
 mod scrub;

@@ -2,7 +2,7 @@
 
 use acquaint_cx::By;
 use prometheus::core::Collector;
-use prometheus::{Gauge, GaugeVec, IntCounterVec, IntGaugeVec, Opts, Registry};
+use prometheus::{Gauge, GaugeVec, IntCounter, IntCounterVec, IntGaugeVec, Opts, Registry};
 
 /// Each measure with its metric, the divisor of its value, and its description.
 pub(crate) const GAUGED: [(&str, &str, f64, &str); 9] = [
@@ -44,6 +44,7 @@ pub(crate) struct Gauges {
     pub(crate) members: IntGaugeVec,
     pub(crate) transitions: IntCounterVec,
     pub(crate) lag: Gauge,
+    pub(crate) evaluations: IntCounter,
 }
 
 impl Gauges {
@@ -71,7 +72,12 @@ impl Gauges {
             "acquaint_segments_oldest_unevaluated_seconds",
             "Time since no change and no timer waited for its evaluation.",
         );
+        let evaluations = Opts::new(
+            "acquaint_segments_evaluations_total",
+            "Customers that were read and evaluated for segments and measures.",
+        );
         Ok(Self {
+            evaluations: added(registry, IntCounter::with_opts(evaluations)?)?,
             measures,
             members: added(registry, IntGaugeVec::new(members, &["workspace", "segment"])?)?,
             transitions: added(

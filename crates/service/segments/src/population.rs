@@ -194,6 +194,7 @@ impl Segments {
             done.cursor.covers(&end.groups)
                 && done.workspaces.get(&workspace).is_some_and(|progress| {
                     !progress.is_due(at)
+                        && progress.postponed.is_empty()
                         && revision.and_then(|own| progress.building(own)).is_none()
                 })
         };

@@ -23,8 +23,10 @@ use acquaint_storage::row::{MembershipCause, SegmentRow};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::postponed::Postponed;
+
 /// The version of these rows and of their meaning. With another one, they are built again.
-pub(crate) const FORMAT: u32 = 2;
+pub(crate) const FORMAT: u32 = 3;
 /// The folder in the data directory.
 pub(crate) const FOLDER: &str = "experience";
 pub(crate) const HEAD: &[u8] = b"h";
@@ -78,6 +80,7 @@ pub(crate) struct WorkspaceProgress {
     pub(crate) began_ms: i64,
     /// No customer of the backlog has waited longer. None if it is empty.
     pub(crate) backlog: Option<Timestamp>,
+    pub(crate) postponed: Postponed,
 }
 
 /// The place of a scan of all customers.

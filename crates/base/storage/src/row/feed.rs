@@ -142,6 +142,12 @@ impl FeedCursor {
         })
     }
 
+    /// Whether no log index of another cursor is larger.
+    #[must_use]
+    pub fn includes(&self, other: &Self) -> bool {
+        other.groups().all(|(group, index)| self.at(group) >= index)
+    }
+
     /// Raises every log index to that of another cursor, if that one is larger.
     pub fn advance(&mut self, other: &Self) {
         for (group, index) in other.groups() {

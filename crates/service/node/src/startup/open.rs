@@ -112,7 +112,8 @@ impl Node {
         }
         AutomaticMerges::start(node);
         if node.local.config().experience.enabled {
-            node.start_worker(SegmentEvaluator::new(&node.segments));
+            let search = node.local.config().search.enabled.then(|| Arc::clone(&node.search) as _);
+            node.start_worker(SegmentEvaluator::new(&node.segments, search));
             node.start_worker(MeasureGauges::new(&node.segments));
         }
         node.start_worker(WebhookSender::new(&node.webhooks));

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement, ProfileBody, RulesRequest};
-use acquaint_follower::{ChangedProfile, Followed, Follower, WorkspaceChanges};
+use acquaint_follower::{ChangedProfile, Customer, Followed, Follower, WorkspaceChanges};
 use acquaint_node::Node;
 use acquaint_profile::{IdentifierId, ProfileId};
 use acquaint_query::ReadContext;
@@ -60,7 +60,7 @@ fn resolve(node: &Node, changes: WorkspaceChanges) -> Resolved {
     let (mut resolved, before) = (Resolved::default(), context.view.spent());
     let add = |profile| {
         match profile {
-            ChangedProfile::Customer(view) => {
+            ChangedProfile::Customer(Customer { view, .. }) => {
                 resolved.customers.push(ProfileId(IdentifierId(view.canonical.0)).to_string());
             }
             ChangedProfile::Ended(id) => resolved.ended.push(id.to_string()),

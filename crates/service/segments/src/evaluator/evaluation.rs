@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 use acquaint_access::{Workspace, now};
 use acquaint_error::Error;
-use acquaint_follower::{ChangedProfile, WorkspaceChanges};
-use acquaint_identity::{IdentifierId, ProfileView};
+use acquaint_follower::{ChangedProfile, Customer, WorkspaceChanges};
+use acquaint_identity::IdentifierId;
 use acquaint_profile::{Interaction, MessageId, Timestamp};
 use acquaint_query::{Depth, ReadContext, is_complete};
 use acquaint_replica::STOPPING;
@@ -52,7 +52,7 @@ struct Evaluation<'a> {
     writes: Vec<Write>,
 }
 
-/// Does a step. Returns the new progress and the evaluated ids.
+/// Does a step, and passes each changed profile on. Returns the new progress and the evaluated ids.
 pub(crate) fn step(
     segments: &Segments,
     store: &DerivedStore,
@@ -60,6 +60,7 @@ pub(crate) fn step(
     mut changes: WorkspaceChanges,
     maintenance: &mut Maintenance,
     is_end_of_feed: bool,
+    pass_on: &mut dyn FnMut(&ReadContext<'_>, &ChangedProfile),
 ) -> Result<(WorkspaceProgress, BTreeSet<IdentifierId>), Error> {
     let began = now();
     let context = &ReadContext::for_derived_data(&segments.local, workspace)?;
@@ -99,17 +100,7 @@ pub(crate) fn step(
         evaluated: BTreeSet::new(),
         writes: Vec::new(),
     };
-    // First, because evaluations set new timers.
-    let mut ids = step.take_timers()?;
-    ids.append(&mut step.lineage.ids);
-    step.work_off_backlog()?;
-    changes.for_each_profile(context, |profile| match profile {
-        ChangedProfile::Customer(view) => step.follow(view.canonical, Some(&view)),
-        ChangedProfile::Ended(id) => step.follow(IdentifierId(id.0.0), None),
-    })?;
-    for id in &ids - &step.evaluated {
-        step.follow(id, context.customer(id)?.as_ref())?;
-    }
+    step.follow_all(changes, pass_on)?;
     // A scan has a turn of its own, so that it also ends under load.
     step.deadline = end_of_turn(segments);
     step.scan_profiles()?;
@@ -134,6 +125,70 @@ fn end_of_turn(segments: &Segments) -> Option<Instant> {
 }
 
 impl Evaluation<'_> {
+    /// Evaluates the customers with a change or a due timer, and those that have waited.
+    fn follow_all(
+        &mut self,
+        changes: WorkspaceChanges,
+        pass_on: &mut dyn FnMut(&ReadContext<'_>, &ChangedProfile),
+    ) -> Result<(), Error> {
+        // First, because evaluations set new timers.
+        let mut due = self.take_timers()?;
+        due.append(&mut self.lineage.ids);
+        let may_postpone = self.may_postpone(&changes);
+        if !may_postpone {
+            due.extend(std::mem::take(&mut self.progress.postponed).ids);
+        }
+        self.work_off_backlog()?;
+        let context = self.context;
+        changes.for_each_profile(context, |profile| {
+            match &profile {
+                ChangedProfile::Customer(one)
+                    if may_postpone && !due.contains(&one.view.canonical) =>
+                {
+                    self.follow_or_postpone(one)?;
+                }
+                ChangedProfile::Customer(one) => self.follow(one.view.canonical, Some(one))?,
+                ChangedProfile::Ended(id) => self.follow(IdentifierId(id.0.0), None)?,
+            }
+            pass_on(context, &profile);
+            Ok(())
+        })?;
+        for id in &due - &self.evaluated {
+            self.follow(id, self.customer(id)?.as_ref())?;
+        }
+        Ok(())
+    }
+
+    /// Whether messages keep arriving, nobody sees the rows, and nothing must leave them.
+    fn may_postpone(&self, changes: &WorkspaceChanges) -> bool {
+        let is_watched = self.context.workspace.experience.enabled().next().is_some()
+            || self.segments.results.evaluated.receiver_count() > 0;
+        let has_removals = changes.revised || self.news.is_maintained;
+        !(is_watched
+            || has_removals
+            || changes.is_empty()
+            || self.progress.postponed.is_due(self.began.0))
+    }
+
+    fn follow_or_postpone(&mut self, customer: &Customer) -> Result<(), Error> {
+        let id = customer.view.canonical;
+        if self.progress.postponed.ids.contains(&id) {
+            return Ok(());
+        }
+        if self.is_late() {
+            return self.follow(id, Some(customer));
+        }
+        let (old, postponed) = (self.rows.customer(id)?, &mut self.progress.postponed);
+        match &old {
+            Some(old) if postponed.add(id, old.interactions, old.known_ms, self.began.0) => Ok(()),
+            _ => self.replace(id, old, Some(customer)),
+        }
+    }
+
+    fn customer(&self, id: IdentifierId) -> Result<Option<Customer>, Error> {
+        Ok(self.context.customer(id)?.map(Customer::new))
+    }
+
     fn take_timers(&mut self) -> Result<BTreeSet<IdentifierId>, Error> {
         let mut due = BTreeSet::new();
         if let Some(first) = self.progress.timer.take_if(|timer| *timer <= self.at) {
@@ -165,15 +220,15 @@ impl Evaluation<'_> {
                 self.progress.backlog = Some(time);
                 break;
             }
-            self.evaluate(id, self.context.customer(id)?.as_ref())?;
+            self.evaluate(id, self.customer(id)?.as_ref())?;
         }
         Ok(())
     }
 
     /// Evaluates a changed id, or adds it to the backlog. The row of an ended one goes at once.
-    fn follow(&mut self, id: IdentifierId, view: Option<&ProfileView>) -> Result<(), Error> {
-        if view.is_none() || !self.is_late() {
-            return self.evaluate(id, view);
+    fn follow(&mut self, id: IdentifierId, customer: Option<&Customer>) -> Result<(), Error> {
+        if customer.is_none() || !self.is_late() {
+            return self.evaluate(id, customer);
         }
         if self.evaluated.insert(id) {
             let known = self.waiting(id)?;
@@ -208,11 +263,11 @@ impl Evaluation<'_> {
         let Some(Scan::Profiles(after)) = self.progress.scan else { return Ok(()) };
         let page = self.context.resolve(|resolver| resolver.profiles(after, CUSTOMERS_MAX))?;
         self.progress.scan = Some(Scan::Rows(None));
-        for view in &page {
-            if self.context.is_customer(view)? {
-                self.evaluate(view.canonical, Some(view))?;
-            }
+        for view in page {
             self.progress.scan = Some(Scan::Profiles(Some(view.root)));
+            if self.context.is_customer(&view)? {
+                self.evaluate(view.canonical, Some(&Customer::new(view)))?;
+            }
             if self.is_late() {
                 break;
             }
@@ -231,7 +286,7 @@ impl Evaluation<'_> {
             Ok(next.is_none())
         })?;
         for id in missed {
-            self.evaluate(id, self.context.customer(id)?.as_ref())?;
+            self.evaluate(id, self.customer(id)?.as_ref())?;
             if self.is_late() {
                 next = Some(Scan::Rows(Some(id)));
                 break;
@@ -244,17 +299,26 @@ impl Evaluation<'_> {
         Ok(())
     }
 
+    fn evaluate(&mut self, id: IdentifierId, customer: Option<&Customer>) -> Result<(), Error> {
+        self.replace(id, self.rows.customer(id)?, customer)
+    }
+
     /// Replaces the row of a profile id, once in a step.
-    fn evaluate(&mut self, id: IdentifierId, view: Option<&ProfileView>) -> Result<(), Error> {
+    fn replace(
+        &mut self,
+        id: IdentifierId,
+        old: Option<CustomerRow>,
+        customer: Option<&Customer>,
+    ) -> Result<(), Error> {
         if self.segments.local.background().is_closed() {
             return Err(Error::Unavailable { message: STOPPING.to_owned() });
         }
         if !self.evaluated.insert(id) {
             return Ok(());
         }
-        let (old, waiting) = (self.rows.customer(id)?, self.waiting(id)?);
+        let waiting = self.waiting(id)?;
         self.writes.extend(waiting.iter().flat_map(|waiting| waiting.delete(&self.rows, id)));
-        let new = view.map(|view| self.row_of(view, old.as_ref(), &self.ancestry(id, waiting)?));
+        let new = customer.map(|one| self.row_of(one, old.as_ref(), &self.ancestry(id, waiting)?));
         let new = new.transpose()?;
         let (new, bytes) = new.unzip();
         let timer = |row: &Option<CustomerRow>| row.as_ref().and_then(|row| row.timer);
@@ -273,11 +337,13 @@ impl Evaluation<'_> {
     /// The new row of a customer, also in its stored form.
     fn row_of(
         &self,
-        view: &ProfileView,
+        changed: &Customer,
         own: Option<&CustomerRow>,
         ancestry: &Ancestry,
     ) -> Result<(CustomerRow, Vec<u8>), Error> {
-        let (experience, folded) = (&self.context.workspace.experience, self.context.fold(view)?);
+        self.segments.gauges.evaluations.inc();
+        let (view, folded) = (&changed.view, changed.folded(self.context)?);
+        let experience = &self.context.workspace.experience;
         let (mut live, mut received_ms) = ((0, 0), 0);
         let note = |one: &Interaction| {
             received_ms = one.received.0.max(received_ms);
@@ -287,11 +353,11 @@ impl Evaluation<'_> {
             }
         };
         let past =
-            self.context.past(view, &folded, &experience.definitions, Depth::Notable, note)?;
+            self.context.past(view, folded, &experience.definitions, Depth::Notable, note)?;
         let customer = past.customer();
         let moment = customer.at(self.at);
         let granted = folded.profile.consents().filter(|held| {
-            is_complete(view, &folded) && folded.profile.has_granted(held.subject, self.at)
+            is_complete(view, folded) && folded.profile.has_granted(held.subject, self.at)
         });
         let previous = ancestry.previous(view.canonical);
         let mut row = CustomerRow {

@@ -16,8 +16,9 @@ use std::time::{Duration, Instant};
 use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{Followed, Follower, with_niceness};
+use acquaint_follower::{ChangedProfile, Companion, Followed, Follower, with_niceness};
 use acquaint_profile::WorkspaceId;
+use acquaint_query::ReadContext;
 use acquaint_replica::{Progress, Worker};
 use acquaint_storage::{DerivedStore, Error as StorageError};
 
@@ -32,11 +33,13 @@ use crate::rows::{
 const READER: &str = "experience";
 /// The pause in which changes gather, so that several messages of a customer cost one evaluation.
 const GATHER_TIME: Duration = Duration::from_millis(100);
-/// The same while no workspace has a segment.
-const GATHER_TIME_UNWATCHED: Duration = Duration::from_secs(2);
+/// The time between the starts of two steps with changes while no workspace has a segment: with a
+/// companion, and without one.
+const INTERVAL_SHARED: Duration = Duration::from_millis(500);
+const INTERVAL_UNWATCHED: Duration = Duration::from_secs(2);
 /// The time after which a pause ends if a request waits.
 const GATHER_SLICE: Duration = Duration::from_millis(20);
-/// The longest wait for news. Timers and leaderships send none.
+/// The longest wait for news while there is a segment. Timers and leaderships send none.
 const IDLE_TIME: Duration = Duration::from_millis(250);
 /// The increment of the `nice` value, as for the search index.
 pub(crate) const NICENESS: i32 = 10;
@@ -46,11 +49,15 @@ pub struct SegmentEvaluator {
     segments: Weak<Segments>,
     /// None before the first step, and after a failure of the store.
     state: Option<State>,
+    /// The reader that gets the changed customers too.
+    companion: Option<Weak<dyn Companion>>,
 }
 
 struct State {
     store: Arc<DerivedStore>,
     follower: Follower,
+    /// The start of the last step with changes.
+    changed: Option<Instant>,
     /// The end of the evaluated changes.
     cursor: Option<FeedCursor>,
     workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
@@ -61,20 +68,39 @@ struct State {
 
 impl SegmentEvaluator {
     /// Registers the worker as a reader of the feed.
-    pub fn new(segments: &Arc<Segments>) -> Self {
+    pub fn new(segments: &Arc<Segments>, companion: Option<Arc<dyn Companion>>) -> Self {
         segments.local.replica().feed_holds.hold(READER, FeedCursor::default());
         segments.results.evaluated.send_modify(|done| done.caught_up = Some(Instant::now()));
-        Self { segments: Arc::downgrade(segments), state: None }
+        let companion = companion.as_ref().map(Arc::downgrade);
+        Self { segments: Arc::downgrade(segments), state: None, companion }
     }
 
-    fn gather_time(&self) -> Duration {
-        let Some(segments) = self.segments.upgrade() else { return Duration::ZERO };
+    fn companion(&self) -> Option<Arc<dyn Companion>> {
+        self.companion.as_ref()?.upgrade()
+    }
+
+    /// Whether a request waits for the next step.
+    fn is_awaited(&self) -> bool {
+        self.segments.upgrade().is_none_or(|own| own.results.evaluated.receiver_count() > 0)
+    }
+
+    fn has_segments(&self) -> bool {
+        let Some(segments) = self.segments.upgrade() else { return false };
         let workspaces = segments.local.workspaces().all();
-        match workspaces.iter().any(|workspace| workspace.experience.enabled().next().is_some()) {
-            _ if segments.results.evaluated.receiver_count() > 0 => Duration::ZERO,
-            true => GATHER_TIME,
-            false => GATHER_TIME_UNWATCHED,
-        }
+        workspaces.iter().any(|workspace| workspace.experience.enabled().next().is_some())
+    }
+
+    /// Whether the changes since a time have gathered for long enough.
+    fn has_gathered(&self, since: Instant) -> bool {
+        let interval = match self.companion() {
+            _ if self.has_segments() => Duration::ZERO,
+            Some(companion) if companion.is_awaited() => Duration::ZERO,
+            Some(_) => INTERVAL_SHARED,
+            None => INTERVAL_UNWATCHED,
+        };
+        let changed = self.state.as_ref().and_then(|state| state.changed);
+        since.elapsed() >= GATHER_TIME
+            && changed.is_none_or(|changed| changed.elapsed() >= interval)
     }
 }
 
@@ -88,8 +114,9 @@ impl Worker for SegmentEvaluator {
             return Ok(Progress::Finished);
         };
         let (began, mut state) = (Instant::now(), self.state.take());
+        let companion = self.companion();
         let step = segments.local.run_blocking(&segments, move |segments| {
-            let more = step(segments, &mut state);
+            let more = step(segments, companion.as_deref(), &mut state);
             (state, more)
         });
         let more;
@@ -109,22 +136,30 @@ impl Worker for SegmentEvaluator {
 
     async fn wait(&mut self) {
         let began = Instant::now();
+        let is_watched = self.has_segments() || self.is_awaited();
+        let idle_time = if is_watched { IDLE_TIME } else { INTERVAL_UNWATCHED };
         if let Some(state) = &mut self.state {
-            let _ = tokio::time::timeout(IDLE_TIME, state.follower.wait()).await;
+            let _ = tokio::time::timeout(idle_time, state.follower.wait()).await;
         }
-        while began.elapsed() < self.gather_time() {
+        // Only a segment needs a message before its evidence has arrived too.
+        let since = if is_watched { began } else { Instant::now() };
+        while !self.is_awaited() && !self.has_gathered(since) {
             tokio::time::sleep(GATHER_SLICE).await;
         }
     }
 }
 
 /// Does a step, and opens the store if it must. Returns whether changes or timers are left.
-fn step(segments: &Segments, slot: &mut Option<State>) -> Result<bool, Error> {
+fn step(
+    segments: &Segments,
+    companion: Option<&dyn Companion>,
+    slot: &mut Option<State>,
+) -> Result<bool, Error> {
     let is_damaged = &segments.results.is_damaged;
     let known = slot.take().filter(|_| !is_damaged.load(Ordering::Relaxed));
     let more = known.map_or_else(|| State::open(segments), Ok).and_then(|state| {
         let state = slot.insert(state);
-        let more = with_niceness(NICENESS, || state.step(segments));
+        let more = with_niceness(NICENESS, || state.step(segments, companion));
         if more.is_err() {
             state.follower = Follower::new(&segments.local, READER, state.cursor.clone());
         }
@@ -169,6 +204,7 @@ impl State {
         Ok(Self {
             store,
             follower,
+            changed: None,
             cursor,
             workspaces: BTreeMap::new(),
             maintenance: BTreeMap::new(),
@@ -176,13 +212,34 @@ impl State {
         })
     }
 
-    fn step(&mut self, segments: &Segments) -> Result<bool, Error> {
+    fn step(
+        &mut self,
+        segments: &Segments,
+        companion: Option<&dyn Companion>,
+    ) -> Result<bool, Error> {
         let began = now();
+        let mut shared = None;
         let (mut changed, cursor, more, is_lost) = match self.follower.next(&segments.local)? {
-            Followed::Changes(part) => (part.workspaces, part.cursor, part.more, false),
+            Followed::Changes(part) => {
+                shared = companion
+                    .zip(self.cursor.as_ref())
+                    .and_then(|(one, from)| one.join(from, &part));
+                (part.workspaces, part.cursor, part.more, false)
+            }
             Followed::Lost(cursor) => (BTreeMap::new(), cursor, false, true),
         };
         let (at, has_changes) = (segments.now(), is_lost || !changed.is_empty());
+        if has_changes {
+            self.changed = Some(Instant::now());
+        }
+        if shared.as_ref().is_some_and(|shared| !shared.is_continued()) {
+            self.follower.forget_reported();
+        }
+        let mut pass_on = |context: &ReadContext<'_>, profile: &ChangedProfile| {
+            if let Some(shared) = &mut shared {
+                shared.add(context, profile);
+            }
+        };
         // A workspace that the registry of this node does not have yet begins with a scan.
         for workspace in segments.local.workspaces().all() {
             let (changes, definitions) = (changed.remove(&workspace.id), &workspace.experience.row);
@@ -194,7 +251,10 @@ impl State {
                 self.recorders.remove(&workspace.id);
             }
             let is_idle = self.workspaces.get(&workspace.id).is_some_and(|known| {
-                known.scan.is_none() && known.revision == definitions.evaluated && !known.is_due(at)
+                known.scan.is_none()
+                    && known.revision == definitions.evaluated
+                    && !known.is_due(at)
+                    && known.postponed.is_empty()
             });
             let maintenance = self.maintenance.entry(workspace.id).or_default();
             if is_idle && changes.is_none() && !is_lost {
@@ -206,12 +266,22 @@ impl State {
             }
             let mut changes = changes.unwrap_or_default();
             changes.all |= is_lost;
-            let (progress, ids) =
-                evaluation::step(segments, &self.store, &workspace, changes, maintenance, !more)?;
+            let (progress, ids) = evaluation::step(
+                segments,
+                &self.store,
+                &workspace,
+                changes,
+                maintenance,
+                !more,
+                &mut pass_on,
+            )?;
             self.workspaces.insert(workspace.id, Arc::new(progress));
             if let Some(recorder) = self.recorders.get_mut(&workspace.id) {
                 recorder.add(ids);
             }
+        }
+        if let Some(shared) = shared.filter(|_| changed.is_empty()) {
+            shared.finish();
         }
         if has_changes {
             let head = Head { origin: origin(segments), cursor: cursor.clone() };

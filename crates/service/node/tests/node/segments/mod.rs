@@ -6,6 +6,7 @@ mod deliveries;
 mod figures;
 mod laws;
 mod maintenance;
+mod once;
 mod purposes;
 mod triggers;
 
