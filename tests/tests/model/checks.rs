@@ -80,7 +80,7 @@ impl Observed {
 }
 
 /// The transitions that the node has recorded for all acknowledged messages.
-async fn transitions(run: &Run) -> Vec<Value> {
+pub(super) async fn transitions(run: &Run) -> Vec<Value> {
     let path = "/v1/segments/changes?cursor=start&limit=1000&consistency=strong";
     let mut page = Value::Null;
     until(&run.server, "the transitions", async || {
@@ -199,6 +199,9 @@ pub(super) async fn the_audience_is_true(run: &Run, now: &Observed) {
             return;
         }
         if begun.elapsed() > WITHIN {
+            for one in triggers(run) {
+                println!("received {} {}: {}", one["id"], one["profileId"], one["kind"]);
+            }
             for one in transitions {
                 let id = one["profileId"].as_str().unwrap();
                 let now = logins(&profile(&run.server, id).await);

@@ -156,6 +156,8 @@ impl Run {
         self.until_erased().await;
         for input in &self.inputs[kept..] {
             self.send(input).await;
+            // Inputs that are evaluated together can fire other entries than they did one by one.
+            super::checks::transitions(self).await;
         }
         // A restore pauses the sweeps.
         if self.inputs.iter().any(|input| matches!(input, Input::Retention)) {
