@@ -24,7 +24,7 @@ use crate::error::Error;
 use crate::group::Group;
 use crate::group::membership::{self, Change, Members};
 use crate::group::propose::RetryPolicy;
-use crate::group::status::{CAUGHT_UP_ENTRIES, SILENCE_MAX, Status};
+use crate::group::status::{CAUGHT_UP_ENTRIES, Role, SILENCE_MAX, Status};
 use crate::rpc::protocol::{Answer, Refusal, Request};
 use crate::runtime::{Runtime, WatchReceiver};
 use crate::type_config::{Types, Vote};
@@ -142,14 +142,17 @@ impl<R: Runtime> Group<R> {
         let _ = R::timeout(self.limits().propose_timeout, seen).await;
     }
 
+    /// The status with the followers. A former leader knows none, and must not call them silent.
+    fn status_as_leader(&self) -> Result<Status, Error> {
+        let status = self.status();
+        if status.role == Role::Leader { Ok(status) } else { Err(self.not_leader(self.leader())) }
+    }
+
     /// Checks that a new voter or leader has caught up. One that lags far behind could block the
     /// group.
     async fn check_caught_up(&self, node: NodeId) -> Result<(), Error> {
         self.await_replication(node).await;
-        if !self.is_leader() {
-            return Err(self.not_leader(self.leader()));
-        }
-        let status = self.status();
+        let status = self.status_as_leader()?;
         let follower = status.followers.iter().find(|follower| follower.node == node);
         let lag = follower.filter(|follower| follower.matched.is_some());
         match lag.map(|follower| follower.lag_entries) {
@@ -185,7 +188,7 @@ impl<R: Runtime> Group<R> {
 
     /// Checks that the remaining voters can form a majority, also for the change itself.
     fn check_majority_without(&self, node: NodeId, members: &Members) -> Result<(), Error> {
-        let status = self.status();
+        let status = self.status_as_leader()?;
         let works = |voter: &NodeId| {
             let mut followers = status.followers.iter();
             *voter == self.node_id()
@@ -207,7 +210,7 @@ impl<R: Runtime> Group<R> {
     /// Transfers the leadership to another voter, and returns the error that redirects the caller
     /// to it.
     async fn transfer_away(&self, members: &Members) -> Result<Error, Error> {
-        let to = transfer_target(&self.status(), members, &BTreeSet::new());
+        let to = transfer_target(&self.status_as_leader()?, members, &BTreeSet::new());
         let to =
             to.ok_or_else(|| self.rejected("no other voter can lead the group".to_string()))?;
         self.transfer_leadership(to).await?;

@@ -279,6 +279,26 @@ fn a_node_is_not_removed_that_the_majority_needs() {
 }
 
 #[test]
+fn a_removal_goes_on_after_a_change_of_the_leader() {
+    run(async {
+        let cluster = Cluster::form(&[1, 2, 3].map(NodeId), 1).await;
+        let (first, [second, lost]) = followers(&cluster).await;
+        cluster.wires.unplug(lost);
+        let group = cluster.group(second, 0);
+        group.change(Change::TransferLeader { to: second }).await.unwrap();
+        group.wait_for_leadership().await;
+        // The removal waits for a first answer of the lost node.
+        let (removed, transferred) = tokio::join!(
+            group.change(Change::Remove { node: lost }),
+            group.change(Change::TransferLeader { to: first }),
+        );
+        transferred.unwrap();
+        removed.unwrap();
+        assert!(!cluster.group(first, 0).members().contains(lost));
+    });
+}
+
+#[test]
 fn a_new_node_catches_up_from_a_snapshot_and_votes() {
     run(async {
         let mut cluster = Cluster::form(&[1, 2].map(NodeId), 1).await;
