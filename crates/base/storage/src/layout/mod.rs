@@ -14,6 +14,7 @@
 //!   spill differently, and the limits can change without a migration.
 
 mod conversion;
+mod history;
 mod pack;
 mod place;
 mod reader;

@@ -37,7 +37,7 @@ pub(crate) struct Records<'a> {
 
 impl Records<'_> {
     /// The cached record for a reader that began at the time `at`.
-    fn cached(&self, key: CacheKey, at: u64) -> Option<Cached> {
+    pub(super) fn cached(&self, key: CacheKey, at: u64) -> Option<Cached> {
         self.cache.get(self.changes, key, at)
     }
 
@@ -93,7 +93,7 @@ impl<'a> Reader<'a> {
         self.options.get_or_init(|| self.restricted(ReadOptions::default()))
     }
 
-    fn at(&self) -> u64 {
+    pub(super) fn at(&self) -> u64 {
         self.snapshot.as_ref().map_or_else(|| self.records.changes.now(), |(_, at)| *at)
     }
 

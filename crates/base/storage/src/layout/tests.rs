@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::path::Path;
 
 use acquaint_identity::{KeyId, Rank, RowKey};
@@ -169,6 +170,44 @@ proptest! {
         }
         prop_assert_eq!(store.count_records().unwrap(), 0);
     }
+}
+
+#[test]
+fn a_cached_history_is_that_of_its_view_and_needs_no_disk() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = Store::open(&options(directory.path())).unwrap();
+    let (workspace, anchor) = (WorkspaceId(1), IdentifierId([7; 16]));
+    let write = |number: u8, bytes: Option<usize>| {
+        let (time, row) = (Timestamp(number.into()), InteractionId([number; 16]));
+        let key = Key::Interaction { slot: Slot::of(&anchor), workspace, anchor, time, row };
+        let changes = vec![(key, bytes.map(|bytes| vec![1; bytes]))];
+        stage(&store, &mut Model::new(), changes).commit().unwrap();
+    };
+    let history = |view: &View<'_>, limit: usize| {
+        let mut rows = Vec::new();
+        let read = view.history(workspace, &anchor, |key, value| {
+            rows.push((key.to_vec(), value.to_vec()));
+            if rows.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        });
+        read.map(|()| rows).unwrap()
+    };
+    let range = KeyRange::interactions_between(workspace, &anchor, None, None);
+    let changes = [(5, Some(9)), (3, Some(9)), (4, Some(20_000)), (4, None), (5, Some(2))];
+    for (number, bytes) in changes {
+        let before = store.view();
+        write(number, bytes);
+        for limit in [1, 9, 9, 1] {
+            for view in [&before, &store.view()] {
+                let stored = view.scan_bytes(&range, Order::Ascending, limit).unwrap();
+                assert!(history(view, limit) == stored, "{number} {bytes:?} {limit}");
+            }
+        }
+    }
+    store.flush().unwrap();
+    let mut view = store.view();
+    view.limit(ReadBudget { bytes_max: 1_000, memory_only: true, cancelled: None });
+    assert!(view.scan_bytes(&range, Order::Ascending, 9).is_err());
+    assert_eq!(history(&view, 9).len(), 2);
 }
 
 #[test]

@@ -15,7 +15,7 @@ use crate::store::engine::{HISTORY, PACKS, ROWS, family, range_options, row_rang
 use crate::store::read_budget::read_error;
 use crate::{Error, KeyRange, Order};
 
-type Visit<'v> = &'v mut dyn FnMut(&[u8], &[u8]) -> ControlFlow<()>;
+pub(crate) type Visit<'v> = &'v mut dyn FnMut(&[u8], &[u8]) -> ControlFlow<()>;
 
 /// The early end of a walk.
 enum Stop {

@@ -15,6 +15,8 @@ use crate::{Error, FileScrub, ScrubStep};
 
 /// Its part of the reserve of open files.
 const OPEN_FILES_MAX: i32 = 32;
+/// Each changed customer decompresses a block for one row.
+const BLOCK_BYTES: usize = 4 << 10;
 
 /// A sorted map of bytes on disk.
 pub struct DerivedStore {
@@ -36,7 +38,7 @@ impl DerivedStore {
         let mut table = BlockBasedOptions::default();
         table.set_block_cache(&Cache::new_lru_cache(memory_bytes_max / 2));
         table.set_cache_index_and_filter_blocks(true);
-        table.set_block_size(16 << 10);
+        table.set_block_size(BLOCK_BYTES);
         table.set_bloom_filter(10.0, false);
         let mut options = database_options();
         options.set_block_based_table_factory(&table);

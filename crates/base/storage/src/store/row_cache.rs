@@ -1,7 +1,8 @@
 //! The cache of rows in front of RocksDB, in which each read searches a write buffer.
 //!
 //! It holds packs, which are read several times within a second of a message: by the next lookup,
-//! the search indexer and the next message. It also holds the few rows that every command reads.
+//! the search indexer and the next message. It also holds the few rows that every command reads,
+//! and short histories of anchors.
 //!
 //! - An entry is a row, or its absence, at a time on the clock of the footprints. A reader uses it
 //!   only if the row has not changed since that time, nor since its own view was taken.
@@ -18,7 +19,7 @@ use crate::Error;
 use crate::layout::ShortKey;
 
 /// The largest cached row.
-const ROW_BYTES_MAX: usize = 16 << 10;
+pub(crate) const ROW_BYTES_MAX: usize = 16 << 10;
 /// The size of an entry without its value.
 const ENTRY_BYTES: usize = 128;
 /// The typical size of an entry, for the number of entries.
@@ -26,8 +27,11 @@ const ENTRY_BYTES_USUAL: usize = 512;
 /// The share of the cache for rows that were read again. A new row waits for that in the rest.
 const REUSED_SHARE: f64 = 0.5;
 
-/// The cached rows, by their cell in the footprints.
-pub(crate) struct RowCache(Cache<u32, CachedRow, Bytewise>);
+/// The cached rows, by their place.
+pub(crate) struct RowCache(Cache<Place, CachedRow, Bytewise>);
+
+/// The cell of an entry in the footprints, and whether it is the history beside a pack.
+type Place = (u32, bool);
 
 /// A value or its absence.
 pub(crate) type Cached = Option<Arc<[u8]>>;
@@ -37,16 +41,26 @@ pub(crate) type Cached = Option<Arc<[u8]>>;
 pub(crate) struct CacheKey {
     key: ShortKey,
     cell: u32,
+    is_history: bool,
 }
 
 impl CacheKey {
     pub(crate) fn of_pack(key: ShortKey) -> Option<Self> {
-        key.is_tracked().then(|| Self { key, cell: cell_by_hash(&key) })
+        key.is_tracked().then(|| Self { key, cell: cell_by_hash(&key), is_history: false })
+    }
+
+    /// The key of the interactions of the anchor with this pack.
+    pub(crate) fn of_history(pack: ShortKey) -> Self {
+        Self { key: pack, cell: cell_by_hash(&pack), is_history: true }
     }
 
     pub(crate) fn of_row(key: &[u8]) -> Option<Self> {
         let key = is_of_every_command(key).then(|| ShortKey::joined(key, &[]))??;
-        Some(Self { key, cell: cell_by_hash(&key) })
+        Some(Self { key, cell: cell_by_hash(&key), is_history: false })
+    }
+
+    fn place(self) -> Place {
+        (self.cell, self.is_history)
     }
 }
 
@@ -62,8 +76,8 @@ struct CachedRow {
 #[derive(Clone)]
 struct Bytewise;
 
-impl Weighter<u32, CachedRow> for Bytewise {
-    fn weight(&self, _cell: &u32, row: &CachedRow) -> u64 {
+impl Weighter<Place, CachedRow> for Bytewise {
+    fn weight(&self, _place: &Place, row: &CachedRow) -> u64 {
         (ENTRY_BYTES + row.value.as_deref().map_or(0, <[u8]>::len)) as u64
     }
 }
@@ -91,7 +105,7 @@ impl RowCache {
 
     /// The row for a reader that began at the time `at`.
     pub(crate) fn get(&self, changes: &Changes, key: CacheKey, at: u64) -> Option<Cached> {
-        let row = self.0.get(&key.cell)?;
+        let row = self.0.get(&key.place())?;
         (row.key == key && changes.is_row_unchanged(key.cell, row.at.min(at))).then_some(row.value)
     }
 
@@ -99,7 +113,7 @@ impl RowCache {
     pub(crate) fn add(&self, changes: &Changes, key: CacheKey, value: Cached, at: u64) {
         let is_small = value.as_deref().is_none_or(|value| value.len() <= ROW_BYTES_MAX);
         if is_small && changes.is_row_unchanged(key.cell, at) {
-            self.0.insert(key.cell, CachedRow { at, key, value });
+            self.0.insert(key.place(), CachedRow { at, key, value });
         }
     }
 }

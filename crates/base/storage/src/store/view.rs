@@ -2,6 +2,7 @@
 
 use std::{cell::Cell, ops::ControlFlow};
 
+use acquaint_profile::{IdentifierId, WorkspaceId};
 use rocksdb::ReadOptions;
 
 use super::{
@@ -193,6 +194,27 @@ impl<'a> View<'a> {
         self.read_range(range, order, Wanted::ALL, &mut row)
     }
 
+    /// Like [`View::for_each`] for all interactions of an anchor, in ascending order. A few of them
+    /// stay in the cache of rows until the anchor changes.
+    pub fn history(
+        &self,
+        workspace: WorkspaceId,
+        anchor: &IdentifierId,
+        mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
+    ) -> Result<(), Error> {
+        let range = KeyRange::interactions_between(workspace, anchor, None, None);
+        if self.is_remote(&range.from) {
+            return self.for_each(&range, Order::Ascending, row);
+        }
+        self.begin_own(&range)?;
+        let mut counted = Ok(());
+        self.rows.walk_history(&range, &mut |key, value| {
+            counted = self.meter.spend(key.len() + value.len());
+            if counted.is_ok() { row(key, value) } else { ControlFlow::Break(()) }
+        })?;
+        counted
+    }
+
     /// Like [`View::for_each`], in ascending order and past the block cache. A read of a whole
     /// group would replace the rows in it that lookups use.
     pub fn sweep(
@@ -249,11 +271,17 @@ impl<'a> View<'a> {
         wanted: Wanted,
         row: OnRow<'_>,
     ) -> Result<(), Error> {
+        self.begin_own(range)?;
+        self.rows.walk(range, order, wanted.fills_cache, row)
+    }
+
+    /// Checks and records the read of a range on this node.
+    fn begin_own(&self, range: &KeyRange) -> Result<(), Error> {
         self.replaced.check_range(range)?;
         if let Some(reads) = &self.reads {
             reads.range(range);
         }
-        self.rows.walk(range, order, wanted.fills_cache, row)
+        Ok(())
     }
 
     /// The keys of up to `limit` rows of a range. Their values count as unread.

@@ -10,7 +10,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use acquaint_error::Error;
-use acquaint_profile::{Interaction, Timestamp};
+use acquaint_profile::{IdentifierId, Interaction, Timestamp, WorkspaceId};
 use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{InteractionId, Key, KeyRange, Order, Read, View, codec};
 
@@ -40,6 +40,13 @@ impl Row {
     }
 }
 
+/// A part of a short history.
+pub(crate) enum Stretch {
+    /// All of an anchor that will probably be read again without a change.
+    Anchor(WorkspaceId, IdentifierId),
+    Range(KeyRange),
+}
+
 /// The kept rows of a customer.
 #[derive(Default)]
 pub(crate) struct KeptRows {
@@ -64,11 +71,11 @@ impl KeptRows {
         self.is_whole
     }
 
-    /// Reads a short history from the ranges of its interactions, unless it is large.
+    /// Reads a short history from its parts, unless it is large.
     pub(crate) fn read_whole(
         &mut self,
         view: &View<'_>,
-        ranges: impl Iterator<Item = KeyRange>,
+        stretches: impl Iterator<Item = Stretch>,
         bytes_max: usize,
     ) -> Result<(), Error> {
         if self.reads > 0 {
@@ -77,15 +84,19 @@ impl KeptRows {
         let (bytes_max, spent) = (WHOLE_BYTES_MAX.min(bytes_max), view.spent());
         let decode = |key: &[u8], value: &[u8]| Row::decode(Key::decode(key)?, value).map(Arc::new);
         let (mut rows, mut bytes) = (Vec::new(), 0);
-        for range in ranges {
-            view.for_each(&range, Order::Ascending, |key, value| {
+        for stretch in stretches {
+            let add = |key: &[u8], value: &[u8]| {
                 bytes += value.len();
                 if bytes > bytes_max {
                     return ControlFlow::Break(());
                 }
                 rows.push(decode(key, value));
                 ControlFlow::Continue(())
-            })?;
+            };
+            match stretch {
+                Stretch::Anchor(workspace, anchor) => view.history(workspace, &anchor, add)?,
+                Stretch::Range(range) => view.for_each(&range, Order::Ascending, add)?,
+            }
             // Each row counts when it is used.
             view.refund(view.spent() - spent);
             if bytes > bytes_max {

@@ -33,7 +33,7 @@ pub(crate) use merge::Merge;
 
 use crate::context::ReadContext;
 use crate::fold::extent::{Part, extent};
-use crate::fold::kept::{KeptRows, Row};
+use crate::fold::kept::{KeptRows, Row, Stretch};
 use crate::fold::{Folded, astray, interactions_at_once};
 use crate::options::TimelineOptions;
 use crate::render;
@@ -199,8 +199,13 @@ impl<'a> Page<'a> {
             && !has_strands
             && count <= self.options.limit.saturating_mul(WHOLE_FACTOR) as u64
         {
-            let ranges = parts.iter().flat_map(|part| merge::ranges(context, part));
-            kept.read_whole(&context.view, ranges, context.part_bytes_max)?;
+            // The only anchor of a customer changes with each message.
+            let stretches =
+                parts.iter().flat_map(|part| match part.is_whole() && parts.len() > 1 {
+                    true => vec![Stretch::Anchor(context.workspace.id, part.anchor)],
+                    false => merge::ranges(context, part).into_iter().map(Stretch::Range).collect(),
+                });
+            kept.read_whole(&context.view, stretches, context.part_bytes_max)?;
         }
         for (place, row) in kept.latest().iter().enumerate() {
             context.view.spend(row.bytes)?;
