@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use acquaint_api::ProfileKey;
-use acquaint_identity::{IdentifierId, ProfileView};
+use acquaint_identity::IdentifierId;
 use parking_lot::Mutex;
 
 use crate::workspace::Workspace;
@@ -24,9 +24,9 @@ impl Trail {
     }
 
     /// Notes a customer: the key in the request, and the profile id in the answer.
-    pub fn note(&self, workspace: &Workspace, key: &ProfileKey, profile: &ProfileView) {
+    pub fn note(&self, workspace: &Workspace, key: &ProfileKey, id: IdentifierId) {
         self.note_key(workspace, key);
-        self.note_profile(profile.canonical);
+        self.note_profile(id);
     }
 
     /// Notes the profile id of an answer.

@@ -153,10 +153,10 @@ impl<'a> ReadContext<'a> {
 
     /// Notes a customer whose profile is known: the key in the request, and the profile id in the
     /// answer.
-    pub fn note(&self, key: &ProfileKey, profile: &ProfileView) {
-        Trace::current().count_profile(|| render::profile_id(profile.canonical));
+    pub fn note(&self, key: &ProfileKey, id: IdentifierId) {
+        Trace::current().count_profile(|| render::profile_id(id));
         if let Some(trail) = &self.trail {
-            trail.note(self.workspace, key, profile);
+            trail.note(self.workspace, key, id);
         }
     }
 

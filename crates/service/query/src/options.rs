@@ -17,7 +17,7 @@ use acquaint_profile::Timestamp;
 use crate::render::event_names::EventNames;
 
 /// Options of a lookup.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Hash)]
 pub struct LookupOptions {
     /// The sections. None for all.
     pub sections: Option<BTreeSet<Section>>,

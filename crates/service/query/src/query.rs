@@ -152,13 +152,15 @@ impl Query {
     ) -> Result<Bytes, Error> {
         let disclosure = Disclosure::to(caller, workspace)?;
         let kept = self.answers();
-        let last = kept.last(workspace, &disclosure, key, options);
-        if let Some(answer) = last.filter(|last| last.is_current(self.local.store())) {
+        let last = kept.last(kept.question(workspace, &disclosure, key, options));
+        if let Some(answer) = last.filter(|last| last.is_current(self.local.store()))
+            && let Some(json) = answer.json()
+        {
             if let Some(trail) = trail {
-                trail.note(workspace, key, &answer.view);
+                trail.note(workspace, key, answer.id);
             }
             self.metrics.answer_cache_hits.inc();
-            return Ok(answer.json.clone());
+            return Ok(json);
         }
         self.metrics.answer_cache_misses.inc();
         let read = |_: &Query, context: &ReadContext<'_>| lookup::one(context, kept, key, options);

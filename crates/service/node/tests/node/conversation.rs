@@ -120,7 +120,8 @@ impl Pair {
 /// Whether the next lookup of the customer would find its response in the cache.
 fn is_cached(node: &Node, disclosure: &Disclosure, options: &LookupOptions) -> bool {
     let workspace = node.local.workspace(caller(node).workspace).unwrap();
-    let last = node.query.answers().last(&workspace, disclosure, &key(KEY), options);
+    let answers = node.query.answers();
+    let last = answers.last(answers.question(&workspace, disclosure, &key(KEY), options));
     last.is_some_and(|last| last.is_current(node.local.store()))
 }
 
@@ -252,6 +253,25 @@ async fn a_cached_response_is_that_of_its_purpose_and_options() {
         assert!(all_hits() - hits >= 8);
     }
     pair.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_small_profile_takes_less_of_the_cache_than_its_json_until_it_changes() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(config(directory.path(), 2)).await.unwrap();
+    let (caller, options) = (caller(&node), LookupOptions::default());
+    for is_packed in [true, false] {
+        let order = json!({"type": "track", "userId": "u-1", "event": "Order Completed",
+            "properties": {"total": 20, "currency": "EUR"}});
+        let login = json!({"type": "identify", "userId": "u-1", "anonymousId": "browser-1",
+            "traits": {"email": "ada@example.com", "firstName": "Ada"}});
+        ingest(&node, &[login, order]).await;
+        let computed = node.query.lookup(&caller, &key(KEY), &options).await.unwrap();
+        assert!(is_cached(&node, &Disclosure::everything(), &options));
+        assert_eq!(node.query.lookup(&caller, &key(KEY), &options).await.unwrap(), computed);
+        assert_eq!(node.query.answers().bytes() < computed.len() as u64, is_packed);
+    }
+    node.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

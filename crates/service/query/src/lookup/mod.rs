@@ -1,6 +1,7 @@
 //! Lookups of one key or of many, as JSON.
 
 pub(crate) mod answer_cache;
+mod packed_json;
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
-use self::answer_cache::{Answer, AnswerCache};
+use self::answer_cache::{Answer, AnswerCache, Content, WITH_INTERACTIONS_BYTES_MAX};
 use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
@@ -41,10 +42,10 @@ pub fn one(
     key: &ProfileKey,
     options: &LookupOptions,
 ) -> Result<Bytes, Error> {
-    let last = kept.last(context.workspace, &context.disclosure, key, options);
-    let (json, answer) = compute(context, last, key, options)?;
+    let question = kept.question(context.workspace, &context.disclosure, key, options);
+    let (json, answer) = compute(context, kept.last(question), key, options)?;
     if let Some(answer) = answer {
-        kept.keep(context.workspace, &context.disclosure, key, options, answer);
+        kept.keep(question, answer);
     }
     Ok(json)
 }
@@ -57,13 +58,12 @@ fn compute(
     options: &LookupOptions,
 ) -> Result<(Bytes, Option<Answer>), Error> {
     context.begin_footprint();
-    let last = last.filter(|last| context.view.reuse(&last.identity));
-    let view = match &last {
-        Some(last) => {
-            context.note(key, &last.view);
+    let view = match last.as_ref().map(|last| &last.content) {
+        Some(Content::Plain(last)) if context.view.reuse(&last.identity) => {
+            context.note(key, last.view.canonical);
             Arc::clone(&last.view)
         }
-        None => Arc::new(context.profile(key)?),
+        _ => Arc::new(context.profile(key)?),
     };
     let identity = context.view.footprint();
     let folded = &context.fold(&view)?;
@@ -97,18 +97,19 @@ fn compute(
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
-    // A copy has no spare capacity, which the cache would not count.
-    let json = Bytes::copy_from_slice(&json);
+    let is_large = options.has_interactions() && json.len() > WITH_INTERACTIONS_BYTES_MAX;
     // A page that ended early depends on the limits in the configuration.
-    let footprints = context.view.footprint().zip(identity).filter(|_| is_complete);
-    let answer = footprints.map(|(footprint, identity)| Answer {
-        json: json.clone(),
-        footprint,
-        valid_until: ends.into_iter().flatten().min(),
-        view,
-        identity,
+    let footprints = context.view.footprint().zip(identity).filter(|_| is_complete && !is_large);
+    let answer = footprints.map(|(footprint, identity)| {
+        let packed = if last.is_none() { Content::packed(&json) } else { None };
+        Answer {
+            id: view.canonical,
+            content: packed.unwrap_or_else(|| Content::plain(&json, view, identity)),
+            footprint,
+            valid_until: ends.into_iter().flatten().min(),
+        }
     });
-    Ok((json, answer))
+    Ok((json.into(), answer))
 }
 
 /// The latest interactions, if they were requested and are visible, and whether these are all of
@@ -150,19 +151,7 @@ pub(crate) fn many(
         let parsed = key
             .parse::<ProfileKey>()
             .map_err(|error| Error::refused(ErrorCode::InvalidKey, error.to_string()));
-        let found = parsed.and_then(|parsed| {
-            let known = kept.last(context.workspace, &context.disclosure, &parsed, options);
-            let known =
-                known.filter(|known| context.view.reuse(&known.footprint) && known.is_valid());
-            known.map_or_else(
-                || one(context, kept, &parsed, options),
-                |known| {
-                    context.note(&parsed, &known.view);
-                    context.view.spend(known.json.len())?;
-                    Ok(known.json.clone())
-                },
-            )
-        });
+        let found = parsed.and_then(|key| cached_or_new(context, kept, &key, options));
         match found {
             Ok(profile) => {
                 json.extend_from_slice(b"{\"key\":");
@@ -181,6 +170,26 @@ pub(crate) fn many(
     }
     json.extend_from_slice(b"]}");
     Ok(json.into())
+}
+
+/// The profile of a key in this view.
+fn cached_or_new(
+    context: &ReadContext<'_>,
+    kept: &AnswerCache,
+    key: &ProfileKey,
+    options: &LookupOptions,
+) -> Result<Bytes, Error> {
+    let question = kept.question(context.workspace, &context.disclosure, key, options);
+    if let Some(known) = kept.last(question)
+        && context.view.reuse(&known.footprint)
+        && known.is_valid()
+        && let Some(json) = known.json()
+    {
+        context.note(key, known.id);
+        context.view.spend(json.len())?;
+        return Ok(json);
+    }
+    one(context, kept, key, options)
 }
 
 fn write(json: &mut Vec<u8>, value: &impl Serialize) -> Result<(), Error> {
