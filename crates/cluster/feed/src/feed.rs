@@ -71,9 +71,24 @@ impl Feed {
 
     /// The next changes of all workspaces. `None` if the cursor is lost.
     pub fn after(&self, cursor: &FeedCursor, view: &View<'_>) -> Result<Option<FeedPage>, Error> {
-        let Some(ends) = self.ends(cursor, view)? else {
+        self.between(cursor, None, view)
+    }
+
+    /// The same for a feed that ends at `until`, if that is given.
+    pub fn between(
+        &self,
+        cursor: &FeedCursor,
+        until: Option<&FeedCursor>,
+        view: &View<'_>,
+    ) -> Result<Option<FeedPage>, Error> {
+        let Some(mut ends) = self.ends(cursor, view)? else {
             return Ok(None);
         };
+        if let Some(until) = until {
+            let mut until = until.clone();
+            until.advance(cursor);
+            ends.limit(&until);
+        }
         let entries_max = ENTRIES_MAX.div_ceil(self.groups.len().max(1));
         let mut page = FeedPage::default();
         let mut places = Vec::new();

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! - Both keep a cursor of their own. A companion that has missed a part reads the feed itself,
-//!   until its cursor is within a part again.
+//!   until the next part continues its data.
 //! - A companion cannot fail the reader, and neither waits for the other for long.
 
 use acquaint_feed::FeedCursor;
@@ -23,11 +23,11 @@ pub trait Companion: Send + Sync {
     fn is_awaited(&self) -> bool;
 }
 
-/// A part of the feed that a companion has joined. It has missed one that is dropped unfinished.
+/// A part of the feed that a companion follows. It has missed one that is dropped unfinished.
 pub trait SharedPart {
-    /// Whether it has also got the whole part before. If not, it needs the profiles again that were
-    /// [reported](crate::Follower::forget_reported) there.
-    fn is_continued(&self) -> bool;
+    /// Whether it takes this part, but not all of the one before. It then needs the profiles again
+    /// that were [reported](crate::Follower::forget_reported) there.
+    fn has_joined(&self) -> bool;
 
     /// Passes a changed profile on.
     fn add(&mut self, context: &ReadContext<'_>, profile: &ChangedProfile);

@@ -31,10 +31,19 @@ use crate::Customer;
 const SUBJECTS_ENOUGH: usize = 4_096;
 /// The same limit with repetitions. Messages of a few customers can arrive without end.
 const CHANGES_ENOUGH: usize = 16_384;
-/// The reported profiles that a reader remembers: about 16 MiB.
-const REPORTED_MAX: usize = 1 << 19;
+/// The reported profiles that a reader remembers, and their anchors: about 48 MiB together.
+const REPORTED_MAX: usize = 1 << 20;
+const ANCHORS_MAX: usize = 1 << 19;
 
-type Reported = Arc<Mutex<BTreeSet<acquaint_identity::IdentifierId>>>;
+/// What was reported, and needs no second report.
+#[derive(Debug, Default)]
+struct Known {
+    profiles: BTreeSet<acquaint_identity::IdentifierId>,
+    /// The anchors whose interactions all belong to one of these profiles.
+    anchors: BTreeSet<IdentifierId>,
+}
+
+type Reported = Arc<Mutex<Known>>;
 
 /// A reader of the local feed.
 pub struct Follower {
@@ -119,8 +128,10 @@ impl Follower {
         let (feed, view) = (&local.replica().feed, local.store().view());
         let mut workspaces: BTreeMap<WorkspaceId, WorkspaceChanges> = BTreeMap::new();
         let (mut subjects, mut changes) = (0, 0);
+        let end = feed.end(&view)?;
+        let until = self.end_of_backlog(&end);
         while let Some(cursor) = &self.cursor
-            && let Some(page) = feed.after(cursor, &view)?
+            && let Some(page) = feed.between(cursor, until.as_ref(), &view)?
         {
             for (workspace, change) in page.changes {
                 let known = workspaces.entry(workspace).or_default();
@@ -131,15 +142,23 @@ impl Follower {
             let (cursor, more) = (page.cursor, page.more);
             self.cursor = Some(cursor.clone());
             if !more || subjects >= SUBJECTS_ENOUGH || changes >= CHANGES_ENOUGH {
-                self.add_reported(&mut workspaces, &cursor, || Ok(feed.end(&view)?))?;
+                let more = more || until.is_some() && !cursor.includes(&end);
+                self.add_reported(&mut workspaces, &cursor, end);
                 return Ok(Followed::Changes(FeedPart { workspaces, cursor, more }));
             }
         }
-        let end = feed.end(&view)?;
         self.reported.clear();
         self.stored(&end);
         self.cursor = Some(end.clone());
         Ok(Followed::Lost(end))
+    }
+
+    /// The point that all groups reach before one goes on. A newer change ends the memory of the
+    /// reported profiles, and the slower groups would report them again.
+    fn end_of_backlog(&self, end: &FeedCursor) -> Option<FeedCursor> {
+        let mut until = self.current.clone();
+        until.limit(end);
+        (!self.reported.is_empty() && !self.cursor.as_ref()?.includes(&until)).then_some(until)
     }
 
     /// Tells changes up to `cursor` which profiles were read after them.
@@ -147,20 +166,23 @@ impl Follower {
         &mut self,
         workspaces: &mut BTreeMap<WorkspaceId, WorkspaceChanges>,
         cursor: &FeedCursor,
-        end: impl FnOnce() -> Result<FeedCursor, Error>,
-    ) -> Result<(), Error> {
+        end: FeedCursor,
+    ) {
         let is_newer = !self.current.includes(cursor);
         // A reader drops its own caches for these, which it has used for the reported profiles.
         let is_revised = workspaces.values().any(|changes| changes.all || changes.revised);
-        let count: usize = self.reported.values().map(|ids| ids.lock().len()).sum();
+        let known = || self.reported.values().map(|known| known.lock());
+        if known().map(|known| known.anchors.len()).sum::<usize>() > ANCHORS_MAX {
+            known().for_each(|mut known| known.anchors.clear());
+        }
+        let count: usize = known().map(|known| known.profiles.len()).sum();
         if is_newer || is_revised || count > REPORTED_MAX {
             self.reported.clear();
-            self.current = end()?;
+            self.current = end;
         }
         for (workspace, changes) in workspaces {
             changes.reported = Arc::clone(self.reported.entry(*workspace).or_default());
         }
-        Ok(())
     }
 
     /// The derived data of this cursor is durable: the feed before it is not needed any more.
@@ -177,7 +199,7 @@ impl Follower {
 
     /// Makes the last part and later ones report all their profiles.
     pub fn forget_reported(&self) {
-        self.reported.values().for_each(|ids| ids.lock().clear());
+        self.reported.values().for_each(|known| *known.lock() = Known::default());
     }
 
     /// Continues after another cursor.
@@ -233,16 +255,16 @@ impl WorkspaceChanges {
     /// Calls `changed` once with each profile that the changes belong to now. The context must be
     /// opened after they were read. With [`all`](Self::all), it reports none.
     pub fn for_each_profile(
-        mut self,
+        self,
         context: &ReadContext<'_>,
         mut changed: impl FnMut(ChangedProfile) -> Result<(), Error>,
     ) -> Result<(), Error> {
         if self.all {
             return Ok(());
         }
-        let mut reported = self.reported.lock();
-        let mut report = |id, added: &mut BTreeMap<IdentifierId, _>| {
-            if !reported.insert(id) {
+        let mut known = self.reported.lock();
+        let mut report = |id, known: &mut Known| {
+            if !known.profiles.insert(id) {
                 return Ok(());
             }
             let Some(view) = context.customer(id)? else {
@@ -251,18 +273,20 @@ impl WorkspaceChanges {
             // Everything under these anchors is a part of this profile.
             let whole = view.members.iter().filter(|member| member.scope == Scope::All);
             for identifier in whole.flat_map(|member| &member.identifiers) {
-                added.remove(&IdentifierId(identifier.id.0));
+                known.anchors.insert(IdentifierId(identifier.id.0));
             }
             changed(ChangedProfile::Customer(Customer::new(view)))
         };
         for id in self.ids {
-            report(id, &mut self.added)?;
+            report(id, &mut known)?;
         }
         let mut owners = Attribution::default();
-        while let Some((anchor, interactions)) = self.added.pop_first() {
+        for (anchor, interactions) in self.added {
             for (strand, day) in interactions {
-                if let Some(id) = owners.of(context, anchor, strand, day)? {
-                    report(id, &mut self.added)?;
+                if !known.anchors.contains(&anchor)
+                    && let Some(id) = owners.of(context, anchor, strand, day)?
+                {
+                    report(id, &mut known)?;
                 }
             }
         }

@@ -12,4 +12,4 @@ mod priority;
 pub use companion::{Companion, SharedPart};
 pub use customer::Customer;
 pub use follower::{ChangedProfile, FeedPart, Followed, Follower, WorkspaceChanges};
-pub use priority::with_niceness;
+pub use priority::{thread_time, with_niceness};

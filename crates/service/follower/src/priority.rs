@@ -1,5 +1,14 @@
 //! Work with a lower priority than requests.
 
+use std::time::Duration;
+
+use rustix::time::{ClockId, clock_gettime};
+
+/// The processor time of this thread.
+pub fn thread_time() -> Duration {
+    clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()
+}
+
 /// Runs work on a thread of its own with an increment of the `nice` value, because a thread cannot
 /// raise its priority again. Threads that the work starts inherit the priority.
 pub fn with_niceness<T: Send>(increment: i32, work: impl FnOnce() -> T + Send) -> T {

@@ -1,10 +1,11 @@
 //! Makes documents of the customers that another reader of the feed has found, folded and read.
 
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use acquaint_access::now;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{ChangedProfile, Companion, FeedPart, SharedPart};
+use acquaint_follower::{ChangedProfile, Companion, FeedPart, SharedPart, thread_time};
 use acquaint_query::ReadContext;
 use parking_lot::MutexGuard;
 
@@ -13,15 +14,21 @@ use crate::document::document;
 use crate::handover::Handover;
 
 /// The longest time for which a reader that is behind waits for the index in one part.
-const ROOM_WAIT_MAX: Duration = Duration::from_secs(2);
+const ROOM_WAIT_MAX: Duration = Duration::from_secs(20);
 const ROOM_WAIT_SLICE: Duration = Duration::from_millis(10);
+/// The processor time beyond which a reader is costly: for a part, and for each of its profiles.
+/// The clock would also count the time of a saturated node, which delays the indexer as much.
+const PART_TIME_MAX: Duration = Duration::from_millis(500);
+const PROFILE_TIME_MAX: Duration = Duration::from_millis(5);
 
 struct Part<'a> {
     search: &'a Search,
-    /// The end of the part. None once it is finished.
-    end: Option<FeedCursor>,
-    began: Instant,
-    is_continued: bool,
+    /// Whether the feed goes on after it.
+    more: bool,
+    is_finished: bool,
+    /// The processor time of this thread from which the reader is costly.
+    allowance: Duration,
+    has_joined: bool,
     /// The time for which it may still wait for room.
     patience: Duration,
 }
@@ -35,20 +42,21 @@ impl Companion for Search {
             self.handed.notify_one();
             return None;
         }
-        let is_continued = handover.is_shared();
-        let began = Instant::now();
-        if !handover.begin(from, &part.cursor, began) {
-            return None;
-        }
-        if part.more {
-            handover.extend(began);
+        let was_shared = handover.is_shared();
+        if !self.is_companion_costly.load(Ordering::Relaxed) {
+            handover.begin(from, part.cursor.clone(), Instant::now());
         }
         if part.workspaces.values().any(|changes| changes.revised) {
             self.stories.clear();
         }
-        let end = Some(part.cursor.clone());
-        let patience = if part.more { ROOM_WAIT_MAX } else { Duration::ZERO };
-        Some(Box::new(Part { search: self, end, patience, began, is_continued }))
+        Some(Box::new(Part {
+            search: self,
+            more: part.more,
+            is_finished: false,
+            allowance: thread_time() + PART_TIME_MAX,
+            has_joined: handover.is_shared() && !was_shared,
+            patience: if part.more { ROOM_WAIT_MAX } else { Duration::ZERO },
+        }))
     }
 
     fn is_awaited(&self) -> bool {
@@ -57,6 +65,15 @@ impl Companion for Search {
 }
 
 impl Part<'_> {
+    /// Lets the indexer go on alone if this reader is costly, until one of its parts is not.
+    fn check_cost(&self, handover: &mut Handover) {
+        let is_costly = thread_time() > self.allowance;
+        self.search.is_companion_costly.store(is_costly, Ordering::Relaxed);
+        if is_costly {
+            handover.leave();
+        }
+    }
+
     /// Lets the indexer commit many documents before the part ends, and waits if they are too many.
     fn make_room(&mut self, handover: &mut MutexGuard<'_, Handover>) {
         let bytes_max = self.search.documents_bytes_max;
@@ -69,19 +86,23 @@ impl Part<'_> {
                 None => return handover.leave(),
             }
             MutexGuard::unlocked(handover, || std::thread::sleep(ROOM_WAIT_SLICE));
+            handover.hear(Instant::now());
         }
     }
 }
 
 impl SharedPart for Part<'_> {
-    fn is_continued(&self) -> bool {
-        self.is_continued
+    fn has_joined(&self) -> bool {
+        self.has_joined
     }
 
     fn add(&mut self, context: &ReadContext<'_>, profile: &ChangedProfile) {
-        let (search, began) = (self.search, Instant::now());
+        let search = self.search;
         // The indexer cannot begin to read meanwhile, and so never gets a story from an older view.
         let mut handover = search.handover.lock();
+        handover.hear(Instant::now());
+        self.allowance += PROFILE_TIME_MAX;
+        self.check_cost(&mut handover);
         self.make_room(&mut handover);
         if !handover.is_shared() {
             return;
@@ -100,22 +121,19 @@ impl SharedPart for Part<'_> {
                 }
             }
         }
-        handover.earn(began, Instant::now());
     }
 
     fn finish(mut self: Box<Self>) {
         let mut handover = self.search.handover.lock();
-        if handover.is_shared()
-            && let Some(end) = self.end.take()
-        {
-            handover.finish(end, self.began, Instant::now());
-        }
+        handover.finish(self.more, Instant::now());
+        self.check_cost(&mut handover);
+        self.is_finished = true;
     }
 }
 
 impl Drop for Part<'_> {
     fn drop(&mut self) {
-        if self.end.is_some() {
+        if !self.is_finished {
             self.search.handover.lock().leave();
         }
         self.search.handed.notify_one();

@@ -8,8 +8,9 @@
 //!
 //! - It is closed while the indexer reads, and a part from before is refused. Documents therefore
 //!   reach the index in the order of their views.
-//! - The indexer waits for the other reader only as long as that has credit, which it earns with
-//!   each document. Costly segments therefore cannot hold up the search.
+//! - The indexer waits for the other reader whenever the next part of that one continues the index,
+//!   so the two join again after any separation.
+//! - It does not wait for a reader that is silent or costly, so segments cannot hold up the search.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -18,12 +19,11 @@ use acquaint_feed::FeedCursor;
 use acquaint_profile::{ProfileId, WorkspaceId};
 use acquaint_search::{ProfileDocument, Update};
 
-/// The time that the other reader has to begin a part, and its first credit for it.
+/// The time that the other reader has to begin a part.
 const PATIENCE: Duration = Duration::from_millis(600);
-/// The credit for the time of a document, as its multiple. An evaluation usually takes a quarter.
-const CREDIT_FACTOR: u32 = 64;
-/// The largest credit. A reader with a low priority can pause for seconds on a saturated node.
-const CREDIT_MAX: Duration = Duration::from_secs(5);
+/// Its longest silence within a part or a backlog. With its low priority, it can pause for seconds
+/// on a saturated node.
+const SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// The state between the two readers.
 #[derive(Default)]
@@ -35,8 +35,17 @@ pub(crate) struct Handover {
     bytes: usize,
     /// Whether the indexer has something new to commit.
     is_ready: bool,
-    /// The end of the other reader's credit. None unless the indexer relies on it.
-    credit: Option<Instant>,
+    /// Whether it has got all documents of the other reader since that one has joined.
+    is_shared: bool,
+    /// None unless the indexer may wait for it.
+    other: Option<OtherReader>,
+}
+
+struct OtherReader {
+    /// The end of its current or last part.
+    cursor: FeedCursor,
+    /// The time from which it counts as silent.
+    deadline: Instant,
 }
 
 /// The next task of the indexer.
@@ -58,31 +67,27 @@ impl Handover {
 
     /// Drops all documents, and refuses further ones.
     pub(crate) fn close(&mut self) {
-        *self = Self::default();
+        *self = Self { other: self.other.take(), ..Self::default() };
     }
 
     /// Ends the sharing. Finished parts stay.
     pub(crate) fn leave(&mut self) {
-        self.credit = None;
+        (self.is_shared, self.other) = (false, None);
     }
 
-    /// Whether the indexer relies on the other reader, and so still wants its current part.
+    /// Whether the indexer wants the documents of the current part.
     pub(crate) fn is_shared(&self) -> bool {
-        self.credit.is_some()
+        self.is_shared
     }
 
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// Begins the part between two cursors, if it continues the index.
-    pub(crate) fn begin(&mut self, from: &FeedCursor, to: &FeedCursor, now: Instant) -> bool {
-        if !self.cursor.as_ref().is_some_and(|own| own.includes(from) && to.includes(own)) {
-            self.leave();
-            return false;
-        }
-        self.credit = self.credit.max(Some(now + PATIENCE));
-        true
+    /// Begins the part between two cursors. It is shared if it continues the index.
+    pub(crate) fn begin(&mut self, from: &FeedCursor, to: FeedCursor, now: Instant) {
+        self.is_shared = self.cursor.as_ref().is_some_and(|own| own.includes(from));
+        self.other = Some(OtherReader { cursor: to, deadline: now + SILENCE_MAX });
     }
 
     /// Adds the state of a profile.
@@ -96,10 +101,10 @@ impl Handover {
         self.documents.insert(profile, document);
     }
 
-    /// Adds the credit for a document that was made between two times.
-    pub(crate) fn earn(&mut self, began: Instant, now: Instant) {
-        if let Some(credit) = &mut self.credit {
-            *credit = (*credit + (now - began) * CREDIT_FACTOR).min(now + CREDIT_MAX);
+    /// Notes that the other reader is at work.
+    pub(crate) fn hear(&mut self, now: Instant) {
+        if let Some(other) = &mut self.other {
+            other.deadline = now + SILENCE_MAX;
         }
     }
 
@@ -108,27 +113,32 @@ impl Handover {
         !std::mem::replace(&mut self.is_ready, true)
     }
 
-    /// Gives the largest credit. A reader with a backlog is late in any case.
-    pub(crate) fn extend(&mut self, now: Instant) {
-        self.credit = self.credit.map(|_| now + CREDIT_MAX);
+    /// Ends the current part, after which the feed can have `more`.
+    pub(crate) fn finish(&mut self, more: bool, now: Instant) {
+        let Some(other) = &mut self.other else { return };
+        other.deadline = if more { now + SILENCE_MAX } else { now + PATIENCE };
+        if let Some(own) = self.cursor.as_mut().filter(|_| self.is_shared) {
+            self.is_ready |= !own.includes(&other.cursor);
+            own.advance(&other.cursor);
+        }
     }
 
-    /// Ends the current part. The next one may take as long to begin as this one took.
-    pub(crate) fn finish(&mut self, to: FeedCursor, began: Instant, now: Instant) {
-        self.cursor = Some(to);
-        self.is_ready = true;
-        self.credit = Some(now + (now - began).min(CREDIT_MAX));
-    }
-
-    /// The task of an indexer that has waited since a time.
-    pub(crate) fn next_task(&mut self, since: Instant, now: Instant) -> Task {
+    /// The task of an indexer that has waited since a time. A `prompt` one keeps up with the feed
+    /// or is awaited, and so does not wait for changes that it has already.
+    pub(crate) fn next_task(&mut self, since: Instant, is_prompt: bool, now: Instant) -> Task {
         if std::mem::take(&mut self.is_ready)
             && let Some(cursor) = self.cursor.clone()
         {
             return Task::Commit(self.take_update(), cursor);
         }
-        if self.credit.is_some_and(|credit| now < credit.max(since + PATIENCE)) {
-            return Task::Wait;
+        self.other.take_if(|other| now >= other.deadline.max(since + PATIENCE));
+        if let (Some(own), Some(other)) = (&self.cursor, &self.other) {
+            let can_join = own.includes(&other.cursor);
+            let is_ahead = can_join && !other.cursor.includes(own);
+            let has_waited = now >= since + PATIENCE;
+            if (self.is_shared || can_join) && !(is_ahead && is_prompt && has_waited) {
+                return Task::Wait;
+            }
         }
         self.close();
         Task::Read
@@ -167,11 +177,13 @@ mod tests {
     }
 
     #[test]
-    fn only_a_part_around_the_cursor_is_shared() {
+    fn only_a_part_that_continues_the_index_is_shared() {
         let now = Instant::now();
-        assert!(!Handover::default().begin(&at(0), &at(9), now));
-        for (from, to, is_shared) in [(5, 9, true), (3, 5, true), (6, 9, false), (1, 4, false)] {
-            assert_eq!(open_at(5).begin(&at(from), &at(to), now), is_shared, "{from} {to}");
+        for (from, to, end) in [(5, 9, 9), (3, 7, 7), (1, 4, 5), (6, 9, 5)] {
+            let mut handover = open_at(5);
+            handover.begin(&at(from), at(to), now);
+            handover.finish(false, now);
+            assert_eq!((handover.is_shared(), handover.cursor), (from <= 5, Some(at(end))));
         }
     }
 
@@ -179,27 +191,38 @@ mod tests {
     fn a_later_part_removes_the_document_of_an_earlier_one() {
         let (mut handover, now) = (open_at(0), Instant::now());
         for (from, document) in (0..).zip([Some(ProfileDocument::new(ADA.0, ADA.1)), None]) {
-            assert!(handover.begin(&at(from), &at(from + 1), now));
+            handover.begin(&at(from), at(from + 1), now);
             handover.add(ADA, document);
-            handover.finish(at(from + 1), now, now);
+            handover.finish(false, now);
         }
-        let Task::Commit(update, cursor) = handover.next_task(now, now) else { panic!() };
+        let Task::Commit(update, cursor) = handover.next_task(now, true, now) else { panic!() };
         assert_eq!((update.documents, update.removed, cursor), (vec![], vec![ADA], at(2)));
     }
 
     #[test]
-    fn a_slow_reader_is_left_and_its_late_part_refused() {
-        for (share, is_left) in [(20, false), (100, true)] {
-            let (mut handover, start) = (open_at(0), Instant::now());
-            assert!(handover.begin(&at(0), &at(1), start));
-            let (each, mut now) = (Duration::from_millis(1), start);
-            for _ in 0..1_000 {
-                now += each * share;
-                handover.earn(now - each, now);
-            }
-            assert_eq!(matches!(handover.next_task(start, now), Task::Read), is_left);
-            handover.open(at(1));
-            assert_eq!(handover.is_shared(), !is_left);
+    fn a_silent_reader_is_left_and_its_late_part_refused() {
+        let (mut handover, start) = (open_at(0), Instant::now());
+        handover.begin(&at(0), at(9), start);
+        handover.hear(start + SILENCE_MAX / 2);
+        assert!(matches!(handover.next_task(start, true, start + SILENCE_MAX), Task::Wait));
+        assert!(matches!(handover.next_task(start, true, start + SILENCE_MAX * 2), Task::Read));
+        handover.open(at(1));
+        handover.finish(false, start);
+        assert_eq!((handover.is_shared(), handover.cursor), (false, Some(at(1))));
+    }
+
+    #[test]
+    fn readers_with_a_backlog_join_again() {
+        let start = Instant::now();
+        let cases = [(4, false, false), (5, true, true), (8, false, true), (8, true, false)];
+        for (own, is_prompt, joins) in cases {
+            let mut handover = Handover::default();
+            handover.begin(&at(0), at(5), start);
+            handover.open(at(own));
+            let task = handover.next_task(start, is_prompt, start + PATIENCE);
+            handover.finish(true, start);
+            handover.begin(&at(5), at(9), start);
+            assert_eq!((matches!(task, Task::Wait), handover.is_shared()), (joins, joins), "{own}");
         }
     }
 }

@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 use acquaint_access::{Workspace, now};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{ChangedProfile, Customer, FeedPart, Followed, Follower};
+use acquaint_follower::{ChangedProfile, Companion, Customer, FeedPart, Followed, Follower};
 use acquaint_profile::WorkspaceId;
 use acquaint_query::ReadContext;
 use acquaint_search::{ProfileDocument, SearchIndex, Update};
@@ -51,6 +51,8 @@ pub(crate) struct Indexing {
     follower: Follower,
     /// The time from which it has waited for the handover.
     waiting: Option<Instant>,
+    /// Whether its last own read has left changes in the feed.
+    is_behind: bool,
     /// Whether no step has ended yet. After a panic, the handover can be ahead of the index.
     is_new: bool,
     /// None until the feed has given a cursor to begin with.
@@ -91,6 +93,7 @@ impl Indexing {
         Self {
             follower,
             waiting: None,
+            is_behind: false,
             is_new: true,
             progress,
             committed: Instant::now(),
@@ -162,13 +165,14 @@ impl Indexing {
             return Ok(Step::MORE);
         }
         let since = self.waiting.take().unwrap_or_else(Instant::now);
-        let task = search.handover.lock().next_task(since, Instant::now());
+        let is_prompt = !self.is_behind || search.is_awaited();
+        let task = search.handover.lock().next_task(since, is_prompt, Instant::now());
         match (task, self.progress.clone()) {
             (Task::Commit(update, feed), Some(progress)) => {
                 self.commit_handed(search, update, IndexProgress { feed, ..progress })
             }
             (Task::Wait, _) => {
-                self.waiting = Some(since);
+                self.waiting = (!self.follower.is_at_end(&search.local)?).then_some(since);
                 Ok(Step { more: false, indexed: None })
             }
             _ => self.read_feed(search, is_building),
@@ -203,6 +207,7 @@ impl Indexing {
                 }
             };
         let (mut update, more) = (Update::default(), changes.more);
+        self.is_behind = more;
         add_changes(search, changes, &mut progress, &mut update)?;
         add_scan(search, &mut progress, &mut update)?;
         if progress.scans.is_empty() {

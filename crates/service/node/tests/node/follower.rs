@@ -296,7 +296,9 @@ async fn a_backlog_reports_a_profile_once_and_a_later_message_again() {
         let found = part.workspaces.into_values().map(|changes| resolve(&node, changes));
         (found.map(|one| one.customers.len()).sum::<usize>(), part.more)
     };
-    assert_eq!([next(), next()], [(1, true), (0, false)]);
+    assert_eq!(next(), (1, true));
+    ingest(&node, &[track("meanwhile", "newcomer", "Seen")]).await;
+    assert_eq!([next(), next()], [(0, true), (1, false)], "the backlog ends before newer changes");
     ingest(&node, &[track("later", "regular", "Seen")]).await;
     assert_eq!(next(), (1, false));
 }

@@ -300,6 +300,9 @@ impl Evaluation<'_> {
     }
 
     fn evaluate(&mut self, id: IdentifierId, customer: Option<&Customer>) -> Result<(), Error> {
+        if self.evaluated.contains(&id) {
+            return Ok(());
+        }
         self.replace(id, self.rows.customer(id)?, customer)
     }
 
@@ -330,7 +333,9 @@ impl Evaluation<'_> {
             }
         }
         self.progress.timer = self.progress.timer.into_iter().chain(timer(&new)).min();
-        self.writes.push((self.rows.customer_key(id), bytes));
+        if old.is_some() || bytes.is_some() {
+            self.writes.push((self.rows.customer_key(id), bytes));
+        }
         Ok(())
     }
 

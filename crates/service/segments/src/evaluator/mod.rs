@@ -232,7 +232,7 @@ impl State {
         if has_changes {
             self.changed = Some(Instant::now());
         }
-        if shared.as_ref().is_some_and(|shared| !shared.is_continued()) {
+        if shared.as_ref().is_some_and(|shared| shared.has_joined()) {
             self.follower.forget_reported();
         }
         let mut pass_on = |context: &ReadContext<'_>, profile: &ChangedProfile| {
