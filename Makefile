@@ -297,5 +297,5 @@ bench-quick: bench-programs ## Print eight ratios and processor costs, add them 
 	"$(MEASURED)/bench" quick
 
 .PHONY: bench
-bench: bench-programs ## Write docs/benchmarks.md (hours; ONE=help lists the others)
+bench: bench-programs ## Write docs/benchmarks.md (over an hour; ONE=help lists the others)
 	"$(MEASURED)/bench" $(or $(ONE),full)

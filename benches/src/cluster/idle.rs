@@ -9,7 +9,7 @@ use crate::nodes;
 /// The time for all work that follows a start.
 const QUIET_AFTER: Duration = Duration::from_secs(10);
 /// The kernel counts processor time in hundredths of a second.
-const TIME_MIN: Duration = Duration::from_secs(30);
+const TIME_MIN: Duration = Duration::from_secs(10);
 
 pub(crate) async fn measure(time: Duration) {
     let alone = nodes::alone().await;

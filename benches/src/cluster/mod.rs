@@ -24,7 +24,7 @@ use std::time::Duration;
 use crate::{nodes, setting};
 
 pub(crate) async fn run() {
-    let seconds = Duration::from_secs(setting("BENCH_SECONDS", 5) as u64);
+    let seconds = Duration::from_secs(setting("BENCH_SECONDS", 1) as u64);
     let only = std::env::var("BENCH_ONLY").unwrap_or_default();
     let is_wanted = |part: &str| only.is_empty() || only == part;
     println!("three nodes on this machine, {} groups", nodes::GROUPS);
@@ -35,12 +35,12 @@ pub(crate) async fn run() {
         idle::measure(seconds).await;
     }
     if is_wanted("fail-over") {
-        fail_over::measure(setting("BENCH_ROUNDS", 20)).await;
+        fail_over::measure(setting("BENCH_ROUNDS", 5)).await;
     }
     if is_wanted("planned") {
         planned::measure().await;
     }
     if is_wanted("catch-up") {
-        catch_up::measure(setting("BENCH_BYTES", 1_000_000_000) as u64).await;
+        catch_up::measure(setting("BENCH_BYTES", 250_000_000) as u64).await;
     }
 }

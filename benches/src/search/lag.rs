@@ -151,5 +151,5 @@ async fn find(server: &Server, query: &str) -> Vec<String> {
 }
 
 fn seconds() -> Duration {
-    Duration::from_secs(setting("BENCH_SECONDS", 15) as u64)
+    Duration::from_secs(setting("BENCH_SECONDS", 5) as u64)
 }

@@ -18,13 +18,12 @@ use super::options::{
 };
 use super::peers::{self, POSTGRES_EQUAL, POSTGRES_INDEXED, Peer};
 use super::results::{Results, Row};
-use super::{conversation, growth, identity, machine, markdown, pictures, sections, store};
+use super::{growth, identity, machine, markdown, pictures, sections, store};
 use crate::peers::{Etcd, Postgres, Redis};
 use crate::{nodes, program};
 
-/// The length of a cost's measurement and of a conversation, in turns of the other rows.
+/// The length of a cost's measurement, in turns of the other rows.
 const COST_TURNS: u32 = 10;
-const CONVERSATION_TURNS: u32 = 5;
 
 /// Sizes and versions that are only available while servers run.
 #[derive(Default)]
@@ -62,7 +61,6 @@ pub(crate) async fn run(options: &Options) -> Result<(), String> {
     rows.extend(growth::rows(options, dir.path(), &mut known.sizes, &mut runs).await?);
     let long = Options { time: options.time * COST_TURNS, ..options.clone() };
     let costs = Costs::load(&long).await?.measure(&[], &mut runs).await?;
-    rows.extend(conversations(options, dir.path(), &mut runs).await?);
     let results = Results {
         date: machine::date(),
         commit: machine::commit(options),
@@ -105,8 +103,8 @@ fn complete(
         if section.output.is_some() {
             continue;
         }
-        eprintln!("bench {}", section.subcommand);
-        match sections::measure(section, results.profiles) {
+        eprintln!("bench {}, after {:.0} minutes", section.subcommand, results.minutes);
+        match sections::measure(section) {
             Ok(output) => section.output = Some(output),
             Err(reason) => failures.push(format!("`{}` ({reason})", section.subcommand)),
         }
@@ -118,16 +116,6 @@ fn complete(
         return Ok(());
     }
     Err(format!("the report lacks {}: continue with `make bench ONE=resume`", failures.join(", ")))
-}
-
-/// Conversations, on stores that no other row has enlarged.
-async fn conversations(options: &Options, dir: &Path, runs: &mut Runs) -> Result<[Row; 2], String> {
-    let long = Options { time: options.time * CONVERSATION_TURNS, ..options.clone() };
-    let node = Node::start(&binary(), CACHE_BYTES).await?;
-    node.load(options).await?;
-    let postgres = peers::postgres(dir, options).await?;
-    let contexts = conversation::with_contexts(&long, &node, runs).await?;
-    Ok([conversation::with_lookups(&long, &node, &postgres, runs).await?, contexts])
 }
 
 /// Results of a single node.

@@ -1,5 +1,5 @@
-//! Results that take long: sustained ingest, and the effects of ten times the profiles and of huge
-//! customers.
+//! Results that take long: sustained ingest, conversations, and the effects of ten times the
+//! profiles and of huge customers.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -14,7 +14,7 @@ use super::node::{self, Node};
 use super::options::{CACHE_BYTES, Options};
 use super::results::{Part, Row};
 use super::sizes::population_bytes;
-use super::{backlog, peers, sustained};
+use super::{backlog, conversation, peers, sustained};
 
 /// The profiles of the large node, as a multiple of the population.
 const GROWTH: usize = 10;
@@ -22,6 +22,8 @@ const GROWTH: usize = 10;
 const FEW_INTERACTIONS: usize = 10;
 /// The merges of one turn.
 const MERGES: usize = 50;
+/// The length of a conversation, in turns of the other rows.
+const CONVERSATION_TURNS: u32 = 3;
 
 pub(crate) async fn run(options: &Options) -> Result<(), String> {
     let (dir, mut sizes) = (tempfile::tempdir().map_err(|error| error.to_string())?, Vec::new());
@@ -47,6 +49,10 @@ pub(crate) async fn rows(
     let mut rows = vec![measure(lookups, contenders, options.rounds, runs).await?];
     drop(large);
     let postgres = peers::postgres(dir, options).await?;
+    // Before the ingest, which enlarges the stores.
+    let long = Options { time: options.time * CONVERSATION_TURNS, ..options.clone() };
+    let contexts = conversation::with_contexts(&long, &small, runs).await?;
+    rows.extend([conversation::with_lookups(&long, &small, &postgres, runs).await?, contexts]);
     rows.push(sustained::of_full_node(options, dir, &small, &postgres, runs).await?);
     drop(postgres);
     rows.push(sustained::of_core(options, dir, runs).await?);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use acquaint_bench::{Pace, Settings, Workload};
+use acquaint_bench::{Customer, Pace, Settings, Workload};
 
 use super::contender::{Heading, Runs, measure};
 use super::node::{Floor, Node};
@@ -80,6 +80,14 @@ impl Lookups<'_> {
         self.beside_floor(names, Workload::MidConversation, bytes, runs).await
     }
 
+    /// Looks each customer up once, as a node has that has served them for a while.
+    async fn ask_for_all(&self) -> Result<(), String> {
+        let keys = (0..self.options.profiles).map(|number| Customer { number }.key());
+        let keys: Vec<String> = keys.collect();
+        let requests = keys.chunks(100).map(|keys| self.node.target.lookup_many(keys));
+        self.node.answer_bytes(&requests.collect::<Vec<_>>()).await.map(drop)
+    }
+
     /// All results of lookups.
     pub(crate) async fn rows(&self, runs: &mut Runs) -> Result<Vec<Row>, String> {
         let mut rows = vec![self.hot(runs).await?];
@@ -92,11 +100,16 @@ impl Lookups<'_> {
             rows.push(self.beside_floor((id, title), workload, self.answer_bytes, runs).await?);
         }
         let target = &self.node.target;
-        let keys = (0..100).map(|number| acquaint_bench::Customer { number }.key());
+        let keys = (0..100).map(|number| Customer { number }.key());
         let batch = target.lookup_many(&keys.collect::<Vec<_>>());
         let bytes = self.node.answer_bytes(&[batch]).await?;
         let names = ("lookup-batch", "all customers, 100 in a request");
         rows.push(self.beside_floor(names, Workload::LookupBatch, bytes, runs).await?);
+        self.ask_for_all().await?;
+        let names = ("lookup-uniform-again", "all customers, uniform, each asked for before");
+        rows.push(
+            self.beside_floor(names, Workload::LookupUniform, self.answer_bytes, runs).await?,
+        );
         let timelines = self.node.customer_lookups("/timeline?limit=20");
         let bytes = self.node.answer_bytes(&timelines).await?;
         let names = ("timeline", "latest interactions of all customers, Zipf");

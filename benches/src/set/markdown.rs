@@ -12,7 +12,7 @@ use super::prose;
 use super::results::{Cost, Outcome, Part, Results, Row, Section, Spread};
 
 /// The ratios for judging changes: a row, another contender and a description.
-const RATIOS: [(&str, &str, &str); 13] = [
+const RATIOS: [(&str, &str, &str); 14] = [
     ("lookup-hot", "constant bytes", "hot lookup / constant bytes"),
     ("lookup-hot", POSTGRES_LOOKUP, "hot lookup / PostgreSQL join"),
     (
@@ -34,6 +34,7 @@ const RATIOS: [(&str, &str, &str); 13] = [
     ("cluster-ingest-known-1", ETCD_PUT, "three nodes, single messages / etcd put"),
     ("identity-resolve", super::identity::HASH_MAP, "identity in memory / hash map of identifiers"),
     ("lookup-uniform", POSTGRES_LOOKUP, "lookup of all customers / PostgreSQL join"),
+    ("lookup-uniform-again", POSTGRES_LOOKUP, "the same, each asked for before"),
     ("sustained-ingest", POSTGRES_MERGE, "sustained ingest / PostgreSQL resolve-and-merge"),
     ("sustained-ingest", POSTGRES_INDEXED, "sustained ingest / PostgreSQL with search indexes"),
     ("sustained-core", POSTGRES_EQUAL, "sustained ingest without search and measures / PostgreSQL"),
@@ -62,9 +63,6 @@ pub fn report(results: &Results, before: Option<&Results>, pictures: &[Picture])
         table(&mut text, part, &rows, before);
     }
     text.push_str(prose::READING);
-    if results.sections.is_empty() {
-        text.push_str(prose::EARLIER);
-    }
     for one in &results.sections {
         section(&mut text, one);
     }

@@ -76,14 +76,14 @@ impl Options {
     pub fn parse(mode: Mode, arguments: &[String]) -> Result<Self, String> {
         let is_quick = mode == Mode::Quick;
         let (profiles, seconds, rounds) = match mode {
-            Mode::Full | Mode::Growth | Mode::Sustained | Mode::Resume => (100_000.0, 1.0, 5.0),
+            Mode::Full | Mode::Growth | Mode::Sustained | Mode::Resume | Mode::Peers => {
+                (100_000.0, 1.0, 3.0)
+            }
             Mode::Costs => (100_000.0, 10.0, 1.0),
-            Mode::Peers => (100_000.0, 1.0, 3.0),
             Mode::Quick => (20_000.0, 2.0, 3.0),
             Mode::Compare => (20_000.0, 0.5, 20.0),
-            Mode::Conversation | Mode::Sizes | Mode::Variants | Mode::Report => {
-                (100_000.0, 2.0, 5.0)
-            }
+            Mode::Conversation | Mode::Variants => (4_000.0, 1.0, 3.0),
+            Mode::Sizes | Mode::Report => (100_000.0, 2.0, 3.0),
         };
         let base = repository();
         let mut options = Self {
@@ -103,7 +103,7 @@ impl Options {
             command: String::new(),
         };
         options.warm_up = options.time.mul_f64(0.25);
-        let sustained_turns: u32 = if mode == Mode::Peers { 20 } else { 120 };
+        let sustained_turns: u32 = if mode == Mode::Peers { 20 } else { 40 };
         options.sustained = options.time * sustained_turns;
         let set = |name: &str| std::env::var(name).map(|value| format!("{name}={value} "));
         let variables = ["BENCH_PROFILES", "BENCH_SECONDS", "BENCH_ROUNDS"];

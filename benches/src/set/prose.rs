@@ -23,8 +23,6 @@ pub(crate) const OPENING: &str = "\
 - **Closed loop** unless a table says otherwise: each connection sends its next request after the answer.
 ";
 
-/// The figures of separate runs, for results without sections.
-pub(crate) const EARLIER: &str = include_str!("earlier.txt");
 /// The figures that depend on no machine and no build, which end the report.
 pub(crate) const ACCURACY: &str = include_str!("accuracy.txt");
 

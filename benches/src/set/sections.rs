@@ -1,7 +1,7 @@
 //! The sections of the report that quote another subcommand.
 //!
 //! Each runs as a child process on the same measured program. A failure leaves only its own section
-//! missing, because the tables before it have taken an hour.
+//! missing, because the tables before it take long.
 
 use std::process::{Command, Stdio};
 
@@ -10,7 +10,7 @@ use crate::program;
 
 /// The heading, the subcommand and the note of each section, for this number of profiles.
 fn all(profiles: usize) -> [(&'static str, String, &'static str); 13] {
-    let (tenth, half, tenfold) = (profiles / 10, profiles / 2, profiles * 10);
+    let (hundredth, half) = (profiles / 100, profiles / 2);
     [
         ("Sizes", "sizes".into(), "The directory includes the search index and the measures."),
         (
@@ -28,7 +28,7 @@ fn all(profiles: usize) -> [(&'static str, String, &'static str); 13] {
         ),
         (
             "Duplicates",
-            format!("duplicates febrl households match={half} scale={profiles}"),
+            format!("duplicates febrl match={half} scale={profiles}"),
             "A node with its defaults beside Splink with [one configuration](../benches/duplicates/peer.py).\n\
              Neither sees labels. P and R are pairwise precision and recall. Many duplicates in FEBRL\n\
              have another first name or birth date. The matcher allows for relatives, so it never\n\
@@ -38,12 +38,12 @@ fn all(profiles: usize) -> [(&'static str, String, &'static str); 13] {
         ("Segments", format!("segments {profiles}"), "100 segments, and five messages a profile."),
         (
             "Erasure",
-            format!("erasure {profiles} {tenth} {tenfold}"),
+            format!("erasure {profiles} {hundredth} {profiles}"),
             "The lookups ask for other customers, 500 times a second.",
         ),
         (
             "Import",
-            format!("import {profiles} {tenfold}"),
+            format!("import {profiles}"),
             "The rate and the most resident memory of `acquaint import`, beside prepared batches.",
         ),
         ("Backup", format!("backup {profiles}"), "The target is a directory on the node's disk."),
@@ -69,11 +69,11 @@ pub fn planned(profiles: usize) -> Vec<Section> {
 }
 
 /// The output of the subcommand of a section.
-pub(crate) fn measure(section: &Section, profiles: usize) -> Result<String, String> {
+pub(crate) fn measure(section: &Section) -> Result<String, String> {
     let mut command = Command::new(program::this());
-    command.args(section.subcommand.split(' ')).env("BENCH_PROFILES", profiles.to_string());
+    command.args(section.subcommand.split(' '));
     // These have another meaning for each subcommand.
-    for name in ["BENCH_ONLY", "BENCH_SECONDS", "BENCH_ROUNDS"] {
+    for name in ["BENCH_ONLY", "BENCH_PROFILES", "BENCH_SECONDS", "BENCH_ROUNDS"] {
         command.env_remove(name);
     }
     let output = command.stderr(Stdio::inherit()).output().map_err(|error| error.to_string())?;
