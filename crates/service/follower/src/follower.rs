@@ -35,7 +35,7 @@ const CHANGES_ENOUGH: usize = 16_384;
 const REPORTED_MAX: usize = 1 << 20;
 const ANCHORS_MAX: usize = 1 << 19;
 
-/// What was reported, and needs no second report.
+/// The reported profiles and anchors, which need no second report.
 #[derive(Debug, Default)]
 struct Known {
     profiles: BTreeSet<acquaint_identity::IdentifierId>,
