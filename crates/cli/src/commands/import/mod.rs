@@ -6,25 +6,21 @@
 mod choices;
 mod failure;
 mod preview;
+mod reading;
 mod summary;
 
 use std::path::PathBuf;
 
 use acquaint_client::{Client, ClientError};
-use acquaint_import::{
-    Assignment, Dates, Decimal, Exported, File, Formats, Item, Settings, Summary, Warnings,
-    time_zone,
-};
-use anyhow::Context;
+use acquaint_import::{Exported, File, Item, Summary, Warnings};
 use clap::Args;
-use jiff::tz::TimeZone;
 
-use self::choices::{DateOrder, Encoding, Format};
 use self::failure::reported;
+use self::preview::Opened;
+use self::reading::Reading;
 use crate::connect::Connection;
 use crate::exit::{Exit, InvalidArguments};
-use crate::input::Input;
-use crate::terminal::{self, Progress, printable};
+use crate::terminal::Progress;
 
 pub(crate) use acquaint_import::{Entry, Options, Rejects};
 
@@ -36,58 +32,8 @@ pub(crate) struct Arguments {
     file: PathBuf,
     #[command(flatten)]
     connection: Connection,
-    /// Apply the mapping that --dry-run proposes, and print it; other flags take precedence
-    #[arg(long)]
-    auto: bool,
-    /// Format of the file; by default CSV for names with .csv or .tsv, otherwise NDJSON
-    #[arg(long, value_enum)]
-    format: Option<Format>,
-    /// CSV: target of a column, for example "Customer No=userId", "Mail=traits.email",
-    /// "Card=id.loyalty_id", "Total=properties.revenue:number", or "Notes=-" to leave the column
-    /// out; repeatable
-    #[arg(long = "map", value_name = "COLUMN=TARGET", allow_hyphen_values = true, value_parser = Assignment::of_column)]
-    map: Vec<Assignment>,
-    /// CSV: member with the same value in every row, for example type=track or
-    /// "event=Order Completed"; repeatable
-    #[arg(long = "constant", value_name = "TARGET=VALUE", value_parser = Assignment::of_constant)]
-    constants: Vec<Assignment>,
-    /// CSV: delimiter between cells, by default a comma; tab for a tab
-    #[arg(long, value_name = "CHARACTER", value_parser = delimiter)]
-    delimiter: Option<u8>,
-    /// CSV: character before the fraction of numbers, . or ,; with it, numbers may have separators
-    /// between thousands
-    #[arg(long, value_name = "CHARACTER", value_parser = Decimal::parse)]
-    decimal: Option<Decimal>,
-    /// CSV: time zone of times without an offset, such as 31.10.2025 14:05; for example
-    /// Europe/Berlin
-    #[arg(long, value_name = "ZONE", value_parser = time_zone)]
-    timezone: Option<TimeZone>,
-    /// CSV: order of day and month in dates such as 05/10/2025
-    #[arg(long, value_enum)]
-    date_order: Option<DateOrder>,
-    /// Sheet of a workbook, or CSV file of a ZIP archive; by default the first sheet with an
-    /// identifier
-    #[arg(long, value_name = "NAME")]
-    sheet: Option<String>,
-    /// CSV: number of the line with the names of the columns; by default it is found
-    #[arg(long, value_name = "NUMBER")]
-    header_line: Option<u64>,
-    /// CSV: value that means an empty cell, for example NULL; repeatable
-    #[arg(long, value_name = "VALUE")]
-    empty: Vec<String>,
-    /// CSV: what happens to the apostrophe in cells such as '00123; by default keep
-    #[arg(long, value_name = "ACTION", value_parser = ["keep", "strip"])]
-    apostrophes: Option<String>,
-    /// CSV: whether a trait or property that lacks its type stays as text; by default its row is
-    /// rejected
-    #[arg(long, value_name = "ACTION", value_parser = ["reject", "keep"])]
-    odd_cells: Option<String>,
-    /// CSV: what happens to a row that lacks its last cells; by default reject
-    #[arg(long, value_name = "ACTION", value_parser = ["reject", "keep"])]
-    short_rows: Option<String>,
-    /// Encoding of the file; by default UTF-8, or UTF-16 if the file starts like it
-    #[arg(long, value_enum)]
-    encoding: Option<Encoding>,
+    #[command(flatten)]
+    reading: Reading,
     /// Messages per batch, at most 2,500
     #[arg(long, value_name = "NUMBER", default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..=2_500))]
     batch: u32,
@@ -106,7 +52,7 @@ pub(crate) struct Arguments {
     /// out; by default the name of the input with .notes.ndjson, in the current directory
     #[arg(long, value_name = "FILE")]
     notes: Option<PathBuf>,
-    /// Print the first five messages as they would be sent, and for CSV a proposed mapping; send
+    /// Print the effect of the file, its first messages, and for a table a proposed mapping; send
     /// nothing
     #[arg(long)]
     dry_run: bool,
@@ -116,22 +62,20 @@ pub(crate) struct Arguments {
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
+    let settings = arguments.reading.settings(&arguments.file);
+    let client = arguments.connection.client()?;
     if arguments.dry_run {
-        preview::run(&arguments)?;
+        preview::run(settings, &client, arguments.json).await?;
         return Ok(Exit::Success);
     }
-    let client = arguments.connection.client()?;
     // A wrong address is reported at once, not after all retries.
     if let Err(error @ ClientError::Connection { .. }) = client.ready().await {
         return Err(error.into());
     }
-    let input = arguments.open()?;
-    let file = File::open(&arguments.settings(), input.reader).map_err(reported)?;
-    let warned = announce(&arguments, &file)?;
+    let Opened { file, progress, warned } =
+        preview::open(settings, &client, arguments.json).await?;
     let applied = file.words();
-    let bytes_total = input.bytes_total.filter(|_| !file.reads_ahead());
     let File { mut lines, warnings, .. } = file;
-    let progress = Progress::of_bytes(bytes_total, input.bytes_read);
     let path = |given: &Option<PathBuf>, ending| {
         given.clone().unwrap_or_else(|| output_of(&arguments.file, ending))
     };
@@ -182,57 +126,11 @@ pub(crate) async fn load(
     Ok(summary)
 }
 
-/// Prints the mapping of `--auto` and the warnings so far, whose number it returns.
-fn announce(arguments: &Arguments, file: &File) -> anyhow::Result<usize> {
-    if !arguments.json {
-        // A closed pipe would end the program with success, and without the import.
-        let _ = terminal::print(&preview::mapping(arguments, file));
-    }
-    let warned = print_warnings(&file.warnings, 0).len();
-    match file.proposal.as_ref().filter(|proposal| !proposal.missing.is_empty()) {
-        None => Ok(warned),
-        Some(proposal) => {
-            let missing = printable(&proposal.missing.join("; and without "));
-            Err(InvalidArguments(format!("cannot import without {missing}")).into())
-        }
-    }
-}
-
 /// Prints the warnings from the given one on, and returns all.
 fn print_warnings(warnings: &Warnings, first: usize) -> Vec<String> {
     let all = warnings.all();
     all.iter().skip(first).for_each(|text| eprintln!("warning: {text}"));
     all
-}
-
-impl Arguments {
-    fn open(&self) -> anyhow::Result<Input> {
-        Input::open(&self.file).with_context(|| format!("cannot read {}", self.file.display()))
-    }
-
-    fn settings(&self) -> Settings {
-        let dates = Dates { zone: self.timezone.clone(), order: self.date_order.map(Into::into) };
-        let is = |flag: &Option<String>, word| flag.as_ref().map(|given| given == word);
-        Settings {
-            name: self.file.clone(),
-            proposes: self.auto || self.dry_run,
-            format: self.format.map(Into::into),
-            encoding: self.encoding.map(Into::into),
-            sheet: self.sheet.clone(),
-            header_line: self.header_line,
-            delimiter: self.delimiter,
-            map: self.map.clone(),
-            constants: self.constants.clone(),
-            formats: Formats {
-                decimal: self.decimal,
-                dates,
-                empty: self.empty.clone(),
-                strips_apostrophes: is(&self.apostrophes, "strip"),
-                keeps_odd_cells: is(&self.odd_cells, "keep"),
-                keeps_short_rows: is(&self.short_rows, "keep"),
-            },
-        }
-    }
 }
 
 /// In the current directory, since the directory of the input may be read-only.
@@ -241,17 +139,6 @@ fn output_of(path: &std::path::Path, ending: &str) -> PathBuf {
     let mut name = name.to_owned();
     name.push(ending);
     PathBuf::from(name)
-}
-
-fn delimiter(text: &str) -> Result<u8, String> {
-    match text.as_bytes() {
-        b"\\t" | b"tab" => Ok(b'\t'),
-        [byte] if byte.is_ascii() && !byte.is_ascii_alphanumeric() && !b"\"\r\n".contains(byte) => {
-            Ok(*byte)
-        }
-        _ => Err("expected one character, but no letter, digit or quote, for example ; or tab"
-            .to_owned()),
-    }
 }
 
 #[cfg(test)]
@@ -268,15 +155,6 @@ mod tests {
             ("-", "import.rejects.ndjson"),
         ] {
             assert_eq!(output_of(Path::new(file), ".rejects.ndjson"), Path::new(rejects), "{file}");
-        }
-    }
-
-    #[test]
-    fn delimiters_are_single_characters() {
-        assert_eq!(delimiter(";"), Ok(b';'));
-        assert_eq!(delimiter("tab"), Ok(b'\t'));
-        for wrong in ["", ";;", "a", "\"", "\n", "§"] {
-            assert!(delimiter(wrong).is_err(), "{wrong:?}");
         }
     }
 }

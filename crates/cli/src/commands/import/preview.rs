@@ -2,19 +2,52 @@
 //!
 //! The mapping is printed as a command that can be run as it is.
 
-use acquaint_import::{File, Flag};
+use acquaint_client::Client;
+use acquaint_import::{File, Flag, Settings};
+use anyhow::Context;
 use serde_json::{Value, json};
 
 use super::failure::reported;
-use super::{Arguments, print_warnings};
-use crate::terminal::{self, printable, program, quoted};
+use super::print_warnings;
+use crate::exit::InvalidArguments;
+use crate::input::Input;
+use crate::terminal::{self, Progress, printable, program, quoted};
+
+/// A file that can be sent.
+pub(super) struct Opened {
+    pub(super) file: File,
+    pub(super) progress: Progress,
+    /// The number of printed warnings.
+    pub(super) warned: usize,
+}
+
+fn input(settings: &Settings) -> anyhow::Result<Input> {
+    Input::open(&settings.name).with_context(|| format!("cannot read {}", settings.name.display()))
+}
+
+/// Opens a file, and prints the mapping of `--auto` and the warnings so far.
+pub(super) async fn open(settings: Settings, _: &Client, json: bool) -> anyhow::Result<Opened> {
+    let input = input(&settings)?;
+    let file = File::open(&settings, input.reader).map_err(reported)?;
+    if !json {
+        let _ = terminal::print(&mapping(&settings, &file));
+    }
+    let warned = print_warnings(&file.warnings, 0).len();
+    if let Some(proposal) = file.proposal.as_ref().filter(|proposal| !proposal.missing.is_empty()) {
+        let missing = printable(&proposal.missing.join("; and without "));
+        return Err(InvalidArguments(format!("cannot import without {missing}")).into());
+    }
+    let bytes_total = input.bytes_total.filter(|_| !file.reads_ahead());
+    Ok(Opened { file, progress: Progress::of_bytes(bytes_total, input.bytes_read), warned })
+}
 
 /// Prints the preview of a file.
-pub(super) fn run(arguments: &Arguments) -> anyhow::Result<()> {
-    let mut file = File::open(&arguments.settings(), arguments.open()?.reader).map_err(reported)?;
+pub(super) async fn run(mut settings: Settings, _: &Client, json: bool) -> anyhow::Result<()> {
+    settings.proposes = true;
+    let mut file = File::open(&settings, input(&settings)?.reader).map_err(reported)?;
     let lines = file.preview().map_err(reported)?;
     let warnings = print_warnings(&file.warnings, 0);
-    if arguments.json {
+    if json {
         let mut preview = json!({ "lines": lines });
         if let Some(proposal) = &file.proposal {
             preview["layout"] = proposal.layout.into();
@@ -24,7 +57,7 @@ pub(super) fn run(arguments: &Arguments) -> anyhow::Result<()> {
         }
         return terminal::print_json(&preview);
     }
-    let mut text = mapping(arguments, &file);
+    let mut text = mapping(&settings, &file);
     for missing in file.proposal.iter().flat_map(|proposal| &proposal.missing) {
         text.push_str(&format!("missing: {}\n", printable(missing)));
     }
@@ -32,9 +65,9 @@ pub(super) fn run(arguments: &Arguments) -> anyhow::Result<()> {
 }
 
 /// The proposed mapping as a command, if the file is a table.
-pub(super) fn mapping(arguments: &Arguments, file: &File) -> String {
+pub(super) fn mapping(settings: &Settings, file: &File) -> String {
     let Some(proposal) = &file.proposal else { return String::new() };
-    let command = command(&arguments.file.to_string_lossy(), &file.flags());
+    let command = command(&settings.name.to_string_lossy(), &file.flags());
     let command: Vec<String> = command.lines().map(printable).collect();
     format!("proposed mapping for {}:\n\n{}\n\n", proposal.layout, command.join("\n"))
 }
