@@ -3,9 +3,11 @@
 pub(crate) mod kept_rows;
 pub(crate) mod ods_extent;
 mod order_rows;
+mod parquet;
 mod table;
 mod workbook;
 
 pub(crate) use order_rows::OrderRows;
+pub(crate) use parquet::refuse_parquet;
 pub(crate) use table::{Shape, Table, is_address};
 pub(crate) use workbook::{Unpack, is_packed};

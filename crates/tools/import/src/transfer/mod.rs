@@ -1,5 +1,6 @@
 //! The transfer of messages to a node, and its outcome: the summary, rejects and notes.
 
+mod batches;
 mod rejects;
 mod sender;
 mod summary;

@@ -81,6 +81,12 @@ impl Rejects {
         })
     }
 
+    /// Writes out what is buffered: a signal can end the import of a stream at any time.
+    pub(crate) fn flush(&mut self) -> io::Result<()> {
+        let files = [&mut self.rejects].into_iter().chain(&mut self.notes);
+        files.filter_map(|lazy| lazy.file.as_mut()).try_for_each(Write::flush)
+    }
+
     /// The paths of both files, if they were created.
     pub(crate) fn finish(self) -> io::Result<(Option<PathBuf>, Option<PathBuf>)> {
         let notes = self.notes.map(LazyFile::finish).transpose()?;

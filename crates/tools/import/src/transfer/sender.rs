@@ -4,19 +4,16 @@ use std::borrow::Cow;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use acquaint_api::limits::BATCH_BYTES_MAX;
 use acquaint_api::tracking::{Note, RejectReason, Report, Verdict, VerdictKind};
 use acquaint_client::{Client, ClientError};
 use futures::StreamExt;
-use tokio::sync::mpsc;
 
+use super::batches::{Batch, gather};
 use super::rejects::Rejects;
 use super::summary::Summary;
 use crate::error::Error;
 use crate::messages::{Entry, Exported, Item, Reject};
 
-/// An upper bound of the bytes that a batch adds to its messages.
-const ENVELOPE_BYTES: usize = 1_024;
 /// The first delay of a retry; each further one doubles it.
 const BACK_OFF_MIN: Duration = Duration::from_millis(250);
 const BACK_OFF_MAX: Duration = Duration::from_secs(10);
@@ -45,27 +42,6 @@ impl Default for Options {
     }
 }
 
-/// The messages of one request, and the lines rejected between them.
-#[derive(Default)]
-struct Batch {
-    entries: Vec<Entry>,
-    bytes: usize,
-    rejects: Vec<Reject>,
-}
-
-impl Batch {
-    fn has_room_for(&self, entry: &Entry, options: &Options) -> bool {
-        self.entries.is_empty()
-            || (self.entries.len() < options.batch_messages_max
-                && self.bytes + entry.json.len() < BATCH_BYTES_MAX - ENVELOPE_BYTES)
-    }
-
-    fn push(&mut self, entry: Entry) {
-        self.bytes += entry.json.len() + 1;
-        self.entries.push(entry);
-    }
-}
-
 /// A batch with its verdicts.
 struct Answered {
     batch: Batch,
@@ -84,12 +60,8 @@ pub async fn load(
     mut advance: impl FnMut(u64),
 ) -> Result<Summary, Error> {
     let begun = Instant::now();
-    let (sender, receiver) = mpsc::channel(options.batches_in_flight_max);
-    let limits = Options { ..*options };
-    let reading = tokio::task::spawn_blocking(move || gather(source, &limits, &sender));
-    let batches = futures::stream::unfold(receiver, |mut receiver| async move {
-        receiver.recv().await.map(|batch| (batch, receiver))
-    });
+    let (batches, reading) =
+        gather(source, options.batch_messages_max, options.batches_in_flight_max)?;
     let answers = batches
         .map(|batch| send(client, batch, options.retries_max))
         .buffer_unordered(options.batches_in_flight_max);
@@ -100,9 +72,10 @@ pub async fn load(
             answered.map_err(|source| Error::Stopped { lines: summary.lines(), source })?;
         let before = summary.lines();
         count(&answered, &mut summary, &mut rejects)?;
+        rejects.flush()?;
         advance(summary.lines() - before);
     }
-    reading.await?.map_err(Error::Incomplete)?;
+    reading.finish().await?;
     summary.seconds = begun.elapsed().as_secs_f64();
     let reject = |line| {
         summary.rejected += 1;
@@ -111,39 +84,6 @@ pub async fn load(
     summary.restored = exported.restore(client, options.retries_max, reject).await?;
     (summary.rejects_file, summary.notes_file) = rejects.finish()?;
     Ok(summary)
-}
-
-/// Collects lines into batches until the source ends or the transfer fails.
-fn gather(
-    source: impl Iterator<Item = Item>,
-    options: &Options,
-    sender: &mpsc::Sender<Batch>,
-) -> std::io::Result<()> {
-    let mut batch = Batch::default();
-    for item in source {
-        match item? {
-            Ok(entry) => {
-                if !batch.has_room_for(&entry, options)
-                    && sender.blocking_send(std::mem::take(&mut batch)).is_err()
-                {
-                    return Ok(());
-                }
-                batch.push(entry);
-            }
-            Err(reject) => {
-                batch.rejects.push(reject);
-                // Rejects are flushed, too, so that memory stays bounded.
-                if batch.rejects.len() >= options.batch_messages_max
-                    && sender.blocking_send(std::mem::take(&mut batch)).is_err()
-                {
-                    return Ok(());
-                }
-            }
-        }
-    }
-    // The receiver is dropped only after a failed transfer.
-    let _ = sender.blocking_send(batch);
-    Ok(())
 }
 
 async fn send(client: &Client, batch: Batch, retries_max: u32) -> Result<Answered, ClientError> {
@@ -265,25 +205,6 @@ mod tests {
 
     fn entry(line: u64, bytes: usize) -> Entry {
         Entry::new(line, "x".repeat(bytes))
-    }
-
-    fn batches(items: Vec<Item>, messages_max: usize) -> Vec<Batch> {
-        let (sender, mut receiver) = mpsc::channel(1_000);
-        let options = Options { batch_messages_max: messages_max, ..Options::default() };
-        gather(items.into_iter(), &options, &sender).unwrap();
-        drop(sender);
-        std::iter::from_fn(|| receiver.try_recv().ok()).collect()
-    }
-
-    #[test]
-    fn batches_are_bounded_in_messages_and_bytes() {
-        let items = (1..=7).map(|line| Ok(Ok(entry(line, 10)))).collect();
-        let sizes: Vec<usize> = batches(items, 3).iter().map(|batch| batch.entries.len()).collect();
-        assert_eq!(sizes, [3, 3, 1]);
-        let items = (1..=40).map(|line| Ok(Ok(entry(line, 32_000)))).collect();
-        let gathered = batches(items, 1_000);
-        assert!(gathered.iter().all(|batch| batch.bytes < BATCH_BYTES_MAX));
-        assert_eq!(gathered.iter().map(|batch| batch.entries.len()).sum::<usize>(), 40);
     }
 
     #[test]
