@@ -8,6 +8,9 @@ use crate::error::Error;
 use crate::file::File;
 use crate::mapping::Mapping;
 use crate::messages::Lines;
+use crate::tables::workbook::ods_extent;
+use crate::tables::workbook::parts::Parts;
+use crate::tables::workbook::zeros::ZeroFormat;
 use crate::text::{Source, to_utf8};
 
 /// Reads a file to its end. Returns whether it has a message.
@@ -58,5 +61,30 @@ fn proposed_mappings() {
 fn ods_extents() {
     let row = r#"<table:table-row table:number-rows-repeated="90"><table:table-cell office:value="1" table:number-columns-repeated="7"><text:s text:c="3"/></table:table-cell></table:table-row>"#;
     Target::new("extents of ods files", [crate::file_tests::ods_content(row)], 1_000)
-        .test(|input| crate::tables::ods_extent::check(input).is_ok());
+        .test(|input| ods_extent::check(input).is_ok());
+}
+
+#[test]
+fn workbook_parts() {
+    let corpus = [
+        &br#"<workbook><calcPr calcId="1" fullCalcOnLoad="1"/></workbook>"#[..],
+        b"<sst><si><t>a</t></si><si/></sst>",
+        b"\x9f\x01\x08\x02\0\0\0\x01\0\0\0",
+    ];
+    Target::new("parts of workbooks", corpus, 1_000).test(|input| {
+        let names = ["workbook.xml", "sharedStrings.xml", "sharedStrings.bin"];
+        names.map(|name| Parts::default().examine(name, input).is_ok()).contains(&true)
+    });
+}
+
+#[test]
+fn number_formats() {
+    let corpus = ["0000000", "[<=99999]00000;00000\\-0000", "[Red]\"K-\"0#\" \"##_);@"];
+    Target::new("number formats", corpus, 3_000).test(|input| {
+        let Some(format) = ZeroFormat::parse(&String::from_utf8_lossy(input)) else { return false };
+        let shown = format.show(987_654);
+        let mut characters = shown.chars();
+        assert!("987654".chars().all(|digit| characters.any(|one| one == digit)), "{shown}");
+        true
+    });
 }

@@ -1,11 +1,14 @@
 //! The tables of CSV files and workbooks: their header, and their rows alone or by order.
 
 pub(crate) mod kept_rows;
-pub(crate) mod ods_extent;
+mod missing_results;
 mod order_rows;
 mod parquet;
+#[cfg(test)]
+mod stream_tests;
+mod survey_headers;
 mod table;
-mod workbook;
+pub(crate) mod workbook;
 
 pub(crate) use order_rows::OrderRows;
 pub(crate) use parquet::refuse_parquet;

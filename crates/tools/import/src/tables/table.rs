@@ -2,6 +2,7 @@
 //!
 //! - The header is the early row with the most known names.
 //! - Titles, totals, repeated headers and footers are skipped, each with a warning.
+//! - With a complete mapping, a row of a pipe waits for later ones only if it may be a footer.
 //! - In a file that this program wrote, cells lose the apostrophe that kept them text.
 
 use std::cell::LazyCell;
@@ -13,6 +14,8 @@ use acquaint_api::experience::spreadsheet::unescaped;
 use csv::StringRecord;
 
 use super::kept_rows;
+use super::missing_results::{self, MissingResults};
+use super::survey_headers::{SecondLine, has_import_ids};
 use crate::error::Error;
 use crate::mapping::{Layouts, Mapping, Target, WORDS};
 use crate::text::{Row, Rows, Source};
@@ -49,11 +52,13 @@ pub(crate) struct Table {
     is_below: bool,
     /// The columns with identifiers.
     identifiers: Vec<usize>,
+    /// Only a sheet has them.
+    missing_results: Option<MissingResults>,
     warnings: Warnings,
 }
 
 impl Table {
-    /// Reads up to the header.
+    /// Reads the header and the row below it.
     pub(crate) fn open(
         source: Source,
         shape: Shape,
@@ -74,12 +79,18 @@ impl Table {
         let mut ahead: VecDeque<Row> = first.into_iter().collect();
         while wanted.is_none() && !is_rejects && ahead.len() < HEAD_ROWS_MAX {
             let Some(row) = rows.next()? else { break };
+            let is_below_header = ahead.back().is_some_and(|above| {
+                is_mapped_row(above, mapping) && 2 * filled(above).count() > filled(&row).count()
+            });
             ahead.push_back(row);
+            if is_below_header {
+                break;
+            }
         }
         let (index, known) = find_header(&ahead, mapping);
-        for Row { line, content, .. } in ahead.drain(..index) {
-            let text = excerpt(&content);
-            warnings.add(&format!("line {line} is above the header, and is skipped: {text}"));
+        let index = first_line_of_header(&ahead, index, mapping);
+        for row in ahead.drain(..index) {
+            warn_of_skipped(&warnings, &row, "is above the header");
         }
         let (header_line, mut header) = match ahead.pop_front() {
             None => (1, StringRecord::new()),
@@ -93,8 +104,7 @@ impl Table {
             header = header.iter().map(unescaped).collect();
         }
         let is_members = header.iter().eq(MEMBERS_CSV_HEADER.trim_end().split(','));
-        let identifiers = identifier_columns(&header, mapping);
-        Ok(Self {
+        let mut table = Self {
             rows,
             ahead,
             header,
@@ -103,9 +113,62 @@ impl Table {
             is_members,
             is_rejects,
             is_below: false,
-            identifiers,
+            identifiers: Vec::new(),
+            missing_results: None,
             warnings,
-        })
+        };
+        if !is_rejects {
+            table.skip_rest_of_header(mapping)?;
+        }
+        table.identifiers = identifier_columns(&table.header, mapping);
+        if shape.is_sheet {
+            table.check_results(mapping).map_err(|error| Error::Invalid(error.to_string()))?;
+        }
+        Ok(table)
+    }
+
+    /// Skips the further lines of the header of a survey.
+    fn skip_rest_of_header(&mut self, mapping: &Mapping<'_>) -> io::Result<()> {
+        self.read_ahead(1)?;
+        if self.second_line().is_some_and(SecondLine::may_have_questions) {
+            self.read_ahead(2)?;
+        }
+        let Some(second) = self.second_line() else { return Ok(()) };
+        let mut skipped = usize::from(second.is_header(cells_at(&self.ahead, 1)));
+        skipped += usize::from(cells_at(&self.ahead, skipped).is_some_and(has_import_ids));
+        if second.has_parts() {
+            let named = second.with_parts();
+            // Flags for the first line alone stay valid.
+            if is_mapped_header(&named, mapping) || !is_mapped_header(&self.header, mapping) {
+                self.header = named;
+            }
+        }
+        for row in self.ahead.drain(..skipped) {
+            warn_of_skipped(&self.warnings, &row, "continues the header");
+        }
+        Ok(())
+    }
+
+    fn second_line(&self) -> Option<SecondLine<'_>> {
+        Some(SecondLine { header: &self.header, row: cells_at(&self.ahead, 0)? })
+    }
+
+    /// Starts to check the formulas of a sheet. A whole column without results fails at once.
+    fn check_results(&mut self, mapping: &Mapping<'_>) -> io::Result<()> {
+        self.missing_results = Some(MissingResults::new(&self.header, mapping)?);
+        if let Some(first) = self.next_with_data()? {
+            self.ahead.push_front(first);
+        }
+        Ok(())
+    }
+
+    /// Reads until this number of rows is ahead. Returns false if the text ends before.
+    fn read_ahead(&mut self, count: usize) -> io::Result<bool> {
+        while self.ahead.len() < count {
+            let Some(row) = self.rows.next()? else { return Ok(false) };
+            self.ahead.push_back(row);
+        }
+        Ok(true)
     }
 
     pub(crate) fn has_identifier(&self) -> bool {
@@ -118,28 +181,41 @@ impl Table {
 
     /// The next row with data, or `None` at the end.
     pub(crate) fn next(&mut self) -> io::Result<Option<Row>> {
+        let Some(mut row) = self.next_with_data()? else { return Ok(None) };
+        if self.is_members || self.is_rejects {
+            row.cells = row.cells.map(|cells| cells.iter().map(unescaped).collect());
+        }
+        Ok(Some(row))
+    }
+
+    fn next_with_data(&mut self) -> io::Result<Option<Row>> {
         loop {
-            while self.ahead.len() <= FOOTER_ROWS_MAX {
-                let Some(row) = self.rows.next()? else { break };
-                self.ahead.push_back(row);
-            }
+            self.read_ahead(1)?;
             let Some(mut row) = self.ahead.pop_front() else { return Ok(None) };
-            if self.is_members || self.is_rejects {
-                row.cells = row.cells.map(|cells| cells.iter().map(unescaped).collect());
+            if let Some(reason) = self.reason_to_skip(&row)? {
+                warn_of_skipped(&self.warnings, &row, reason);
+                continue;
+            }
+            if let Some(missing_results) = &self.missing_results {
+                missing_results.clear(&mut row)?;
+            }
+            if row.cells.is_err() || filled(&row).next().is_some() {
                 return Ok(Some(row));
             }
-            let kind = match &row.cells {
-                Ok(cells) if *cells == self.header => "repeats the header",
-                Ok(cells) if self.is_total(cells) => "is a row of totals",
-                Ok(_) if self.is_footer(&row) => {
-                    self.is_below = true;
-                    "is below the table"
-                }
-                _ => return Ok(Some(row)),
-            };
-            let (line, text) = (row.line, excerpt(&row.content));
-            self.warnings.add(&format!("line {line} {kind}, and is skipped: {text}"));
         }
+    }
+
+    fn reason_to_skip(&mut self, row: &Row) -> io::Result<Option<&'static str>> {
+        Ok(match &row.cells {
+            _ if self.is_members || self.is_rejects => None,
+            Ok(cells) if *cells == self.header => Some("repeats the header"),
+            Ok(cells) if self.is_total(cells) => Some("is a row of totals"),
+            Ok(_) if self.is_footer(row)? => {
+                self.is_below = true;
+                Some("is below the table")
+            }
+            _ => None,
+        })
     }
 
     /// A label and numbers. A customer with the name Total has an identifier beside it.
@@ -158,22 +234,46 @@ impl Table {
     }
 
     /// One of the last lines, which are single texts, if one of them reads like a footer.
-    fn is_footer(&self, row: &Row) -> bool {
-        let rest = || [row].into_iter().chain(&self.ahead);
-        let is_known = |row: &Row| WORDS.patterns.footer.is_in(&row.content);
-        let is_text = |row: &Row| {
-            let is_short = row.cells.as_ref().is_ok_and(|cells| cells.len() < self.header.len());
-            is_known(row) && (is_short || filled(row).count() == 1) && !filled(row).any(is_address)
-                || filled(row).count() == 1
-                    && !row.content.contains('@')
-                    && (is_short || row.content.contains(' '))
-                    && row.content.contains(char::is_alphabetic)
-        };
-        self.header.len() > 1
-            && self.ahead.len() < FOOTER_ROWS_MAX
-            && rest().all(is_text)
-            && (self.is_below || rest().any(is_known))
+    fn is_footer(&mut self, row: &Row) -> io::Result<bool> {
+        if self.header.len() <= 1 || !self.may_be_footer(row) {
+            return Ok(false);
+        }
+        for index in 0..FOOTER_ROWS_MAX {
+            if !self.read_ahead(index + 1)? {
+                let mut rest = [row].into_iter().chain(&self.ahead);
+                return Ok(self.is_below || rest.any(reads_like_footer));
+            }
+            if !self.may_be_footer(&self.ahead[index]) {
+                break;
+            }
+        }
+        Ok(false)
     }
+
+    fn may_be_footer(&self, row: &Row) -> bool {
+        let is_short = row.cells.as_ref().is_ok_and(|cells| cells.len() < self.header.len());
+        let is_single = filled(row).take(2).count() == 1;
+        (is_short || is_single) && reads_like_footer(row) && !filled(row).any(is_address)
+            || is_single
+                && !row.content.contains('@')
+                && (is_short || row.content.contains(' '))
+                && row.content.contains(char::is_alphabetic)
+    }
+}
+
+fn reads_like_footer(row: &Row) -> bool {
+    // A formula without a result has no words, like a rule, but can be an identifier.
+    WORDS.patterns.footer.is_in(&row.content)
+        && filled(row).any(|cell| cell != missing_results::MARK)
+}
+
+fn warn_of_skipped(warnings: &Warnings, row: &Row, reason: &str) {
+    let text = excerpt(&row.content).replace(missing_results::MARK, "");
+    warnings.add(&format!("line {} {reason}, and is skipped: {text}", row.line));
+}
+
+fn cells_at(rows: &VecDeque<Row>, index: usize) -> Option<&StringRecord> {
+    rows.get(index)?.cells.as_ref().ok()
 }
 
 fn filled(row: &Row) -> impl Iterator<Item = &str> {
@@ -184,6 +284,28 @@ fn filled(row: &Row) -> impl Iterator<Item = &str> {
 pub(crate) fn is_address(cell: &str) -> bool {
     let parts = cell.split_once('@').filter(|_| !cell.contains(' '));
     parts.is_some_and(|(mailbox, domain)| !mailbox.is_empty() && domain.contains('.'))
+}
+
+fn is_mapped(name: &str, mapping: &Mapping<'_>) -> bool {
+    mapping.target_of(name).is_some() || name.parse::<Target>().is_ok()
+}
+
+fn is_mapped_header(names: &StringRecord, mapping: &Mapping<'_>) -> bool {
+    names.iter().map(str::trim).all(|name| name.is_empty() || is_mapped(name, mapping))
+}
+
+fn is_mapped_row(row: &Row, mapping: &Mapping<'_>) -> bool {
+    row.cells.as_ref().is_ok_and(|names| is_mapped_header(names, mapping))
+}
+
+/// The second line of a survey can have more known names than the first. It is the header only if
+/// the flags name its columns.
+fn first_line_of_header(rows: &VecDeque<Row>, found: usize, mapping: &Mapping<'_>) -> usize {
+    let above = found.checked_sub(1).and_then(|index| cells_at(rows, index));
+    let Some((header, row)) = above.zip(cells_at(rows, found)) else { return found };
+    let is_second = SecondLine { header, row }.is_header(cells_at(rows, found + 1));
+    let is_named = is_mapped_header(row, mapping) && !is_mapped_header(header, mapping);
+    found - usize::from(is_second && !is_named)
 }
 
 /// The index of the header, and the number of its known names.
@@ -198,8 +320,7 @@ fn find_header(rows: &VecDeque<Row>, mapping: &Mapping<'_>) -> (usize, usize) {
         if has_address && is_wide && (best_score.0 > 1 || names.len() > 2) {
             break;
         }
-        let is_mapped =
-            |name: &str| mapping.target_of(name).is_some() || name.parse::<Target>().is_ok();
+        let is_mapped = |name: &str| is_mapped(name, mapping);
         if index == 0 && is_wide && names.iter().all(|name| is_mapped(name)) {
             return (0, names.len());
         }

@@ -11,10 +11,9 @@ use std::iter;
 
 use encoding_rs::{DecoderResult, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
+use super::start::{has_line, read_start};
 use crate::error::Error;
 
-/// The bytes that are read before the encoding is known.
-const HEAD_BYTES: u64 = 4_096;
 /// Never part of UTF-8.
 const INVALID: u8 = 0xff;
 /// The bytes without a character in Windows-1252. `encoding_rs` reads them as control characters.
@@ -48,10 +47,9 @@ impl Encoding {
     }
 }
 
-/// The input as UTF-8, without a byte-order mark.
+/// The input as UTF-8, without a byte-order mark. Its first buffer has the first line, or 4 KiB.
 pub(crate) fn to_utf8(mut source: Source, given: Option<Encoding>) -> Result<Source, Error> {
-    let mut head = Vec::new();
-    source.by_ref().take(HEAD_BYTES).read_to_end(&mut head)?;
+    let mut head = read_start(&mut source, has_line)?;
     let (encoding, mark_bytes) = detect(&head, given).map_err(Error::Invalid)?;
     head.drain(..mark_bytes);
     let source = Cursor::new(head).chain(source);

@@ -4,6 +4,7 @@ mod csv_rows;
 mod encoding;
 mod gzip;
 mod json_values;
+mod start;
 mod text_lines;
 
 pub(crate) use csv_rows::{Row, Rows, not_utf8};

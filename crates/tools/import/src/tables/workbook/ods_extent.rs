@@ -8,14 +8,10 @@ use std::io::BufRead;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
-use super::workbook::{Reason, check_size};
+use super::{CELLS_MAX, Reason, check_size};
 
-/// The part of the archive that has the sheets.
-pub(super) const CONTENT: &str = "content.xml";
-/// The limit of the cells of all sheets, each from `A1` to its last row and column with a value.
-const CELLS_MAX: u64 = 8_000_000;
-
-/// Checks that the sheets fit into the limits once their repetitions are written out.
+/// Checks that the sheets fit into the limits once their repetitions are written out. Each
+/// counts from `A1` to its last row and column with a value.
 pub(crate) fn check(content: impl BufRead) -> Result<(), Reason> {
     let mut reader = Reader::from_reader(content);
     reader.config_mut().expand_empty_elements = true;

@@ -1,0 +1,181 @@
+//! The cells of a sheet as CSV in a temporary file.
+//!
+//! - Numbers have the 15 digits that a spreadsheet shows. No row is shorter than one above it.
+//! - Derived ids depend on these texts. Leading zeros are therefore kept only on request, and are
+//!   otherwise warned of.
+
+use std::collections::BTreeMap;
+
+use calamine::{Data, ExcelDateTime, ExcelDateTimeType};
+use jiff::SignedDuration;
+use jiff::civil::date;
+use tempfile::SpooledTempFile;
+
+use super::parts::check_number;
+use super::zeros::ZeroFormat;
+use super::{CELLS_MAX, Reason, check_size};
+use crate::disk_map::{of_spool, spool};
+use crate::tables::missing_results;
+use crate::values::numbers::Decimal;
+
+/// The limit of a sheet in Excel.
+const COLUMNS_MAX: u64 = 16_384;
+const DAY_SECONDS: f64 = 86_400.0;
+
+/// The row and the column of a cell, from 0.
+pub(super) type Position = (u32, u32);
+
+/// A sheet as text.
+pub(super) struct Sheet {
+    pub(super) text: SpooledTempFile,
+    pub(super) warnings: Vec<String>,
+}
+
+/// Writes cells as rows.
+pub(super) struct SheetText {
+    writer: csv::Writer<SpooledTempFile>,
+    decimal: Option<Decimal>,
+    keeps_zeros: bool,
+    row: u32,
+    cells: Vec<String>,
+    bytes: u64,
+    filled_cells: u64,
+    /// By column, the first row whose leading zeros were left out.
+    lost_zeros: BTreeMap<u32, u32>,
+    /// Whether the format of a whole number is unknown.
+    may_have_lost_zeros: bool,
+}
+
+impl SheetText {
+    pub(super) fn new(delimiter: u8, decimal: Option<Decimal>, keeps_zeros: bool) -> Self {
+        let writer =
+            csv::WriterBuilder::new().delimiter(delimiter).flexible(true).from_writer(spool());
+        Self {
+            writer,
+            decimal,
+            keeps_zeros,
+            row: 0,
+            cells: Vec::new(),
+            bytes: 0,
+            filled_cells: 0,
+            lost_zeros: BTreeMap::new(),
+            may_have_lost_zeros: false,
+        }
+    }
+
+    pub(super) fn put(
+        &mut self,
+        position: Position,
+        value: &Data,
+        format: Option<&ZeroFormat>,
+    ) -> Result<(), Reason> {
+        let text = cell_text(value, self.decimal);
+        let shown = format.and_then(|format| Some(format.show(text.parse().ok()?)));
+        match shown.filter(|shown| *shown != text) {
+            Some(shown) if self.keeps_zeros => return self.put_text(position, shown),
+            Some(_) => {
+                let (row, column) = position;
+                self.lost_zeros.entry(column).or_insert(row);
+            }
+            None => {}
+        }
+        self.put_text(position, text)
+    }
+
+    pub(super) fn put_of_unknown_format(
+        &mut self,
+        position: Position,
+        value: &Data,
+    ) -> Result<(), Reason> {
+        self.may_have_lost_zeros |= match value {
+            Data::Float(number) => number.fract() == 0.0,
+            other => matches!(other, Data::Int(_)),
+        };
+        self.put(position, value, None)
+    }
+
+    pub(super) fn put_missing_result(&mut self, position: Position) -> Result<(), Reason> {
+        self.put_text(position, missing_results::MARK.to_owned())
+    }
+
+    pub(super) fn finish(mut self) -> Result<Sheet, Reason> {
+        self.end_row()?;
+        let lost = self.lost_zeros.iter().map(|(column, row)| {
+            let (column, row) = (column + 1, row + 1);
+            format!(
+                "column {column} is read without the leading zeros of its number format, first in \
+                 row {row}; save the table as CSV to keep them"
+            )
+        });
+        let mut warnings: Vec<String> = lost.collect();
+        if self.may_have_lost_zeros {
+            let warning = "number formats are read only from xlsx files; if ids or postal codes \
+                           show leading zeros, save the table as CSV";
+            warnings.push(warning.to_owned());
+        }
+        let text = self.writer.into_inner().map_err(|error| of_spool(error.into_error()))?;
+        Ok(Sheet { text, warnings })
+    }
+
+    fn put_text(&mut self, (row, column): Position, text: String) -> Result<(), Reason> {
+        if text.is_empty() {
+            return Ok(());
+        }
+        if row < self.row {
+            return Err(format!("row {} is out of order", row + 1).into());
+        }
+        self.filled_cells += 1;
+        check_number("cells", self.filled_cells, CELLS_MAX)?;
+        check_number("columns", u64::from(column) + 1, COLUMNS_MAX)?;
+        while self.row < row {
+            self.end_row()?;
+        }
+        self.bytes += text.len() as u64;
+        self.cells.resize(self.cells.len().max(column as usize + 1), String::new());
+        self.cells[column as usize] = text;
+        check_size(self.bytes)
+    }
+
+    fn end_row(&mut self) -> Result<(), Reason> {
+        self.writer.write_record(self.cells.iter_mut().map(std::mem::take))?;
+        self.row += 1;
+        self.bytes += self.cells.len() as u64 + 1;
+        check_size(self.bytes)
+    }
+}
+
+fn cell_text(value: &Data, decimal: Option<Decimal>) -> String {
+    match value {
+        // Its last digits are lost, and this form is no identifier.
+        Data::Float(number) if number.abs() >= 1e15 => format!("{number:.14E}").replace('E', "E+"),
+        Data::Float(number) => {
+            let text = format!("{number:.14e}").parse().unwrap_or(*number).to_string();
+            if decimal == Some(Decimal::Comma) { text.replace('.', ",") } else { text }
+        }
+        Data::DateTime(time) if time.is_duration() || time.as_f64().abs() < 1.0 => {
+            let seconds = seconds(time);
+            format!("{:02}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
+        }
+        Data::DateTime(time) => date_text(time).trim_end_matches(" 00:00:00").to_owned(),
+        other => other.to_string(),
+    }
+}
+
+fn seconds(time: &ExcelDateTime) -> i64 {
+    (time.as_f64() * DAY_SECONDS).round() as i64
+}
+
+fn date_text(time: &ExcelDateTime) -> String {
+    let days = time.as_f64();
+    if days > 0.0 {
+        let (year, month, day, hour, minute, second, _) = time.to_ymd_hms_milli();
+        return format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}");
+    }
+    // The library neither counts back from the epoch of a workbook, nor names it.
+    let is_from_1904 = *time == ExcelDateTime::new(days, ExcelDateTimeType::DateTime, true);
+    let epoch = if is_from_1904 { date(1904, 1, 1) } else { date(1899, 12, 30) };
+    match epoch.at(0, 0, 0, 0).checked_add(SignedDuration::from_secs(seconds(time))) {
+        Ok(earlier) => earlier.strftime("%Y-%m-%d %H:%M:%S").to_string(),
+        Err(_) => days.to_string(),
+    }
+}
