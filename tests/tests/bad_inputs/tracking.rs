@@ -65,7 +65,7 @@ fn bodies() -> Vec<Row> {
             r#"{"batch":[]}{"batch":[]}"#,
             Refused(400, "invalid_json"),
         ),
-        post("a list instead of an object", batch, "[]", Refused(400, "invalid_request")),
+        post("a list of a number", batch, "[7]", Rejected("not_an_object")),
         post("a number instead of an object", batch, "7", Refused(400, "invalid_request")),
         post("an object without a batch", batch, "{}", Refused(400, "invalid_request")),
         post(

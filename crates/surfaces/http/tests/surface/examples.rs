@@ -81,7 +81,8 @@ pub(crate) fn example(method: &str, path: &str, operation: &Value) -> (String, S
     let body = match operation["requestBody"].is_null() {
         true => String::new(),
         false => {
-            assert!(body["schema"]["$ref"].is_string(), "{method} {path} has no typed body");
+            let schema = body["schema"].pointer("/oneOf/0").unwrap_or(&body["schema"]);
+            assert!(schema["$ref"].is_string(), "{method} {path} has no typed body");
             assert!(body["example"].is_object(), "{method} {path} has no example of its body");
             body["example"].to_string()
         }

@@ -132,3 +132,18 @@ async fn a_batch_lookup_has_the_preferences_of_a_single_read() {
         json!([{"channel": "email"}, {"channel": "email", "size": "s"}, null])
     );
 }
+
+#[tokio::test]
+async fn a_batch_can_be_a_list_or_lines() {
+    let surface = Surface::open().await;
+    let [a, b] = ["a", "b"].map(|id| json!({"type": "page", "userId": "ada", "messageId": id}));
+    for (body, expected) in [
+        (format!("{{\"type\n{a}\n\n{b}\n"), ["rejected", "accepted", "accepted"]),
+        (format!("[{a}, 7, {b}]"), ["duplicate", "rejected", "duplicate"]),
+    ] {
+        assert_eq!(surface.ask("POST /v1/batch", "", body.clone()).await.status, 401);
+        let answer = surface.ask("POST /v1/batch", BASIC, body).await.json();
+        let verdicts = answer["verdicts"].as_array().unwrap().iter().map(|one| &one["verdict"]);
+        assert_eq!(verdicts.collect::<Vec<_>>(), expected);
+    }
+}

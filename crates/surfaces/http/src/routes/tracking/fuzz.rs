@@ -25,14 +25,16 @@ fn bodies() -> Vec<String> {
     let valid = examples.iter().filter(|example| example["series"].is_null());
     let repaired =
         r#"{"context":[],"batch":[{"type":"page","userId":"u","properties":{"a":NaN}}]}"#;
-    batches.chain(valid.map(Value::to_string)).chain([format!("\u{feff}{repaired}")]).collect()
+    let few = &messages[..3];
+    let others = [format!("\u{feff}{repaired}"), few.join("\n"), format!("[{}]", few.join(","))];
+    batches.chain(valid.map(Value::to_string)).chain(others).collect()
 }
 
 /// A valid batch has one result for each of its messages.
 fn check_batch(body: &[u8]) -> bool {
     let read = batch(body);
     let json: Value = serde_json::from_slice(body).unwrap_or(json!(null));
-    if let Some(messages) = json["batch"].as_array() {
+    if let Some(messages) = json["batch"].as_array().or(json.as_array()) {
         match &read {
             Ok(parsed) => assert_eq!(parsed.messages.len(), messages.len()),
             Err(failure) => assert_eq!(failure.code, ErrorCode::TooLarge, "{failure:?}"),

@@ -1,5 +1,6 @@
 //! The tracking API of the SDKs of Segment and RudderStack.
 
+mod batch_forms;
 pub(crate) mod cors;
 mod endpoints;
 mod error_schema;

@@ -10,20 +10,16 @@
 //! - A batch is only split at first. Each message is parsed when it is taken, and the defaults with
 //!   the first one. So nothing is if the request is refused for its key, its rate or its memory.
 
-use std::collections::BTreeMap;
 use std::vec;
 
 use acquaint_api::ErrorCode;
-use acquaint_api::limits::{
-    BATCH_BYTES_MAX, BATCH_CONTEXT_BYTES_MAX, BATCH_MESSAGES_MAX, BATCH_PARSED_BYTES_MAX,
-    OBJECT_MEMBERS_MAX,
-};
-use acquaint_api::tracking::json::{ReadJson, items, members, parsed_bytes, read_json};
+use acquaint_api::limits::{BATCH_BYTES_MAX, BATCH_CONTEXT_BYTES_MAX, BATCH_PARSED_BYTES_MAX};
+use acquaint_api::tracking::json::{ReadJson, parsed_bytes, read_json};
 use acquaint_api::tracking::{Message, MessageKind, Rejection, parse_message};
 use bytes::Bytes;
-use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
 
+use super::batch_forms::{BatchTexts, invalid_json};
 use crate::failure::Failure;
 
 /// The maximum size of the `sentAt` of a batch, which every message copies. A larger one is left
@@ -75,31 +71,7 @@ pub(crate) fn single(bytes: &[u8], kind: MessageKind) -> Result<Parsed, Failure>
 
 /// Splits the body of a batch into its messages.
 pub(crate) fn split_batch(body: &Bytes) -> Result<Parsed<BatchMessages>, Failure> {
-    let bytes = without_mark(body);
-    let members: Members<'_> = members(bytes)
-        .ok_or_else(|| match serde_json::from_slice::<IgnoredAny>(bytes) {
-            Ok(_) if bytes.trim_ascii_start().starts_with(b"{") => {
-                let message =
-                    format!("the batch exceeds the limit of {OBJECT_MEMBERS_MAX} members");
-                Failure::new(ErrorCode::TooLarge, message)
-            }
-            Ok(_) => invalid("invalid batch: expected a JSON object"),
-            Err(error) => invalid_json(&error),
-        })?
-        .into_iter()
-        .collect();
-    let list = members
-        .get("batch")
-        .ok_or_else(|| invalid("missing `batch`: expected a list of messages"))?;
-    let list = items(list).ok_or_else(|| match serde_json::from_slice::<IgnoredAny>(list) {
-        Ok(_) => invalid("invalid `batch`: expected a list of messages"),
-        Err(error) => invalid_json(&error),
-    })?;
-    if list.len() > BATCH_MESSAGES_MAX {
-        let message =
-            format!("batch of {} messages exceeds the limit of {BATCH_MESSAGES_MAX}", list.len());
-        return Err(Failure::new(ErrorCode::TooLarge, message));
-    }
+    let BatchTexts { members, list } = BatchTexts::of(without_mark(body))?;
     let context_bytes = members.get("context").map_or(0, |text| text.len());
     if context_bytes > BATCH_BYTES_MAX {
         let message =
@@ -140,9 +112,6 @@ pub(super) fn batch(bytes: &[u8]) -> Result<Parsed, Failure> {
     let Parsed { write_key, messages, .. } = split_batch(&Bytes::copy_from_slice(bytes))?;
     Ok(Parsed { write_key, messages: messages.collect(), text_bytes: 0 })
 }
-
-/// The texts of the members of a batch.
-type Members<'a> = BTreeMap<String, &'a [u8]>;
 
 /// The text without the byte order mark that some clients write.
 fn without_mark(bytes: &[u8]) -> &[u8] {
@@ -218,19 +187,11 @@ fn absent(is_repaired: bool) -> ReadJson {
     ReadJson { value: Value::Null, is_repaired }
 }
 
-fn invalid(message: impl Into<String>) -> Failure {
-    Failure::new(ErrorCode::InvalidRequest, message.into())
-}
-
-fn invalid_json(error: &serde_json::Error) -> Failure {
-    Failure::new(ErrorCode::InvalidJson, format!("invalid JSON in the request body: {error}"))
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use acquaint_api::limits::MESSAGE_BYTES_MAX;
+    use acquaint_api::limits::{BATCH_MESSAGES_MAX, MESSAGE_BYTES_MAX};
     use acquaint_api::tracking::{Note, RejectReason};
     use serde_json::json;
 
@@ -339,7 +300,7 @@ mod tests {
         for body in ["", "{", "{\"batch\":[1,]}", "{\"batch\":[]} x", "nul", "[[[["] {
             refused(body, ErrorCode::InvalidJson);
         }
-        for body in ["[]", "7", "{}", "{\"batch\":{}}", "{\"batch\":null}", "{\"batch\":\"[]\"}"] {
+        for body in ["7", "{}", "{\"batch\":{}}", "{\"batch\":null}", "{\"batch\":\"[]\"}"] {
             refused(body, ErrorCode::InvalidRequest);
         }
     }

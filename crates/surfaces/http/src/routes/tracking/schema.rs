@@ -8,7 +8,9 @@
 use acquaint_api::tracking::MessageKind;
 use serde_json::{Value, json};
 use utoipa::ToSchema;
-use utoipa::openapi::{Components, ComponentsBuilder};
+use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
+use utoipa::openapi::schema::{Array, OneOfBuilder, Schema};
+use utoipa::openapi::{Components, ComponentsBuilder, ContentBuilder, Ref, RefOr, Required};
 
 use super::endpoints::Endpoint;
 
@@ -160,7 +162,32 @@ pub(crate) fn components() -> Components {
     add::<SdkMetricsAnswer>(add::<SdkMetrics>(builder)).build()
 }
 
+/// A schema cannot describe lines, and the server ignores the media type.
+const BATCH_FORMS: &str = "An object with `batch`, a list of messages, or NDJSON: one message per \
+    line, with a verdict for each line that is not blank. The content decides, not `Content-Type`. \
+    Only the object with `batch` can have the write key in the body.";
+
 impl Endpoint {
+    /// The body in the document.
+    pub(super) fn request_body(self) -> RequestBody {
+        let (name, example) = self.body();
+        let named = Ref::from_schema_name(name);
+        let (schema, description) = match self {
+            Self::Batch => {
+                let list = Schema::Array(Array::new(Ref::from_schema_name(BatchMessage::name())));
+                let forms = OneOfBuilder::new().item(named).item(list).build();
+                (RefOr::T(Schema::OneOf(forms)), Some(BATCH_FORMS))
+            }
+            Self::Single(_) | Self::SdkMetrics => (RefOr::Ref(named), None),
+        };
+        let json = ContentBuilder::new().schema(Some(schema)).example(Some(example)).build();
+        RequestBodyBuilder::new()
+            .description(description)
+            .content("application/json", json)
+            .required(Some(Required::True))
+            .build()
+    }
+
     /// The name of the schema of the body, and an example.
     pub(super) fn body(self) -> (&'static str, Value) {
         let Self::Single(kind) = self else {
