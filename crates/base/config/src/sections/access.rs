@@ -37,6 +37,9 @@ pub struct WorkspaceConfig {
     /// By default an existing workspace keeps its setting, and a new one has `true`.
     #[serde(default)]
     pub login_addresses: Option<bool>,
+    /// Whether `properties.email` of an event identifies its customer.
+    #[serde(default)]
+    pub email_in_properties: bool,
     /// Additional namespaces. They cannot change after the workspace is created.
     #[serde(default, rename = "namespace")]
     pub namespaces: Vec<NamespaceConfig>,

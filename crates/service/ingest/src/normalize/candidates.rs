@@ -5,6 +5,9 @@
 //!   message.
 //! - *Attributes* also identify: the email and the phone in the traits, the ids of the device, and
 //!   `context.externalId`. An invalid value remains an attribute, and identifies no customer.
+//! - Segment's types of external ids, such as `ios.id`, are translated and count as attributes.
+//! - A push token identifies if the workspace has the namespace `push_token`, and
+//!   `properties.email` if it has the setting `email_in_properties`.
 //! - The traits of a `group` call describe the group, so they identify no customer.
 //! - A field with two email addresses or phone numbers provides both.
 //! - A login that is an email address also identifies by this address, if the message has no other.
@@ -12,6 +15,7 @@
 
 use acquaint_api::tracking::{Message, MessageKind};
 use acquaint_profile::{Identifier, Namespaces};
+use acquaint_query::profile_api::namespace_of;
 use serde_json::{Map, Value};
 
 use super::rudderstack;
@@ -43,7 +47,11 @@ pub(crate) struct Candidate {
 }
 
 /// All candidates of a message, in no particular order.
-pub(crate) fn candidates(message: &Message, namespaces: &Namespaces) -> Vec<Candidate> {
+pub(crate) fn candidates(
+    message: &Message,
+    namespaces: &Namespaces,
+    email_in_properties: bool,
+) -> Vec<Candidate> {
     let mut found = Vec::new();
     let mut stated = |namespace: &str, value: &Option<String>| {
         if let Some(value) = value {
@@ -66,7 +74,11 @@ pub(crate) fn candidates(message: &Message, namespaces: &Namespaces) -> Vec<Cand
         reachable_at(traits, &mut found);
     }
     if let Some(Value::Object(device)) = message.context.get("device") {
-        device_ids(device, &mut found);
+        device_ids(device, namespaces, &mut found);
+    }
+    if email_in_properties && message.kind == MessageKind::Track {
+        let email = scalar(message.properties.get("email"));
+        found.extend(email.map(|email| candidate("email", &email, Role::Attribute)));
     }
     let mut found: Vec<Candidate> =
         found.into_iter().flat_map(|candidate| split(candidate, namespaces)).collect();
@@ -144,15 +156,19 @@ fn external_ids(message: &Message, namespaces: &Namespaces, found: &mut Vec<Cand
         let of_users =
             matches!(entry.get("collection").and_then(Value::as_str), None | Some("users"));
         let plain = matches!(entry.get("encoding").and_then(Value::as_str), None | Some("none"));
-        let Some(namespace) = entry.get("type").and_then(Value::as_str) else {
+        let Some(kind) = entry.get("type").and_then(Value::as_str) else {
             continue;
+        };
+        let (namespace, role) = match namespaces.get(kind) {
+            Some(_) => (kind, Role::Stated),
+            None => (namespace_of(kind), Role::Attribute),
         };
         if let Some(value) = scalar(entry.get("id"))
             && of_users
             && plain
             && namespaces.get(namespace).is_some()
         {
-            found.push(candidate(namespace, &value, Role::Stated));
+            found.push(candidate(namespace, &value, role));
         }
     }
 }
@@ -165,9 +181,14 @@ fn reachable_at(traits: &Map<String, Value>, found: &mut Vec<Candidate>) {
     }
 }
 
-fn device_ids(device: &Map<String, Value>, found: &mut Vec<Candidate>) {
+fn device_ids(device: &Map<String, Value>, namespaces: &Namespaces, found: &mut Vec<Candidate>) {
     if let Some(value) = scalar(device.get("id")) {
         found.push(candidate("device_id", &value, Role::Attribute));
+    }
+    if namespaces.get("push_token").is_some()
+        && let Some(value) = scalar(device.get("token"))
+    {
+        found.push(candidate("push_token", &value, Role::Attribute));
     }
     let may_track = device.get("adTrackingEnabled") != Some(&Value::Bool(false));
     if let Some(value) = scalar(device.get("advertisingId"))
@@ -198,7 +219,7 @@ mod tests {
 
     fn check(message: Value, expected: &[(&str, &str)]) {
         let parsed = Message::from_json(message.clone(), None).unwrap();
-        let mut found: Vec<_> = candidates(&parsed, &Namespaces::builtin())
+        let mut found: Vec<_> = candidates(&parsed, &Namespaces::builtin(), false)
             .into_iter()
             .map(|candidate| (candidate.namespace, candidate.value))
             .collect();

@@ -104,6 +104,7 @@ fn default_workspace() -> WorkspaceConfig {
         secret: None,
         region: Region::default().to_string(),
         login_addresses: None,
+        email_in_properties: false,
         namespaces: Vec::new(),
         identity_rules: None,
         privacy: None,

@@ -24,11 +24,13 @@ use crate::{Query, profile_key};
 const PAGE_MAX: usize = 100;
 
 /// The types of ids that Segment names differently, with their namespaces.
-const ID_TYPES: [(&str, &str); 5] = [
+const ID_TYPES: [(&str, &str); 7] = [
     ("ios.id", "device_id"),
     ("android.id", "device_id"),
     ("ios.idfa", "advertising_id"),
     ("android.idfa", "advertising_id"),
+    ("ios.push_token", "push_token"),
+    ("android.push_token", "push_token"),
     ("phone_number", "phone"),
 ];
 
@@ -146,7 +148,8 @@ impl Cursor {
     }
 }
 
-fn namespace_of(kind: &str) -> &str {
+/// The namespace for a type of Segment's ids. Any other type is returned as it is.
+pub fn namespace_of(kind: &str) -> &str {
     ID_TYPES.iter().find(|(known, _)| *known == kind).map_or(kind, |(_, namespace)| namespace)
 }
 

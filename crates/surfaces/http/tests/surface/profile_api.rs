@@ -1,8 +1,9 @@
 //! Segment's Profile API, as a service uses it: a token as the Basic user name, and cursors.
 
+use acquaint_http::Options;
 use serde_json::{Value, json};
 
-use crate::{BASIC, Surface, TOKEN};
+use crate::{BASIC, KEYS, Surface, TOKEN};
 
 const PROFILES: &str = "/v1/spaces/spa_1/collections/users/profiles";
 /// `token-that-reads:` in base64.
@@ -163,4 +164,30 @@ async fn errors_have_the_codes_of_segment() {
         check(&format!("user_id:ada/{resource}"), READER, 400, "validation_error").await;
     }
     check("ada/traits", READER, 400, "validation_error").await;
+}
+
+#[tokio::test]
+async fn the_default_ids_of_segment_find_their_customer() {
+    let settings = "\"shop\"\nemail_in_properties = true\n\
+        namespace = [{ name = 'push_token', strength = 'weak', after = 'anonymous_id' }]";
+    let message = json!({"userId": "ada", "event": "Seen",
+        "properties": {"email": "ada@example.com"},
+        "context": {"device": {"type": "ios", "token": "push-1"}, "externalIds": [
+            {"type": "phone_number", "id": "+12055228041"},
+            {"type": "ios.id", "id": "device-1"},
+            {"type": "android.id", "id": "in\u{7}valid"}]}});
+    for (config, of_settings) in [(KEYS.to_owned(), 404), (KEYS.replace("\"shop\"", settings), 200)]
+    {
+        let surface = Surface::with(&config, Options::default()).await;
+        assert_eq!(surface.track("/v1/track", &message).await.status, 200);
+        for (id, status) in [
+            ("phone_number:%2B12055228041", 200),
+            ("ios.id:device-1", 200),
+            ("ios.push_token:push-1", of_settings),
+            ("email:ada@example.com", of_settings),
+        ] {
+            let answer = surface.ask(&format!("GET {PROFILES}/{id}/traits"), READER, "").await;
+            assert_eq!(answer.status, status, "{id}: {answer:?}");
+        }
+    }
 }
