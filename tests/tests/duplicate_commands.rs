@@ -25,7 +25,7 @@ async fn a_pair_is_listed_merged_undone_and_rejected() {
         ],
     );
     let merged = output(&server, "duplicates merge --above 0.99 --yes", 0);
-    let undo = merged[merged.find("duplicates undo").unwrap()..].lines().next().unwrap();
+    let undo = offered(&merged, "duplicates undo");
     check(
         &server,
         &[
@@ -36,4 +36,38 @@ async fn a_pair_is_listed_merged_undone_and_rejected() {
             ("duplicates accept user_id:bob user_id:robert", 0, "must-link"),
         ],
     );
+}
+
+#[tokio::test]
+async fn a_reason_is_counted_sampled_accepted_and_undone() {
+    let server = Server::start(&ServerOptions::default()).await;
+    for (name, city) in [("Ada Holt", "Ithaca"), ("Tom Sorley", "Leeds"), ("Edith Lund", "Bergen")]
+    {
+        for copy in 1..=2 {
+            let traits = json!({"name": name, "city": city, "employer": format!("{city} Mills")});
+            let user = format!("{city}-{copy}");
+            track(&server, &json!({"type": "identify", "userId": user, "traits": traits})).await;
+        }
+    }
+    let preview = output(&server, "duplicates merge --above 0.9", 0);
+    let row = preview.lines().find(|line| line.starts_with("little_evidence")).unwrap();
+    assert!(row.split_whitespace().skip(1).take(2).eq(["3", "3"]), "{preview}");
+    check(
+        &server,
+        &[
+            ("duplicates reject user_id:Leeds-1 user_id:Leeds-2", 0, "never-link"),
+            ("duplicates sample genders --above 0.9", 0, "0 of 0 pairs"),
+            ("duplicates sample chain", 0, "cannot be accepted"),
+        ],
+    );
+    let sample = output(&server, "duplicates sample little_evidence --above 0.9 --limit 1", 0);
+    assert!(sample.contains("1 of 2 pairs"), "{sample}");
+    let merged = output(&server, offered(&sample, "duplicates merge"), 0);
+    assert!(merged.contains("accepting little_evidence adds 2 pairs"), "{merged}");
+    check(&server, &[(offered(&merged, "duplicates undo"), 0, "undone: 2 merges")]);
+}
+
+/// The command that an output offers.
+fn offered<'a>(output: &'a str, start: &str) -> &'a str {
+    output[output.find(start).unwrap()..].lines().next().unwrap()
 }

@@ -2,8 +2,8 @@
 
 use acquaint_api::ReadOptions;
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MatchRequest, MatchesBody,
-    MergeRunBody, MergeRunsBody,
+    BulkMergeBody, BulkMergeRequest, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MatchRequest,
+    MatchesBody, MergeRunBody, MergeRunsBody,
 };
 use reqwest::Method;
 
@@ -43,6 +43,22 @@ impl Client {
     pub async fn merge_duplicates(
         &self,
         step: &BulkMergeRequest,
+    ) -> Result<BulkMergeBody, ClientError> {
+        self.read(self.authorized(Method::POST, &["v1", "duplicates", "runs"]).json(step)).await
+    }
+
+    /// Returns what [`Self::merge_duplicates_accepting`] would do.
+    pub async fn preview_duplicates_accepting(
+        &self,
+        step: &BulkMergeStep,
+    ) -> Result<BulkMergeBody, ClientError> {
+        self.read(self.authorized(Method::POST, &["v1", "duplicates", "preview"]).json(step)).await
+    }
+
+    /// Does a step of a bulk merge that also merges the pairs whose reasons are all accepted.
+    pub async fn merge_duplicates_accepting(
+        &self,
+        step: &BulkMergeStep,
     ) -> Result<BulkMergeBody, ClientError> {
         self.read(self.authorized(Method::POST, &["v1", "duplicates", "runs"]).json(step)).await
     }

@@ -47,6 +47,9 @@ pub struct DuplicateBody {
     /// The reason why they are not merged in bulk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<MergeHoldBody>,
+    /// All reasons against a bulk merge, including those that the request accepts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reasons: Vec<String>,
 }
 
 impl DuplicateBody {
@@ -141,13 +144,30 @@ pub struct MatchBody {
     pub hold: Option<MergeHoldBody>,
 }
 
-/// A step of a bulk merge, or of its preview.
+/// A [`BulkMergeStep`] that accepts no reason.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct BulkMergeRequest {
     /// The lowest probability, 0.5 to 1; by default 0.99.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub above: Option<f64>,
+    /// The `next` token of the previous step.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub page: Option<String>,
+}
+
+/// A step of a bulk merge, or of its preview.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(default, deny_unknown_fields)]
+// A released schema keeps its name, and a released Rust type its fields.
+#[schema(as = BulkMergeRequest)]
+pub struct BulkMergeStep {
+    /// The lowest probability, 0.5 to 1; by default 0.99.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub above: Option<f64>,
+    /// The reasons that hold no pair back in this step, such as `little_evidence`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub accept: Vec<String>,
     /// The `next` token of the previous step.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub page: Option<String>,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Callable, cast
 
 from . import models
@@ -32,13 +32,20 @@ class DuplicateCalls:
         """A page of likely duplicates. It takes `above`, `limit`, `page`, `after` and `purpose`."""
         return cast(models.DuplicatesBody, self._request("GET", "/v1/duplicates", query))
 
-    def preview_duplicates(self, above: float | None = None) -> models.BulkMergeBody:
+    def preview_duplicates(
+        self, above: float | None = None, *, accept: Sequence[str] = ()
+    ) -> models.BulkMergeBody:
         """The pairs that `merge_duplicates` would merge, and those that it would leave."""
-        return self._merge_steps("preview", above)
+        return self._merge_steps("preview", above, accept)
 
-    def merge_duplicates(self, above: float | None = None) -> models.BulkMergeBody:
-        """Merges the pairs that nothing contradicts. `undo_merge_run` takes its `run`."""
-        return self._merge_steps("runs", above)
+    def merge_duplicates(
+        self, above: float | None = None, *, accept: Sequence[str] = ()
+    ) -> models.BulkMergeBody:
+        """Merges the pairs that nothing contradicts. `undo_merge_run` takes its `run`.
+
+        `accept` adds the pairs that only these reasons hold back, such as `little_evidence`.
+        """
+        return self._merge_steps("runs", above, accept)
 
     def undo_merge_run(self, run: str) -> models.MergeRunBody:
         """Undoes a whole bulk merge."""
@@ -47,10 +54,14 @@ class DuplicateCalls:
             if not left["links"]:
                 return left
 
-    def _merge_steps(self, route: str, above: float | None) -> models.BulkMergeBody:
+    def _merge_steps(
+        self, route: str, above: float | None, accept: Sequence[str]
+    ) -> models.BulkMergeBody:
         whole: dict[str, Any] = {"merged": [], "held": [], "next": None}
         while "next" in whole:
             body = {"above": above, "page": whole.pop("next")}
+            if accept:
+                body["accept"] = accept
             # A repeated first step would begin a second run.
             once = route == "runs" and not body["page"]
             step = self._request("POST", path_of("duplicates", route), body=body, once=once)

@@ -59,6 +59,7 @@ impl<'r> Comparison<'r> {
             compared.min_by_key(|&(level, [a, b])| (level, a.min(b), a.max(b)))
         };
         let mut all = Self(Field::ALL.map(|field| closest(field, field, field)));
+        all.compare_spelled_last_names(a, b, names);
         // Values get into each other's field.
         for (main, other) in
             [(Field::LastName, Field::FirstName), (Field::Street, Field::AddressLine)]
@@ -78,6 +79,18 @@ impl<'r> Comparison<'r> {
         all.divide_names_alike(a, b);
         all.drop_implied(a, b);
         all
+    }
+
+    /// Bayer and Bauer differ in one letter, but in two once `ue` is read as an umlaut.
+    fn compare_spelled_last_names(&mut self, a: &Record, b: &Record, names: &NameRules) {
+        let spelled @ [x, y] = [a, b].map(Record::spelled_last_name);
+        if let Some((found, plain)) = &mut self.0[Field::LastName as usize]
+            && !found.agrees()
+            && spelled != *plain
+            && level(Field::LastName, x, y, names) == Level::Typo
+        {
+            *found = Level::Typo;
+        }
     }
 
     /// One full name can be divided in two ways.

@@ -1,5 +1,7 @@
 //! The reasons for which a pair is only proposed, whatever its score.
 
+use std::collections::BTreeSet;
+
 use acquaint_identity::NameRules;
 
 use crate::comparison::{Comparison, latin, name};
@@ -9,6 +11,9 @@ use crate::{Field, Level, Record};
 const GENERATION_YEARS: u32 = 12;
 /// The letters of a name up to which any changed letter is likely to give another name.
 const SHORT_NAME_CHARS: usize = 4;
+
+/// Several reasons, the most serious first.
+pub type Holds = BTreeSet<Hold>;
 
 /// A reason not to merge a pair unseen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,17 +32,65 @@ pub enum Hold {
     NationalIds,
     /// The difference of the first names can be a typing error or a twin.
     PossibleTwin,
+    /// Too many profiles resemble each other, or one is too large to be checked.
+    TooLarge,
     /// Too few fields agree.
     LittleEvidence,
     /// The score rests on traits of a public key.
     PublicSource,
+    /// The score has fallen below the threshold since the survey.
+    LowScore,
     /// One of them also resembles somebody who contradicts the other.
     Chain,
-    /// Too many profiles resemble each other, or one is too large to be checked.
-    TooLarge,
 }
 
 impl Hold {
+    /// All reasons, in order.
+    pub const ALL: [Self; 12] = [
+        Self::Separated,
+        Self::FirstNames,
+        Self::BirthDates,
+        Self::Suffixes,
+        Self::Genders,
+        Self::NationalIds,
+        Self::PossibleTwin,
+        Self::TooLarge,
+        Self::LittleEvidence,
+        Self::PublicSource,
+        Self::LowScore,
+        Self::Chain,
+    ];
+
+    /// The reason with this name in the API.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|hold| hold.as_str() == name)
+    }
+
+    /// The name in the API.
+    pub fn as_str(self) -> &'static str {
+        let (name, _) = self.describe();
+        name
+    }
+
+    /// Whether an operator can accept it in bulk. A sample shows only the values of pairs, so it
+    /// cannot settle a reason that lies elsewhere.
+    pub fn is_acceptable(self) -> bool {
+        match self {
+            Self::FirstNames
+            | Self::BirthDates
+            | Self::Suffixes
+            | Self::Genders
+            | Self::NationalIds
+            | Self::PossibleTwin
+            | Self::LittleEvidence => true,
+            Self::Separated
+            | Self::TooLarge
+            | Self::PublicSource
+            | Self::LowScore
+            | Self::Chain => false,
+        }
+    }
+
     /// The name in the API, and a sentence.
     pub fn describe(self) -> (&'static str, &'static str) {
         match self {
@@ -54,31 +107,36 @@ impl Hold {
                 ("little_evidence", "too few fields agree to rule out a namesake or a relative")
             }
             Self::PublicSource => ("public_source", "the score rests on traits from a public key"),
+            Self::LowScore => ("low_score", "the score has fallen below the threshold"),
             Self::Chain => ("chain", "one also resembles somebody who contradicts the other"),
             Self::TooLarge => ("too_large", "there are too many profiles or identifiers to check"),
         }
     }
 
-    /// The sign that two records are two people. No chain of pairs may join them either.
-    pub fn conflict(a: &Record, b: &Record, names: &NameRules) -> Option<Self> {
+    /// The signs that two records are two people. No chain of pairs may join them either.
+    pub fn conflicts(a: &Record, b: &Record, names: &NameRules) -> Holds {
         let pair = Comparison::of(a, b, names);
         let is = |field, level| pair.level(field) == Some(level);
         let same_birth = is(Field::BirthDate, Level::Equal);
         let same_id = is(Field::NationalId, Level::Equal);
         let same_name = matches!(pair.level(Field::FirstName), Some(Level::Equal | Level::Variant));
-        let is_misspelt =
-            matches!(pair.level(Field::FirstName), Some(Level::Typo | Level::Similar));
+        let name_differs = matches!(
+            pair.level(Field::FirstName),
+            Some(Level::Typo | Level::Similar | Level::Different)
+        );
         let birth_differs = pair.get(Field::BirthDate).is_some_and(|(level, dates)| {
             let [a, b] =
                 dates.map(|date| date.get(..4).and_then(|year| year.parse().ok()).unwrap_or(0_u32));
             match level {
                 Level::Equal | Level::Variant | Level::Partial => false,
-                Level::Typo => a.abs_diff(b) >= GENERATION_YEARS || is_misspelt && !same_id,
+                Level::Typo => a.abs_diff(b) >= GENERATION_YEARS || name_differs && !same_id,
                 Level::Similar | Level::Different => true,
             }
         });
         // A father often has no suffix.
         let one_suffix = a.has(Field::Suffix) != b.has(Field::Suffix) && !same_birth && !same_id;
+        let suffix_differs =
+            is(Field::Suffix, Level::Different) || may_be_elder(a, b) || may_be_elder(b, a);
         let id_differs = match pair.level(Field::NationalId) {
             None | Some(Level::Equal | Level::Variant) => false,
             Some(Level::Typo) => !same_name,
@@ -86,12 +144,12 @@ impl Hold {
         };
         let signs = [
             (birth_differs, Self::BirthDates),
-            (one_suffix || is(Field::Suffix, Level::Different), Self::Suffixes),
+            (one_suffix || suffix_differs, Self::Suffixes),
             (is(Field::Gender, Level::Different), Self::Genders),
             (id_differs, Self::NationalIds),
         ];
         let signs = signs.into_iter().filter_map(|(applies, hold)| applies.then_some(hold));
-        signs.chain(first_names(&pair, same_id, names)).min()
+        signs.chain(first_names(&pair, same_id, names)).collect()
     }
 
     /// Whether two records agree in too little to be merged for their own sake.
@@ -112,11 +170,20 @@ impl Hold {
     }
 }
 
-fn first_names(pair: &Comparison<'_>, same_id: bool, names: &NameRules) -> Option<Hold> {
-    let (level, [a, b]) = pair.get(Field::FirstName)?;
+/// Whether the `I` of one name stands against the generation of the other, which has no such
+/// initial: Otis I Brandt and Otis II Brandt.
+fn may_be_elder(one: &Record, other: &Record) -> bool {
+    let mut middle_names = other.get(Field::FirstName).split(' ').skip(1);
+    let is_initial = other.has_ambiguous_i || middle_names.any(|name| name.starts_with('i'));
+    let is_later = !matches!(other.get(Field::Suffix), "" | "i" | "sr");
+    one.has_ambiguous_i && !one.has(Field::Suffix) && is_later && !is_initial
+}
+
+fn first_names(pair: &Comparison<'_>, same_id: bool, names: &NameRules) -> Holds {
+    let Some((level, [a, b])) = pair.get(Field::FirstName) else { return Holds::new() };
     match level {
-        Level::Equal => return None,
-        Level::Different => return Some(Hold::FirstNames),
+        Level::Equal => return Holds::new(),
+        Level::Different => return Holds::from([Hold::FirstNames]),
         _ => {}
     }
     let [a, b] =
@@ -133,7 +200,7 @@ fn first_names(pair: &Comparison<'_>, same_id: bool, names: &NameRules) -> Optio
         };
         is_doubtful.then_some(Hold::PossibleTwin)
     });
-    words.min()
+    words.collect()
 }
 
 /// The letters before the first difference, and the differing letters of both words, fewer first.

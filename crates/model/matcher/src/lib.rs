@@ -7,7 +7,7 @@
 //!
 //! - There is no IO, no clock and no randomness: the same records give the same scores.
 //! - A score is a probability. Whether a pair may be merged unseen is a rule ([`Hold`]), which no
-//!   estimate can overrule.
+//!   estimate can overrule. An operator can accept some of them.
 
 mod blocking;
 mod comparison;
@@ -29,10 +29,10 @@ mod training;
 
 pub use comparison::Level;
 pub use field::Field;
-pub use hold::Hold;
+pub use hold::{Hold, Holds};
 pub use model::{Model, Part, Score};
 pub use people::People;
-pub use plan::{GROUP_MAX, groups, plan};
+pub use plan::{GROUP_MAX, Verdict, groups, plan};
 pub use reading::{Reading, Role};
 pub use record::Record;
 pub use survey::{PROBABILITY_MIN, Pair, Survey};

@@ -2,10 +2,12 @@
 //!
 //! - No two records with a conflict end in one profile, through whichever pairs.
 //! - A record that fits two such records joins neither: `J. Holt` beside Jane and John.
+//! - Accepted reasons only add links, of pairs that reach the threshold and have no other reason.
+//!   Only the conflicts of these pairs are lifted: a sample can show no others.
 
 use std::collections::BTreeMap;
 
-use crate::{Hold, Pair};
+use crate::{Hold, Holds, Pair};
 
 /// The limit of the records of a group that is merged.
 pub const GROUP_MAX: usize = 64;
@@ -39,50 +41,120 @@ fn root(parents: &mut [u32], mut record: u32) -> u32 {
     record
 }
 
-/// The verdicts on those pairs of one group that reach a probability: a hold, or none for a link.
-/// Pairs that other links join are left out. The pairs are in order, the most likely first.
+/// The decision on a pair.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Verdict {
+    /// The pair.
+    pub pair: Pair,
+    /// All reasons against its merge, including the accepted ones.
+    pub reasons: Holds,
+    /// The first reason that is not accepted. None for a link.
+    pub hold: Option<Hold>,
+}
+
+/// The verdicts on those pairs of one group that reach a probability. Pairs that other links join
+/// are left out. The pairs are in order, the most likely first.
 ///
-/// `conflict` keeps two records apart. `doubt` only says that their own pair is no link.
+/// `conflicts` keep two records apart. `doubts` only say that their own pair is no link.
 pub fn plan(
     pairs: &[Pair],
     above: f64,
-    conflict: impl Fn([u32; 2]) -> Option<Hold>,
-    doubt: impl Fn([u32; 2]) -> Option<Hold>,
-) -> Vec<(Pair, Option<Hold>)> {
-    let mut known = BTreeMap::new();
-    let mut conflict = |a: u32, b: u32| {
-        *known.entry([a.min(b), a.max(b)]).or_insert_with_key(|two| conflict(*two))
-    };
-    let mut fits: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
-    for &Pair { records: [a, b], .. } in pairs {
-        let fit = conflict(a, b).is_none();
-        fits.entry(a).or_default().extend(fit.then_some(b));
-        fits.entry(b).or_default().extend(fit.then_some(a));
-    }
-    let mut profiles: BTreeMap<u32, u32> = fits.keys().map(|record| (*record, *record)).collect();
+    accepted: &Holds,
+    conflicts: impl Fn([u32; 2]) -> Holds,
+    doubts: impl Fn([u32; 2]) -> Holds,
+) -> Vec<Verdict> {
+    let mut group = Group::new(pairs, conflicts);
     let mut verdicts = Vec::new();
-    for pair in pairs.iter().filter(|pair| pair.probability() >= above) {
-        let ([a, b], [of_a, of_b]) = (pair.records, pair.records.map(|record| profiles[&record]));
-        if of_a == of_b {
+    for &pair in pairs.iter().filter(|pair| pair.probability() >= above) {
+        if group.is_joined(pair) {
             continue;
         }
-        let hold = conflict(a, b).or_else(|| doubt([a, b])).or_else(|| {
-            let members =
-                |of| profiles.iter().filter(move |(_, own)| **own == of).map(|(one, _)| *one);
-            let joined = members(of_a).flat_map(|x| members(of_b).map(move |y| (x, y)));
-            let rivals = fits[&a].iter().map(|x| (*x, b)).chain(fits[&b].iter().map(|y| (a, *y)));
-            joined
-                .chain(rivals)
-                .any(|(x, y)| x != y && conflict(x, y).is_some())
-                .then_some(Hold::Chain)
-        });
-        if hold.is_none() {
-            profiles.values_mut().filter(|own| **own == of_b).for_each(|own| *own = of_a);
+        let mut reasons = doubts(pair.records);
+        reasons.extend(group.conflicts(pair.records));
+        let hold = reasons.difference(accepted).next().copied();
+        let mut verdict = Verdict { pair, reasons, hold };
+        if verdict.reasons.is_empty() {
+            group.link(&mut verdict);
         }
-        verdicts.push((*pair, hold));
+        verdicts.push(verdict);
     }
-    verdicts.retain(|(Pair { records: [a, b], .. }, hold)| {
-        hold.is_none() || profiles[a] != profiles[b]
-    });
+
+    let is_released = |verdict: &Verdict| verdict.hold.is_none() && !verdict.reasons.is_empty();
+    let (released, mut verdicts): (Vec<_>, Vec<_>) = verdicts.into_iter().partition(is_released);
+    for verdict in &released {
+        group.lift_conflicts(verdict.pair);
+    }
+    for mut verdict in released {
+        if !group.is_joined(verdict.pair) {
+            group.link(&mut verdict);
+            verdicts.push(verdict);
+        }
+    }
+    verdicts.retain(|verdict| verdict.hold.is_none() || !group.is_joined(verdict.pair));
     verdicts
+}
+
+/// The records of a group while they are linked.
+struct Group<F> {
+    find_conflicts: F,
+    known_conflicts: BTreeMap<[u32; 2], Holds>,
+    /// The records that each one resembles without a conflict.
+    fits: BTreeMap<u32, Vec<u32>>,
+    /// The profile of each record, named by one of its records.
+    profiles: BTreeMap<u32, u32>,
+}
+
+impl<F: Fn([u32; 2]) -> Holds> Group<F> {
+    fn new(pairs: &[Pair], find_conflicts: F) -> Self {
+        let records = || pairs.iter().flat_map(|pair| pair.records);
+        let mut group = Self {
+            find_conflicts,
+            known_conflicts: BTreeMap::new(),
+            fits: records().map(|record| (record, Vec::new())).collect(),
+            profiles: records().map(|record| (record, record)).collect(),
+        };
+        for pair in pairs {
+            if group.conflicts(pair.records).is_empty() {
+                group.add_fit(pair.records);
+            }
+        }
+        group
+    }
+
+    fn conflicts(&mut self, [a, b]: [u32; 2]) -> &Holds {
+        let known = self.known_conflicts.entry([a.min(b), a.max(b)]);
+        known.or_insert_with_key(|records| (self.find_conflicts)(*records))
+    }
+
+    fn add_fit(&mut self, [a, b]: [u32; 2]) {
+        self.fits.entry(a).or_default().push(b);
+        self.fits.entry(b).or_default().push(a);
+    }
+
+    fn lift_conflicts(&mut self, pair: Pair) {
+        self.known_conflicts.insert(pair.records, Holds::new());
+        self.add_fit(pair.records);
+    }
+
+    fn is_joined(&self, Pair { records: [a, b], .. }: Pair) -> bool {
+        self.profiles[&a] == self.profiles[&b]
+    }
+
+    /// Joins the profiles of a pair, or gives it the hold [`Hold::Chain`].
+    fn link(&mut self, verdict: &mut Verdict) {
+        let [a, b] = verdict.pair.records;
+        let [of_a, of_b] = [a, b].map(|record| self.profiles[&record]);
+        let profiles = &self.profiles;
+        let members = |of| profiles.iter().filter(move |(_, own)| **own == of).map(|(one, _)| *one);
+        let joined = members(of_a).flat_map(|x| members(of_b).map(move |y| [x, y]));
+        let rivals_of_b = self.fits[&a].iter().map(|x| [*x, b]);
+        let rivals_of_a = self.fits[&b].iter().map(|y| [a, *y]);
+        let affected: Vec<_> = joined.chain(rivals_of_b).chain(rivals_of_a).collect();
+        if affected.into_iter().any(|[x, y]| x != y && !self.conflicts([x, y]).is_empty()) {
+            verdict.reasons.insert(Hold::Chain);
+            verdict.hold = Some(Hold::Chain);
+        } else {
+            self.profiles.values_mut().filter(|own| **own == of_b).for_each(|own| *own = of_a);
+        }
+    }
 }

@@ -13,18 +13,38 @@ const BITS_MIN: f64 = 21.0;
 /// The normalized values of a person. Records have the order of their values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Record {
+    /// The values of the fields, followed by [`Spelling::last_name`].
     text: Box<str>,
     ends: [u16; FIELDS],
+    /// See [`Spelling::has_ambiguous_i`].
+    pub(crate) has_ambiguous_i: bool,
+}
+
+/// The details of a name that its normalized values lose.
+pub(crate) struct Spelling {
+    /// The last name with its `ae`, `oe` and `ue`, if it has any.
+    pub(crate) last_name: Option<String>,
+    /// Whether an `I` was read as an initial, but can be a generation: `Otis I Brandt`.
+    pub(crate) has_ambiguous_i: bool,
 }
 
 impl Record {
-    pub(crate) fn new(values: &[String; FIELDS]) -> Self {
+    pub(crate) fn new(values: &[String; FIELDS], spelling: Spelling) -> Self {
         let mut text = String::new();
         let ends = values.each_ref().map(|value| {
             text.extend(value.chars().take(FIELD_CHARS_MAX));
             text.len() as u16
         });
-        Self { text: text.into(), ends }
+        text.extend(spelling.last_name.unwrap_or_default().chars().take(FIELD_CHARS_MAX));
+        Self { text: text.into(), ends, has_ambiguous_i: spelling.has_ambiguous_i }
+    }
+
+    /// The last name with its `ae`, `oe` and `ue`.
+    pub(crate) fn spelled_last_name(&self) -> &str {
+        match &self.text[usize::from(self.ends[FIELDS - 1])..] {
+            "" => self.get(Field::LastName),
+            spelled => spelled,
+        }
     }
 
     /// The value of a field, or an empty text.

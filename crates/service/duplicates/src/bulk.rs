@@ -5,10 +5,11 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, now};
+use acquaint_api::ErrorCode;
 use acquaint_api::review::duplicates::DuplicateBody;
 use acquaint_error::Error;
 use acquaint_identity::{KeyId, Statement};
-use acquaint_matcher::{GROUP_MAX, Hold, Pair, plan};
+use acquaint_matcher::{GROUP_MAX, Hold, Holds, Pair, Verdict, plan};
 use acquaint_profile::{ProfileId, WorkspaceId};
 use acquaint_query::ReadContext;
 
@@ -24,9 +25,11 @@ const STEP_PAIRS: usize = 1_000;
 
 /// The step to plan.
 #[derive(Clone, Copy, Debug)]
-pub struct MergeStep {
+pub struct MergeStep<'a> {
     /// The lowest probability.
     pub above: Option<f64>,
+    /// The names of the reasons that the operator accepts.
+    pub accept: &'a [String],
     /// The `next` of the previous step.
     pub start: Option<ProfileId>,
 }
@@ -65,10 +68,11 @@ impl Duplicates {
     pub async fn plan_merges(
         self: &Arc<Self>,
         caller: &Caller,
-        step: MergeStep,
+        step: MergeStep<'_>,
     ) -> Result<MergePlan, Error> {
         let workspace = self.reviewed_workspace(caller)?;
         let above = threshold(step.above, ABOVE, LIKELY)?;
+        let accepted = step.accept.iter().map(|name| acceptable(name)).collect::<Result<_, _>>()?;
         let mut planned = MergePlan { at_ms: now().0, ..MergePlan::default() };
         self.local.catch_up().await?;
         if step.start.is_none() {
@@ -81,7 +85,7 @@ impl Duplicates {
         };
         let read = self.query.read(caller, Action::PreviewDuplicates, move |_, context| {
             let judge = Judge { table: &table, model: &findings.survey.model };
-            let planner = Planner { context, judge, ids: &findings.ids, above };
+            let planner = Planner { context, judge, ids: &findings.ids, above, accepted };
             let first = |members: &[u32]| Some(findings.ids[members[0] as usize]);
             let done = findings.groups.partition_point(|(members, _)| first(members) < step.start);
             let mut examined = 0;
@@ -119,11 +123,25 @@ impl Duplicates {
     }
 }
 
+/// A reason of the parameter `accept`.
+fn acceptable(name: &str) -> Result<Hold, Error> {
+    let problem = match Hold::named(name) {
+        Some(hold) if hold.is_acceptable() => return Ok(hold),
+        Some(_) => format!("cannot accept `{name}` in bulk"),
+        None => "unknown reason in `accept`".to_owned(),
+    };
+    let expected = Hold::ALL.into_iter().filter(|hold| hold.is_acceptable());
+    let expected: Vec<_> = expected.map(Hold::as_str).collect();
+    let message = format!("{problem}: expected one of {}", expected.join(", "));
+    Err(Error::refused(ErrorCode::InvalidRequest, message))
+}
+
 struct Planner<'a> {
     context: &'a ReadContext<'a>,
     judge: Judge<'a>,
     ids: &'a [ProfileId],
     above: f64,
+    accepted: Holds,
 }
 
 impl Planner<'_> {
@@ -133,7 +151,7 @@ impl Planner<'_> {
         pairs: &[Pair],
         planned: &mut MergePlan,
     ) -> Result<(), Error> {
-        let Self { context, judge, above, .. } = self;
+        let Self { context, judge, above, accepted, .. } = self;
         // The best pair stands for a crowd.
         let crowd = (members.len() > GROUP_MAX).then_some(Hold::TooLarge);
         let mut parties = BTreeMap::new();
@@ -144,11 +162,13 @@ impl Planner<'_> {
         let exists = |pair: &Pair| pair.records.iter().all(|record| parties.contains_key(record));
         let pairs: Vec<Pair> = pairs.iter().copied().filter(exists).collect();
         let both = |records: [u32; 2]| records.map(|record| &parties[&record]);
-        let (conflict, first) = (|records| judge.conflict(both(records)), planned.links.len());
-        let doubt = |records| crowd.or_else(|| judge.doubt(both(records), *above));
-        for (pair, hold) in plan(&pairs, *above, conflict, doubt) {
+        let first = planned.links.len();
+        let conflicts = |records| judge.conflicts(both(records));
+        let doubts =
+            |records| judge.doubts(both(records), *above).into_iter().chain(crowd).collect();
+        for Verdict { pair, reasons, hold } in plan(&pairs, *above, accepted, conflicts, doubts) {
             let [a, b] = both(pair.records);
-            let body = pair_body(context, [a, b], &judge.trusted_score([a, b]), hold);
+            let body = pair_body(context, [a, b], &judge.trusted_score([a, b]), hold, &reasons);
             match (hold, &a.end, &b.end) {
                 (None, Some(a), Some(b)) => {
                     planned.links.push((Statement::MustLink(a.clone(), b.clone()), body))

@@ -92,8 +92,10 @@ fn page(
         let (Some(a), Some(b)) = (read(a)?, read(b)?) else { continue };
         let score = judge.score([&a, &b]);
         if score.probability() >= above && !a.is_kept_from(&b) {
-            let hold = judge.conflict([&a, &b]).or_else(|| judge.doubt([&a, &b], above));
-            page.pairs.push(pair_body(context, [&a, &b], &score, hold));
+            let mut reasons = judge.conflicts([&a, &b]);
+            reasons.extend(judge.doubts([&a, &b], above));
+            let hold = reasons.first().copied();
+            page.pairs.push(pair_body(context, [&a, &b], &score, hold, &reasons));
         }
     }
     let people = &table.records.read().people;

@@ -72,7 +72,7 @@ impl Duplicates {
                         score,
                         id,
                         person,
-                        Hold::conflict(&wanted, &record, &conventions.names),
+                        Hold::conflicts(&wanted, &record, &conventions.names).pop_first(),
                     ));
                 }
             }

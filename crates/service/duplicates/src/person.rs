@@ -13,7 +13,7 @@ use acquaint_identity::{
     RowKey, RowValue, Scope, Statement,
 };
 use acquaint_indexer::person_document;
-use acquaint_matcher::{Hold, Model, Record, Role, Score};
+use acquaint_matcher::{Hold, Holds, Model, Record, Role, Score};
 use acquaint_profile::{Profile, ProfileId, Value};
 use acquaint_query::{ReadContext, is_complete};
 use acquaint_search::path_root;
@@ -192,30 +192,33 @@ impl Judge<'_> {
         self.score_of(pair.map(|party| &party.trusted))
     }
 
-    /// The reason why the two must not end in one profile.
-    pub(crate) fn conflict(&self, [a, b]: [&Party; 2]) -> Option<Hold> {
-        if a.is_kept_from(b) || a.is_split || b.is_split {
-            return Some(Hold::Separated);
-        }
+    /// The reasons why the two must not end in one profile.
+    pub(crate) fn conflicts(&self, [a, b]: [&Party; 2]) -> Holds {
+        let is_separated = a.is_kept_from(b) || a.is_split || b.is_split;
         let pairs = a.variants.iter().flat_map(|a| b.variants.iter().map(move |b| (a, b)));
-        pairs.filter_map(|(a, b)| Hold::conflict(a, b, &self.table.conventions.names)).min()
+        let signs = pairs.flat_map(|(a, b)| Hold::conflicts(a, b, &self.table.conventions.names));
+        signs.chain(is_separated.then_some(Hold::Separated)).collect()
     }
 
-    /// The reason why their own score does not merge them.
-    pub(crate) fn doubt(&self, [a, b]: [&Party; 2], above: f64) -> Option<Hold> {
+    /// The reasons why their own score does not merge them.
+    pub(crate) fn doubts(&self, pair @ [a, b]: [&Party; 2], above: f64) -> Holds {
         let names = &self.table.conventions.names;
-        let is_enough = |[a, b]: [&Record; 2]| {
-            !Hold::lacks_evidence(a, b, names) && self.score_of([a, b]).probability() >= above
-        };
+        let mut doubts = Holds::new();
         if !(a.person.is_complete && b.person.is_complete) {
-            Some(Hold::TooLarge)
-        } else if a.end.is_some() && b.end.is_some() && is_enough([&a.trusted, &b.trusted]) {
-            None
-        } else if is_enough([&a.record, &b.record]) {
-            Some(Hold::PublicSource)
-        } else {
-            Some(Hold::LittleEvidence)
+            doubts.insert(Hold::TooLarge);
         }
+        if Hold::lacks_evidence(&a.trusted, &b.trusted, names) {
+            let all_lack = Hold::lacks_evidence(&a.record, &b.record, names);
+            doubts.insert(if all_lack { Hold::LittleEvidence } else { Hold::PublicSource });
+        }
+        if self.trusted_score(pair).probability() < above {
+            let is_low = self.score(pair).probability() < above;
+            doubts.insert(if is_low { Hold::LowScore } else { Hold::PublicSource });
+        }
+        if a.end.is_none() || b.end.is_none() {
+            doubts.insert(Hold::PublicSource);
+        }
+        doubts
     }
 }
 
@@ -225,6 +228,7 @@ pub(crate) fn pair_body(
     pair: [&Party; 2],
     score: &Score,
     hold: Option<Hold>,
+    reasons: &Holds,
 ) -> DuplicateBody {
     let profiles = pair.map(|Party { person, .. }| {
         context.noted(person.view.canonical);
@@ -235,6 +239,7 @@ pub(crate) fn pair_body(
         score: rounded(score),
         parts: parts(score),
         hold: hold.map(hold_body),
+        reasons: reasons.iter().map(|reason| reason.as_str().to_owned()).collect(),
     }
 }
 

@@ -1,5 +1,6 @@
 //! `acquaint duplicates`: profiles that are probably one person, and the decisions on them.
 
+mod sample;
 mod text;
 
 use std::time::{Duration, Instant};
@@ -7,11 +8,13 @@ use std::time::{Duration, Instant};
 use acquaint_api::cluster::Consistency;
 use acquaint_api::profiles::{FactRequest, FactStatement};
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MatchRequest,
+    BulkMergeBody, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MatchRequest,
 };
 use acquaint_api::{ErrorCode, ReadOptions};
 use acquaint_client::{Client, ClientError};
+use acquaint_matcher::Hold;
 use anyhow::Context;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 
 use crate::connect::{Connection, Output, Reader};
@@ -44,6 +47,8 @@ enum Command {
     Reject(Decision),
     /// Preview the merge of all pairs that nothing contradicts; with --yes, merge them
     Merge(Merge),
+    /// Draw a random sample of the pairs that a reason holds back from the bulk merge
+    Sample(sample::Arguments),
     /// List the bulk merges
     Runs(Reader),
     /// Undo a bulk merge
@@ -85,6 +90,9 @@ struct Merge {
     /// Lowest probability, from 0.5 to 1
     #[arg(long, value_name = "PROBABILITY", default_value_t = 0.99)]
     above: f64,
+    /// Also merge the pairs that only these reasons hold back
+    #[arg(long, value_name = "REASON", value_delimiter = ',', value_parser = reason(Hold::is_acceptable))]
+    accept: Vec<Hold>,
     /// Merge the pairs
     #[arg(long)]
     yes: bool,
@@ -123,12 +131,23 @@ fn named_value(text: &str) -> Result<(String, String), &'static str> {
         .ok_or("expected TRAIT=VALUE")
 }
 
+/// The parser of the name of a reason.
+fn reason(is_allowed: fn(Hold) -> bool) -> impl TypedValueParser<Value = Hold> {
+    let names = Hold::ALL.into_iter().filter(|hold| is_allowed(*hold)).map(Hold::as_str);
+    PossibleValuesParser::new(names).try_map(|name| Hold::named(&name).ok_or("unknown reason"))
+}
+
+fn names(reasons: &[Hold]) -> Vec<String> {
+    reasons.iter().map(|reason| reason.as_str().to_owned()).collect()
+}
+
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     match arguments.command.unwrap_or(Command::List(arguments.list)) {
         Command::List(arguments) => list(arguments).await,
         Command::Accept(pair) => decide(pair, |a, b| FactStatement::MustLink { a, b }).await,
         Command::Reject(pair) => decide(pair, |a, b| FactStatement::NeverLink { a, b }).await,
         Command::Merge(arguments) => merge(arguments).await,
+        Command::Sample(arguments) => sample::run(arguments).await,
         Command::Runs(reader) => {
             let (client, at, output) = reader.open()?;
             output.print(&client.merge_runs(&at).await?, text::runs)
@@ -197,13 +216,24 @@ async fn strongest(client: &Client, key: &str) -> anyhow::Result<String> {
     Ok(format!("{}:{}", first.namespace, first.value))
 }
 
-async fn merge(Merge { above, yes, output, connection }: Merge) -> anyhow::Result<Exit> {
-    let (client, mut all) = (connection.client()?, BulkMergeBody::default());
+async fn merge(Merge { above, accept, yes, output, connection }: Merge) -> anyhow::Result<Exit> {
+    let all = all_steps(&connection.client()?, above, &accept, yes).await?;
+    output.print(&all, |all| text::merge(all, above, &accept))
+}
+
+/// Previews a whole bulk merge, or with `yes` does it.
+async fn all_steps(
+    client: &Client,
+    above: f64,
+    accept: &[Hold],
+    yes: bool,
+) -> Result<BulkMergeBody, ClientError> {
+    let mut all = BulkMergeBody::default();
     loop {
-        let request = BulkMergeRequest { above: Some(above), page: all.next };
+        let request = BulkMergeStep { above: Some(above), accept: names(accept), page: all.next };
         let step = match yes {
-            true => patiently(|| client.merge_duplicates(&request)).await,
-            false => patiently(|| client.preview_duplicates(&request)).await,
+            true => patiently(|| client.merge_duplicates_accepting(&request)).await,
+            false => patiently(|| client.preview_duplicates_accepting(&request)).await,
         };
         let step = step.inspect_err(|error| {
             if yes && (all.run.is_some() || error.is_retryable()) {
@@ -214,7 +244,7 @@ async fn merge(Merge { above, yes, output, connection }: Merge) -> anyhow::Resul
         all.held.extend(step.held);
         (all.run, all.next) = (all.run.or(step.run), step.next);
         if all.next.is_none() {
-            return output.print(&all, text::merge);
+            return Ok(all);
         }
     }
 }

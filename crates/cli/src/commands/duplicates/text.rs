@@ -1,12 +1,13 @@
 //! Pairs, matches and runs as text.
 
-use std::collections::BTreeMap;
-
 use acquaint_api::review::duplicates::{
     BulkMergeBody, DuplicateBody, DuplicatesBody, MatchPartBody, MatchesBody, MergeHoldBody,
     MergeRunsBody,
 };
+use acquaint_matcher::Hold;
 
+use super::names;
+use super::sample::Sample;
 use crate::terminal::{counted, grouped, printable, program, table, wrapped};
 
 /// The pairs that a bulk merge shows. These are its least likely ones.
@@ -66,19 +67,20 @@ pub(super) fn matches(found: &MatchesBody) -> String {
     text
 }
 
-pub(super) fn merge(all: &BulkMergeBody) -> String {
+pub(super) fn merge(all: &BulkMergeBody, above: f64, accept: &[Hold]) -> String {
     let mut weakest: Vec<_> = all.merged.iter().collect();
     weakest.sort_by(|a, b| a.score.total_cmp(&b.score));
     let mut text: String = weakest.into_iter().take(SHOWN_MAX).map(pair).collect();
     if all.merged.len() > SHOWN_MAX {
         text.push_str(&format!("these are the {SHOWN_MAX} least likely pairs; --json lists all\n"));
     }
-    let mut held = BTreeMap::new();
-    for hold in all.held.iter().filter_map(|pair| pair.hold.as_ref()) {
-        *held.entry(&hold.detail).or_default() += 1;
+    if !all.held.is_empty() {
+        text.push_str(&held(&all.held, above));
     }
-    for (detail, count) in held {
-        text.push_str(&line(&format!("{} left for review: {detail}", counted(count, "pair"))));
+    if !accept.is_empty() {
+        let released = all.merged.iter().filter(|pair| !pair.reasons.is_empty()).count();
+        let released = counted(released as u64, "pair");
+        text.push_str(&line(&format!("accepting {} adds {released}", names(accept).join(", "))));
     }
     let pairs = counted(all.merged.len() as u64, "pair");
     text + &match &all.run {
@@ -88,6 +90,44 @@ pub(super) fn merge(all: &BulkMergeBody) -> String {
         None if all.merged.is_empty() => "nothing to merge\n".to_owned(),
         None => format!("would merge {pairs}; nothing has changed: add --yes to merge\n"),
     }
+}
+
+/// The number of held pairs with each reason, and of those with no other one.
+fn held(pairs: &[DuplicateBody], above: f64) -> String {
+    let rows = Hold::ALL.into_iter().filter_map(|hold| {
+        let (name, detail) = hold.describe();
+        // A node of an earlier release reports only `hold`.
+        let has_reason = |pair: &&DuplicateBody| {
+            let first = pair.hold.iter().map(|hold| &hold.reason);
+            first.chain(&pair.reasons).any(|reason| reason == name)
+        };
+        let count = pairs.iter().filter(has_reason).count() as u64;
+        let alone = pairs.iter().filter(|pair| pair.reasons == [name]).count() as u64;
+        (count > 0).then(|| [name.to_owned(), grouped(count), grouped(alone), detail.to_owned()])
+    });
+    let reasons = table(["reason", "pairs", "alone", "cause"], rows);
+    let (left, program) = (counted(pairs.len() as u64, "pair"), program());
+    format!("{reasons}{left} left for review: {program} duplicates sample REASON --above {above}\n")
+}
+
+pub(super) fn sample(sample: &Sample, above: f64, reasons: &[Hold]) -> String {
+    let mut text: String = sample.pairs.iter().map(pair).collect();
+    let reasons = names(reasons).join(",");
+    let drawn =
+        format!("{} of {}", grouped(sample.pairs.len() as u64), counted(sample.total, "pair"));
+    if !sample.acceptable {
+        return text + &line(&format!("{drawn} with {reasons}, which cannot be accepted in bulk"));
+    }
+    text.push_str(&line(&format!("{drawn} that accepting {reasons} would merge")));
+    if sample.held > 0 {
+        let held = counted(sample.held, "further pair");
+        text.push_str(&format!("{held} would stay held for another reason\n"));
+    }
+    if sample.total > 0 {
+        let options = format!("--above {above} --accept {reasons} --yes");
+        text.push_str(&format!("to accept: {} duplicates merge {options}\n", program()));
+    }
+    text
 }
 
 pub(super) fn runs(all: &MergeRunsBody) -> String {

@@ -105,8 +105,9 @@ impl Reading<'_> {
         values
             .offer(Field::BirthDate, dates.min_by_key(|date| date.len() != 8).unwrap_or_default());
         all(Role::Street).take(1).for_each(|text| address::read(text, &mut values));
-        name::read(|role| all(role).next().unwrap_or_default(), self.names, &mut values);
-        Record::new(&values.0)
+        let spelling =
+            name::read(|role| all(role).next().unwrap_or_default(), self.names, &mut values);
+        Record::new(&values.0, spelling)
     }
 }
 

@@ -1,14 +1,16 @@
 //! Relatives are never merged, neither directly nor through a chain.
 
+use std::collections::BTreeMap;
+
 use acquaint_identity::NameRules;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
 use super::record;
-use crate::{Hold, Pair, groups, plan};
+use crate::{Hold, Holds, Pair, groups, plan};
 
 fn conflict(a: &str, b: &str) -> Option<Hold> {
-    Hold::conflict(&record(a), &record(b), NameRules::standard())
+    Hold::conflicts(&record(a), &record(b), NameRules::standard()).pop_first()
 }
 
 fn of_first_names(both: &str) -> Option<Hold> {
@@ -61,32 +63,82 @@ fn generations_and_spouses_are_held() {
 }
 
 #[test]
-fn no_chain_joins_a_conflict() {
-    let mut merged = 0;
+fn the_first_generation_is_told_from_a_middle_initial() {
+    for (a, b, is_held) in [
+        ("first=Otis I;last=Brandt", "first=Otis II;last=Brandt", true),
+        ("name=Otis I Brandt", "name=Otis II Brandt", true),
+        ("name=Otis Brandt I", "name=Otis Brandt II", true),
+        ("name=Brandt, Otis I", "name=Otis Brandt Jr.", true),
+        ("name=Otis Brandt;suffix=I", "name=Otis Brandt;suffix=II", true),
+        ("name=Otis I Brandt", "name=Otis Brandt I", false),
+        ("name=Otis I. Brandt", "name=Otis Brandt II", false),
+        ("name=Otis I Brandt", "first=Otis Ivan;last=Brandt II", false),
+        ("name=Otis I Brandt II", "name=Otis Brandt II", false),
+    ] {
+        let [a, b] = [a, b].map(|name| format!("{name};dob=1984-05-06"));
+        assert_eq!(conflict(&a, &b), is_held.then_some(Hold::Suffixes), "{a} {b}");
+    }
+    assert_eq!(conflict("name=Mary I Holt", "name=Mary Holt"), None);
+    assert_eq!(conflict("name=Mary I Holt", "name=Mary J Holt"), Some(Hold::FirstNames));
+}
+
+#[test]
+fn no_conflict_hides_another() {
+    let a = record("name=Mr Tom Holt Jr.;dob=1984-05-06");
+    let b = record("name=Mrs Edith Holt;dob=1985-05-06");
+    let all = [Hold::FirstNames, Hold::BirthDates, Hold::Suffixes, Hold::Genders];
+    assert_eq!(Hold::conflicts(&a, &b, NameRules::standard()), Holds::from(all));
+}
+
+#[test]
+fn no_chain_joins_a_conflict_unless_its_own_pair_is_accepted() {
+    let (mut merged, mut released) = (0, 0);
     for seed in 0..500 {
         let mut rng = StdRng::seed_from_u64(seed);
         let all = || (0..8).flat_map(|b| (0..b).map(move |a| [a, b]));
-        let conflicts: Vec<_> = all().filter(|_| rng.random_bool(0.1)).collect();
+        let mut draw = |holds: [Hold; 2]| -> BTreeMap<_, Holds> {
+            let mut some = || holds.into_iter().filter(|_| rng.random_bool(0.07)).collect();
+            all().map(|records| (records, some())).collect()
+        };
+        let conflicts = draw([Hold::Separated, Hold::FirstNames]);
+        let doubts = draw([Hold::LittleEvidence, Hold::PublicSource]);
         let pairs: Vec<_> = all()
             .filter(|_| rng.random_bool(0.3))
             .map(|records| Pair { records, weight: 20.0 })
             .collect();
-        let verdicts = plan(
-            &pairs,
-            0.99,
-            |two| conflicts.contains(&two).then_some(Hold::FirstNames),
-            |_| None,
-        );
-        let links: Vec<_> =
-            verdicts.iter().filter(|(_, hold)| hold.is_none()).map(|(pair, _)| *pair).collect();
-        merged += links.len();
-        for (members, own) in groups(&links) {
-            assert_eq!(own.len(), members.len() - 1, "seed {seed}");
-            assert!(
-                !conflicts.iter().any(|two| two.iter().all(|one| members.contains(one))),
-                "seed {seed}"
+        let reasons = |two: &[u32; 2]| &conflicts[two] | &doubts[two];
+
+        let checked_links = |accepted: Holds| {
+            let is_free = |two: &[u32; 2]| {
+                pairs.iter().any(|pair| pair.records == *two) && reasons(two).is_subset(&accepted)
+            };
+            let verdicts = plan(
+                &pairs,
+                0.99,
+                &accepted,
+                |two| conflicts[&two].clone(),
+                |two| doubts[&two].clone(),
             );
+            let links: Vec<_> =
+                verdicts.iter().filter(|one| one.hold.is_none()).map(|one| one.pair).collect();
+            assert!(links.iter().all(|link| is_free(&link.records)), "seed {seed}");
+            for (members, own) in groups(&links) {
+                assert_eq!(own.len(), members.len() - 1, "seed {seed}");
+                for two in all().filter(|two| two.iter().all(|one| members.contains(one))) {
+                    assert!(conflicts[&two].is_empty() || is_free(&two), "seed {seed}");
+                }
+            }
+            links
+        };
+        let plain = checked_links(Holds::new());
+        merged += plain.len();
+        for hold in [Hold::FirstNames, Hold::LittleEvidence] {
+            let links = checked_links(Holds::from([hold]));
+            let (same, added) = links.split_at(plain.len());
+            assert_eq!(same, plain, "seed {seed}");
+            assert!(added.iter().all(|link| reasons(&link.records).contains(&hold)), "seed {seed}");
+            released += added.len();
         }
     }
-    assert!(merged > 1_000, "{merged}");
+    assert!(merged > 1_000 && released > 100, "{merged} {released}");
 }

@@ -1,10 +1,14 @@
 //! Different systems write one person in different ways.
 
+use acquaint_identity::NameRules;
+
 use super::record;
-use crate::{Field, Record, Role};
+use crate::comparison::Comparison;
+use crate::{Field, Level, Record, Role};
 
 #[test]
 fn spellings_give_one_record() {
+    let values = |form| Field::ALL.map(|field| record(form).get(field).to_owned());
     for forms in [
         &[
             "name=Dr. Anna Müller",
@@ -22,6 +26,21 @@ fn spellings_give_one_record() {
             "name=Zorvan Quell",
             "name.first=Zorvan;name.last=Quell",
             "voter_first_name=Zorvan;VoterLastName=Quell",
+        ],
+        &[
+            "name=Robert Holt;suffix=I",
+            "name=Robert Holt I",
+            "name=Robert Holt, I",
+            "name=Holt I, Robert",
+            "first=Robert;last=Holt I",
+            "name=Robert Holt 1st",
+        ],
+        &[
+            "first=Robert;middle_name=I;last=Holt",
+            "name=Robert I Holt",
+            "name=Robert I. Holt",
+            "name=Holt, Robert I",
+            "first=Robert I;last=Holt",
         ],
         &["name=Jane Doe", "given_name=Jane;surname=Doe"],
         &["姓名=王小明", "姓=王;名=小明"],
@@ -43,10 +62,38 @@ fn spellings_give_one_record() {
         &["phone=+49 170 1234567", "work_phone=0170/1234567"],
     ] {
         assert_ne!(record(forms[0]), Record::default(), "{forms:?}");
-        forms.iter().for_each(|form| assert_eq!(record(form), record(forms[0]), "{form}"));
+        forms.iter().for_each(|form| assert_eq!(values(form), values(forms[0]), "{form}"));
     }
     assert_eq!(record("name=Amartya Sen").get(Field::LastName), "sen");
-    assert!(!record("name=Sr. Juan Ortega").has(Field::Suffix));
+    for name in [
+        "Sr. Juan Ortega",
+        "Robert I",
+        "I Holt",
+        "de Vries, I",
+        "Jordi Puig i Serra",
+        "Petrov Ivan I.",
+    ] {
+        assert!(!record(&format!("name={name}")).has(Field::Suffix), "{name}");
+    }
+}
+
+#[test]
+fn one_changed_letter_of_a_last_name_is_a_typing_error() {
+    let level = |a: &str, b: &str| {
+        let [a, b] = [a, b].map(|last| record(&format!("first=Ada;last={last}")));
+        Comparison::of(&a, &b, NameRules::standard()).level(Field::LastName).unwrap()
+    };
+    assert_eq!(level("Bayer", "Bauer"), Level::Typo);
+    assert_eq!(level("Beyer", "Beoer"), Level::Typo);
+    assert_eq!(level("Müller", "Mueller"), Level::Equal);
+    assert_eq!(level("Beyer", "Bauer"), Level::Different);
+    assert_eq!(level("Li", "Lu"), Level::Different);
+    for name in ["bauer", "beyer", "mueller", "goethe", "baer", "neuenhauer"] {
+        for (at, letter) in (0..name.len()).flat_map(|at| ('a'..='z').map(move |one| (at, one))) {
+            let changed = format!("{}{letter}{}", &name[..at], &name[at + 1..]);
+            assert!(level(name, &changed).agrees(), "{name} {changed}");
+        }
+    }
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Disclosure, Scope, Workspace, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeRequest, DuplicateBody, MergeRunBody, MergeRunsBody,
+    BulkMergeBody, BulkMergeStep, DuplicateBody, MergeRunBody, MergeRunsBody,
 };
 use acquaint_duplicates::{MergePlan, MergeStep};
 use acquaint_error::Error;
@@ -61,10 +61,13 @@ impl Run {
         FactId(id)
     }
 
-    fn fact(self, caller: &Caller, statement: Statement, score: f64, at_ms: i64) -> Fact {
+    fn fact(self, caller: &Caller, statement: Statement, pair: &DuplicateBody, at_ms: i64) -> Fact {
         let mut id = new_fact_id(self.0);
         id.0[8..10].copy_from_slice(&MARK);
-        let reason = format!("duplicates, run {}: score {score}", self.id());
+        let mut reason = format!("duplicates, run {}: score {}", self.id(), pair.score);
+        if !pair.reasons.is_empty() {
+            reason.push_str(&format!(", accepted {}", pair.reasons.join(", ")));
+        }
         Fact { id, statement, author: caller.source.clone(), reason, at_ms }
     }
 
@@ -96,7 +99,7 @@ impl Node {
     pub async fn preview_duplicates(
         &self,
         caller: &Caller,
-        request: &BulkMergeRequest,
+        request: &BulkMergeStep,
     ) -> Result<BulkMergeBody, Error> {
         let (run, step) = step(request)?;
         Ok(run.response(self.duplicates.plan_merges(caller, step).await?, false))
@@ -106,7 +109,7 @@ impl Node {
     pub async fn merge_duplicates(
         &self,
         caller: &Caller,
-        request: &BulkMergeRequest,
+        request: &BulkMergeStep,
     ) -> Result<BulkMergeBody, Error> {
         caller.require(Scope::FactsRead)?;
         let (run, step) = step(request)?;
@@ -127,7 +130,7 @@ impl Node {
         let named = Vec::from_iter(plan.links.iter().flat_map(|(link, _)| link.ends()));
         self.check_unerased(&workspace, &named, Timestamp(plan.at_ms)).await?;
         let fact = |(link, pair): &(Statement, DuplicateBody)| {
-            run.fact(caller, link.clone(), pair.score, plan.at_ms)
+            run.fact(caller, link.clone(), pair, plan.at_ms)
         };
         let facts: Vec<_> = plan.links.iter().map(fact).collect();
         let command = |fact| Ok(IdentityCommand::State { workspace: workspace.id, fact });
@@ -234,7 +237,7 @@ impl Node {
 }
 
 /// The run and the step of a request. Without a token, a new run begins.
-fn step(request: &BulkMergeRequest) -> Result<(Run, MergeStep), Error> {
+fn step(request: &BulkMergeStep) -> Result<(Run, MergeStep<'_>), Error> {
     let parse = |token: &str| {
         let (run, start) = token.split_once('-')?;
         Some((Run::parse(run)?, Some(start.parse::<ProfileId>().ok()?)))
@@ -242,5 +245,5 @@ fn step(request: &BulkMergeRequest) -> Result<(Run, MergeStep), Error> {
     let message = "invalid `page`: expected the `next` of the previous step";
     let parsed = request.page.as_deref().map_or(Some((Run(now()), None)), parse);
     let (run, start) = parsed.ok_or_else(|| Error::refused(ErrorCode::InvalidToken, message))?;
-    Ok((run, MergeStep { above: request.above, start }))
+    Ok((run, MergeStep { above: request.above, accept: &request.accept, start }))
 }

@@ -5,7 +5,7 @@ use acquaint_api::profiles::{
     DoctorBody, FactBody, FactRequest, FactStatement, FactsBody, RulesBody, RulesTextBody,
 };
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
+    BulkMergeBody, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
 };
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
 use acquaint_api::tracking::SourcesBody;
@@ -77,7 +77,7 @@ impl Authorized<FactsRead> {
     /// The pairs that a step of a bulk merge would link.
     pub fn preview_duplicates<'a>(
         &'a self,
-        request: &'a BulkMergeRequest,
+        request: &'a BulkMergeStep,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, BulkMergeBody> {
         self.read(at, self.node.preview_duplicates(&self.caller, request))
@@ -118,7 +118,7 @@ impl Authorized<FactsWrite> {
     /// Does a step of a bulk merge.
     pub fn merge_duplicates<'a>(
         &'a self,
-        request: &'a BulkMergeRequest,
+        request: &'a BulkMergeStep,
     ) -> Running<'a, BulkMergeBody> {
         Box::pin(self.node.merge_duplicates(&self.caller, request))
     }

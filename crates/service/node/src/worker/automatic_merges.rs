@@ -76,7 +76,7 @@ impl AutomaticMerges {
         };
         let (run, mut start) = (Run(now()), None);
         loop {
-            let step = MergeStep { above: Some(self.above), start };
+            let step = MergeStep { above: Some(self.above), accept: &[], start };
             let mut plan = node.duplicates.plan_merges(&caller, step).await?;
             if !plan.links.is_empty() {
                 // After the plan, which can see the effect of an undo that began during its survey.

@@ -2,7 +2,7 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::review::duplicates::{
-    BulkMergeBody, BulkMergeRequest, DuplicatesBody, DuplicatesQuery, MatchRequest, MatchesBody,
+    BulkMergeBody, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MatchRequest, MatchesBody,
     MergeRunBody, MergeRunsBody,
 };
 use acquaint_node::Authorized;
@@ -60,7 +60,7 @@ pub(crate) async fn list_duplicates(
     path = "/v1/duplicates/preview",
     tag = "identity",
     params(ReadParameters),
-    request_body = BulkMergeRequest,
+    request_body = BulkMergeStep,
     responses(
         (status = 200, description = "A step. Only the last one has no `next`.", body = BulkMergeBody),
         (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
@@ -69,7 +69,7 @@ pub(crate) async fn list_duplicates(
 pub(crate) async fn preview_duplicates(
     caller: Authorized<FactsRead>,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
-    JsonBody(request): JsonBody<BulkMergeRequest>,
+    JsonBody(request): JsonBody<BulkMergeStep>,
 ) -> Result<Response, Failure> {
     let step = caller.preview_duplicates(&request, &at).await?;
     Ok(respond(step, Json))
@@ -80,7 +80,7 @@ pub(crate) async fn preview_duplicates(
     post,
     path = "/v1/duplicates/runs",
     tag = "identity",
-    request_body = BulkMergeRequest,
+    request_body = BulkMergeStep,
     responses(
         (status = 200, description = "A step. Only the last one has no `next`.", body = BulkMergeBody),
         (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
@@ -88,7 +88,7 @@ pub(crate) async fn preview_duplicates(
 )]
 pub(crate) async fn merge_duplicates(
     caller: Authorized<FactsWrite>,
-    JsonBody(request): JsonBody<BulkMergeRequest>,
+    JsonBody(request): JsonBody<BulkMergeStep>,
 ) -> Result<Json<BulkMergeBody>, Failure> {
     Ok(Json(caller.merge_duplicates(&request).await?))
 }

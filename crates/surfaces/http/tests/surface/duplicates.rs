@@ -159,6 +159,42 @@ async fn no_later_run_bridges_twins_or_a_rejected_pair() {
 }
 
 #[tokio::test]
+async fn an_accepted_reason_lifts_no_other_and_is_undone_exactly() {
+    let surface = Surface::open().await;
+    let people = [
+        ("a1", "Maria", "1988-06-17"),
+        ("a2", "Mario", "1988-06-17"),
+        ("b1", "Mr Daniel", "1961-02-23"),
+        ("b2", "Mrs Daniela", "1961-02-23"),
+        ("c1", "Paul", "1973-11-30"),
+        ("c2", "Paula", "1973-11-30"),
+    ];
+    add(&surface, &people).await;
+    let fact = json!({"kind": "never_link", "a": "user_id:c1", "b": "user_id:c2", "author": "a", "reason": "r"});
+    ok(&surface, "POST /v1/facts", fact).await;
+    let accepting = |reasons: &[&str]| json!({"above": 0.5, "accept": reasons});
+    let preview = async |reasons: &[&str]| {
+        ok(&surface, "POST /v1/duplicates/preview", accepting(reasons)).await
+    };
+    let first = preview(&["genders"]).await;
+    assert_eq!(brief(&first["held"]), ["a1 a2 possible_twin", "b1 b2 possible_twin"]);
+    assert_eq!(brief(&preview(&["genders", "possible_twin"]).await["merged"]), ["a1 a2", "b1 b2"]);
+    let before = surface.get("/v1/export").await.text;
+
+    let run = ok(&surface, RUN, accepting(&["possible_twin"])).await;
+    assert_eq!(brief(&run["merged"]), ["a1 a2"]);
+    assert_eq!(brief(&run["held"]), ["b1 b2 genders"]);
+    assert_eq!(run["held"][0]["reasons"], json!(["genders", "possible_twin"]));
+    assert!(are_one(&surface, "a1", "a2").await);
+    assert!(surface.get("/v1/facts").await.text.contains("accepted possible_twin"));
+
+    let undo = format!("DELETE /v1/duplicates/runs/{}", run["run"].as_str().unwrap());
+    ok(&surface, &undo, json!({})).await;
+    assert_eq!(surface.get("/v1/export").await.text, before);
+    assert_eq!(preview(&[]).await["merged"], json!([]));
+}
+
+#[tokio::test]
 async fn traits_of_public_keys_are_only_proposed() {
     let keys = KEYS.replace("\"shop\"", &format!("\"shop\"\nidentity_secrets = [\"{SECRET}\"]"));
     let surface = Surface::with(&keys, Options::default()).await;
@@ -174,6 +210,8 @@ async fn traits_of_public_keys_are_only_proposed() {
         ["ada eve", "ada mallory", "eve mallory"].map(|pair| format!("{pair} public_source"))
     );
     assert_eq!(ok(&surface, RUN, json!({"above": 0.5})).await["merged"], json!([]));
+    let accepting = json!({"above": 0.5, "accept": ["little_evidence"]});
+    assert_eq!(ok(&surface, RUN, accepting).await["merged"], json!([]));
     add(&surface, &[("eve", "Ada", "1961-02-23")]).await;
     assert_eq!(brief(&ok(&surface, RUN, json!({})).await["merged"]), ["ada eve"]);
 }
@@ -271,6 +309,9 @@ async fn bad_requests_and_limits_are_named() {
         ("GET /v1/duplicates?page=x", "", 400, "`page`"),
         (RUN, r#"{"above": 99}"#, 400, "`above`"),
         (RUN, r#"{"page": "x"}"#, 400, "`page`"),
+        (RUN, r#"{"accept": ["x"]}"#, 400, "unknown reason"),
+        (RUN, r#"{"accept": ["separated"]}"#, 400, "cannot accept `separated`"),
+        (RUN, r#"{"accept": ["public_source"]}"#, 400, "cannot accept `public_source`"),
         ("DELETE /v1/duplicates/runs/x", "", 404, "unknown run"),
         (RUN, "{}", 413, "search.match_profiles_max"),
     ] {
