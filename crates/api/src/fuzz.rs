@@ -9,6 +9,7 @@ use data_encoding::BASE64URL_NOPAD;
 use serde_json::Value;
 
 use crate::changes::ChangeCursor;
+use crate::imports::{ImportPage, ImportRun};
 use crate::limits::MESSAGE_ID_CHARS_MAX;
 use crate::profiles::ProfileChangeCursor;
 use crate::tracking::Message;
@@ -31,6 +32,7 @@ fn is_token(text: &str) -> bool {
     let kinds = [
         is_text_of::<Position>,
         is_text_of::<PageToken>,
+        is_text_of::<ImportPage>,
         is_text_of::<ChangeCursor>,
         is_text_of::<ProfileChangeCursor>,
     ];
@@ -57,6 +59,7 @@ fn tokens() {
         position.to_string(),
         ProfileChangeCursor { index: 7, seq: 1 }.to_string(),
         PageToken { query: 5, time: -12, row: [9; 16] }.to_string(),
+        ImportPage { query: 5, anchor: [3; 16], time: -12, row: [9; 16] }.to_string(),
         cursor.to_string(),
     ];
     // An input is the kind and the payload. With its checksum it reaches the rest of the parser.
@@ -77,6 +80,12 @@ fn tokens() {
         }
         is_valid
     });
+}
+
+#[test]
+fn import_runs() {
+    Target::new("import runs", ["00c0ffee00c0", "FFFFFFFFFFFF"], 5_000)
+        .test(|input| is_text_of::<ImportRun>(&String::from_utf8_lossy(input)));
 }
 
 #[test]

@@ -15,6 +15,7 @@
 //! - [`keys`] has access keys, and [`privacy`] the policy for their purposes.
 //! - [`audit`] has the audit log.
 //! - [`erasure`] has erasures and their receipts, and [`retention`] the periods of data.
+//! - [`imports`] has the runs of imports, and their undo.
 //! - [`ErrorCode`] lists the stable error codes. Each has a page in `docs/errors/`.
 //! - [`Position`], [`PageToken`], [`search::SearchPage`] and [`changes::ChangeCursor`] are opaque
 //!   tokens with a checksum. A damaged token is always rejected. Positions and cursors name the
@@ -55,7 +56,7 @@ pub mod tracking;
 
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
 pub use exported_fact::{ExportedFact, SafeguardFactBody, SafeguardKind};
-pub use lifecycle::{erasure, retention, scrub};
+pub use lifecycle::{erasure, imports, retention, scrub};
 pub use page_token::PageToken;
 pub use position::Position;
 pub use profile_key::{ProfileKey, ProfileKeyError};

@@ -32,10 +32,8 @@ impl Client {
         &self,
         messages: impl IntoIterator<Item = &'a str>,
     ) -> Result<Report, ClientError> {
-        let messages: Vec<&str> = messages.into_iter().collect();
-        let body = format!("{{\"batch\":[{}]}}", messages.join(","));
-        let request = self.tracking(&["v1", "batch"]);
-        self.read(request.header("content-type", "application/json").body(body)).await
+        let request = self.batch(messages);
+        self.read(request).await
     }
 
     /// Stores a statement about the customer with this key.

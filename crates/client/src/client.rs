@@ -183,6 +183,13 @@ impl Client {
         }
     }
 
+    /// A request with these messages.
+    pub(crate) fn batch<'a>(&self, messages: impl IntoIterator<Item = &'a str>) -> RequestBuilder {
+        let messages: Vec<&str> = messages.into_iter().collect();
+        let body = format!("{{\"batch\":[{}]}}", messages.join(","));
+        self.tracking(&["v1", "batch"]).header("content-type", "application/json").body(body)
+    }
+
     /// Sends a request and reads the body of the response.
     pub(crate) async fn read<T: DeserializeOwned>(
         &self,

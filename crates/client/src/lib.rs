@@ -23,6 +23,7 @@ mod duplicates;
 mod erasure;
 mod error;
 mod experience;
+mod imports;
 mod layout;
 mod retention;
 mod review;

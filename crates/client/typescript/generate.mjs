@@ -50,6 +50,8 @@ const ROUTES = [
   ["get", "/v1/erasures"],
   ["put", "/v1/retention"],
   ["post", "/v1/retention/preview"],
+  ["post", "/v1/imports/{run}/undo"],
+  ["get", "/v1/imports/{run}/refusals"],
   ["post", "/v1/webhooks"],
   ["post", "/v1/batch"],
 ];

@@ -9,6 +9,7 @@ mod faults;
 mod others;
 mod retention;
 mod returns;
+mod undo;
 
 use acquaint_testing::{Server, TOKEN};
 use serde_json::{Value, json};

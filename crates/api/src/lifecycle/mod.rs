@@ -1,5 +1,6 @@
 //! The end of personal data.
 
 pub mod erasure;
+pub mod imports;
 pub mod retention;
 pub mod scrub;

@@ -94,6 +94,9 @@ actions! {
     LiftSuppression = "lift_suppression",
     ReadRetention = "read_retention",
     SetRetention = "set_retention",
+    PreviewImportUndo = "preview_import_undo",
+    UndoImport = "undo_import",
+    ListKeptRefusals = "list_kept_refusals",
     AdmitNode = "admit_node",
     AddLearner = "add_learner",
     PromoteNode = "promote_node",
@@ -147,6 +150,7 @@ impl Action {
             | Self::ReadDeadLetters
             | Self::ReadErasures
             | Self::ReadRetention
+            | Self::PreviewImportUndo
             | Self::ReadCluster
             | Self::ReadNode
             | Self::ListWorkers
@@ -173,6 +177,8 @@ impl Action {
                 | Self::ExportCustomers
                 | Self::ExportEvidence
                 | Self::RestoreMessages
+                | Self::UndoImport
+                | Self::ListKeptRefusals
                 | Self::RebuildIdentity
                 | Self::SwitchRules
         )

@@ -12,7 +12,9 @@ use acquaint_profile::{
     Region, WorkspaceId, WorkspaceSecret,
 };
 use acquaint_storage::GroupId;
-use acquaint_storage::row::{OrderSources, QuotasRow, RetentionRow, StoryRules, WorkspaceRow};
+use acquaint_storage::row::{
+    OrderSources, QuotasRow, RetentionRow, StoryRules, UndoRow, WorkspaceRow,
+};
 
 use crate::clock::now;
 use crate::experience::Experience;
@@ -69,6 +71,8 @@ pub struct Workspace {
     pub privacy: Arc<PrivacyPolicy>,
     /// The periods of its data, if any were ever set.
     pub retention: Option<RetentionRow>,
+    /// The latest undo of an import.
+    pub undo: Option<UndoRow>,
 }
 
 impl Workspace {
@@ -99,6 +103,7 @@ impl Workspace {
             quotas,
             privacy,
             retention: None,
+            undo: None,
         }
     }
 

@@ -117,6 +117,25 @@ fn surveys_of_erasures_are_frozen_and_wait_for_every_node() {
 }
 
 #[test]
+fn the_undo_of_imports_is_frozen_and_waits_for_every_node() {
+    let undo = acquaint_storage::row::UndoRow { time: TIME };
+    let announce = RegistryCommand::Lifecycle(LifecycleCommand::AnnounceUndo(WORKSPACE, undo));
+    let row = InteractionId([9; 16]);
+    let revisions = vec![Revision { anchor: ID, time: TIME, row, edit: Edit::Withdraw }];
+    let revise = Revise { workspace: WORKSPACE, revisions, retracted: Vec::new() };
+    let withdraw = AnchorsCommand::Revise(revise);
+    assert_eq!([announce.since(), withdraw.since()], [8, 8]);
+    check_file("SettingRow.v1.undo.txt", &[("undo", SettingRow::Undo(undo))]);
+    check_file("RegistryCommand.v1.undo.txt", &[("announce", announce)]);
+    check_file("AnchorsCommand.v1.undo.txt", &[("withdraw", withdraw)]);
+
+    let (mut interaction, contribution) = (samples::tracked(), samples::contribution());
+    interaction.set_import_run(Some(0xC0FF_EE00_C0DE));
+    let row = InteractionRow { interaction, strand: STRAND, contribution, revoked_by: [].into() };
+    check_file("InteractionRow.v1.undo.txt", &[("marked", row)]);
+}
+
+#[test]
 fn the_backup_is_frozen() {
     let (url, key_file) = ("s3://bucket".into(), "backup.key".into());
     let row = BackupRow { url, key_file, has_base: true, restarted: Some(TIME) };

@@ -1,4 +1,4 @@
-"""The calls of the client for erasure, subject access and retention."""
+"""The calls of the client for erasure, subject access, retention and the undo of imports."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from .models import (
     ErasurePreviewBody,
     ErasuresBody,
     ErasureStatus,
+    ImportUndoBody,
+    KeptRefusalsBody,
     RetentionBody,
     RetentionPolicy,
     RetentionPreviewBody,
@@ -98,6 +100,19 @@ class ErasureCalls:
     def set_retention(self, policy: RetentionPolicy) -> RetentionBody:
         """Replaces the periods. Data without a period is kept."""
         return cast(RetentionBody, self._request("PUT", "/v1/retention", body=policy))
+
+    def undo_import(
+        self, run: str, *, dry_run: bool = False, page: str | None = None
+    ) -> ImportUndoBody:
+        """Deletes the next messages of an import's run. Repeat it with `next` as the page."""
+        body = {"dryRun": dry_run, "page": page}
+        answer = self._request("POST", path_of("imports", run, "undo"), body=body)
+        return cast(ImportUndoBody, answer)
+
+    def kept_refusals(self, run: str, *, page: str | None = None) -> KeptRefusalsBody:
+        """A page of the refusals that remain of an undone run."""
+        answer = self._request("GET", path_of("imports", run, "refusals"), {"page": page})
+        return cast(KeptRefusalsBody, answer)
 
 
 def _person(keys: str | Iterable[str], mode: ErasureMode) -> dict[str, Any]:

@@ -60,6 +60,7 @@ class BulkMergeRequest(TypedDict, total=False):
     """A step of a bulk merge, or of its preview."""
 
     above: Optional[float]  # The lowest probability, 0.5 to 1; by default 0.99.
+    accept: list[str]  # The reasons that hold no pair back in this step, such as `little_evidence`.
     page: Optional[str]  # The `next` token of the previous step.
 
 
@@ -289,6 +290,7 @@ class DuplicateBody(_DuplicateBody, total=False):
     """Two profiles that may be one person."""
 
     hold: Optional[MergeHoldBody]
+    reasons: list[str]
 
 
 class _DuplicatesBody(TypedDict):
@@ -583,6 +585,24 @@ class IdentifierBody(_IdentifierBody, total=False):
     profileId: Optional[str]  # The profile id of this identifier, which always resolves.
 
 
+class _ImportUndoBody(TypedDict):
+    messages: int  # The messages that this step has deleted, or would delete.
+    refusing: int  # Those of them with a refusal, which stays.
+
+
+class ImportUndoBody(_ImportUndoBody, total=False):
+    """The effect of one step of an undo."""
+
+    next: Optional[str]  # The `page` of the next step.
+
+
+class ImportUndoRequest(TypedDict, total=False):
+    """One step of an undo."""
+
+    dryRun: bool  # Whether the step only counts.
+    page: Optional[str]  # The `next` of the previous step.
+
+
 class _InteractionBody(TypedDict):
     channel: str  # The channel, such as `web`, `store` or `call`.
     identifiers: list[str]  # The identifiers, each `namespace:value`.
@@ -654,6 +674,27 @@ class KeptPeriodBody(_KeptPeriodBody, total=False):
 
     first: Optional[str]  # The first day, unless the period has no beginning.
     last: Optional[str]  # The last day, unless the period has no end.
+
+
+class _KeptRefusalBody(TypedDict):
+    purpose: str  # The refused purpose.
+    time: str  # The time of the refusal.
+
+
+class KeptRefusalBody(_KeptRefusalBody, total=False):
+    """A refusal of one purpose under one identifier."""
+
+    key: Optional[str]  # The identifier as `namespace:value`.
+
+
+class _KeptRefusalsBody(TypedDict):
+    refusals: list[KeptRefusalBody]  # The refusals.
+
+
+class KeptRefusalsBody(_KeptRefusalsBody, total=False):
+    """A page of the refusals that remain of an undone run."""
+
+    next: Optional[str]  # The `page` of the next request.
 
 
 _LastScoreBody = TypedDict(
@@ -1507,12 +1548,16 @@ class TouchpointBody(TypedDict):
     name: str  # The name.
 
 
-class TrackingAnswer(TypedDict):
-    """The response to a request whose messages have been processed."""
-
+class _TrackingAnswer(TypedDict):
     position: str  # The position of the messages.
     success: bool  # Always true.
     verdicts: list[Verdict]  # The verdicts, in the order of the messages.
+
+
+class TrackingAnswer(_TrackingAnswer, total=False):
+    """The response to a request whose messages have been processed."""
+
+    marked: Optional[bool]  # Whether the accepted messages have the mark of `import_run`.
 
 
 class _TransitionBody(TypedDict):

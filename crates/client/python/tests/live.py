@@ -97,7 +97,7 @@ matches = client.match(twice, limit=2, after=position)["matches"]
 expect([name in one["profile"]["key"] for one in matches] == [True, True], "match", matches)
 pairs = client.duplicates(above=0.9, limit=1000)["pairs"]
 expect(name in str(pairs) and name in str(client.preview_duplicates()), "duplicates", pairs)
-run = client.merge_duplicates()
+run = client.merge_duplicates(accept=["suffixes"])
 expect(client.undo_merge_run(run["run"])["undone"] == len(run["merged"]), "bulk merge", run)
 
 client.track(f"ada-{name}", "Order Completed", {"order_id": "A/1", "total": 20, "currency": "EUR"})
@@ -189,5 +189,9 @@ found = client.erasure(receipt["id"])
 expect("lifted" in found, "lift_suppression and erasure", found)
 found = client.preview_retention({"interactionsDays": 36_500})
 expect(found["counts"]["removed"] == 0, "preview_retention", found)
+found = client.undo_import("5c1d0e7a92b4", dry_run=True)
+expect(found["messages"] == 0, "undo_import", found)
+found = client.kept_refusals("5c1d0e7a92b4")
+expect(found["refusals"] == [], "kept_refusals", found)
 found = client.retention()["policy"]
 expect(client.set_retention(found)["policy"] == found, "retention and set_retention", found)

@@ -2,6 +2,7 @@
 
 import type {
   BulkMergeBody,
+  BulkMergeRequest,
   CommentsBody,
   ContextBody,
   ConversationsPage,
@@ -12,7 +13,10 @@ import type {
   ErasuresBody,
   ExperienceBody,
   ForecastBody,
+  ImportUndoBody,
+  ImportUndoRequest,
   JourneyBody,
+  KeptRefusalsBody,
   LookupBody,
   MatchesBody,
   MatterKind,
@@ -172,13 +176,13 @@ export class Client {
   }
 
   /** The pairs that `mergeDuplicates` would merge, and those that it would leave. */
-  previewDuplicates(above?: number): Promise<BulkMergeBody> {
-    return this.#mergeSteps("preview", above);
+  previewDuplicates(above?: number, accept?: string[]): Promise<BulkMergeBody> {
+    return this.#mergeSteps("preview", { above, accept });
   }
 
-  /** Merges the pairs that nothing contradicts. `undoMergeRun` takes its `run`. */
-  mergeDuplicates(above?: number): Promise<BulkMergeBody> {
-    return this.#mergeSteps("runs", above);
+  /** Merges the pairs that no reason outside `accept` holds. `undoMergeRun` takes its `run`. */
+  mergeDuplicates(above?: number, accept?: string[]): Promise<BulkMergeBody> {
+    return this.#mergeSteps("runs", { above, accept });
   }
 
   /** Undoes a whole bulk merge. */
@@ -187,13 +191,13 @@ export class Client {
     return left.links ? this.undoMergeRun(run) : left;
   }
 
-  async #mergeSteps(route: string, above?: number, page?: string): Promise<BulkMergeBody> {
+  async #mergeSteps(route: string, body: BulkMergeRequest): Promise<BulkMergeBody> {
     // A repeated first step would begin a second run.
-    const call = { body: { above, page }, once: route === "runs" && !page };
+    const call = { body, once: route === "runs" && !body.page };
     const path = pathOf("duplicates", route);
     const { next, ...step } = await this.#request<BulkMergeBody>("POST", path, call);
     if (!next) return step;
-    const { merged, held, ...rest } = await this.#mergeSteps(route, above, next);
+    const { merged, held, ...rest } = await this.#mergeSteps(route, { ...body, page: next });
     return { ...step, ...rest, merged: step.merged.concat(merged), held: step.held.concat(held) };
   }
 
@@ -392,6 +396,16 @@ export class Client {
   /** Replaces the periods. Data without a period is kept. */
   setRetention(policy: RetentionPolicy): Promise<RetentionBody> {
     return this.#request("PUT", "/v1/retention", { body: policy });
+  }
+
+  /** Deletes the next messages of an import's run. Repeat it with `next` as the page. */
+  undoImport(run: string, body: ImportUndoRequest = {}): Promise<ImportUndoBody> {
+    return this.#request("POST", pathOf("imports", run, "undo"), { body });
+  }
+
+  /** A page of the refusals that remain of an undone run. */
+  keptRefusals(run: string, query: { page?: string } = {}): Promise<KeptRefusalsBody> {
+    return this.#request("GET", pathOf("imports", run, "refusals"), { query });
   }
 
   /** Sends an event. It is part of the profile when the promise resolves. */

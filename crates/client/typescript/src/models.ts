@@ -81,6 +81,11 @@ export interface components {
              */
             above?: number | null;
             /**
+             * @description The reasons that hold no pair back in this step, such as `little_evidence`.
+             * @default []
+             */
+            accept?: string[];
+            /**
              * @description The `next` token of the previous step.
              * @default null
              */
@@ -399,6 +404,8 @@ export interface components {
             parts: components["schemas"]["MatchPartBody"][];
             /** @description The profiles. */
             profiles: components["schemas"]["ComparedProfileBody"][];
+            /** @description All reasons against a bulk merge, including those that the request accepts. */
+            reasons?: string[];
             /**
              * Format: double
              * @description The probability that they are one person.
@@ -780,6 +787,28 @@ export interface components {
             /** @description The canonical value. */
             value: string;
         };
+        /** @description The effect of one step of an undo. */
+        ImportUndoBody: {
+            /**
+             * Format: int64
+             * @description The messages that this step has deleted, or would delete.
+             */
+            messages: number;
+            /** @description The `page` of the next step. The undo is complete without one. */
+            next?: string | null;
+            /**
+             * Format: int64
+             * @description Those of them with a refusal, which stays.
+             */
+            refusing: number;
+        };
+        /** @description One step of an undo. */
+        ImportUndoRequest: {
+            /** @description Whether the step only counts. */
+            dryRun?: boolean;
+            /** @description The `next` of the previous step. */
+            page?: string | null;
+        };
         /** @description An interaction. */
         InteractionBody: {
             /** @description The channel, such as `web`, `store` or `call`. */
@@ -893,6 +922,22 @@ export interface components {
             last?: string | null;
             /** @description An identifier of the owner. */
             owner: string;
+        };
+        /** @description A refusal of one purpose under one identifier. */
+        KeptRefusalBody: {
+            /** @description The identifier as `namespace:value`. It needs `profiles:read`, and a token without purposes. */
+            key?: string | null;
+            /** @description The refused purpose. */
+            purpose: string;
+            /** @description The time of the refusal. */
+            time: string;
+        };
+        /** @description A page of the refusals that remain of an undone run. */
+        KeptRefusalsBody: {
+            /** @description The `page` of the next request. */
+            next?: string | null;
+            /** @description The refusals. A page before the last one can be empty. */
+            refusals: components["schemas"]["KeptRefusalBody"][];
         };
         /** @description The last answer to a survey. */
         LastScoreBody: {
@@ -2176,6 +2221,8 @@ export interface components {
         };
         /** @description The response to a request whose messages have been processed. */
         TrackingAnswer: {
+            /** @description Whether the accepted messages have the mark of `import_run`. Absent without this parameter. */
+            marked?: boolean | null;
             /** @description The position of the messages. A read with `after=<position>` includes them. */
             position: string;
             /** @description Always true. */
@@ -2397,12 +2444,16 @@ export type Fragment = components['schemas']['Fragment'];
 export type Highlight = components['schemas']['Highlight'];
 export type HoldoutBody = components['schemas']['HoldoutBody'];
 export type IdentifierBody = components['schemas']['IdentifierBody'];
+export type ImportUndoBody = components['schemas']['ImportUndoBody'];
+export type ImportUndoRequest = components['schemas']['ImportUndoRequest'];
 export type InteractionBody = components['schemas']['InteractionBody'];
 export type IntervalBody = components['schemas']['IntervalBody'];
 export type JourneyBody = components['schemas']['JourneyBody'];
 export type JourneyStageBody = components['schemas']['JourneyStageBody'];
 export type JourneyStepBody = components['schemas']['JourneyStepBody'];
 export type KeptPeriodBody = components['schemas']['KeptPeriodBody'];
+export type KeptRefusalBody = components['schemas']['KeptRefusalBody'];
+export type KeptRefusalsBody = components['schemas']['KeptRefusalsBody'];
 export type LastScoreBody = components['schemas']['LastScoreBody'];
 export type LifetimeValueBody = components['schemas']['LifetimeValueBody'];
 export type LookupAnswer = components['schemas']['LookupAnswer'];

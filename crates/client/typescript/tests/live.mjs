@@ -100,6 +100,7 @@ await step("duplicates", async () => {
   for (const found of [await client.duplicates({ limit: 1000 }), await client.previewDuplicates()]) {
     assert.ok(JSON.stringify(found).includes(name));
   }
+  await assert.rejects(client.previewDuplicates(0.99, ["chain"]), /cannot accept/);
   const { run, merged } = await client.mergeDuplicates();
   assert.equal((await client.undoMergeRun(run)).undone, merged.length);
 });
@@ -191,6 +192,8 @@ await step("subject access, erasure and retention", async () => {
   await client.liftSuppression(id);
   assert.ok((await client.erasure(id)).lifted);
   assert.equal((await client.previewRetention({ interactionsDays: 36_500 })).counts.removed, 0);
+  assert.equal((await client.undoImport("5c1d0e7a92b4", { dryRun: true })).messages, 0);
+  assert.deepEqual((await client.keptRefusals("5c1d0e7a92b4")).refusals, []);
   const { policy } = await client.retention();
   assert.deepEqual((await client.setRetention(policy)).policy, policy);
 });

@@ -16,7 +16,7 @@ use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
-    SettingRow, StoryRules, WorkspaceRow, opt_outs_setting,
+    SettingRow, StoryRules, UndoRow, WorkspaceRow, opt_outs_setting,
 };
 use acquaint_storage::{GroupId, Key, KeyDigest, KeyRange, Order, Read, Store};
 use arc_swap::ArcSwap;
@@ -28,8 +28,8 @@ use crate::machine::members::members;
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
-/// Settings of a cluster, at most: six for each workspace, two for each node, and a few others.
-const SETTINGS_MAX: usize = 7 * WORKSPACES_MAX;
+/// Settings of a cluster, at most: seven for each workspace, two for each node, and a few others.
+const SETTINGS_MAX: usize = 8 * WORKSPACES_MAX;
 
 /// The precision of the time at which a key was used.
 const HOUR_MS: i64 = 3_600_000;
@@ -122,7 +122,7 @@ impl Workspaces {
         }
         let (mut policies, mut stories) = (BTreeMap::new(), BTreeMap::new());
         let (mut experiences, mut retentions) = (BTreeMap::new(), BTreeMap::new());
-        let mut opt_outs = BTreeMap::new();
+        let (mut opt_outs, mut undos) = (BTreeMap::new(), BTreeMap::new());
         for (key, row) in view.scan(&KeyRange::settings(), Order::Ascending, SETTINGS_MAX)? {
             let Key::Setting { name } = key else { continue };
             match row {
@@ -130,6 +130,7 @@ impl Workspaces {
                 SettingRow::StoryRules(rules) => stories.extend([(name, rules)]),
                 SettingRow::Experience(row) => experiences.extend([(name, row)]),
                 SettingRow::Retention(row) => retentions.extend([(name, row)]),
+                SettingRow::Undo(row) => undos.extend([(name, row)]),
                 SettingRow::OptOuts(purposes) => opt_outs.extend([(name, purposes)]),
                 _ => {}
             }
@@ -150,6 +151,7 @@ impl Workspaces {
             let mut workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
             workspace.public_sources = public_sources.remove(&workspace.id).unwrap_or_default();
             workspace.retention = retentions.remove(&RetentionRow::setting(workspace.id));
+            workspace.undo = undos.remove(&UndoRow::setting(workspace.id));
             workspace.opt_outs =
                 opt_outs.remove(&opt_outs_setting(workspace.id)).unwrap_or_default();
             *table.counts.entry(workspace.identity_group).or_default() += 1;

@@ -60,6 +60,7 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
     }
     let has_members =
         |value: &Value| matches!(value, Value::Map(map) if map.iter().next().is_some());
+    let import_run = interaction.import_run();
     let context = &mut interaction.context;
     let categories = context.get("consent").and_then(|consent| consent.get("categoryPreferences"));
     context.retain(|name, value| name == "traits" && has_members(value));
@@ -67,6 +68,8 @@ pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
         let consent = BTreeMap::from([("categoryPreferences".to_owned(), categories)]);
         context.insert("consent".to_owned(), Value::Map(consent.into()));
     }
+    let has_context = !context.is_empty();
+    interaction.set_import_run(import_run);
     interaction.flags |= Flags::REDUCED;
-    interaction.kind != Kind::Identify || !interaction.traits.is_empty() || !context.is_empty()
+    interaction.kind != Kind::Identify || !interaction.traits.is_empty() || has_context
 }

@@ -11,8 +11,8 @@ use acquaint_config::IngestConfig;
 use acquaint_error::Error;
 use acquaint_profile::{Interaction, WorkspaceId};
 use acquaint_query::Query;
-use acquaint_replica::{Erasures, LastEvidence, LocalReplica, rollups};
-use acquaint_storage::command::MessageOutcome;
+use acquaint_replica::{Erasures, LastEvidence, LocalReplica, proposals, rollups};
+use acquaint_storage::command::{MessageOutcome, UNDO_COMMANDS};
 use acquaint_usage::{Usage, source_counts};
 use futures::future::try_join_all;
 
@@ -98,6 +98,13 @@ impl Ingest {
         self.admission.set_rates(config);
     }
 
+    /// Whether the messages of a caller can get the mark of an import run. Those of a public key
+    /// cannot. An earlier program would show the mark, so it waits for every node.
+    pub fn marks_imports(&self, caller: &Caller) -> bool {
+        !caller.is_public()
+            && proposals::allowed(self.local.store()).is_ok_and(|allowed| allowed >= UNDO_COMMANDS)
+    }
+
     /// Ingests messages, and returns a verdict for each.
     ///
     /// They are their own record, except for those of an export: the audit log says who restored
@@ -131,8 +138,10 @@ impl Ingest {
             source: stored_source(source),
             trust: caller.trust,
             may_restore: caller.may(Scope::Restore),
+            email_in_properties: self.has_email_in_properties(&workspace.name),
             received: now(),
             delivery: &delivery,
+            import_run: options.import_run.filter(|_| self.marks_imports(caller)),
             rollup_version: rollups::version_of_new(self.local.store())?,
         };
         let messages =
@@ -155,6 +164,11 @@ impl Ingest {
             Box::pin(self.pass_on(caller, &normalizer, refusals, &mut permit, &mut report)).await?;
         }
         Ok(report)
+    }
+
+    fn has_email_in_properties(&self, workspace: &str) -> bool {
+        let configured = &self.local.config().workspaces;
+        configured.iter().any(|one| one.email_in_properties && one.name == workspace)
     }
 
     /// Stores the entries of a request, and completes its verdicts.

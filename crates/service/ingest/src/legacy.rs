@@ -71,9 +71,9 @@ impl Ingest {
         }))
     }
 
-    /// Stores interactions that were accepted before, so that no quota or rate applies. Returns
-    /// when their evidence is resolved.
-    pub async fn store_converted(
+    /// Stores interactions that were accepted before, so that no quota or rate applies. Those of
+    /// erased people are left out. Returns when their evidence is resolved.
+    pub async fn store_accepted(
         &self,
         workspace: &Workspace,
         interactions: Vec<Interaction>,
@@ -84,8 +84,10 @@ impl Ingest {
             source: "",
             trust: Trust::Server,
             may_restore: true,
+            email_in_properties: false,
             received: Timestamp::MIN,
             delivery: &Delivery::new(None),
+            import_run: None,
             rollup_version: rollups::version_of_new(local.store())?,
         };
         let bytes_max = entry_bytes_max(local.workspaces());
@@ -95,7 +97,10 @@ impl Ingest {
             one.flags |= order_sources::flags(&workspace.order_sources, &one);
             let is_server = one.trust == acquaint_profile::Trust::Server;
             let trust = if is_server { Trust::Server } else { Trust::Public };
-            entries.push(index, normalizer.command(one, trust).message);
+            let message = normalizer.command(one, trust).message;
+            if !normalizer.is_erased(local.workspaces().erasures(), &message) {
+                entries.push(index, message);
+            }
         }
         let entries = entries.finish();
         self.see_server_order(workspace, &entries).await?;

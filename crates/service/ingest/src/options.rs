@@ -1,5 +1,7 @@
 //! The options of a request with messages.
 
+use acquaint_api::imports::ImportRun;
+
 /// The condition for a response.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Ack {
@@ -19,6 +21,8 @@ pub struct IngestOptions {
     pub ack: Ack,
     /// The name of the import that this request belongs to. By default the source is the key.
     pub source: Option<String>,
+    /// The run whose mark the messages get, if [`marks_imports`](crate::Ingest::marks_imports).
+    pub import_run: Option<ImportRun>,
     /// A text that the sender repeats when it retries the request. Without it, messages without an
     /// id count again in a retry.
     pub idempotency_key: Option<String>,

@@ -1,4 +1,4 @@
-//! The end of personal data: erasure and retention.
+//! The end of personal data: erasure, retention, and the undo of an import.
 //!
 //! ```text
 //! erasure:    request ─► fence ─► plan ─┐                ┌─► traces ─► scrub, backups ─► receipt
@@ -10,6 +10,7 @@
 //! - Every step can be repeated, so a new leader continues from the rows of the registry.
 //! - Safeguards take the place of evidence before it goes, so nobody else gains anything.
 //! - A profile remains the fold of the stored interactions.
+//! - An undo uses the same revisions. Its caller drives it, and it needs no safeguards.
 //!
 //! `docs/internals/erasure.md` gives the reasons.
 
@@ -22,6 +23,7 @@ mod reviser;
 mod rows;
 mod safeguards;
 mod scrub;
+mod undo;
 
 pub use erasure::eraser::Eraser;
 pub use erasure::progress::ErasureTracker;

@@ -22,7 +22,7 @@ impl Metrics {
         )?;
         let help = "Interactions that this node has had erased, expired or replaced.";
         let revisions = IntCounterVec::new(Opts::new("acquaint_revisions_total", help), &["edit"])?;
-        for edit in ["erase", "expire", "replace"] {
+        for edit in ["erase", "expire", "replace", "withdraw"] {
             revisions.with_label_values(&[edit]);
         }
         registry.register(Box::new(paused.clone()))?;

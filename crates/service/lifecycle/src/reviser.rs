@@ -36,7 +36,9 @@ impl Revisions {
         let Key::Interaction { anchor, time, row, .. } = *key else { return };
         match &edit {
             Edit::Replace(new) => self.bytes += codec::encode(&**new).len(),
-            Edit::Erase | Edit::Expire => self.strands.extend([StrandPlace { anchor, strand }]),
+            Edit::Erase | Edit::Expire | Edit::Withdraw => {
+                self.strands.insert(StrandPlace { anchor, strand });
+            }
         }
         self.list.push(Revision { anchor, time, row, edit });
     }
@@ -58,6 +60,7 @@ impl Lifecycle {
                 Edit::Erase => "erase",
                 Edit::Expire => "expire",
                 Edit::Replace(_) => "replace",
+                Edit::Withdraw => "withdraw",
             };
             self.metrics.revisions.with_label_values(&[edit]).inc();
         }

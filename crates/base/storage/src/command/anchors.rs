@@ -253,7 +253,8 @@ impl Command for AnchorsCommand {
             | Self::SetSlots(_) => 1,
             Self::Refold(_) => 2,
             Self::IndexStories { .. } => 3,
-            Self::Fence(_) | Self::Revise(_) => 4,
+            Self::Fence(_) => 4,
+            Self::Revise(revise) => revise.since(),
             Self::ReadOptOuts { .. } => 6,
             Self::ReadByEdition { .. } => super::EDITION_COMMANDS,
         }

@@ -1,4 +1,4 @@
-//! The commands of erasure, scrub and retention.
+//! The commands of erasure, scrub, retention and the undo of imports.
 //!
 //! They name each row that they change. The rules that select the rows are therefore no part of the
 //! state machines, and can change without a new command version.
@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::StrandPlace;
-use crate::row::{ErasureRow, ErasureSurvey, InteractionRow, RetentionRow};
+use super::{StrandPlace, UNDO_COMMANDS};
+use crate::row::{ErasureRow, ErasureSurvey, InteractionRow, RetentionRow, UndoRow};
 use crate::{AuditClass, InteractionId};
 
 /// A command of the registry. Each can be repeated.
@@ -32,6 +32,8 @@ pub enum LifecycleCommand {
     },
     /// Replaces the retention of a workspace with its next revision.
     SaveRetention(WorkspaceId, RetentionRow),
+    /// Records that the undo of an import is at work in a workspace.
+    AnnounceUndo(WorkspaceId, UndoRow),
 }
 
 impl LifecycleCommand {
@@ -41,6 +43,7 @@ impl LifecycleCommand {
             Self::SaveErasures(rows) if rows.iter().any(|row| row.plan.survey.is_some()) => {
                 ErasureSurvey::COMMANDS
             }
+            Self::AnnounceUndo(..) => UNDO_COMMANDS,
             _ => 4,
         }
     }
@@ -81,6 +84,14 @@ pub struct Revise {
     pub retracted: Vec<StrandPlace>,
 }
 
+impl Revise {
+    /// The command version that introduced it.
+    pub(super) fn since(&self) -> u16 {
+        let withdraws = self.revisions.iter().any(|revision| revision.edit == Edit::Withdraw);
+        if withdraws { UNDO_COMMANDS } else { 4 }
+    }
+}
+
 /// A change of one interaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revision {
@@ -103,4 +114,6 @@ pub enum Edit {
     Expire,
     /// Replaces its content. Id, time, strand, source and trust must be the same.
     Replace(Box<InteractionRow>),
+    /// Deletes it as if it had never arrived. Unlike `Expire`, it leaves no trace of a reused id.
+    Withdraw,
 }

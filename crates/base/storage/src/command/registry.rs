@@ -336,13 +336,15 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 7;
+pub const COMMANDS: u16 = 8;
 /// The first command version with layouts.
 pub const LAYOUT_COMMANDS: u16 = 5;
 /// The first command version with the audiences of segments.
 pub const AUDIENCE_COMMANDS: u16 = 6;
 /// The first command version with the second edition of readings, and with time zones.
 pub const EDITION_COMMANDS: u16 = 7;
+/// The first command version with the undo of imports.
+pub const UNDO_COMMANDS: u16 = 8;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 

@@ -190,3 +190,33 @@ impl RetentionRow {
 }
 
 stored!(FenceRow);
+
+/// The announcement that the undo of an import deletes interactions. It ends by itself, because the
+/// caller of an undo can stop at any step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UndoRow {
+    /// The time of the announcement.
+    pub time: Timestamp,
+}
+
+impl UndoRow {
+    /// The time for which an announcement holds.
+    const HOLDS_MS: u64 = 30_000;
+    /// The age at which an undo repeats it.
+    const RENEWAL_MS: u64 = 5_000;
+
+    /// The name of the setting of a workspace.
+    pub fn setting(workspace: WorkspaceId) -> String {
+        format!("undo-{workspace}")
+    }
+
+    /// Whether the undo may be at work.
+    pub fn holds(self, now: Timestamp) -> bool {
+        now.0.abs_diff(self.time.0) < Self::HOLDS_MS
+    }
+
+    /// Whether further deletions need a new announcement.
+    pub fn is_due(self, now: Timestamp) -> bool {
+        now.0.abs_diff(self.time.0) >= Self::RENEWAL_MS
+    }
+}

@@ -42,7 +42,7 @@ pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 pub use lifecycle::{
     ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, Mark, OwnIdentifier,
-    RetentionRow, ScrubRow,
+    RetentionRow, ScrubRow, UndoRow,
 };
 pub use refold::{RefoldSumsRow, RefoldsRow, Revocation, Selection, Sweep};
 pub use registry::{

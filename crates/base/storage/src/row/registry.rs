@@ -175,6 +175,8 @@ pub enum SettingRow {
     OptOuts(acquaint_profile::reading::OptOuts),
     /// The backup. The setting has the key [`super::BackupRow::key`].
     Backup(super::BackupRow),
+    /// The latest undo of an import. The setting has the name [`super::UndoRow::setting`].
+    Undo(super::UndoRow),
 }
 
 /// The privacy policy of a workspace.

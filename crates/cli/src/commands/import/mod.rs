@@ -4,13 +4,18 @@
 //! exit code.
 
 mod choices;
+mod effect;
 mod failure;
 mod preview;
+mod questions;
 mod reading;
 mod summary;
+mod undo;
 
-use std::path::PathBuf;
+use std::io::IsTerminal;
+use std::path::{Path, PathBuf};
 
+use acquaint_api::imports::ImportRun;
 use acquaint_client::{Client, ClientError};
 use acquaint_import::{Exported, File, Item, Summary, Warnings};
 use clap::Args;
@@ -18,6 +23,7 @@ use clap::Args;
 use self::failure::reported;
 use self::preview::Opened;
 use self::reading::Reading;
+use self::undo::Undo;
 use crate::connect::Connection;
 use crate::exit::{Exit, InvalidArguments};
 use crate::terminal::Progress;
@@ -29,7 +35,12 @@ pub(crate) use acquaint_import::{Entry, Options, Rejects};
 pub(crate) struct Arguments {
     /// NDJSON, JSON or CSV file, optionally compressed with gzip, or a workbook; - for standard
     /// input
-    file: PathBuf,
+    #[arg(required_unless_present = "undo")]
+    file: Option<PathBuf>,
+    /// Delete the messages that an earlier run has added; its refusals stay. Needs the scope erase.
+    /// With --dry-run, only count them
+    #[arg(long, value_name = "RUN", conflicts_with_all = ["file", "Reading", "rejects", "notes"])]
+    undo: Option<ImportRun>,
     #[command(flatten)]
     connection: Connection,
     #[command(flatten)]
@@ -62,27 +73,47 @@ pub(crate) struct Arguments {
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    let settings = arguments.reading.settings(&arguments.file);
+    match (arguments.undo, &arguments.file) {
+        (Some(run), _) => take_back(&arguments, run).await,
+        (None, Some(name)) => import(&arguments, name).await,
+        (None, None) => Err(InvalidArguments("expected a file, or --undo".to_owned()).into()),
+    }
+}
+
+async fn take_back(arguments: &Arguments, run: ImportRun) -> anyhow::Result<Exit> {
+    let client = &arguments.connection.client()?;
+    reach(client).await?;
+    let undo = Undo { client, run, dry_run: arguments.dry_run, retries_max: arguments.retries };
+    undo.run(arguments.json).await?;
+    Ok(Exit::Success)
+}
+
+/// Reports a wrong address at once, not after all retries.
+async fn reach(client: &Client) -> Result<(), ClientError> {
+    match client.ready().await {
+        Err(error @ ClientError::Connection { .. }) => Err(error),
+        _ => Ok(()),
+    }
+}
+
+async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
+    let settings = arguments.reading.settings(name);
     let client = arguments.connection.client()?;
     if arguments.dry_run {
         preview::run(settings, &client, arguments.json).await?;
         return Ok(Exit::Success);
     }
-    // A wrong address is reported at once, not after all retries.
-    if let Err(error @ ClientError::Connection { .. }) = client.ready().await {
-        return Err(error.into());
-    }
+    reach(&client).await?;
     let Opened { file, progress, warned } =
         preview::open(settings, &client, arguments.json).await?;
     let applied = file.words();
     let File { mut lines, warnings, .. } = file;
-    let path = |given: &Option<PathBuf>, ending| {
-        given.clone().unwrap_or_else(|| output_of(&arguments.file, ending))
-    };
+    let path =
+        |given: &Option<PathBuf>, ending| given.clone().unwrap_or_else(|| output_of(name, ending));
     let rejects_path = path(&arguments.rejects, ".rejects.ndjson");
     let notes_path = path(&arguments.notes, ".notes.ndjson");
     for (flag, path) in [("--rejects", &rejects_path), ("--notes", &notes_path)] {
-        let input = arguments.file.canonicalize();
+        let input = name.canonicalize();
         if path.canonicalize().is_ok_and(|path| input.is_ok_and(|input| input == path)) {
             return Err(InvalidArguments(format!("{flag}: the file is the input")).into());
         }
@@ -96,12 +127,20 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         rejects = rejects.with_rows(rows);
     }
     let options = Options {
+        run: ImportRun::random(),
         batch_messages_max: arguments.batch as usize,
         batches_in_flight_max: arguments.in_flight as usize,
         retries_max: arguments.retries,
     };
     let exported = lines.exported();
-    let mut summary = load(&client, lines, &exported, &options, progress, rejects).await?;
+    // A signal ends a run without its summary.
+    if std::io::stderr().is_terminal() || name.as_os_str() == "-" {
+        eprintln!("run {}", options.run);
+    }
+    let command = undo::command(&client, options.run);
+    let loaded = load(&client, lines, &exported, &options, progress, rejects).await;
+    let mut summary = loaded.inspect_err(|_| eprintln!("{}", undo::advice(&command)))?;
+    summary.undo = (summary.added() > summary.unmarked).then_some(command);
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
     summary::print(&summary, arguments.json)?;
     Ok(match summary.rejected {
@@ -134,7 +173,7 @@ fn print_warnings(warnings: &Warnings, first: usize) -> Vec<String> {
 }
 
 /// In the current directory, since the directory of the input may be read-only.
-fn output_of(path: &std::path::Path, ending: &str) -> PathBuf {
+fn output_of(path: &Path, ending: &str) -> PathBuf {
     let name = path.file_name().filter(|_| path.as_os_str() != "-").unwrap_or("import".as_ref());
     let mut name = name.to_owned();
     name.push(ending);
@@ -143,8 +182,6 @@ fn output_of(path: &std::path::Path, ending: &str) -> PathBuf {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
     use super::*;
 
     #[test]

@@ -3,6 +3,7 @@
 use acquaint_api::tracking::Note;
 use acquaint_import::{Restored, Summary};
 
+use super::undo;
 use crate::terminal::{self, counted, grouped};
 
 /// Prints the outcome of all lines.
@@ -23,6 +24,10 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
         grouped(summary.duplicate),
         grouped(summary.rejected),
     );
+    if summary.retried > 0 {
+        let lines = counted(summary.retried, "line");
+        text.push_str(&format!("{lines} retried: already stored when a request was repeated\n"));
+    }
     if summary.further > 0 {
         let further = counted(summary.further, "further message");
         text.push_str(&format!("{further} accepted, for dated consents and steps of orders\n"));
@@ -50,6 +55,15 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
     }
     if let Some(path) = &summary.notes_file {
         text.push_str(&format!("{} lists the lines with notes\n", path.display()));
+    }
+    if summary.unmarked > 0 {
+        let messages = counted(summary.unmarked, "message");
+        text.push_str(&format!(
+            "{messages} cannot be taken back: the key is public, or a node needs an upgrade\n"
+        ));
+    }
+    if let Some(command) = &summary.undo {
+        text.push_str(&format!("{}\n", undo::advice(command)));
     }
     Ok(text)
 }

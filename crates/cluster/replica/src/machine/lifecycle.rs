@@ -6,7 +6,7 @@ use acquaint_consensus::At;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::command::{LifecycleCommand, RegistryOutcome, Trace};
 use acquaint_storage::row::{
-    DeadLetterRow, DeliveryRow, ErasureRow, RetentionRow, ScrubRow, SettingRow, SourceRow,
+    DeadLetterRow, DeliveryRow, ErasureRow, RetentionRow, ScrubRow, SettingRow, SourceRow, UndoRow,
 };
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read};
 
@@ -52,6 +52,9 @@ pub(super) fn apply(
                 row.nodes.insert(node, (round, time));
                 batch.put(&scrub_key(), &SettingRow::Scrub(row));
             }
+        }
+        LifecycleCommand::AnnounceUndo(workspace, row) => {
+            batch.put(&Key::Setting { name: UndoRow::setting(workspace) }, &SettingRow::Undo(row));
         }
         LifecycleCommand::SaveRetention(workspace, row) => {
             let key = Key::Setting { name: RetentionRow::setting(workspace) };

@@ -3,6 +3,7 @@
 mod channel;
 mod fact_event;
 mod flags;
+mod import_mark;
 mod kind;
 mod message_id;
 mod texts;

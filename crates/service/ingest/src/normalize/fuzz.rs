@@ -37,6 +37,7 @@ fn workspace() -> Workspace {
         quotas: QuotasRow::default(),
         privacy: Arc::default(),
         retention: None,
+        undo: None,
     }
 }
 
@@ -74,8 +75,10 @@ fn received_messages() {
         source: "web",
         trust: Trust::Public,
         may_restore: true,
+        email_in_properties: true,
         received: Timestamp::parse_rfc3339("2026-01-31T12:00:00Z").expect("it is a time"),
         delivery: &Delivery::new(Some("request-1")),
+        import_run: None,
         rollup_version: FIRST_COMMANDS,
     };
     Target::new("received messages", corpus, 5_000).test(|input| {

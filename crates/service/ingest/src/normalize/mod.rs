@@ -21,6 +21,7 @@ pub(crate) mod time;
 use std::collections::BTreeMap;
 
 use acquaint_access::Workspace;
+use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::{Message, MessageKind, Note, RejectReason, Rejection};
 use acquaint_identity::Trust;
 use acquaint_profile::reading::Reading;
@@ -47,11 +48,15 @@ pub(crate) struct Normalizer<'a> {
     pub(crate) trust: Trust,
     /// Whether the sender may send messages of an export.
     pub(crate) may_restore: bool,
+    /// Whether `properties.email` of an event identifies its customer.
+    pub(crate) email_in_properties: bool,
     pub(crate) received: Timestamp,
     /// For the ids of messages that have none.
     pub(crate) delivery: &'a Delivery,
     /// The version of the function from an interaction to its rollup.
     pub(crate) rollup_version: u16,
+    /// The run whose mark the messages get.
+    pub(crate) import_run: Option<ImportRun>,
 }
 
 /// A message that can be proposed.
@@ -126,6 +131,11 @@ impl Normalizer<'_> {
                 .entry("originalTimestamp".to_owned())
                 .or_insert(Value::String(original));
         }
+        let had_reserved_member =
+            interaction.set_import_run(self.import_run.map(ImportRun::number));
+        if had_reserved_member {
+            interaction.flags |= Flags::VALUE_DROPPED;
+        }
         if !is_recorded {
             interaction.flags |= order_sources::flags(&self.workspace.order_sources, &interaction);
         }
@@ -160,7 +170,7 @@ impl Normalizer<'_> {
     ) -> Result<Identifiers, Refused> {
         let namespaces = &self.workspace.namespaces;
         let mut found = Vec::new();
-        for candidate in candidates(message, namespaces) {
+        for candidate in candidates(message, namespaces, self.email_in_properties) {
             let Some((_, spec)) = namespaces.get(&candidate.namespace) else {
                 continue;
             };

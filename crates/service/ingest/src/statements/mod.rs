@@ -74,8 +74,10 @@ impl Ingest {
             source: stored_source(&caller.source),
             trust: caller.trust,
             may_restore: false,
+            email_in_properties: false,
             received: now(),
             delivery: &Delivery::new(None),
+            import_run: None,
             rollup_version: rollups::version_of_new(self.local.store())?,
         };
         let mut draft = draft(&normalizer, &key, request)?;

@@ -69,7 +69,7 @@ impl Refusal {
             return None;
         }
         let purposes = rollup_in(workspace, message).ok()?.refused().map(str::to_owned).collect();
-        let draft = Interaction {
+        let mut draft = Interaction {
             kind: Kind::Track,
             event: Some("Consent Updated".to_owned()),
             traits: BTreeMap::new(),
@@ -78,6 +78,7 @@ impl Refusal {
             flags: Flags::NONE.with_rollup_version(message.flags.rollup_version()),
             ..message.clone()
         };
+        draft.set_import_run(message.import_run());
         Some(Self { index, draft, purposes, is_by_address, is_renewable })
     }
 

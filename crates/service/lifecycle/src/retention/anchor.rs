@@ -100,7 +100,7 @@ impl AnchorSweep {
             if let Some(edit) = edit {
                 match edit {
                     Edit::Replace(_) => counts.reduced += 1,
-                    Edit::Expire | Edit::Erase => counts.removed += 1,
+                    Edit::Expire | Edit::Erase | Edit::Withdraw => counts.removed += 1,
                 }
                 if edit == Edit::Expire {
                     expired.push(key, row);
@@ -148,17 +148,9 @@ impl AnchorSweep {
             (row.contribution.first_name, row.contribution.birth_date) = (None, None);
             states = rollup_in(context.workspace, &row.interaction)?.refused().next().is_some();
         }
-        let Interaction {
-            kind,
-            event,
-            traits,
-            properties,
-            context: stated,
-            source,
-            flags,
-            identifiers,
-            ..
-        } = &row.interaction;
+        let Interaction { kind, event, traits, properties, source, flags, identifiers, .. } =
+            &row.interaction;
+        let stated = Vec::from_iter(row.interaction.sent_context());
         let origin = (row.strand, source, &row.revoked_by);
         // Without a login, two days can belong to two people.
         let rank = context.workspace.namespaces.get(identifiers.anchor().namespace.as_str());

@@ -21,6 +21,11 @@ impl Authorized<Ingest> {
         Box::pin(self.node.ingest.ingest_all(&self.caller, messages, options))
     }
 
+    /// Whether the caller's messages can get the mark of an import run.
+    pub fn marks_imports(&self) -> bool {
+        self.node.ingest.marks_imports(&self.caller)
+    }
+
     /// Stores a statement about a customer.
     pub fn state<'a>(
         &'a self,

@@ -16,10 +16,20 @@ use serde_json::{Value, json};
 
 use super::support::{caller, config, counter, key, track};
 
-pub(super) const IDENTIFIED: IngestOptions =
-    IngestOptions { ack: Ack::Identified, source: None, idempotency_key: None, text_bytes: 0 };
-pub(super) const DURABLE: IngestOptions =
-    IngestOptions { ack: Ack::Durable, source: None, idempotency_key: None, text_bytes: 0 };
+pub(super) const IDENTIFIED: IngestOptions = IngestOptions {
+    ack: Ack::Identified,
+    source: None,
+    import_run: None,
+    idempotency_key: None,
+    text_bytes: 0,
+};
+pub(super) const DURABLE: IngestOptions = IngestOptions {
+    ack: Ack::Durable,
+    source: None,
+    import_run: None,
+    idempotency_key: None,
+    text_bytes: 0,
+};
 
 /// A configuration with the workspaces `test` and `loud`.
 pub(super) fn two_workspaces(directory: &Path) -> Config {

@@ -21,6 +21,7 @@ mod fence;
 mod follower;
 mod gather;
 mod identity_groups;
+mod import_marks;
 mod kept;
 mod kept_apart;
 mod keys;

@@ -89,7 +89,7 @@ pub(crate) fn interaction(
 fn json<'a>(disclosed: &Disclosed<'a>, interaction: &'a Interaction) -> InteractionJson<'a> {
     let disclosed = &disclosed.within(interaction);
     let has = |flag| interaction.flags.contains(flag);
-    let context = disclosed.shows_context().then_some(&interaction.context);
+    let context = disclosed.shows_context().then(|| interaction.sent_context());
     InteractionJson {
         profile_id: None,
         message_id: disclosed.message_id(interaction.message_id.as_str()),

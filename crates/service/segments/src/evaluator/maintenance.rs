@@ -1,12 +1,14 @@
-//! Notices erasures and sweeps of retention, whose effects on customers are no news.
+//! Notices erasures, sweeps of retention and undos of imports, whose effects are no news.
 //!
-//! Both can move stored interactions from one customer to another, which looks like new messages.
+//! All can move stored interactions from one customer to another, which looks like new messages.
 //! While they run, only what was received since the last complete step counts as new.
 
+use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::Slot;
+use acquaint_storage::row::UndoRow;
 
 use crate::Segments;
 use crate::profile_id::stored;
@@ -19,8 +21,7 @@ const ARRIVAL_MS_MAX: i64 = 10_000;
 /// The maintenance of a workspace, as the evaluator has seen it.
 #[derive(Default)]
 pub(crate) struct Maintenance {
-    /// The latest erasure, the revision of the retention, and whether one of them is running.
-    state: (Option<Timestamp>, Option<u64>, bool),
+    state: Signs,
     /// The start of the last step that has left nothing waiting, in milliseconds since 1970.
     current_ms: i64,
     /// That time at the beginning of the maintenance, until all its effects are evaluated.
@@ -29,10 +30,19 @@ pub(crate) struct Maintenance {
     is_seen: bool,
 }
 
+/// The signs of maintenance in the registry.
+#[derive(Default, PartialEq)]
+struct Signs {
+    latest_erasure: Option<Timestamp>,
+    retention_revision: Option<u64>,
+    undo: Option<UndoRow>,
+    is_running: bool,
+}
+
 /// The criteria for news in a step.
 #[derive(Clone, Copy)]
 pub(crate) struct News {
-    /// Whether the step can see effects of an erasure or of retention.
+    /// Whether the step can see effects of maintenance.
     pub(crate) is_maintained: bool,
     /// The earliest receipt of a new message, in milliseconds since 1970.
     pub(crate) since_ms: i64,
@@ -41,8 +51,9 @@ pub(crate) struct News {
 impl Maintenance {
     /// Looks for its signs. It must be called after the view of a step is opened.
     pub(crate) fn look(&mut self, segments: &Segments, id: WorkspaceId) -> Result<(), Error> {
-        let (erasures, retention) =
-            (segments.local.workspaces().erasures(), segments.local.workspace(id)?.retention);
+        let erasures = segments.local.workspaces().erasures();
+        let workspace = segments.local.workspace(id)?;
+        let (retention, undo) = (workspace.retention, workspace.undo);
         let is_erasing = erasures
             .read(id, |own| own.open.values().any(|one| one.answers.is_none()))
             == Some(true);
@@ -50,8 +61,13 @@ impl Maintenance {
             let period = row.interactions_days.or(row.orders_days).or(row.anonymous_days);
             period.is_some() && !row.is_paused && row.slot < Slot::COUNT
         });
-        let is_running = is_erasing || is_sweeping;
-        let state = (erasures.latest(id), retention.map(|row| row.revision), is_running);
+        let is_running = is_erasing || is_sweeping || undo.is_some_and(|row| row.holds(now()));
+        let state = Signs {
+            latest_erasure: erasures.latest(id),
+            retention_revision: retention.map(|row| row.revision),
+            undo,
+            is_running,
+        };
         self.is_seen = is_running || state != self.state;
         if self.is_seen {
             self.began_ms.get_or_insert(self.current_ms);

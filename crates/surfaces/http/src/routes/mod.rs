@@ -16,6 +16,7 @@ mod facts;
 mod graph;
 mod home;
 mod identity;
+mod imports;
 mod keys;
 mod layout;
 mod lookup;
@@ -109,6 +110,8 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(erasures::lift_suppression))
         .routes(routes!(retention::retention, retention::set_retention))
         .routes(routes!(retention::preview_retention))
+        .routes(routes!(imports::undo_import))
+        .routes(routes!(imports::kept_refusals))
 }
 
 /// The routes of administrators. They respond even if the node is overloaded or not ready.

@@ -6,6 +6,5 @@ mod sender;
 mod summary;
 
 pub use rejects::Rejects;
-pub(crate) use sender::with_retries;
-pub use sender::{Options, load};
+pub use sender::{Options, load, with_retries};
 pub use summary::Summary;

@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use acquaint_api::tracking::{Note, RejectReason, Report, Verdict, VerdictKind};
+use acquaint_api::imports::{ImportReport, ImportRun};
+use acquaint_api::tracking::{Note, RejectReason, Verdict, VerdictKind};
 use acquaint_client::{Client, ClientError};
 use futures::StreamExt;
 
@@ -26,8 +27,10 @@ const OF_IDENTIFIERS: [RejectReason; 3] = [
     RejectReason::TooManyIdentifiers,
 ];
 
-/// The limits of a transfer.
+/// The id and the limits of a transfer.
 pub struct Options {
+    /// The id by which it is undone. By default a new one.
+    pub run: ImportRun,
     /// The messages of one batch.
     pub batch_messages_max: usize,
     /// The batches in flight at the same time; at least 1.
@@ -38,14 +41,19 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { batch_messages_max: 500, batches_in_flight_max: 8, retries_max: 10 }
+        Self {
+            run: ImportRun::random(),
+            batch_messages_max: 500,
+            batches_in_flight_max: 8,
+            retries_max: 10,
+        }
     }
 }
 
 /// A batch with its verdicts.
 struct Answered {
     batch: Batch,
-    report: Option<Report>,
+    report: Option<ImportReport>,
     retries: u64,
 }
 
@@ -63,10 +71,10 @@ pub async fn load(
     let (batches, reading) =
         gather(source, options.batch_messages_max, options.batches_in_flight_max)?;
     let answers = batches
-        .map(|batch| send(client, batch, options.retries_max))
+        .map(|batch| send(client, batch, options))
         .buffer_unordered(options.batches_in_flight_max);
     let mut answers = pin!(answers);
-    let mut summary = Summary::default();
+    let mut summary = Summary { run: Some(options.run), ..Summary::default() };
     while let Some(answered) = answers.next().await {
         let answered =
             answered.map_err(|source| Error::Stopped { lines: summary.lines(), source })?;
@@ -86,17 +94,18 @@ pub async fn load(
     Ok(summary)
 }
 
-async fn send(client: &Client, batch: Batch, retries_max: u32) -> Result<Answered, ClientError> {
+async fn send(client: &Client, batch: Batch, options: &Options) -> Result<Answered, ClientError> {
     if batch.entries.is_empty() {
         return Ok(Answered { batch, report: None, retries: 0 });
     }
     let messages: Vec<&str> = batch.entries.iter().map(|entry| entry.json.as_str()).collect();
-    let (report, retries) = with_retries(retries_max, || client.send(messages.clone())).await?;
+    let call = || client.send_in_run(options.run, messages.clone());
+    let (report, retries) = with_retries(options.retries_max, call).await?;
     Ok(Answered { batch, report: Some(report), retries })
 }
 
 /// Repeats a call while its outcome is unknown. Returns the number of retries, too.
-pub(crate) async fn with_retries<T, Call: Future<Output = Result<T, ClientError>>>(
+pub async fn with_retries<T, Call: Future<Output = Result<T, ClientError>>>(
     retries_max: u32,
     // With `AsyncFn`, the compiler cannot prove that the future of an import is `Send`.
     call: impl Fn() -> Call,
@@ -141,13 +150,14 @@ fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> R
         rejects.write(reject)?;
     }
     summary.retries += answered.retries;
-    let Some(report) = &answered.report else {
+    let Some(ImportReport { report, marked }) = &answered.report else {
         return Ok(());
     };
     let entries = &answered.batch.entries;
     if report.verdicts.len() != entries.len() {
         return Err(Error::Verdicts { verdicts: report.verdicts.len(), messages: entries.len() });
     }
+    let added_before = summary.added();
     for (entry, verdict) in entries.iter().zip(&report.verdicts) {
         let verdict = &*with_remarks(verdict, entry);
         // A further message has the identifiers of its line, which reports them.
@@ -171,6 +181,7 @@ fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> R
         }
         match verdict.verdict {
             VerdictKind::Accepted => summary.accepted += 1,
+            VerdictKind::Duplicate if answered.retries > 0 => summary.retried += 1,
             VerdictKind::Duplicate => summary.duplicate += 1,
             VerdictKind::Rejected => {
                 summary.rejected += 1;
@@ -185,6 +196,9 @@ fn count(answered: &Answered, summary: &mut Summary, rejects: &mut Rejects) -> R
             }
         }
     }
+    if !marked {
+        summary.unmarked += summary.added() - added_before;
+    }
     Ok(())
 }
 
@@ -195,7 +209,7 @@ mod tests {
     use std::io::Cursor;
 
     use acquaint_api::Position;
-    use acquaint_api::tracking::Rejection;
+    use acquaint_api::tracking::{Rejection, Report};
     use serde_json::{Value, json};
 
     use super::*;
@@ -205,6 +219,27 @@ mod tests {
 
     fn entry(line: u64, bytes: usize) -> Entry {
         Entry::new(line, "x".repeat(bytes))
+    }
+
+    fn answered(batch: Batch, verdicts: Vec<Verdict>) -> Answered {
+        let report = Report { verdicts, position: Position::default() };
+        Answered { batch, report: Some(ImportReport { report, marked: true }), retries: 0 }
+    }
+
+    #[test]
+    fn the_duplicates_of_a_repeated_request_are_counted_apart() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut rejects = Rejects::new(directory.path().join("rejects"));
+        let mut summary = Summary::default();
+        for retries in [0, 2, 1] {
+            let mut batch = Batch::default();
+            (1..=2).for_each(|line| batch.push(entry(line, 1)));
+            let verdicts = vec![Verdict::accepted("a"), Verdict::duplicate("b")];
+            let answered = Answered { retries, ..answered(batch, verdicts) };
+            count(&answered, &mut summary, &mut rejects).unwrap();
+        }
+        assert_eq!((summary.accepted, summary.duplicate, summary.retried), (3, 1, 2));
+        assert_eq!((summary.retries, summary.lines()), (3, 6));
     }
 
     #[test]
@@ -227,12 +262,11 @@ mod tests {
         let notes = vec![Note::TimeClamped, Note::PlaceholderDropped];
         let accepted = Verdict { notes, ..Verdict::accepted("a") };
         let verdicts = vec![accepted, Verdict::duplicate("b"), rejection.into()];
-        let position = Position::default();
-        let answered = Answered { batch, report: Some(Report { verdicts, position }), retries: 2 };
+        let answered = answered(batch, verdicts);
         let mut summary = Summary::default();
         count(&answered, &mut summary, &mut rejects).unwrap();
         assert_eq!((summary.accepted, summary.duplicate, summary.rejected), (1, 1, 2));
-        assert_eq!(summary.retries, 2);
+        assert_eq!((summary.retried, summary.unmarked), (0, 0));
         assert_eq!(summary.notes[&Note::PlaceholderDropped], 1);
         let files = (Some(path.clone()), Some(notes_path.clone()));
         assert_eq!(rejects.finish().unwrap(), files);
@@ -292,8 +326,7 @@ mod tests {
             detail: "a \"reason\"".to_owned(),
         };
         let verdicts = vec![rejection.into(), Verdict::accepted("d")];
-        let report = Some(Report { verdicts, position: Position::default() });
-        let answered = Answered { batch, report, retries: 0 };
+        let answered = answered(batch, verdicts);
         count(&answered, &mut Summary::default(), &mut rejects).unwrap();
         assert!(rows.take(6).is_none(), "an accepted row is released");
         rejects.finish().unwrap();

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::Note;
 
 use crate::messages::Restored;
@@ -11,14 +12,23 @@ use crate::messages::Restored;
 #[derive(Debug, Default, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Summary {
+    /// The id of the run.
+    pub run: Option<ImportRun>,
+    /// The command that takes the run back, if it has added a message with its mark.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub undo: Option<String>,
     /// Lines that the node has added.
     pub accepted: u64,
     /// Lines that the node already had.
     pub duplicate: u64,
+    /// Lines that were duplicates in a repeated request. Its first attempt can have added them.
+    pub retried: u64,
     /// Lines that the import or the node has rejected.
     pub rejected: u64,
     /// Accepted messages beyond the one of each line: dated consents, and steps of orders.
     pub further: u64,
+    /// Added messages without the mark of the run. An undo leaves them.
+    pub unmarked: u64,
     /// Repeated requests.
     pub retries: u64,
     /// The duration of the transfer.
@@ -45,7 +55,12 @@ pub struct Summary {
 impl Summary {
     /// The number of lines with a verdict.
     pub fn lines(&self) -> u64 {
-        self.accepted + self.duplicate + self.rejected
+        self.accepted + self.duplicate + self.retried + self.rejected
+    }
+
+    /// The number of messages that the run has added, at most.
+    pub fn added(&self) -> u64 {
+        self.accepted + self.retried + self.further
     }
 
     /// The rate of lines.

@@ -1,4 +1,4 @@
-//! Removes and replaces interactions, for erasure and retention.
+//! Removes and replaces interactions, for erasure, retention and the undo of imports.
 //!
 //! ```text
 //! interaction, its index rows and its dedup mark ─► queue ─┬─► evidence of its strand ─► outbox
@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_consensus::At;
 use acquaint_feed::FeedWriter;
 use acquaint_profile::reading::Shelf;
-use acquaint_profile::{Day, Flags, IdentifierId, Timestamp, WorkspaceId};
+use acquaint_profile::{Day, Flags, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Edit, Revise, Revision, StrandPlace};
 use acquaint_storage::row::{
     InteractionRow, RefoldsRow, SeenRow, Selection, StoredBytesRow, StrandRow, Sweep,
@@ -119,7 +119,12 @@ fn edit(
                 batch.delete(&key);
             }
         }
-        revise_seen(workspace, anchor, &old, edit == Edit::Erase, batch)?;
+        let message = MessageHash::of(old.interaction.message_id.as_str());
+        let at = MessageAt { workspace, anchor, message };
+        match edit {
+            Edit::Withdraw => at.forget(old.strand, batch)?,
+            _ => revise_seen(at, &old, edit == Edit::Erase, batch)?,
+        }
     }
     let size = Key::StoredBytes { group: batch.group(), workspace };
     let bytes = batch.get::<StoredBytesRow>(&size)?.unwrap_or_default().bytes + new_bytes as u64;
@@ -130,14 +135,11 @@ fn edit(
 
 /// Removes the dedup mark of an interaction, or only its time.
 fn revise_seen(
-    workspace: WorkspaceId,
-    anchor: IdentifierId,
+    at: MessageAt,
     old: &InteractionRow,
     is_kept: bool,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
-    let message = MessageHash::of(old.interaction.message_id.as_str());
-    let at = MessageAt { workspace, anchor, message };
     for key in [at.key(None), at.key(Some(old.strand))] {
         match batch.get::<SeenRow>(&key)?.filter(|seen| seen.strand == old.strand) {
             // The first mark of a reused id leads to the others.

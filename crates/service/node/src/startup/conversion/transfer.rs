@@ -123,7 +123,7 @@ impl Transfer<'_> {
             self.unusual +=
                 u64::from(!one.identifiers.iter().all(|id| is_canonical(&workspace, id)));
         }
-        self.node.ingest.store_converted(&workspace, interactions).await
+        self.node.ingest.store_accepted(&workspace, interactions).await
     }
 
     async fn fact(&mut self, old: &LegacyStore, row: FactRow) -> Result<(), Error> {
@@ -143,7 +143,7 @@ impl Transfer<'_> {
                 message.strands.insert(location);
                 if undone.is_none() {
                     // Before the others: the strand may have outgrown the limit of a revocation.
-                    node.ingest.store_converted(&workspace, vec![one]).await?;
+                    node.ingest.store_accepted(&workspace, vec![one]).await?;
                     node.revoke_message(&workspace, location, &message.message_id, id, true)
                         .await?;
                 }

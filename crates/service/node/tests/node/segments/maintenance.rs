@@ -1,10 +1,12 @@
-//! Erasure, retention and a rebuild fire no entry, also with `backfill`.
+//! Erasure, retention, an undone import and a rebuild fire no entry, also with `backfill`.
 
 use acquaint_api::experience::TransitionKind;
+use acquaint_api::imports::{ImportRun, ImportUndoRequest};
+use acquaint_ingest::IngestOptions;
 use serde_json::{Value, json};
 
 use super::{HOUR, Shop, event, identify, now, typed};
-use crate::support::{caller, ingest};
+use crate::support::{caller, ingest, try_ingest};
 
 const DAY: i64 = 24 * HOUR;
 
@@ -82,6 +84,36 @@ async fn retention_fires_no_entry() {
         shop.told().await,
         format!("audience entered maintenance, {entries}, inherited id_changed")
     );
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_undo_of_an_import_fires_exits_and_no_entry() {
+    let mut shop = Shop::new().await;
+    // Ada loses the link to the browser with her order.
+    let [order, sign_in, click] = buyer("ada", 0);
+    let run = ImportRun::random();
+    let options = IngestOptions { import_run: Some(run), ..IngestOptions::default() };
+    let imported = [sign_in, event("ada", "Called", now() - DAY, json!({}))];
+    try_ingest(&shop.node, &imported, &options).await.unwrap();
+    shop.send(&[order, click]).await;
+    for (name, when) in
+        [("idle", json!({"did_not": "Order Completed"})), ("callers", json!({"did": "Called"}))]
+    {
+        shop.put(name, json!({"when": when, "trigger": {"backfill": true}})).await.unwrap();
+    }
+    assert_eq!(fired_entries(&mut shop).await.len(), 1);
+    let (node, mut request) = (shop.node.clone(), ImportUndoRequest::default());
+    let caller = caller(&node);
+    loop {
+        let step = node.lifecycle.undo_import(&node.ingest, &caller, run, &request).await.unwrap();
+        let Some(next) = step.next else { break };
+        request.page = Some(next);
+    }
+    shop.settle().await;
+    let told = shop.told().await;
+    assert!(told.contains("entered maintenance") && told.contains("exited!"), "{told}");
+    assert!(!told.contains("entered!"), "{told}");
     shop.node.shutdown().await;
 }
 

@@ -20,10 +20,7 @@ use serde::Serialize;
 use serde_json::json;
 use utoipa::ToSchema;
 use utoipa::openapi::path::{OperationBuilder, ParameterBuilder, ParameterIn};
-use utoipa::openapi::request_body::RequestBodyBuilder;
-use utoipa::openapi::{
-    ContentBuilder, HttpMethod, OpenApi, PathItem, Ref, Required, ResponseBuilder,
-};
+use utoipa::openapi::{ContentBuilder, HttpMethod, OpenApi, PathItem, Ref, ResponseBuilder};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -33,6 +30,7 @@ use crate::app::App;
 use crate::clients::Rank;
 use crate::failure::{Failure, TrackingFailure};
 use crate::request::{body, extract};
+use crate::routes::imports::parse_run;
 
 /// The maximum length of an `Idempotency-Key`, in bytes.
 const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
@@ -113,6 +111,9 @@ pub(crate) struct TrackingAnswer {
     /// The position of the messages. A read with `after=<position>` includes them.
     #[schema(value_type = String)]
     position: Position,
+    /// Whether the accepted messages have the mark of `import_run`. Absent without this parameter.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    marked: Option<bool>,
 }
 
 /// The routes.
@@ -169,11 +170,14 @@ async fn answer(
     for verdict in &report.verdicts {
         app.metrics.verdicts.with_label_values(&[verdict.verdict.as_str()]).inc();
     }
-    let Report { verdicts, position } = report;
-    Ok((StatusCode::OK, Json(TrackingAnswer { success: true, verdicts, position })).into_response())
+    Ok((StatusCode::OK, Json(report)).into_response())
 }
 
-async fn ingest<M>(app: &App, head: &Parts, parsed: Parsed<M>) -> Result<Report, TrackingFailure>
+async fn ingest<M>(
+    app: &App,
+    head: &Parts,
+    parsed: Parsed<M>,
+) -> Result<TrackingAnswer, TrackingFailure>
 where
     M: IntoIterator<Item = Result<Message, Rejection>>,
     M::IntoIter: ExactSizeIterator + Send + 'static,
@@ -185,9 +189,12 @@ where
     let earlier = parameter("extends").map(|text| text.parse::<Position>()).transpose();
     let earlier = earlier
         .map_err(|error| Failure::new(ErrorCode::InvalidToken, format!("`extends`: {error}")))?;
+    let import_run = parameter("import_run").map(|text| parse_run(&text)).transpose()?;
+    let marked = import_run.map(|_| caller.marks_imports());
     let options = IngestOptions {
         ack: ack(&head.uri)?,
         source: None,
+        import_run,
         idempotency_key: idempotency_key(&head.headers)?,
         text_bytes: parsed.text_bytes,
     };
@@ -198,7 +205,8 @@ where
     }
     let source = app.metrics.sources.with_label_values(&[caller.label()]);
     source.inc_by(report.verdicts.len() as u64);
-    Ok(report)
+    let Report { verdicts, position } = report;
+    Ok(TrackingAnswer { success: true, verdicts, position, marked })
 }
 
 /// Parses `ack`, the condition for the response. By default, the messages are durable and visible
@@ -274,6 +282,11 @@ pub(crate) fn document(api: &mut OpenApi) {
             ParameterIn::Query,
             "The position of an earlier write, which the position of the response then includes.",
         );
+        let import_run = parameter(
+            "import_run",
+            ParameterIn::Query,
+            "The id of a run of an import, by which the added messages can be deleted again: 12 hexadecimal digits.",
+        );
         let idempotency_key = parameter(
             "Idempotency-Key",
             ParameterIn::Header,
@@ -286,23 +299,15 @@ pub(crate) fn document(api: &mut OpenApi) {
         let processed = ResponseBuilder::new()
             .description(description)
             .content("application/json", json(answer));
-        let (schema, example) = endpoint.body();
-        let body = ContentBuilder::new()
-            .schema(Some(Ref::from_schema_name(schema)))
-            .example(Some(example))
-            .build();
-        let body = RequestBodyBuilder::new()
-            .content("application/json", body)
-            .required(Some(Required::True))
-            .build();
         let operation = OperationBuilder::new()
             .tag("tracking")
             .summary(Some(summary))
             .operation_id(Some(path.trim_start_matches('/').replace('/', "_")))
             .parameter(ack)
             .parameter(extends)
+            .parameter(import_run)
             .parameter(idempotency_key)
-            .request_body(Some(body))
+            .request_body(Some(endpoint.request_body()))
             .response("200", processed)
             .response("400", failed("The body, or its only message, is invalid."))
             .response("401", failed("The write key is missing or invalid."))

@@ -1,0 +1,156 @@
+//! The undo of an import.
+//!
+//! ```text
+//! interactions with the mark ─► announcement ─► refusals stated again ─► revisions
+//! ```
+//!
+//! - The marks are its only state, so any node can continue it, or begin it again.
+//! - A refusal is stored again before its message goes.
+//! - It states no safeguards: the graph becomes that of the remaining messages.
+
+mod refusals;
+mod search;
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+use acquaint_access::{Action, Caller, Scope, now};
+use acquaint_api::imports::{
+    ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
+};
+use acquaint_error::Error;
+use acquaint_ingest::Ingest;
+use acquaint_profile::{Interaction, WorkspaceId};
+use acquaint_query::ReadContext;
+use acquaint_storage::command::{Edit, LifecycleCommand, StrandPlace};
+use acquaint_storage::row::UndoRow;
+
+use self::search::Search;
+use crate::Lifecycle;
+use crate::reviser::Revisions;
+
+/// The statements at which a read ends.
+const STATEMENTS_ENOUGH: usize = 256;
+
+/// The changes that one read has found.
+#[derive(Default)]
+struct Withdrawal {
+    revisions: Revisions,
+    statements: Vec<Interaction>,
+    messages: u64,
+    refusing: u64,
+}
+
+impl Withdrawal {
+    fn read(context: &ReadContext<'_>, run: ImportRun, search: &mut Search) -> Result<Self, Error> {
+        let mut found = Self::default();
+        search.advance(context, |key, row| {
+            if refusals::kept(&row.interaction).is_none() {
+                let statements = refusals::statements(context, run, &row.interaction)?;
+                found.messages += 1;
+                found.refusing += u64::from(!statements.is_empty());
+                found.statements.extend(statements);
+                found.revisions.push(key, row.strand, Edit::Withdraw);
+            }
+            let is_full = found.revisions.is_full() || found.statements.len() >= STATEMENTS_ENOUGH;
+            Ok(if is_full { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+        Ok(found)
+    }
+}
+
+impl Lifecycle {
+    /// Deletes or counts the next messages of a run. `ingest` stores their refusals.
+    pub async fn undo_import(
+        &self,
+        ingest: &Ingest,
+        caller: &Caller,
+        run: ImportRun,
+        request: &ImportUndoRequest,
+    ) -> Result<ImportUndoBody, Error> {
+        let (workspace, deletes) = (caller.workspace, !request.dry_run);
+        let action = if deletes { Action::UndoImport } else { Action::PreviewImportUndo };
+        let mut search = Search::new(workspace, run, action, request.page.as_deref())?;
+        let step = Box::pin(async move {
+            self.local.catch_up().await?;
+            let (mut body, mut strands) = (ImportUndoBody::default(), BTreeSet::new());
+            while search.continues() {
+                let read = self.read(workspace, move |context| {
+                    Ok((Withdrawal::read(context, run, &mut search)?, search))
+                });
+                let found;
+                (found, search) = read.await?;
+                body.messages += found.messages;
+                body.refusing += found.refusing;
+                if deletes && found.messages > 0 {
+                    strands.extend(self.withdraw(ingest, workspace, found).await?);
+                }
+            }
+            if deletes {
+                self.finish_revisions(workspace, strands).await?;
+            }
+            Ok(ImportUndoBody { next: search.next_page(), ..body })
+        });
+        let operation = action.on(&run.to_string());
+        match deletes {
+            true => self.audit.audited_change(caller, operation, step).await,
+            false => self.audit.audited_read(caller, operation, step).await,
+        }
+    }
+
+    /// Applies the changes of a read. Returns their strands.
+    async fn withdraw(
+        &self,
+        ingest: &Ingest,
+        id: WorkspaceId,
+        found: Withdrawal,
+    ) -> Result<BTreeSet<StrandPlace>, Error> {
+        // An erasure finds its person and its safeguards by links that the undo can remove.
+        let erasures = self.local.workspaces().erasures();
+        let is_erasing =
+            erasures.read(id, |own| own.open.values().any(|one| one.answers.is_none()));
+        if is_erasing == Some(true) {
+            let message = "cannot undo an import while an erasure is pending".to_owned();
+            return Err(Error::Unavailable { message });
+        }
+        let (workspace, time) = (self.local.workspace(id)?, now());
+        if workspace.undo.is_none_or(|row| row.is_due(time)) {
+            self.register(LifecycleCommand::AnnounceUndo(id, UndoRow { time })).await?;
+        }
+        if !found.statements.is_empty() {
+            ingest.store_accepted(&workspace, found.statements).await?;
+        }
+        self.revise(id, found.revisions).await
+    }
+
+    /// A page of the refusals that remain of an undone run.
+    pub async fn kept_refusals(
+        &self,
+        caller: &Caller,
+        run: ImportRun,
+        query: &KeptRefusalsQuery,
+    ) -> Result<KeptRefusalsBody, Error> {
+        let action = Action::ListKeptRefusals;
+        let mut search = Search::new(caller.workspace, run, action, query.page.as_deref())?;
+        let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
+        let list = async move {
+            self.local.catch_up().await?;
+            let mut refusals = Vec::new();
+            while search.continues() {
+                let read = self.read(caller.workspace, move |context| {
+                    search.advance(context, |_, row| {
+                        refusals.extend(refusals::kept(&row.interaction));
+                        Ok(ControlFlow::Continue(()))
+                    })?;
+                    Ok((refusals, search))
+                });
+                (refusals, search) = read.await?;
+            }
+            if !may_read {
+                refusals.iter_mut().for_each(|refusal| refusal.key = None);
+            }
+            Ok(KeptRefusalsBody { refusals, next: search.next_page() })
+        };
+        self.audit.audited_read(caller, action.on(&run.to_string()), list).await
+    }
+}
