@@ -5,11 +5,9 @@
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use rocksdb::{
-    BlockBasedOptions, Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, WriteBatch,
-};
+use rocksdb::{Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, WriteBatch};
 
-use super::engine::database_options;
+use super::engine::{database_options, table_options};
 use super::open_databases::OpenDatabase;
 use crate::{Error, FileScrub, ScrubStep};
 
@@ -35,9 +33,7 @@ impl DerivedStore {
     /// Opens or creates a store. Its cache and its write buffers share the memory.
     pub fn open(path: &Path, memory_bytes_max: usize) -> Result<Self, Error> {
         let open = OpenDatabase::count();
-        let mut table = BlockBasedOptions::default();
-        table.set_block_cache(&Cache::new_lru_cache(memory_bytes_max / 2));
-        table.set_cache_index_and_filter_blocks(true);
+        let mut table = table_options(&Cache::new_lru_cache(memory_bytes_max / 2));
         table.set_block_size(BLOCK_BYTES);
         table.set_bloom_filter(10.0, false);
         let mut options = database_options();

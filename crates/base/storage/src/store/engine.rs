@@ -82,8 +82,8 @@ pub(crate) fn families(names: &[&str], cache: &Cache) -> Vec<ColumnFamilyDescrip
         .collect()
 }
 
-/// The options of a column family, and of files to be ingested into it.
-pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
+/// The options of tables whose indexes and filters share a cache with their rows.
+pub(crate) fn table_options(cache: &Cache) -> BlockBasedOptions {
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(cache);
     table.set_block_size(BLOCK_BYTES);
@@ -96,6 +96,12 @@ pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
     table.set_partition_filters(true);
     table.set_metadata_block_size(BLOCK_BYTES);
     table.set_pin_top_level_index_and_filter(true);
+    table
+}
+
+/// The options of a column family, and of files to be ingested into it.
+pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
+    let mut table = table_options(cache);
     let mut options = Options::default();
     // Also at the last level: see `docs/internals/write-path.md`.
     options.set_compression_type(DBCompressionType::Lz4);
