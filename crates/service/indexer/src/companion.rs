@@ -1,6 +1,5 @@
 //! Makes documents of the customers that another reader of the feed has found, folded and read.
 
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use acquaint_access::now;
@@ -43,9 +42,7 @@ impl Companion for Search {
             return None;
         }
         let was_shared = handover.is_shared();
-        if !self.is_companion_costly.load(Ordering::Relaxed) {
-            handover.begin(from, part.cursor.clone(), Instant::now());
-        }
+        handover.begin(from, part.cursor.clone(), Instant::now());
         if part.workspaces.values().any(|changes| changes.revised) {
             self.stories.clear();
         }
@@ -67,11 +64,7 @@ impl Companion for Search {
 impl Part<'_> {
     /// Lets the indexer go on alone if this reader is costly, until one of its parts is not.
     fn check_cost(&self, handover: &mut Handover) {
-        let is_costly = thread_time() > self.allowance;
-        self.search.is_companion_costly.store(is_costly, Ordering::Relaxed);
-        if is_costly {
-            handover.leave();
-        }
+        handover.set_costly(thread_time() > self.allowance);
     }
 
     /// Lets the indexer commit many documents before the part ends, and waits if they are too many.

@@ -37,6 +37,8 @@ pub(crate) struct Handover {
     is_ready: bool,
     /// Whether it has got all documents of the other reader since that one has joined.
     is_shared: bool,
+    /// Whether the other reader takes too long for its profiles to be waited for.
+    is_costly: bool,
     /// None unless the indexer may wait for it.
     other: Option<OtherReader>,
 }
@@ -67,12 +69,20 @@ impl Handover {
 
     /// Drops all documents, and refuses further ones.
     pub(crate) fn close(&mut self) {
-        *self = Self { other: self.other.take(), ..Self::default() };
+        *self = Self { other: self.other.take(), is_costly: self.is_costly, ..Self::default() };
     }
 
     /// Ends the sharing. Finished parts stay.
     pub(crate) fn leave(&mut self) {
         (self.is_shared, self.other) = (false, None);
+    }
+
+    /// Ends the sharing with a costly reader, until one of its parts is not.
+    pub(crate) fn set_costly(&mut self, is_costly: bool) {
+        self.is_costly = is_costly;
+        if is_costly {
+            self.leave();
+        }
     }
 
     /// Whether the indexer wants the documents of the current part.
@@ -86,6 +96,9 @@ impl Handover {
 
     /// Begins the part between two cursors. It is shared if it continues the index.
     pub(crate) fn begin(&mut self, from: &FeedCursor, to: FeedCursor, now: Instant) {
+        if self.is_costly {
+            return;
+        }
         self.is_shared = self.cursor.as_ref().is_some_and(|own| own.includes(from));
         self.other = Some(OtherReader { cursor: to, deadline: now + SILENCE_MAX });
     }
@@ -209,6 +222,18 @@ mod tests {
         handover.open(at(1));
         handover.finish(false, start);
         assert_eq!((handover.is_shared(), handover.cursor), (false, Some(at(1))));
+    }
+
+    #[test]
+    fn a_costly_reader_is_not_awaited_until_it_is_cheap_again() {
+        let (mut handover, now) = (Handover::default(), Instant::now());
+        for is_costly in [false, true, false] {
+            handover.set_costly(is_costly);
+            handover.close();
+            handover.open(at(0));
+            handover.begin(&at(0), at(9), now);
+            assert_eq!(matches!(handover.next_task(now, true, now), Task::Read), is_costly);
+        }
     }
 
     #[test]

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use acquaint_access::{Action, Caller, Disclosure, Trail, now};
 use acquaint_api::search::{SearchBody, SearchRequest};
@@ -41,8 +40,6 @@ pub struct Search {
     indexed: watch::Sender<FeedCursor>,
     /// Locked while a document is made, so no thread of a runtime may wait for it.
     pub(crate) handover: Mutex<Handover>,
-    /// Whether the other reader takes too long for its profiles to be waited for.
-    pub(crate) is_companion_costly: AtomicBool,
     /// Notified at the end of each shared part.
     pub(crate) handed: Notify,
     pub(crate) stories: StoryCache,
@@ -68,7 +65,6 @@ impl Search {
             index: directory::open(&local.config())?,
             indexed: watch::Sender::new(FeedCursor::default()),
             handover: Mutex::default(),
-            is_companion_costly: AtomicBool::new(false),
             handed: Notify::new(),
             stories: StoryCache::new(documents_bytes_max),
             documents_bytes_max,
