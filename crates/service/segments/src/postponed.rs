@@ -9,8 +9,9 @@ use std::collections::BTreeSet;
 use acquaint_identity::IdentifierId;
 use serde::{Deserialize, Serialize};
 
-/// The time after an evaluation in which the next one is postponed, and the longest delay.
-const DELAY_MS_MAX: i64 = 10_000;
+/// The time after an evaluation in which the next one is postponed, and the longest delay. It spans
+/// the pause between two pages of a visit.
+const DELAY_MS_MAX: i64 = 60_000;
 /// The work of all waiting evaluations, in interactions: up to a second.
 const WORK_MAX: u64 = 40_000;
 /// The work of an evaluation beside that for its interactions.
@@ -67,9 +68,9 @@ mod tests {
     #[test]
     fn time_and_work_are_bounded() {
         let (mut postponed, id) = (Postponed::default(), |number| IdentifierId([number; 16]));
-        assert!(!postponed.add(id(0), 1, 0, 10_000), "the first message after a pause");
+        assert!(!postponed.add(id(0), 1, 0, 60_000), "the first message after a pause");
         let added = (0..100).filter(|number| postponed.add(id(*number), 1 << 30, 0, 5_000));
         assert_eq!(added.count(), 4);
-        assert_eq!([4_999, 14_999, 15_000].map(|now| postponed.is_due(now)), [true, false, true]);
+        assert_eq!([4_999, 64_999, 65_000].map(|now| postponed.is_due(now)), [true, false, true]);
     }
 }
