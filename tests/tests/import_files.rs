@@ -46,9 +46,12 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
     let (yes, no) = (json!({"email_marketing": true}), json!({"email_marketing": false}));
     let ada = json!({"email_marketing": true, "sms_marketing": false, "phone_marketing": false,
         "email_one_one": false});
-    for (names, expected) in
-        [("ada", ada), ("gwen ines", yes), ("cleo edda finn hugo jude", no), ("kira", json!({}))]
-    {
+    for (names, expected) in [
+        ("ada", ada),
+        ("gwen ines xeno alba dirk", yes),
+        ("cleo edda finn hugo jude uma wanda yara cora", no),
+        ("kira vito zeno bodo", json!({})),
+    ] {
         for name in names.split(' ') {
             assert_eq!(consents(&server, name).await, expected, "{name}");
         }
@@ -71,6 +74,16 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
             "refunds": 1, "refunded": "9.00", "cancelled": 1}),
         ),
         ("email:ben@example.com", "/orders/USD/refunded", json!("40.00")),
+        ("email:rosa@example.com", "/orders/EUR/revenue", json!("115.00")),
+        ("email:rosa@example.com", "/orders/EUR/refunded", json!("15.00")),
+        ("email:sven@example.com", "/orders/USD/revenue", json!("54.00")),
+        ("email:sven@example.com/orders?id=71", "/orders/0/state", json!("delivered")),
+        ("email:sven@example.com", "/events/Product Reviewed", json!(1)),
+        ("email:tara@example.com", "/surveys/nps/count", json!(1)),
+        ("email:tara@example.com", "/surveys/csat/count", json!(1)),
+        ("email:tara@example.com/matters?id=501", "/matters/0/state", json!("closed")),
+        ("email:tara@example.com/matters?id=502", "/matters/0/state", json!("open")),
+        ("email:tara@example.com/matters?id=503", "/matters/0/state", json!("closed")),
         ("email:pia@example.com", "/orders/EUR/revenue", json!("1076.40")),
     ] {
         let profile = profile(&server, key).await;
@@ -149,4 +162,35 @@ async fn a_delivery_is_imported_and_lifts_no_cancellation() {
         assert_eq!(page["orders"][0]["state"], *state, "{status}: {page}");
     }
     assert_eq!(profile(&server, "user_id:ada").await["orders"]["XXX"]["orders"], 1);
+}
+
+#[tokio::test]
+async fn a_file_is_compared_with_the_workspace_before_it_is_sent() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let header = "Customer ID,Email,City,Accepts Marketing";
+    let known =
+        "c1,ada@example.com,Bern,yes\nc2,ben@example.com,Bern,yes\nc3,,Bern,\n,cy@example.com,,";
+    import_text(&server, "known.csv", &format!("{header}\n{known}"));
+    profile(&server, "user_id:c1?consistency=strong").await;
+
+    let rows =
+        "c1,ada@example.com,Bern,yes\nc2,ben@example.com,Bern,no\nc3,cy@example.com,,\nc4,,,";
+    std::fs::write(server.dir().join("next.csv"), format!("{header}\n{rows}")).unwrap();
+    let preview = import(&server, "next.csv", &["--dry-run"]);
+    let customers = json!({"total": 4, "new": 1, "changed": 1, "joined": 1, "unchanged": 1, "truncated": false});
+    assert_eq!(preview["effect"]["customers"], customers);
+    assert_eq!(preview["warnings"], json!([]));
+
+    let summary = import_text(&server, "list.csv", "Email,Newsletter\nada@example.com,no");
+    assert!(summary["warnings"][0].as_str().unwrap().contains("it has email_marketing"));
+
+    std::fs::write(server.dir().join("other.csv"), format!("{header}\nc1,zoe@example.com,,"))
+        .unwrap();
+    let mut command = server.command();
+    let stopped =
+        command.current_dir(server.dir()).args(["import", "other.csv", "--auto"]).output().unwrap();
+    assert_eq!(stopped.status.code(), Some(2));
+    assert!(stopped.stdout.starts_with(b"other.csv is a table of contacts"));
+    assert!(String::from_utf8_lossy(&stopped.stderr).contains("--map 'Customer ID=userId'"));
+    assert_eq!(server.get("/v1/profiles/email:zoe@example.com").await.0, 404);
 }

@@ -1,13 +1,16 @@
 //! The way from the bytes of a file and the settings to its messages.
 
-use std::io::{BufRead, Cursor, Read};
+use std::io::{self, BufRead, Read};
 use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 
 use crate::error::Error;
 use crate::messages::Lines;
 use crate::proposal::{Proposal, SAMPLE_BYTES, Sample};
+use crate::replay::Replay;
 use crate::settings::{Format, Settings, format_of, has_ending};
-use crate::tables::{Shape, Table, Unpack, is_packed};
+use crate::tables::{Shape, Table, Unpack, is_packed, refuse_parquet};
 use crate::text::{Encoding, Source, to_utf8};
 use crate::warnings::Warnings;
 
@@ -17,7 +20,9 @@ pub struct File {
     pub lines: Lines,
     /// The mapping of a table, if the settings ask for a proposal.
     pub proposal: Option<Proposal>,
-    pub(crate) sheet: Option<String>,
+    /// The input of the proposal.
+    copy: Option<TableCopy>,
+    pub(crate) settings: Settings,
     /// The settings that the content has completed.
     pub(crate) format: Option<Format>,
     pub(crate) encoding: Option<Encoding>,
@@ -26,23 +31,36 @@ pub struct File {
     pub warnings: Warnings,
 }
 
+/// A whole table as text, for which mappings are proposed.
+#[derive(Clone)]
+struct TableCopy {
+    text: Replay,
+    name: String,
+    format: Option<Format>,
+    encoding: Option<Encoding>,
+    shape: Shape,
+    /// The warnings that hold for every mapping.
+    warnings: Vec<String>,
+}
+
 impl File {
-    /// Reads the start of a file. An invalid mapping is an error before anything is sent.
+    /// Reads the start of a file, or for a proposal a whole table.
+    /// An invalid mapping is an error before anything is sent.
     pub fn open(settings: &Settings, mut source: Source) -> Result<Self, Error> {
         let Settings { proposes, mut format, mut encoding, delimiter, header_line, .. } = *settings;
         let (mapping, warnings) = (settings.mapping(), Warnings::default());
-        let sheet = settings.sheet.clone();
         let mut path = settings.name.clone();
         let is_tsv = has_ending(&path, ".tsv") || has_ending(&path, ".tsv.gz");
         let mut shape = Shape { delimiter, header_line, is_sheet: false };
         if is_tsv && format.is_none() {
             shape.delimiter.get_or_insert(b'\t');
         }
+        refuse_parquet(source.fill_buf()?, &path)?;
         let is_packed = is_packed(source.fill_buf()?);
         if is_packed {
-            let sheet = sheet.as_deref();
+            let sheet = settings.sheet.as_deref();
             let unpack = Unpack { sheet, delimiter, mapping: &mapping, warnings: &warnings };
-            let (text, name) = unpack.read(source).map_err(|error| {
+            let (text, name) = unpack.read(source, settings.has_zeros()).map_err(|error| {
                 Error::Invalid(format!("cannot read the workbook or archive: {error}"))
             })?;
             (source, shape.is_sheet) = (text, name.is_none());
@@ -53,32 +71,74 @@ impl File {
         let is_table = is_packed || format.unwrap_or(format_of(&path)) == Format::Csv;
         if !is_table && proposes && format.is_none() && may_be_table(&path, start) {
             format = Some(Format::Csv);
-        } else if !is_table {
-            if !mapping.is_empty() {
-                let message = "--map, --constant and the flags for cells apply to tables only; is \
-                               --format csv missing?";
-                return Err(Error::Invalid(message.to_owned()));
-            }
-            let lines = Lines::json(source)?;
-            return Ok(Self { lines, proposal: None, sheet, format, encoding, shape, warnings });
+        } else if !is_table || !proposes {
+            let lines = match is_table {
+                true => {
+                    Lines::table(Table::open(source, shape, &mapping, warnings.clone())?, &mapping)?
+                }
+                false if mapping.is_empty() => Lines::json(source)?,
+                false => {
+                    let message = "--map, --constant and the flags for cells apply to tables only; \
+                                   is --format csv missing?";
+                    return Err(Error::Invalid(message.to_owned()));
+                }
+            };
+            let (proposal, copy, settings) = (None, None, settings.clone());
+            return Ok(Self { lines, proposal, copy, settings, format, encoding, shape, warnings });
         }
-        let mut proposal = None;
-        if proposes {
-            let mut head = peek(&mut source)?;
-            if encoding.is_none() && is_western(&head) {
-                warnings.add("the file is not UTF-8, and is read as windows-1252");
-                encoding = Some(Encoding::Windows1252);
-                source = to_utf8(source, encoding)?;
-                head = peek(&mut source)?;
-            }
-            let sample = Sample::new(head, &mut shape, &mapping, &warnings)?;
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
-            proposal = Some(Proposal::new(sample, &name, &mapping, &warnings));
+        let mut text = Replay::new(source).map_err(Error::Sample)?;
+        if encoding.is_none() && is_western(&first_beyond_ascii(text.source())?) {
+            warnings.add("the file is not UTF-8, and is read as windows-1252");
+            encoding = Some(Encoding::Windows1252);
+            text = Replay::new(to_utf8(text.source(), encoding)?)?;
         }
-        let mapping = proposal.as_ref().map_or(mapping, Proposal::mapping);
-        let lines =
-            Lines::table(Table::open(source, shape, &mapping, warnings.clone())?, &mapping)?;
-        Ok(Self { lines, proposal, sheet, format, encoding, shape, warnings })
+        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        Self::propose(
+            settings,
+            TableCopy { text, name, format, encoding, shape, warnings: warnings.all() },
+        )
+    }
+
+    /// The same table with settings that have the answer to a question.
+    pub fn reopen(self, settings: &Settings) -> Result<Self, Error> {
+        match self.copy {
+            Some(copy) => Self::propose(settings, copy),
+            None => Ok(self),
+        }
+    }
+
+    fn propose(settings: &Settings, copy: TableCopy) -> Result<Self, Error> {
+        let TableCopy { format, encoding, mut shape, .. } = copy;
+        let warnings = Warnings::default();
+        copy.warnings.iter().for_each(|text| warnings.add(text));
+        let sample = Sample::new(&copy.text, &mut shape, &settings.mapping(), &warnings)?;
+        let proposal = Proposal::new(sample, &copy.name, settings, &warnings);
+        let mapping = proposal.mapping();
+        let table = Table::open(copy.text.source(), shape, &mapping, warnings.clone())?;
+        let lines = Lines::table(table, &mapping)?;
+        Ok(Self {
+            lines,
+            proposal: Some(proposal),
+            copy: Some(copy),
+            settings: settings.clone(),
+            format,
+            encoding,
+            shape,
+            warnings,
+        })
+    }
+
+    /// The messages at the start of a table with a proposal. The lines stay to be read.
+    pub(crate) fn first_lines(&self) -> Result<Option<Lines>, Error> {
+        let (Some(copy), Some(proposal)) = (&self.copy, &self.proposal) else { return Ok(None) };
+        let (start, mapping) = (copy.text.source().take(SAMPLE_BYTES), proposal.mapping());
+        let table = Table::open(Box::new(start), self.shape, &mapping, Warnings::default())?;
+        Lines::table(table, &mapping).map(Some)
+    }
+
+    /// The size of the copy from which the lines are read, and their place in it, in bytes.
+    pub fn progress(&self) -> Option<(u64, Arc<AtomicU64>)> {
+        self.copy.as_ref().map(|copy| (copy.text.bytes, Arc::clone(&copy.text.position)))
     }
 
     /// Whether the whole input is read before the first message.
@@ -92,13 +152,14 @@ fn may_be_table(path: &Path, start: &[u8]) -> bool {
     !name.contains("json") && !matches!(start, [] | [b'{' | b'[', ..])
 }
 
-/// The start of a source, which stays to be read.
-fn peek(source: &mut Source) -> Result<Vec<u8>, Error> {
-    let mut head = Vec::new();
-    source.take(SAMPLE_BYTES as u64).read_to_end(&mut head).map_err(Error::Sample)?;
-    let rest = std::mem::replace(source, Box::new(std::io::empty()));
-    *source = Box::new(Cursor::new(head.clone()).chain(rest));
-    Ok(head)
+/// The first part of a text that is not ASCII; empty if there is none.
+fn first_beyond_ascii(mut source: Source) -> io::Result<Vec<u8>> {
+    loop {
+        let mut part = Vec::new();
+        if source.by_ref().take(SAMPLE_BYTES).read_to_end(&mut part)? == 0 || !part.is_ascii() {
+            return Ok(part);
+        }
+    }
 }
 
 /// Whether a text has single letters beyond ASCII, and none in UTF-8. The code pages of other

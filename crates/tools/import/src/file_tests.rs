@@ -38,11 +38,12 @@ fn auto(content: impl AsRef<[u8]>) -> Vec<Value> {
     read(content, proposing())
 }
 
-/// The flags, what is missing, and the warnings.
+/// The flags, the questions, and the warnings.
 fn proposal(content: &str) -> [String; 3] {
     let file = open(content, proposing()).unwrap();
     let flags = file.words().join(" ").replace("--map ", "");
-    [flags, file.proposal.unwrap().missing.join("\n"), file.warnings.all().join("\n")]
+    let questions = format!("{:?}", file.proposal.unwrap().questions);
+    [flags, questions, file.warnings.all().join("\n")]
 }
 
 #[test]
@@ -64,7 +65,7 @@ fn columns_get_targets_by_their_names_and_types_by_their_values() {
         ("userId\tNotiz\n1\tx\n", "--delimiter tab Notiz=traits.notiz"),
         ("a,,b\n1,2,3\n", "a=traits.a:number =- b=traits.b:number"),
         ("\"a;b\",c=d\nv,w\n", "a;b=traits.a_b c=d=traits.c_d"),
-        ("id,n\na,1\nb,2\nc,many\n", "--odd-cells keep id=userId n=traits.n:number"),
+        ("userId,n\na,1\nb,2\nc,many\n", "--odd-cells keep n=traits.n:number"),
         ("Email\na@b.example; c@d.example\n", "Email=traits.email:list"),
         ("", ""),
     ] {
@@ -89,8 +90,8 @@ fn one_value_decides_for_the_whole_file_or_the_user_does() {
         let found = proposal(&format!("id;a;b\n1;{row}\n"));
         assert!(found[part].contains(expected), "{row}: {found:?}");
     }
-    assert!(proposal("Name\nAda\n")[missing].starts_with("an identifier"));
-    assert!(proposal("a@b.example,Ada\nc@d.example,Cy\n")[missing].starts_with("a header"));
+    assert!(proposal("Name\nAda\n")[missing].contains("an identifier"));
+    assert!(proposal("a@b.example,Ada\nc@d.example,Cy\n")[missing].contains("a header"));
 }
 
 #[test]
@@ -132,7 +133,7 @@ fn what_surrounds_a_table_changes_no_message() {
     let table = "Company,Email,Spent\nTotal,a@b.example,1.5\nMühle,c@d.example,2\n";
     let clean = auto(table);
     assert_eq!(clean.len(), 2);
-    assert_eq!(auto("Spent,id\n1,7\n1,Total\n").len(), 1);
+    assert_eq!(auto("Spent,Customer ID\n1,7\n1,Total\n").len(), 1);
     for text in [
         format!("Customers, October\nDate,2025-10-31\nBy,me@b.example\n,,\n{table}"),
         format!("sep=;\n{}", table.replace(',', ";")),
@@ -164,7 +165,6 @@ fn an_order_has_its_total_once() {
         ("Price,Total", "1,u,Cup,2,10\n1,u,Pot,7,10", vec![10.0]),
         ("Price,Total", "1,u,Cup,2,10\n1,,Pot,7,", vec![10.0]),
         ("Price,Total", "1,u,Cup,2,2\n1,u,Mug,2,2", vec![4.0]),
-        ("Amount", "1,u,Cup,2\n1,u,Cup,2", vec![4.0]),
         ("Price", &"1,u,Cup,2\n".repeat(2_000), vec![4_000.0]),
     ] {
         let orders = auto(format!("Order ID,Customer ID,Product,{columns}\n{rows}"));

@@ -9,10 +9,10 @@
 //!
 //! A caller takes these steps:
 //!
-//! 1. [`decompressed`] and [`File::open`] read the start of a file with the user's [`Settings`].
-//!    They block.
-//! 2. [`File::preview`] and [`File::flags`] show the first messages and the proposed mapping. A
-//!    [`Proposal`] with a `missing` decision must not be sent.
+//! 1. [`decompressed`] and [`File::open`] read a file with the user's [`Settings`]. They block.
+//! 2. [`File::check`] compares a [`Proposal`] with the workspace. One with a [`Question`] must not
+//!    be sent: [`Settings::answer`] and [`File::reopen`] give the next. [`File::preview`] and
+//!    [`File::flags`] show the [`Effect`] and the mapping.
 //! 3. [`load`] sends the [`Lines`] of the file and the facts of an export, writes [`Rejects`], and
 //!    returns a [`Summary`].
 //!
@@ -22,7 +22,8 @@
 //! - A message with an email, a phone or an external id, but no user or anonymous id, gets an
 //!   anonymous id derived from these.
 //! - Several batches are in flight, since their order does not matter.
-//! - Every line is accepted, duplicate or rejected. A batch with an unknown outcome is sent again.
+//! - Every line is accepted, duplicate, retried or rejected. A batch with an unknown outcome is
+//!   sent again.
 //! - Memory is bounded by the batches in flight, and by the facts of an export. What must be known
 //!   of earlier lines is in temporary files.
 //! - An export is restored as it was.
@@ -35,19 +36,24 @@
 //! | `mapping` | the targets of columns, and a row as a message |
 //! | `proposal` | a mapping from the names and the values of columns |
 //! | `messages` | the finished messages, with their derived ids |
+//! | `effect` | the customers, money and consents that the messages change |
 //! | `transfer` | batches, retries, rejects and the summary |
 
 mod disk_map;
+mod effect;
 mod error;
 mod file;
 #[cfg(test)]
 mod file_tests;
 #[cfg(test)]
 mod fuzz;
+#[cfg(test)]
+mod guess_tests;
 mod mapping;
 mod messages;
 mod preview;
 mod proposal;
+mod replay;
 mod settings;
 mod tables;
 mod text;
@@ -55,16 +61,17 @@ mod transfer;
 mod values;
 mod warnings;
 
+pub use effect::{Comparison, Consents, Customers, Effect, Totals};
 pub use error::Error;
 pub use file::File;
-pub use mapping::{Assignment, Formats};
+pub use mapping::{Assignment, Formats, Kind};
 pub use messages::{Entry, Exported, Item, Lines, Reject, Restored};
-pub use preview::Flag;
-pub use proposal::Proposal;
+pub use preview::{Flag, Preview};
+pub use proposal::{Choice, Proposal, Question};
 pub use settings::{Format, Settings};
 pub use tables::kept_rows::KeptRows;
 pub use text::{Encoding, Source, decompressed};
-pub use transfer::{Options, Rejects, Summary, load};
+pub use transfer::{Options, Rejects, Summary, load, with_retries};
 pub use values::numbers::Decimal;
 pub use values::{DateOrder, Dates, time_zone};
 pub use warnings::Warnings;

@@ -1,33 +1,60 @@
-//! The preview of a file: its first messages as they would be sent, and the mapping of a table.
+//! The preview of a file: its effect, its first messages as they would be sent, and the mapping of a table.
 
 use serde_json::{Value, json};
 
+use crate::effect::{Effect, Tally};
 use crate::error::Error;
 use crate::file::File;
 use crate::mapping::Assignment;
+use crate::proposal::Question;
 use crate::values::numbers::Decimal;
 
-/// The messages of a preview.
+/// The lines of a preview.
 const LINES: usize = 5;
 
 /// A flag of `acquaint import` and its value.
 pub type Flag = (&'static str, String);
 
+/// The content of a file as it would be sent.
+pub struct Preview {
+    /// The first messages and rejects, each with its line number.
+    pub lines: Vec<Value>,
+    /// The effect of all lines. An export has none.
+    pub effect: Option<Effect>,
+}
+
 impl File {
-    /// Takes the first messages and rejects from the lines, each with its line number.
-    pub fn preview(&mut self) -> Result<Vec<Value>, Error> {
-        let mut found = Vec::new();
-        for item in self.lines.by_ref().take(LINES) {
-            found.push(match item? {
+    /// Takes the first lines, or for the effect all of them.
+    pub fn preview(&mut self, has_effect: bool) -> Result<Preview, Error> {
+        let (mut lines, mut tally) = (Vec::new(), has_effect.then(Tally::default));
+        let mut rows = 0;
+        while (tally.is_some() || rows < LINES)
+            && let Some(item) = self.lines.next()
+        {
+            let item = item?;
+            if let Some(tally) = &mut tally {
+                tally.add(&item)?;
+            }
+            rows += usize::from(!item.as_ref().is_ok_and(|entry| entry.is_further));
+            if rows > LINES {
+                continue;
+            }
+            lines.push(match item {
                 Ok(entry) => {
                     let message: Value =
                         serde_json::from_str(&entry.json).map_err(Error::Preview)?;
+                    tally = tally.filter(|_| message.get("interaction").is_none());
                     json!({ "line": entry.line, "message": message })
                 }
                 Err(reject) => serde_json::to_value(reject).map_err(Error::Preview)?,
             });
         }
-        Ok(found)
+        Ok(Preview { lines, effect: tally.map(Tally::finish) })
+    }
+
+    /// The decisions that must be made before the file is sent.
+    pub fn questions(&self) -> &[Question] {
+        self.proposal.as_ref().map_or(&[], |proposal| &proposal.questions)
     }
 
     /// The proposed mapping as arguments.
@@ -43,7 +70,9 @@ impl File {
         let dates = &proposal.formats.dates;
         add("--format", self.format.map(|format| format.name().to_owned()));
         add("--encoding", self.encoding.map(|given| given.name().to_owned()));
-        add("--sheet", self.sheet.clone());
+        add("--sheet", self.settings.sheet.clone());
+        let has_zeros = self.shape.is_sheet && self.settings.has_zeros();
+        add("--leading-zeros", has_zeros.then(|| "keep".to_owned()));
         add("--header-line", self.shape.header_line.map(|line| line.to_string()));
         let delimiter = match self.shape.delimiter.unwrap_or(b',') {
             b'\t' => "tab".to_owned(),
@@ -74,6 +103,12 @@ impl File {
         }
         for constant in &proposal.constants {
             add("--constant", text(constant));
+        }
+        for value in &formats.values {
+            add("--value", text(value));
+        }
+        for skip in &formats.skips {
+            add("--skip", text(skip));
         }
         flags
     }

@@ -2,8 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::mapping::{Assignment, Formats, Mapping};
+use crate::mapping::{Assignment, Formats, Kind, Mapping};
+use crate::preview::Flag;
 use crate::text::Encoding;
+use crate::values::numbers::Decimal;
+use crate::values::{DateOrder, time_zone};
 
 /// The user's choices for reading a file. The name or the content decides those that are `None`.
 #[derive(Clone, Debug, Default)]
@@ -12,12 +15,16 @@ pub struct Settings {
     pub name: PathBuf,
     /// Whether a [`Proposal`](crate::Proposal) completes the mapping of a table.
     pub proposes: bool,
+    /// The kind of table for the proposal.
+    pub kind: Option<Kind>,
     /// The format of the file.
     pub format: Option<Format>,
     /// The encoding of a file without a byte-order mark.
     pub encoding: Option<Encoding>,
     /// The sheet of a workbook, or the CSV file of a ZIP archive.
     pub sheet: Option<String>,
+    /// Whether a number in a sheet has the leading zeros of its format; by default in a proposal.
+    pub keeps_zeros: Option<bool>,
     /// The number of the line with the names of the columns.
     pub header_line: Option<u64>,
     /// The delimiter between cells.
@@ -31,6 +38,32 @@ pub struct Settings {
 }
 
 impl Settings {
+    /// Adds a flag from the answer to a [`Question`](crate::Question).
+    pub fn answer(&mut self, (flag, value): &Flag) -> Result<(), String> {
+        let formats = &mut self.formats;
+        match (*flag, value.as_str()) {
+            ("--kind", _) => self.kind = Some(value.parse()?),
+            ("--map", _) => {
+                let new = Assignment::of_column(value)?;
+                self.map.retain(|old| old.column() != new.column());
+                self.map.push(new);
+            }
+            ("--constant", _) => self.constants.push(Assignment::of_constant(value)?),
+            ("--value", _) => formats.values.push(Assignment::of_column(value)?),
+            ("--skip", _) => formats.skips.push(Assignment::of_constant(value)?),
+            ("--decimal", _) => formats.decimal = Some(Decimal::parse(value)?),
+            ("--timezone", _) => formats.dates.zone = Some(time_zone(value)?),
+            ("--date-order", "dmy") => formats.dates.order = Some(DateOrder::DayFirst),
+            ("--date-order", "mdy") => formats.dates.order = Some(DateOrder::MonthFirst),
+            _ => return Err(format!("{flag} {value} answers no question")),
+        }
+        Ok(())
+    }
+
+    pub(crate) fn has_zeros(&self) -> bool {
+        self.keeps_zeros.unwrap_or(self.proposes)
+    }
+
     pub(crate) fn mapping(&self) -> Mapping<'_> {
         Mapping { map: &self.map, constants: &self.constants, formats: self.formats.clone() }
     }

@@ -107,7 +107,7 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
     let Opened { file, progress, warned } =
         preview::open(settings, &client, arguments.json).await?;
     let applied = file.words();
-    let File { mut lines, warnings, .. } = file;
+    let File { mut lines, warnings, proposal, .. } = file;
     let path =
         |given: &Option<PathBuf>, ending| given.clone().unwrap_or_else(|| output_of(name, ending));
     let rejects_path = path(&arguments.rejects, ".rejects.ndjson");
@@ -142,6 +142,7 @@ async fn import(arguments: &Arguments, name: &Path) -> anyhow::Result<Exit> {
     let mut summary = loaded.inspect_err(|_| eprintln!("{}", undo::advice(&command)))?;
     summary.undo = (summary.added() > summary.unmarked).then_some(command);
     (summary.warnings, summary.arguments) = (print_warnings(&warnings, warned), applied);
+    summary.kind = proposal.and_then(|proposal| proposal.kind);
     summary::print(&summary, arguments.json)?;
     Ok(match summary.rejected {
         0 => Exit::Success,

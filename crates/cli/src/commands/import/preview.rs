@@ -1,4 +1,4 @@
-//! `--dry-run`: the first messages of a file as they would be sent, and the mapping of a table.
+//! The steps before a file is sent: its kind, questions and mapping, and the preview of `--dry-run`.
 //!
 //! The mapping is printed as a command that can be run as it is.
 
@@ -8,10 +8,13 @@ use anyhow::Context;
 use serde_json::{Value, json};
 
 use super::failure::reported;
-use super::print_warnings;
+use super::{effect, print_warnings, questions};
 use crate::exit::InvalidArguments;
 use crate::input::Input;
 use crate::terminal::{self, Progress, printable, program, quoted};
+
+/// The rows whose messages are printed as text.
+const ROWS: usize = 3;
 
 /// A file that can be sent.
 pub(super) struct Opened {
@@ -25,71 +28,126 @@ fn input(settings: &Settings) -> anyhow::Result<Input> {
     Input::open(&settings.name).with_context(|| format!("cannot read {}", settings.name.display()))
 }
 
-/// Opens a file, and prints the mapping of `--auto` and the warnings so far.
-pub(super) async fn open(settings: Settings, _: &Client, json: bool) -> anyhow::Result<Opened> {
+/// Opens a file, gets the answers to its questions, and prints its mapping and warnings.
+pub(super) async fn open(
+    mut settings: Settings,
+    client: &Client,
+    json: bool,
+) -> anyhow::Result<Opened> {
+    // A closed pipe would end the program with success, and without the import.
+    let say = |text: &str| drop((!json).then(|| terminal::print(text)));
     let input = input(&settings)?;
-    let file = File::open(&settings, input.reader).map_err(reported)?;
-    if !json {
-        let _ = terminal::print(&mapping(&settings, &file));
+    let mut file = File::open(&settings, input.reader).map_err(reported)?;
+    let mut said = String::new();
+    loop {
+        let line = kind(&settings, &file);
+        if line != said {
+            say(&line);
+            said = line;
+        }
+        if file.questions().is_empty() {
+            file.check(client).await.map_err(reported)?;
+        }
+        let Some(question) = file.questions().first() else { break };
+        if json || !questions::ask(question, &mut settings)? {
+            print_warnings(&file.warnings, 0);
+            return Err(InvalidArguments(questions::refusal(file.questions())).into());
+        }
+        file = file.reopen(&settings).map_err(reported)?;
     }
+    say(&mapping(&settings, &file));
     let warned = print_warnings(&file.warnings, 0).len();
-    if let Some(proposal) = file.proposal.as_ref().filter(|proposal| !proposal.missing.is_empty()) {
-        let missing = printable(&proposal.missing.join("; and without "));
-        return Err(InvalidArguments(format!("cannot import without {missing}")).into());
-    }
-    let bytes_total = input.bytes_total.filter(|_| !file.reads_ahead());
-    Ok(Opened { file, progress: Progress::of_bytes(bytes_total, input.bytes_read), warned })
+    let (total, position) = match file.progress() {
+        Some((total, position)) => (Some(total), position),
+        None => (input.bytes_total, input.bytes_read),
+    };
+    let progress = Progress::of_bytes(total.filter(|_| !file.reads_ahead()), position);
+    Ok(Opened { file, progress, warned })
 }
 
 /// Prints the preview of a file.
-pub(super) async fn run(mut settings: Settings, _: &Client, json: bool) -> anyhow::Result<()> {
+pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> anyhow::Result<()> {
     settings.proposes = true;
-    let mut file = File::open(&settings, input(&settings)?.reader).map_err(reported)?;
-    let lines = file.preview().map_err(reported)?;
+    let input = input(&settings)?;
+    let mut file = File::open(&settings, input.reader).map_err(reported)?;
+    if !json {
+        terminal::print(&(kind(&settings, &file) + &mapping(&settings, &file)))?;
+    }
+    file.check(client).await.map_err(reported)?;
+    // A stream may never end, and the effect of a table depends on the answers.
+    let is_stream = input.bytes_total.is_none() && file.proposal.is_none();
+    let has_effect = !is_stream && file.questions().is_empty();
+    let mut preview = file.preview(has_effect).map_err(reported)?;
     let warnings = print_warnings(&file.warnings, 0);
+    if let Some(effect) = &mut preview.effect
+        && let Err(error) = effect.compare(client).await
+    {
+        eprintln!("warning: cannot look the customers up: {}", printable(&error.to_string()));
+    }
     if json {
-        let mut preview = json!({ "lines": lines });
+        let mut body = json!({ "lines": preview.lines, "effect": preview.effect });
         if let Some(proposal) = &file.proposal {
-            preview["layout"] = proposal.layout.into();
-            preview["arguments"] = file.words().into();
-            preview["missing"] = proposal.missing.clone().into();
-            preview["warnings"] = warnings.into();
+            body["kind"] = json!(proposal.kind);
+            body["layout"] = proposal.layout.into();
+            body["arguments"] = file.words().into();
+            body["missing"] = proposal.questions.iter().map(questions::in_one_line).collect();
+            body["questions"] = json!(proposal.questions);
+            body["warnings"] = warnings.into();
         }
-        return terminal::print_json(&preview);
+        return terminal::print_json(&body);
     }
-    let mut text = mapping(&settings, &file);
-    for missing in file.proposal.iter().flat_map(|proposal| &proposal.missing) {
-        text.push_str(&format!("missing: {}\n", printable(missing)));
+    let mut text = rows(&preview.lines)?;
+    text.extend(preview.effect.as_ref().map(effect::text));
+    for question in file.questions() {
+        text.push_str(&format!("\nmissing: {}", questions::listed(question)));
     }
-    print(text, &lines)
+    Ok(terminal::print(&(text + "\nnothing was sent\n"))?)
+}
+
+/// The first line of the output for a table.
+fn kind(settings: &Settings, file: &File) -> String {
+    let name = printable(&settings.name.to_string_lossy());
+    match file.proposal.as_ref().map(|proposal| proposal.kind) {
+        None => String::new(),
+        Some(None) => format!("{name} is a table whose kind is not certain\n"),
+        Some(Some(kind)) => format!("{name} is a table of {}: {}\n", kind.name(), kind.row()),
+    }
 }
 
 /// The proposed mapping as a command, if the file is a table.
-pub(super) fn mapping(settings: &Settings, file: &File) -> String {
+fn mapping(settings: &Settings, file: &File) -> String {
     let Some(proposal) = &file.proposal else { return String::new() };
     let command = command(&settings.name.to_string_lossy(), &file.flags());
     let command: Vec<String> = command.lines().map(printable).collect();
-    format!("proposed mapping for {}:\n\n{}\n\n", proposal.layout, command.join("\n"))
+    let state =
+        if proposal.questions.is_empty() { "" } else { ", with guesses for the questions below" };
+    format!("proposed mapping for {}{state}:\n\n{}\n\n", proposal.layout, command.join("\n"))
 }
 
-fn print(mut text: String, lines: &[Value]) -> anyhow::Result<()> {
-    for line in lines {
-        let (outcome, body) = match line.get("message") {
-            Some(message) => ("", message),
-            None => (" is rejected", line),
+/// The messages of the first rows. The text of a rejected row is left out: it can have secrets.
+fn rows(lines: &[Value]) -> anyhow::Result<String> {
+    let mut text = String::new();
+    for line in lines.chunk_by(|one, next| one["line"] == next["line"]).take(ROWS).flatten() {
+        let body = match line.get("message") {
+            Some(message) => format!("\n{}", serde_json::to_string_pretty(message)?),
+            None => {
+                format!(" is rejected: {}", printable(line["detail"].as_str().unwrap_or_default()))
+            }
         };
-        let body = serde_json::to_string_pretty(body)?;
-        text.push_str(&format!("line {}{outcome}\n{body}\n", line["line"]));
+        text.push_str(&format!("line {}{body}\n", line["line"]));
     }
-    text.push_str("nothing was sent\n");
-    Ok(terminal::print(&text)?)
+    Ok(text)
 }
 
 /// The command for a shell, with one mapping per line.
 fn command(file: &str, flags: &[Flag]) -> String {
     let mut text = format!("{} import {}", program(), quoted(file));
     for (name, value) in flags {
-        let space = if ["--map", "--constant"].contains(name) { " \\\n    " } else { " " };
+        let space = if ["--map", "--constant", "--value", "--skip"].contains(name) {
+            " \\\n    "
+        } else {
+            " "
+        };
         text.push_str(&format!("{space}{name} {}", quoted(value)));
     }
     text + "\n"

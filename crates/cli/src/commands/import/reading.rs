@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use acquaint_import::{Assignment, Dates, Decimal, Formats, Settings, time_zone};
+use acquaint_import::{Assignment, Dates, Decimal, Formats, Kind, Settings, time_zone};
 use clap::Args;
 use jiff::tz::TimeZone;
 
@@ -11,9 +11,14 @@ use super::choices::{DateOrder, Encoding, Format};
 /// The format and the mapping of a file.
 #[derive(Debug, Args)]
 pub(super) struct Reading {
-    /// Apply the mapping that --dry-run proposes, and print it; other flags take precedence
+    /// Apply the mapping that --dry-run proposes, and print it; other flags take precedence. A doubt
+    /// about a person, a consent or money is a question, or without a terminal an error
     #[arg(long)]
     auto: bool,
+    /// Kind of the table, which implies --auto: contacts, orders, items, payments, tickets, answers
+    /// or events; by default its columns decide
+    #[arg(long)]
+    kind: Option<Kind>,
     /// Format of the file; by default CSV for names with .csv or .tsv, otherwise NDJSON
     #[arg(long, value_enum)]
     format: Option<Format>,
@@ -26,6 +31,13 @@ pub(super) struct Reading {
     /// "event=Order Completed"; repeatable
     #[arg(long = "constant", value_name = "TARGET=VALUE", value_parser = Assignment::of_constant)]
     constants: Vec<Assignment>,
+    /// CSV: value of a column that is read as another one, for example "Status:lost=cancelled";
+    /// repeatable
+    #[arg(long = "value", value_name = "COLUMN:VALUE=NEW", allow_hyphen_values = true, value_parser = Assignment::of_column)]
+    values: Vec<Assignment>,
+    /// CSV: value of a column whose rows are left out, for example Mode=Test; repeatable
+    #[arg(long = "skip", value_name = "COLUMN=VALUE", allow_hyphen_values = true, value_parser = Assignment::of_constant)]
+    skips: Vec<Assignment>,
     /// CSV: delimiter between cells, by default a comma; tab for a tab
     #[arg(long, value_name = "CHARACTER", value_parser = delimiter)]
     delimiter: Option<u8>,
@@ -44,6 +56,10 @@ pub(super) struct Reading {
     /// identifier
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
+    /// Workbook: what happens to the zeros of a number format such as 00000; by default keep with
+    /// --auto, otherwise drop
+    #[arg(long, value_name = "ACTION", value_parser = ["keep", "drop"])]
+    leading_zeros: Option<String>,
     /// CSV: number of the line with the names of the columns; by default it is found
     #[arg(long, value_name = "NUMBER")]
     header_line: Option<u64>,
@@ -71,10 +87,12 @@ impl Reading {
         let is = |flag: &Option<String>, word| flag.as_ref().map(|given| given == word);
         Settings {
             name: file.to_owned(),
-            proposes: self.auto,
+            proposes: self.auto || self.kind.is_some(),
+            kind: self.kind,
             format: self.format.map(Into::into),
             encoding: self.encoding.map(Into::into),
             sheet: self.sheet.clone(),
+            keeps_zeros: is(&self.leading_zeros, "keep"),
             header_line: self.header_line,
             delimiter: self.delimiter,
             map: self.map.clone(),
@@ -82,6 +100,8 @@ impl Reading {
             formats: Formats {
                 decimal: self.decimal,
                 dates,
+                values: self.values.clone(),
+                skips: self.skips.clone(),
                 empty: self.empty.clone(),
                 strips_apostrophes: is(&self.apostrophes, "strip"),
                 keeps_odd_cells: is(&self.odd_cells, "keep"),

@@ -11,8 +11,9 @@ use serde_json::{Map, Value, json};
 
 use super::consents::{self, Answer};
 use super::draft::{Draft, object};
-use crate::values::numbers::{self, Decimal};
-use crate::values::{Dates, cells};
+use super::formats::Formats;
+use super::orders::Outcome;
+use crate::values::{cells, numbers, secrets};
 
 const MEMBERS: [&str; 10] = [
     "type",
@@ -34,34 +35,6 @@ pub(crate) const EXPECTED: &str = "type, event, name, messageId, timestamp, user
 /// The members of orders and items from which totals are computed.
 const AMOUNTS: [&str; 6] = ["revenue", "total", "value", "amount", "price", "quantity"];
 
-/// The forms of the values in a file.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Formats {
-    /// The character before the fraction of numbers.
-    pub decimal: Option<Decimal>,
-    /// The forms of dates and times.
-    pub dates: Dates,
-    /// The values that mean an empty cell.
-    pub empty: Vec<String>,
-    /// Whether cells such as `'00123` lose their apostrophe.
-    pub strips_apostrophes: Option<bool>,
-    /// Whether a trait or property that lacks its type stays as text.
-    pub keeps_odd_cells: Option<bool>,
-    /// Whether a row that lacks its last cells is read.
-    pub keeps_short_rows: Option<bool>,
-}
-
-impl Formats {
-    /// The text of a cell, which is empty if it has no value.
-    pub(crate) fn text<'a>(&self, cell: &'a str) -> &'a str {
-        match cell.trim() {
-            text if self.empty.iter().any(|mark| mark == text) => "",
-            text if self.strips_apostrophes == Some(true) => cells::unguarded(text),
-            text => text,
-        }
-    }
-}
-
 /// The target of a column or a constant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Target {
@@ -79,6 +52,8 @@ enum Destination {
     Record(String),
     /// A grant or a refusal of this purpose.
     Consent(String),
+    /// A grant of this purpose, or nothing.
+    OptIn(String),
     /// A refusal of this purpose, or nothing.
     OptOut(String),
 }
@@ -86,7 +61,11 @@ enum Destination {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     Text,
+    /// Text without the secrets in it.
+    Redacted,
     Number,
+    /// A number of hundredths.
+    Cents,
     Bool,
     Date,
     Time,
@@ -96,6 +75,8 @@ enum Kind {
     Inverted,
     /// Every value but no is an opt-out.
     Any,
+    /// An opt-out of several purposes, with commas between them.
+    Each,
 }
 
 impl FromStr for Target {
@@ -106,6 +87,8 @@ impl FromStr for Target {
             None => (text, Kind::Text),
             Some((path, "text")) => (path, Kind::Text),
             Some((path, "number")) => (path, Kind::Number),
+            Some((path, "cents")) => (path, Kind::Cents),
+            Some((path, "redacted")) => (path, Kind::Redacted),
             Some((path, "bool")) => (path, Kind::Bool),
             Some((path, "date")) => (path, Kind::Date),
             Some((path, "time")) => (path, Kind::Time),
@@ -113,9 +96,11 @@ impl FromStr for Target {
             Some((path, "list")) => (path, Kind::List),
             Some((path, "inverted")) if path.starts_with("consent.") => (path, Kind::Inverted),
             Some((path, "any")) if path.starts_with("optout.") => (path, Kind::Any),
+            Some((path, "each")) if path.starts_with("optout.") => (path, Kind::Each),
             Some((_, other)) => {
                 return Err(format!(
-                    "unknown type `{other}`: expected text, number, bool, date, time, list or json"
+                    "unknown type `{other}`: expected text, number, bool, date, time, list, json, \
+                     cents or redacted"
                 ));
             }
         };
@@ -129,22 +114,23 @@ impl FromStr for Target {
         let (destination, usual) = match parts[..] {
             _ if parts.contains(&"") => return Err(unknown()),
             ["channel"] => (at(&["context", "channel"]), Kind::Text),
-            ["timestamp"] | ["order", "cancelled" | "shipped" | "delivered"] => {
-                (at(&parts), Kind::Time)
-            }
+            ["timestamp"]
+            | ["order", "cancelled" | "shipped" | "delivered"]
+            | ["ticket", "replied" | "solved" | "updated"] => (at(&parts), Kind::Time),
             [member] if MEMBERS.contains(&member) => (at(&parts), Kind::Text),
-            ["item", "price" | "quantity" | "total"] | ["order", "refunded"] => {
-                (at(&parts), Kind::Number)
-            }
-            ["traits" | "properties" | "context" | "item", _, ..] | ["order", "status"] => {
-                (at(&parts), Kind::Text)
-            }
+            ["item", "price" | "quantity" | "total"]
+            | ["order", "refunded"]
+            | ["ticket", "score" | "minutes" | "hours" | "days"] => (at(&parts), Kind::Number),
+            ["traits" | "properties" | "context" | "item", _, ..]
+            | ["order", "status" | "outcome"]
+            | ["ticket", "status"] => (at(&parts), Kind::Text),
             ["id", namespace] => (Destination::Identifier(namespace.into()), Kind::Text),
             ["record", namespace] => (Destination::Record(namespace.into()), Kind::Text),
             ["id", _, ..] => {
                 return Err(format!("invalid target `{path}`: a namespace has no dots"));
             }
             ["consent", _, ..] => (Destination::Consent(parts[1..].join(".")), Kind::Bool),
+            ["optin", _, ..] => (Destination::OptIn(parts[1..].join(".")), Kind::Bool),
             ["optout", _, ..] => (Destination::OptOut(parts[1..].join(".")), Kind::Bool),
             [root @ ("consent_time" | "optin_time"), _, ..] => {
                 (at(&[root, &parts[1..].join(".")]), Kind::Time)
@@ -162,7 +148,8 @@ impl Target {
         match (&self.destination, &other.destination) {
             (Destination::Path(one), Destination::Path(two)) => {
                 let contains = one.starts_with(two) || two.starts_with(one);
-                contains && !(one == two && contact_namespace(one).is_some())
+                let has_several = contact_namespace(one).is_some() || self.is_outcome();
+                contains && !(one == two && has_several)
             }
             (Destination::Record(_), Destination::Record(_)) => self.equals(other),
             _ => self.is_user_id() && other.is_user_id(),
@@ -183,7 +170,11 @@ impl Target {
     }
 
     pub(crate) fn is_number(&self) -> bool {
-        self.kind == Kind::Number
+        matches!(self.kind, Kind::Number | Kind::Cents)
+    }
+
+    pub(crate) fn is_outcome(&self) -> bool {
+        self.is_at(&["order", "outcome"])
     }
 
     pub(crate) fn is_date(&self) -> bool {
@@ -204,7 +195,7 @@ impl Target {
     }
 
     pub(crate) fn is_typed(&self) -> bool {
-        !matches!(self.kind, Kind::Text | Kind::List | Kind::Json)
+        !matches!(self.kind, Kind::Text | Kind::Redacted | Kind::List | Kind::Json)
     }
 
     /// Whether the path begins with these members.
@@ -225,7 +216,7 @@ impl Target {
         match &self.destination {
             Destination::Identifier(namespace) | Destination::Record(namespace) => Some(namespace),
             Destination::Path(path) => contact_namespace(path),
-            Destination::Consent(_) | Destination::OptOut(_) => None,
+            Destination::Consent(_) | Destination::OptIn(_) | Destination::OptOut(_) => None,
         }
     }
 
@@ -275,6 +266,11 @@ impl Target {
                 Answer::Decided(granted) => consents::put(message, purpose, granted),
                 Answer::Undecided => Ok(()),
             },
+            Destination::OptIn(purpose) => match Answer::of(text)? {
+                Answer::Plain(true) => consents::put(message, purpose, true),
+                Answer::Decided(granted) => consents::put(message, purpose, granted),
+                Answer::Plain(false) | Answer::Undecided => Ok(()),
+            },
             Destination::OptOut(purpose) => match Answer::of(text) {
                 Ok(Answer::Plain(false) | Answer::Decided(true) | Answer::Undecided) => Ok(()),
                 Err(_) if self.is_date() => {
@@ -282,8 +278,12 @@ impl Target {
                 }
                 Err(error) if self.kind != Kind::Any => Err(error),
                 Err(_) if text == "[]" => Ok(()),
+                _ if self.kind == Kind::Each => purpose
+                    .split(',')
+                    .try_for_each(|one| consents::opt_out(message, one.trim(), Value::Null)),
                 _ => consents::opt_out(message, purpose, Value::Null),
             },
+            Destination::Path(_) if self.is_outcome() => text.parse::<Outcome>()?.put(message),
             Destination::Path(path) => {
                 let kind = if self.is_time() { Kind::Time } else { self.kind };
                 let value = match kind.value(text, formats) {
@@ -356,7 +356,12 @@ fn put_identifier(
 impl Kind {
     fn value(self, text: &str, formats: &Formats) -> Result<Value, String> {
         match self {
-            Self::Text | Self::Inverted | Self::Any => Ok(text.into()),
+            Self::Text | Self::Inverted | Self::Any | Self::Each => Ok(text.into()),
+            Self::Redacted => Ok(secrets::redacted(text).into()),
+            Self::Cents => match numbers::number(text, formats.decimal)?.as_f64() {
+                Some(cents) if cents.fract() == 0.0 => Ok(json!(cents / 100.0)),
+                _ => Err(format!("invalid cents `{text}`: expected a whole number")),
+            },
             Self::List => Ok(cells::list(text).into()),
             Self::Json => serde_json::from_slice(&quote_long_numbers(text.as_bytes()))
                 .map_err(|error| format!("invalid JSON `{text}`: {error}")),

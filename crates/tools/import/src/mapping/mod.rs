@@ -1,19 +1,25 @@
 //! The mapping of a table: the targets of its columns, and the message of a row or an order.
 
 mod column_names;
+mod columns;
 pub(crate) mod consents;
 mod csv_mapping;
 mod csv_target;
 mod draft;
+mod formats;
+mod kind;
 mod layouts;
 pub(crate) mod orders;
+pub(crate) mod tickets;
 mod words;
 
 pub(crate) use column_names::{comparable, is_code, member, numbered};
+pub(crate) use columns::Columns;
 pub use csv_mapping::Assignment;
-pub(crate) use csv_mapping::{Columns, Mapping};
-pub use csv_target::Formats;
+pub(crate) use csv_mapping::Mapping;
 pub(crate) use csv_target::{Target, boolean};
 pub(crate) use draft::{Draft, Members};
-pub(crate) use layouts::{Layout, Layouts};
+pub use formats::Formats;
+pub use kind::Kind;
+pub(crate) use layouts::{Evidence, Layout, Layouts, Sign};
 pub(crate) use words::WORDS;

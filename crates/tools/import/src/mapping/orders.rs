@@ -5,6 +5,8 @@
 //! - A refund, a cancellation, the shipping and the delivery are further events.
 //! - The status is newer than the dates beside it.
 
+use std::str::FromStr;
+
 use acquaint_api::limits::MESSAGE_BYTES_MAX;
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -23,6 +25,57 @@ const PARCEL_STEPS: [(&str, &str); 2] =
     [("shipped", "Order Shipped"), ("delivered", "Order Delivered")];
 /// The statuses that a node reads as a cancellation which no parcel lifts.
 const FINAL_STATUSES: [&str; 4] = ["cancelled", "canceled", "voided", "void"];
+
+/// The effect of a row on revenue: a value of `order.outcome`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Outcome {
+    Counted,
+    Unpaid,
+    Cancelled,
+    /// The row is an order whose whole amount was paid back.
+    Refunded,
+    /// The row is a refund, and no order.
+    Credit,
+}
+
+impl Outcome {
+    pub(crate) const ALL: [Self; 5] =
+        [Self::Counted, Self::Unpaid, Self::Cancelled, Self::Refunded, Self::Credit];
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Counted => "counted",
+            Self::Unpaid => "unpaid",
+            Self::Cancelled => "cancelled",
+            Self::Refunded => "refunded",
+            Self::Credit => "credit",
+        }
+    }
+
+    /// Adds it to the outcomes of a row.
+    pub(super) fn put(self, message: &mut Members) -> Result<(), String> {
+        object(object(message, "order")?, "outcome")?.insert(self.name().to_owned(), true.into());
+        Ok(())
+    }
+
+    fn is_in(self, steps: &Value) -> bool {
+        steps["outcome"][self.name()] == true
+    }
+}
+
+impl FromStr for Outcome {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        Self::ALL.into_iter().find(|one| one.name().eq_ignore_ascii_case(text)).ok_or_else(|| {
+            format!(
+                "unknown outcome `{text}`: expected counted, unpaid, cancelled, refunded or credit; \
+                 --value translates it"
+            )
+        })
+    }
+}
 
 /// Joins the rows of one order.
 pub(crate) fn join(rows: Vec<Draft>) -> Result<Draft, String> {
@@ -104,17 +157,37 @@ fn add_steps(order: &mut Draft) -> Result<(), String> {
         .extend(steps.get("status").map(|status| ("order_status".to_owned(), status.clone())));
     let total = AMOUNTS.iter().find_map(|name| properties.get(*name)?.as_f64());
     let status = steps["status"].as_str().unwrap_or_default();
-    let is_cancelled = steps.get("cancelled").is_some() || WORDS.cancelled.has(status);
+    let is_cancelled = steps.get("cancelled").is_some()
+        || WORDS.cancelled.has(status)
+        || Outcome::Cancelled.is_in(&steps);
     // A node prefers the property `status`.
     let is_final = !properties.contains_key("status")
         && FINAL_STATUSES.iter().any(|word| word.eq_ignore_ascii_case(status));
     let refunded = steps["refunded"].as_f64().map(f64::abs).filter(|amount| *amount > 0.0);
-    let is_refunded = refunded.is_some() || WORDS.refunded.has(status);
-    let Some(id) = properties.get("order_id").cloned() else {
-        return match is_cancelled || is_refunded {
-            true => Err("a cancelled or refunded order needs properties.order_id".to_owned()),
-            false => Ok(()),
-        };
+    let is_refunded =
+        refunded.is_some() || WORDS.refunded.has(status) || Outcome::Refunded.is_in(&steps);
+    if Outcome::Credit.is_in(&steps) {
+        if is_cancelled || WORDS.unpaid.has(status) || Outcome::Unpaid.is_in(&steps) {
+            return Err("the refund is not paid, and so is none".to_owned());
+        }
+        order.message.insert("event".to_owned(), "Order Refunded".into());
+        return Ok(());
+    }
+    // A negative row is a refund by itself.
+    let is_refunded = is_refunded && total.is_none_or(|total| total >= 0.0);
+    let id = properties.get("order_id").cloned();
+    if Outcome::Cancelled.is_in(&steps) || is_cancelled && id.is_none() {
+        properties.insert("payment_status".to_owned(), "cancelled".into());
+    } else if Outcome::Unpaid.is_in(&steps) {
+        properties.insert("payment_status".to_owned(), "unpaid".into());
+    }
+    let Some(id) = id else {
+        if is_refunded && !is_cancelled {
+            let currency = properties.get("currency");
+            let refund = json!({"refund_amount": refunded.or(total), "currency": currency});
+            order.add_event("Order Refunded", None, refund);
+        }
+        return Ok(());
     };
     for (step, event) in PARCEL_STEPS {
         if let time @ Some(_) = steps.get(step).filter(|time| instant(time).is_some()) {
@@ -142,6 +215,6 @@ fn add_steps(order: &mut Draft) -> Result<(), String> {
     Ok(())
 }
 
-fn instant(time: &Value) -> Option<Timestamp> {
+pub(super) fn instant(time: &Value) -> Option<Timestamp> {
     time.as_str()?.parse().ok()
 }

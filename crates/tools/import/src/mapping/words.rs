@@ -7,6 +7,7 @@ use regex::Regex;
 use serde::Deserialize;
 
 use super::column_names::comparable;
+use super::orders::Outcome;
 
 pub(crate) static WORDS: LazyLock<Words> = LazyLock::new(|| {
     toml::from_str(include_str!("../../../../../config/import/words.toml"))
@@ -22,12 +23,53 @@ pub(crate) struct Words {
     pub(crate) subscriptions: List,
     pub(crate) cancelled: List,
     pub(crate) refunded: List,
+    pub(crate) unpaid: List,
+    pub(crate) guests: List,
+    pub(crate) listed: List,
+    outcomes: BTreeMap<Outcome, List>,
+    pub(crate) tickets: Tickets,
+    pub(crate) surveys: BTreeMap<String, Pattern>,
     pub(crate) patterns: Patterns,
     pub(crate) purposes: BTreeMap<String, List>,
 }
 
+impl Words {
+    /// The outcome of a value that `order.status` reads without a translation.
+    pub(crate) fn status(&self, text: &str) -> Option<Outcome> {
+        let lists = [
+            (Outcome::Unpaid, &self.unpaid),
+            (Outcome::Cancelled, &self.cancelled),
+            (Outcome::Refunded, &self.refunded),
+        ];
+        lists.into_iter().find(|(_, list)| list.has(text)).map(|(outcome, _)| outcome)
+    }
+
+    /// The outcome of any known status.
+    pub(crate) fn outcome(&self, text: &str) -> Option<Outcome> {
+        let further = || self.outcomes.iter().find(|(_, list)| list.has(text));
+        self.status(text).or_else(|| further().map(|(outcome, _)| *outcome))
+    }
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Tickets {
+    pub(crate) open: List,
+    pub(crate) solved: List,
+}
+
 #[derive(Deserialize)]
 pub(crate) struct Patterns {
+    pub(crate) secret: Pattern,
+    pub(crate) about_secret: Pattern,
+    pub(crate) stranger: Pattern,
+    pub(crate) person: Pattern,
+    pub(crate) status: Pattern,
+    pub(crate) payment: Pattern,
+    pub(crate) loss: Pattern,
+    pub(crate) discount: Pattern,
+    pub(crate) money: Pattern,
+    pub(crate) plan: Pattern,
+    pub(crate) refusals: Pattern,
     pub(crate) consent: Pattern,
     pub(crate) refusal: Pattern,
     pub(crate) negation: Pattern,

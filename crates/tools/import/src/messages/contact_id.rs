@@ -127,7 +127,7 @@ fn derive(identifiers: &BTreeSet<Identifier>) -> String {
 }
 
 /// The email, phone and external ids of a message, read from the members that the node reads.
-fn identifiers(message: &Map<String, Value>) -> BTreeSet<Identifier> {
+pub(crate) fn identifiers(message: &Map<String, Value>) -> BTreeSet<Identifier> {
     let context = message.get("context").and_then(Value::as_object);
     let external_ids = context.and_then(|context| context.get("externalIds"));
     let mut found = BTreeSet::new();
@@ -153,7 +153,11 @@ fn identifiers(message: &Map<String, Value>) -> BTreeSet<Identifier> {
     found
 }
 
-fn identifier(namespaces: &Namespaces, name: &str, value: Option<&Value>) -> Option<Identifier> {
+pub(crate) fn identifier(
+    namespaces: &Namespaces,
+    name: &str,
+    value: Option<&Value>,
+) -> Option<Identifier> {
     let text = match value? {
         Value::String(text) => text.clone(),
         Value::Number(number) => number.to_string(),

@@ -8,6 +8,7 @@ mod lines;
 mod message_id;
 mod table_lines;
 
+pub(crate) use contact_id::{identifier, identifiers};
 pub use entry::{Entry, Item, Reject};
 pub use exported::{Exported, Restored};
 pub use lines::Lines;

@@ -7,7 +7,7 @@ use acquaint_api::tracking::RejectReason;
 use super::entries::Entries;
 use super::entry::Reject;
 use crate::error::Error;
-use crate::mapping::{Columns, Draft, Mapping, consents, orders};
+use crate::mapping::{Columns, Draft, Mapping, consents, orders, tickets};
 use crate::tables::kept_rows::KeptRows;
 use crate::tables::{OrderRows, Table};
 use crate::text::Row;
@@ -43,15 +43,29 @@ impl TableLines {
         self.kept.insert(KeptRows::new(&self.table.header, self.table.delimiter())).clone()
     }
 
-    /// Adds the messages of the next row or order, if there is one.
-    pub(crate) fn read(&mut self, entries: &mut Entries) -> io::Result<()> {
+    /// The next row, or the rows of the next order, without the skipped ones; none at the end.
+    fn next_rows(&mut self) -> io::Result<Vec<Row>> {
         if self.orders.is_none() && self.columns.is_orders {
             self.orders = Some(OrderRows::new(&mut self.table, &self.columns)?);
         }
-        let rows = match &mut self.orders {
-            Some(orders) => orders.next()?,
-            None => self.table.next()?.into_iter().collect(),
-        };
+        loop {
+            let mut rows = match &mut self.orders {
+                Some(orders) => orders.next()?,
+                None => self.table.next()?.into_iter().collect(),
+            };
+            let is_end = rows.is_empty();
+            rows.retain(|row| {
+                !row.cells.as_ref().is_ok_and(|cells| self.columns.is_skipped(cells))
+            });
+            if is_end || !rows.is_empty() {
+                return Ok(rows);
+            }
+        }
+    }
+
+    /// Adds the messages of the next row or order, if there is one.
+    pub(crate) fn read(&mut self, entries: &mut Entries) -> io::Result<()> {
+        let rows = self.next_rows()?;
         let Some(line) = rows.first().map(|row| row.line) else { return Ok(()) };
         match self.draft(&rows) {
             Ok(draft) => {
@@ -87,6 +101,7 @@ impl TableLines {
                 orders::join(rows.iter().map(of_row).collect::<Result<_, _>>()?).map_err(invalid)?
             }
         };
+        tickets::add_steps(&mut draft).map_err(invalid)?;
         consents::date(&mut draft).map_err(invalid)?;
         Ok(draft)
     }

@@ -2,25 +2,130 @@
 //!
 //! A column that looks like a consent and gets no such target has a warning.
 
-use super::Planner;
+use std::collections::BTreeMap;
+
+use super::question::{Question, constant, map, translation};
 use super::sample::{Column, is_date};
+use super::statuses::unknown_question;
+use super::{Planner, path};
 use crate::mapping::consents::Answer;
-use crate::mapping::{WORDS, comparable, member};
+use crate::mapping::{Kind, Mapping, WORDS, comparable, is_code, member};
+use crate::values::cells::is_missing;
 use crate::warnings::excerpt;
 
 /// The purpose of a subscription that names none.
-const MAILING: &str = "email_marketing";
+pub(crate) const MAILING: &str = "email_marketing";
+/// The purposes that `Do not contact` refuses, beside those of the file.
+const CHANNELS: [&str; 3] = [MAILING, "sms_marketing", "phone_marketing"];
 
-impl Planner<'_> {
+impl<'a> Planner<'a> {
     /// Maps consents, then opt-outs, then times: each can take its purpose from those before it.
-    pub(super) fn map_consents(&mut self) {
-        for step in [Self::consent, Self::opt_out, Self::time] {
+    pub(super) fn map_consents(&mut self, file: &str) {
+        for step in [Self::consent, Self::opt_out, Self::status, Self::time] {
             for (index, column) in self.unmapped() {
                 if let Some(target) = step(self, column) {
                     self.assign(index, &target);
                 }
             }
         }
+        for (index, column) in self.sample.columns.iter().enumerate() {
+            if let Some(target) = self.targets[index].clone().filter(|_| !self.is_given[index])
+                && purposes_of(&target).next().is_some()
+            {
+                self.check_consent(column, &target);
+            }
+        }
+        self.grant_by_file(file);
+        self.refuse_by_file(file);
+    }
+
+    /// A status among whose values is a refusal, such as `blocklisted`.
+    fn status(&self, column: &Column) -> Option<String> {
+        let name = &column.name;
+        if !WORDS.patterns.status.is_in(name)
+            || is_refusal(name)
+            || !column.values().any(is_opt_out)
+        {
+            return None;
+        }
+        let is_general = column.values().any(|value| comparable(value) == "donotcontact");
+        Some(if is_general { self.all_channels() } else { format!("optout.{}", channel(name)) })
+    }
+
+    fn all_channels(&self) -> String {
+        let own = self.purposes().filter(|purpose| !CHANNELS.contains(purpose));
+        format!("optout.{}:each", Vec::from_iter(CHANNELS.into_iter().chain(own)).join(","))
+    }
+
+    /// Asks where the name or a value of a column leaves its consent in doubt.
+    fn check_consent(&mut self, column: &'a Column, target: &str) {
+        let name = &column.name;
+        if WORDS.patterns.plan.is_in(name) && !column.cells.is_empty() && !has_subscriptions(column)
+        {
+            let question = Question::new(format!("`{name}` can be a consent or a paid plan"))
+                .or("it is no consent", [self.as_plain(column)])
+                .or(
+                    "it is the consent to marketing by email",
+                    [map(column, &format!("consent.{MAILING}"))],
+                );
+            return self.questions.push(question);
+        }
+        if target.ends_with(":time")
+            || target.ends_with(":any")
+            || !WORDS.patterns.status.is_in(name)
+        {
+            return;
+        }
+        let mut unknown = self.untranslated(column);
+        unknown.retain(|value| Answer::of(value).is_err() && !is_missing(value));
+        for value in unknown.extract_if(.., |value| WORDS.listed.has(value)) {
+            self.translate(column, value, "");
+            self.warnings.add(&format!(
+                "`{value}` in `{name}` is no consent; if it is one, map the column to \
+                 consent.<purpose>, and add --value '{}:{value}=yes'",
+                column.key
+            ));
+        }
+        self.ask_for_values(column, &unknown, |value| {
+            unknown_question(column, value)
+                .or("it is neither a grant nor a refusal", [translation(column, value, "")])
+                .or("it is a refusal", [translation(column, value, "refused")])
+        });
+    }
+
+    /// Many mail tools export their opt-outs as a file with nothing but addresses.
+    fn refuse_by_file(&mut self, file: &str) {
+        let has_decisions = self.has("consent.") || self.has("optout.");
+        if self.kind == Kind::Contacts && !has_decisions && WORDS.patterns.refusals.is_in(file) {
+            let refuses = |answer| [constant(&format!("optout.{MAILING}"), answer)];
+            let question =
+                Question::new("the name of the file suggests opt-outs, but no column does")
+                    .or("all rows refuse marketing by email", refuses("yes"))
+                    .or("they refuse nothing", refuses("no"));
+            self.questions.push(question);
+        }
+    }
+
+    /// The purposes that the user has not named, each with its origin.
+    pub(super) fn guessed_purposes(&self, given: &Mapping<'_>) -> BTreeMap<String, String> {
+        let mut purposes = BTreeMap::new();
+        let mut add = |target: &str, origin: &str| {
+            // The first of several purposes stands for all.
+            purposes
+                .extend(purposes_of(target).next().map(|one| (one.to_owned(), origin.to_owned())));
+        };
+        for constant in &self.constants[given.constants.len()..] {
+            add(constant.column(), "the name of the file");
+        }
+        for (index, column) in self.sample.columns.iter().enumerate() {
+            if !self.is_given[index] && !column.cells.is_empty() {
+                add(
+                    self.targets[index].as_deref().unwrap_or_default(),
+                    &format!("`{}`", column.name),
+                );
+            }
+        }
+        purposes
     }
 
     fn consent(&self, column: &Column) -> Option<String> {
@@ -32,25 +137,31 @@ impl Planner<'_> {
             let bare = if comparable(name).contains("subscri") {
                 MAILING.to_owned()
             } else {
-                member(name)
+                member(name.split(" (").next().unwrap_or(name))
             };
-            return Some(format!("consent.{}", purpose(name).unwrap_or(bare)));
+            // A box that is left empty in an order withdraws nothing.
+            let root = if self.kind.has_money() { "optin" } else { "consent" };
+            return Some(format!("{root}.{}", purpose(name).unwrap_or(bare)));
         }
-        (has_subscriptions(column) && has_answers(column))
+        (column.several(|value| WORDS.subscriptions.has(value)) && has_answers(column))
             .then(|| format!("consent.{}", purpose(name).as_deref().unwrap_or(MAILING)))
     }
 
     fn opt_out(&self, column: &Column) -> Option<String> {
         let (name, patterns) = (&column.name, &WORDS.patterns);
-        // `Not unsubscribed` is left to the user.
-        let is_double = patterns.refusal.is_in(name)
-            && patterns.negation.is_in(&patterns.refusal.removed(name));
+        // `Not unsubscribed` is left to the user. `No emails (opt-out)` says one thing twice.
+        let is_double = name.split('(').any(|part| {
+            patterns.refusal.is_in(part) && patterns.negation.is_in(&patterns.refusal.removed(part))
+        });
         let kind = match is_refusal(name) && !is_double {
             true if column.mostly(is_date) => ":time",
             true if !patterns.detail.is_in(name) && has_answers(column) => "",
             _ => return None,
         };
         let purpose = self.purpose_or_only(name);
+        if purpose.as_deref() == Some("contact") && kind.is_empty() {
+            return Some(self.all_channels());
+        }
         Some(format!("optout.{}{kind}", purpose.as_deref().unwrap_or(MAILING)))
     }
 
@@ -85,7 +196,7 @@ impl Planner<'_> {
     }
 
     /// Adds the consent that only the name of the file shows.
-    pub(super) fn grant_by_file(&mut self, file: &str) {
+    fn grant_by_file(&mut self, file: &str) {
         let Some(grant) = &self.layouts.first().grant else { return };
         let target = format!("consent.{}", grant.purpose);
         let is_other = |column: &Column| grant.unless.position(&comparable(&column.name)).is_some();
@@ -104,11 +215,25 @@ impl Planner<'_> {
     }
 
     /// Warns if a column that has become a trait or property looks like a consent.
-    pub(super) fn warn_of_consent(&self, column: &Column, target: &str) {
+    pub(super) fn warn_of_consent(&mut self, column: &Column, target: &str) {
         let name = &column.name;
+        if is_refusal(name)
+            && !WORDS.patterns.detail.is_in(name)
+            && !column.cells.is_empty()
+            && column.is_category()
+        {
+            let question =
+                Question::new(format!("`{name}` looks like an opt-out, but cannot be read as one"))
+                    .or(
+                        "each value but no is a refusal",
+                        [map(column, &format!("optout.{}:any", channel(name)))],
+                    )
+                    .or("it refuses nothing", [map(column, target)]);
+            self.questions.push(question);
+        }
         let looks =
             WORDS.patterns.consent.is_in(name) || is_refusal(name) || has_subscriptions(column);
-        if looks && !(column.cells.is_empty() && self.sample.is_whole) {
+        if looks && !is_code(name) && !(column.cells.is_empty() && self.sample.is_whole) {
             let odd = column.values().find(|value| Answer::of(value).is_err());
             let odd = odd.map(|value| format!(" has values such as `{}`, and", excerpt(value)));
             self.warnings.add(&format!(
@@ -118,6 +243,22 @@ impl Planner<'_> {
             ));
         }
     }
+}
+
+/// The purposes on which a target decides.
+fn purposes_of(target: &str) -> impl Iterator<Item = &str> {
+    let list =
+        ["consent.", "optin.", "optout."].iter().find_map(|root| path(target).strip_prefix(root));
+    list.into_iter().flat_map(|list| list.split(','))
+}
+
+/// The standard purpose that a name has, by default that of mails.
+fn channel(name: &str) -> String {
+    purpose(name).filter(|one| WORDS.purposes.contains_key(one)).unwrap_or(MAILING.to_owned())
+}
+
+fn is_opt_out(value: &str) -> bool {
+    WORDS.subscriptions.has(value) && WORDS.refused.has(value)
 }
 
 fn is_refusal(name: &str) -> bool {
@@ -134,11 +275,11 @@ fn has_subscriptions(column: &Column) -> bool {
     column.values().any(|value| WORDS.subscriptions.has(value))
 }
 
-/// Whether at least half of the values are answers, and none is a count.
+/// Whether at least half of the values are answers, and the others are no counts.
 fn has_answers(column: &Column) -> bool {
-    let odd: Vec<&str> = column.values().filter(|value| Answer::of(value).is_err()).collect();
-    2 * odd.len() <= column.values().count()
-        && !odd.iter().any(|value| value.parse::<u64>().is_ok())
+    let is_odd = |value: &str| Answer::of(value).is_err();
+    2 * column.values().filter(|value| is_odd(value)).count() <= column.values().count()
+        && !column.several(|value| is_odd(value) && value.parse::<u64>().is_ok())
 }
 
 fn purpose(name: &str) -> Option<String> {

@@ -2,15 +2,21 @@
 //!
 //! A value that two countries read in two ways decides nothing: other values do, or a flag.
 
+use std::collections::HashSet;
+
 use jiff::tz::TimeZone;
 
 use super::Planner;
-use super::sample::{Column, Sample, is_date, number};
-use crate::mapping::{Draft, Formats, Layout, Target};
+use super::question::Question;
+use super::sample::{Column, FEW, Sample, is_date, number};
+use crate::mapping::{Assignment, Draft, Formats, Kind, Layout, Layouts, Target, comparable};
 use crate::values::cells::{NULLS, unguarded};
 use crate::values::numbers::{self, Decimal};
 use crate::values::{DateOrder, Dates};
-use crate::warnings::excerpt;
+use crate::warnings::{Warnings, excerpt};
+
+/// The number from which a time counts seconds, and not the days of a spreadsheet.
+const EPOCH_SECONDS_MIN: f64 = 1e9;
 
 /// Completes the flags that change the text of cells, and applies them to the sample.
 pub(super) fn clean(sample: &mut Sample, layout: &Layout, formats: &mut Formats) {
@@ -37,6 +43,39 @@ pub(super) fn clean(sample: &mut Sample, layout: &Layout, formats: &mut Formats)
     }
 }
 
+/// Adds the rows that the layouts leave out to the flags, and removes all skipped rows.
+pub(super) fn skip_rows(
+    sample: &mut Sample,
+    layouts: &Layouts,
+    given: &[Option<String>],
+    formats: &mut Formats,
+    warnings: &Warnings,
+) {
+    let mut lines = HashSet::new();
+    for (column, target) in sample.columns.iter().zip(given) {
+        let listed = layouts.all().find_map(|layout| layout.skips.get(&comparable(&column.name)));
+        let listed = listed.filter(|_| target.is_none());
+        for (line, cell) in &column.cells {
+            if listed.is_some_and(|listed| listed.position(&comparable(cell)).is_some())
+                && !formats.is_skipped(&column.key, cell)
+            {
+                warnings.add(&format!("rows with `{cell}` in `{}` are left out", column.name));
+                formats.skips.push(Assignment::new(&column.key, cell));
+            }
+            lines.extend(formats.is_skipped(&column.key, cell).then_some(*line));
+        }
+    }
+    for column in &mut sample.columns {
+        column.cells.retain(|(line, _)| !lines.contains(line));
+    }
+}
+
+fn decimal_question(reason: String) -> Question {
+    Question::new(reason)
+        .or("1.234,5", [("--decimal", ",".to_owned())])
+        .or("1,234.5", [("--decimal", ".".to_owned())])
+}
+
 impl<'a> Planner<'a> {
     fn typed(&self, has_type: fn(&Target) -> bool) -> Vec<(usize, &'a Column, Target)> {
         let all = self.sample.columns.iter().zip(&self.targets).enumerate();
@@ -58,9 +97,22 @@ impl<'a> Planner<'a> {
             |own, other| values().filter(|value| reads(value, own) && !reads(value, other)).count();
         let (commas, points) = (votes(comma, point), votes(point, comma));
         let open = values().find(|value| !reads(value, None) && number(value).is_some());
+        let is_ambiguous =
+            |value: &&str| value.contains(['.', ',']) && reads(value, comma) && reads(value, point);
+        // A single cell does not decide how many others are read.
+        let doubtful = values()
+            .filter(is_ambiguous)
+            .nth(FEW)
+            .filter(|_| commas.abs_diff(points) == 1 && (commas > points || open.is_some()));
+        let unclear = |value| {
+            decimal_question(format!("the file does not show how to read `{}`", excerpt(value)))
+        };
         if commas > 0 && self.sample.shape.is_sheet {
             // Its numbers have been written with a point already.
-            self.missing.push("--decimal ,: the sheet has texts with a decimal comma".to_owned());
+            self.questions
+                .push(decimal_question("the sheet has texts with a decimal comma".to_owned()));
+        } else if let Some(value) = doubtful {
+            self.questions.push(unclear(value));
         } else if commas > points {
             self.formats.decimal = comma;
         } else if points > commas {
@@ -69,10 +121,7 @@ impl<'a> Planner<'a> {
             let is_european = self.sample.shape.delimiter == Some(b';');
             values().find(|value| is_european && value.contains('.') && reads(value, comma))
         }) {
-            let value = excerpt(value);
-            self.missing.push(format!(
-                "--decimal , or --decimal .: the file does not show how to read `{value}`"
-            ));
+            self.questions.push(unclear(value));
         }
     }
 
@@ -85,9 +134,13 @@ impl<'a> Planner<'a> {
         let open: Vec<&str> = values().filter(is_open).collect();
         let fits = |order| open.iter().all(|value| reads(value, order));
         let has_dots = !open.is_empty() && open.iter().all(|value| !value.contains(['/', '-']));
+        let witnesses =
+            open.iter().filter(|value| reads(value, day) != reads(value, month)).count();
+        let is_shown = witnesses > 1 || open.len() <= FEW + 1;
+        let mut is_asked = false;
         self.formats.dates.order = self.formats.dates.order.or(match (fits(day), fits(month)) {
-            (true, fits_month) if has_dots || !fits_month => day,
-            (false, true) => month,
+            (true, fits_month) if has_dots || !fits_month && is_shown => day,
+            (false, true) if is_shown => month,
             _ => None,
         });
         for (index, column, target) in &columns {
@@ -95,23 +148,27 @@ impl<'a> Planner<'a> {
             if let Some(value) =
                 column.values().find(is_open).filter(|_| self.formats.dates.order.is_none())
             {
-                let text = format!(
-                    "--date-order dmy or --date-order mdy: the dates in `{name}`, such as \
-                     `{value}`, show no single order"
-                );
+                let reason =
+                    format!("the dates in `{name}`, such as `{value}`, show no single order");
                 let is_optional = target.is_free()
-                    || self.rest == "traits"
+                    || self.kind == Kind::Contacts
                         && self.targets[*index].as_deref() == Some("timestamp");
                 if self.layouts.first().is_system && is_optional && !self.is_given[*index] {
-                    self.warnings.add(&format!("dates stay text without {text}"));
+                    self.warnings.add(&format!(
+                        "dates stay text without --date-order dmy or --date-order mdy: {reason}"
+                    ));
                     self.targets[*index] = None;
                     self.assign_other(*index, "");
-                } else {
-                    self.missing.push(text);
+                } else if !std::mem::replace(&mut is_asked, true) {
+                    let question = Question::new(reason)
+                        .or("the day is first", [("--date-order", "dmy".to_owned())])
+                        .or("the month is first", [("--date-order", "mdy".to_owned())]);
+                    self.questions.push(question);
                 }
             } else if let Some(value) = column.values().next()
                 && let Ok(date) = self.formats.dates.date(value)
                 && !value.contains(&date[..4])
+                && number(value).is_none_or(|days| days < EPOCH_SECONDS_MIN)
             {
                 self.warnings
                     .add(&format!("`{name}` has no full year: `{value}` is read as {date}"));
@@ -127,24 +184,33 @@ impl<'a> Planner<'a> {
             !has_offset(DateOrder::DayFirst) && !has_offset(DateOrder::MonthFirst) && is_date(value)
         };
         let mut columns = self.typed(Target::is_time);
-        columns.retain(|(_, column, _)| {
-            given.zone.is_none() && column.values().any(|one| is_local(&one))
-        });
+        columns
+            .retain(|(_, column, _)| given.zone.is_none() && column.several(|one| is_local(&one)));
         let Some((_, first, _)) = columns.first() else { return false };
-        let advice = format!(
-            "--timezone, for example --timezone Europe/Berlin: the times in `{}` have no offset",
-            first.name
-        );
+        let names_utc = |column: &Column| {
+            ["utc", "gmt"].iter().any(|zone| comparable(&column.name).ends_with(zone))
+        };
+        let mut decisive = columns.iter().filter(|(_, _, target)| !target.is_free()).peekable();
+        if decisive.peek().is_some() && decisive.all(|(_, column, _)| names_utc(column)) {
+            self.formats.dates.zone = Some(TimeZone::UTC);
+            return false;
+        }
+        let reason = format!("the times in `{}` have no offset", first.name);
         // In another zone, a second import would count events without an id again.
-        let is_repeatable =
-            self.rest == "traits" || self.has("properties.order_id") || self.has("messageId");
+        let is_repeatable = self.kind == Kind::Contacts
+            || ["properties.order_id", "properties.ticket_id", "messageId"]
+                .iter()
+                .any(|id| self.has(id));
         let has_clock =
             |column: &Column| column.values().filter(is_local).any(|one| one.contains(':'));
         if !is_repeatable && self.column("timestamp").is_some_and(has_clock) {
-            self.missing.push(advice);
+            let question = Question::new(reason).or("UTC", [("--timezone", "UTC".to_owned())]);
+            self.questions.push(question.or_text("--timezone", "", "ZONE"));
             return false;
         }
-        self.warnings.add(&format!("UTC is assumed without {advice}"));
+        self.warnings.add(&format!(
+            "UTC is assumed without --timezone, for example --timezone Europe/Berlin: {reason}"
+        ));
         self.formats.dates.zone = Some(TimeZone::UTC);
         columns.iter().any(|(_, _, target)| !target.is_free())
     }
@@ -154,6 +220,10 @@ impl<'a> Planner<'a> {
         let strict = Formats { keeps_odd_cells: None, ..self.formats.clone() };
         for (index, column, target) in self.typed(Target::is_typed) {
             let odd = column.cells.iter().find_map(|(line, cell)| {
+                let cell = strict.replacement(&column.key, cell).unwrap_or(cell);
+                if cell.is_empty() {
+                    return None;
+                }
                 let mut draft = Draft::default();
                 let error = target.put(&mut draft, cell, &strict).err();
                 Some((line, error.is_some(), error.or(draft.remarks.pop())?))

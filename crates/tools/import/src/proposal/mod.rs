@@ -1,30 +1,48 @@
-//! A proposed mapping for a table, from the names of its columns and its first rows.
+//! A proposed mapping for a table, from the names and the values of its columns.
 //!
 //! - It consists of flags of the import, so the printed command does what `--auto` does.
+//! - The kind of the table is decided first. It selects the layouts.
 //! - The name of a column decides the target, and the values decide the type.
 //! - A column with an unknown name becomes a trait or a property, so that none is forgotten.
-//! - What it assumes is a warning. What only the user can decide is `missing`.
+//! - A doubt about a person, a consent or money is a question. Any other assumption is a warning.
+//! - One odd cell does not change the meaning of its column.
 
+mod answers;
+mod columns;
 mod consents;
+mod events;
 mod formats;
+mod kinds;
 mod orders;
+mod people;
+mod question;
+mod rare_rows;
 mod sample;
+mod secrets;
+mod statuses;
+mod totals;
 
-use self::sample::{Column, is_date};
-use crate::mapping::{Assignment, Formats, Layouts, Mapping, Target, boolean, member};
+use std::collections::BTreeMap;
+
+use self::sample::Column;
+use crate::mapping::{Assignment, Formats, Kind, Layouts, Mapping, Target};
+use crate::settings::Settings;
 use crate::tables::{is_address, kept_rows};
-use crate::values::{Dates, cells};
+use crate::values::Dates;
 use crate::warnings::Warnings;
 
+pub(crate) use consents::MAILING;
+pub use question::{Choice, Question};
 pub(crate) use sample::{SAMPLE_BYTES, Sample};
 
-const ORDER_EVENT: &str = "Order Completed";
 const MESSAGE_TYPES: [&str; 6] = ["identify", "track", "page", "screen", "group", "alias"];
 
 /// A complete mapping.
 #[derive(Debug)]
 pub struct Proposal {
-    /// The kind of file.
+    /// The kind of the table, unless that is the question.
+    pub kind: Option<Kind>,
+    /// The name of the layout.
     pub layout: &'static str,
     /// The targets of all columns whose name is none.
     pub map: Vec<Assignment>,
@@ -32,8 +50,12 @@ pub struct Proposal {
     pub constants: Vec<Assignment>,
     /// The forms of the values in cells.
     pub formats: Formats,
-    /// The flags that only the user can choose, with the reason.
-    pub missing: Vec<String>,
+    /// The decisions that only the user can make.
+    pub questions: Vec<Question>,
+    /// The column that is taken for the login, if an email address can confirm it.
+    pub(crate) login: Option<String>,
+    /// The guessed purposes, each with its origin.
+    pub(crate) purposes: BTreeMap<String, String>,
 }
 
 /// A proposal in the making.
@@ -41,8 +63,9 @@ struct Planner<'a> {
     sample: &'a Sample,
     layouts: Layouts,
     warnings: &'a Warnings,
-    /// The member that takes columns with unknown names.
-    rest: &'static str,
+    kind: Kind,
+    /// The lines of each order that has several, without credits.
+    orders: Vec<Vec<u64>>,
     /// By column.
     targets: Vec<Option<String>>,
     is_given: Vec<bool>,
@@ -50,7 +73,7 @@ struct Planner<'a> {
     taken: Vec<(Option<usize>, Target)>,
     constants: Vec<Assignment>,
     formats: Formats,
-    missing: Vec<String>,
+    questions: Vec<Question>,
 }
 
 impl Proposal {
@@ -58,39 +81,37 @@ impl Proposal {
     pub(crate) fn new(
         mut sample: Sample,
         file: &str,
-        given: &Mapping<'_>,
+        settings: &Settings,
         warnings: &Warnings,
     ) -> Self {
+        let given = &settings.mapping();
         let targets = given_targets(&sample, given);
-        let is_complete = targets.iter().all(Option::is_some);
-        let is_kind = |target: &str| ["event", "type"].contains(&target);
-        let is_other = |one: &Assignment| {
-            is_kind(one.column()) && ![ORDER_EVENT, "track"].contains(&one.target())
+        let is_complete = settings.kind.is_none() && targets.iter().all(Option::is_some);
+        let kinds = match settings.kind.or_else(|| kinds::of_mapping(&sample, &targets, given)) {
+            Some(kind) => vec![kind],
+            None if is_complete => vec![Kind::Contacts],
+            None => kinds::of_columns(&sample),
         };
-        let has_kinds = targets.iter().flatten().any(|one| is_kind(one))
-            || given.constants.iter().any(is_other);
-        let names = sample.columns.iter().map(|column| column.name.as_str());
-        let layouts = Layouts::of(names, !has_kinds && !is_complete);
+        let layouts = Layouts::of_kind(&sample.names(), kinds[0]);
         let mut formats = given.formats.clone();
         // A mapping without gaps keeps its messages, and so their ids.
         if !is_complete {
             formats::clean(&mut sample, layouts.first(), &mut formats);
+            formats::skip_rows(&mut sample, &layouts, &targets, &mut formats, warnings);
         }
         let mut planner = Planner {
             sample: &sample,
             layouts,
             warnings,
-            rest: "traits",
+            kind: kinds[0],
             is_given: targets.iter().map(Option::is_some).collect(),
             taken: Vec::new(),
+            orders: Vec::new(),
             targets,
             constants: given.constants.to_vec(),
             formats,
-            missing: Vec::new(),
+            questions: Vec::new(),
         };
-        if planner.has("event") || planner.layouts.is_orders() {
-            planner.rest = "properties";
-        }
         if !is_complete {
             planner.map_columns(file);
         }
@@ -99,11 +120,17 @@ impl Proposal {
         let is_guess = planner.choose_zone();
         // A system changes a record for many reasons, so that time is not the time of a grant.
         let is_of_record = planner.layouts.first().is_system && planner.has("timestamp");
-        if planner.has("consent.") && (is_guess || is_of_record && !is_complete) {
+        let has_grants = planner.has("consent.") || planner.has("optin.");
+        if has_grants && (is_guess || is_of_record && !is_complete) {
             planner.constant("context.undated:bool", "true");
         }
         planner.check();
-        planner.finish(given)
+        let mut proposal = planner.finish(given);
+        if kinds.len() > 1 {
+            // The other questions depend on its answer.
+            (proposal.kind, proposal.questions) = (None, vec![kinds::question(&kinds)]);
+        }
+        proposal
     }
 
     pub(crate) fn mapping(&self) -> Mapping<'_> {
@@ -130,134 +157,6 @@ fn given_targets(sample: &Sample, given: &Mapping<'_>) -> Vec<Option<String>> {
 }
 
 impl<'a> Planner<'a> {
-    fn map_columns(&mut self, file: &str) {
-        self.taken = self.all_targets().filter_map(|one| Some((None, one.parse().ok()?))).collect();
-        if self.layouts.is_orders() {
-            self.constant("event", ORDER_EVENT);
-        }
-        let known =
-            |(index, column): (usize, &'a Column)| Some((self.layouts.known(&column.name)?, index));
-        let mut known: Vec<_> = self.unmapped().into_iter().filter_map(known).collect();
-        known.sort();
-        let (created, known): (Vec<_>, Vec<_>) =
-            known.into_iter().partition(|one| one.0.target == "created");
-        for (known, index) in &known {
-            self.map_known(*index, known.target);
-        }
-        self.map_consents();
-        self.grant_by_file(file);
-        // A refusal with the time of the creation would lose against every grant since.
-        if self.rest != "traits" || !self.has("consent.") && !self.has("optout.") {
-            created.iter().for_each(|(_, index)| self.map_known(*index, "timestamp"));
-        }
-        for (index, column) in self.unmapped() {
-            if column.mostly(is_address) && !self.has_any(Target::is_identifier) {
-                self.warnings.add(&format!("`{}` is taken for the customer's email", column.name));
-                self.assign(index, "traits.email");
-            } else if column.name.is_empty() {
-                if !column.cells.is_empty() {
-                    self.warnings
-                        .add(&format!("column {} has no name, and is left out", index + 1));
-                }
-                self.assign(index, "-");
-            } else {
-                let target = self.assign_other(index, column.kind());
-                if !known
-                    .iter()
-                    .any(|(known, own)| *own == index && !known.target.starts_with("traits"))
-                {
-                    self.warn_of_consent(column, &target);
-                }
-            }
-        }
-        if self.layouts.is_orders() {
-            self.check_orders();
-        } else if self.has("timestamp")
-            && ["traits.amount", "traits.total", "traits.revenue", "traits.price"]
-                .iter()
-                .any(|one| self.has(one))
-        {
-            self.warnings.add(
-                "rows are read as contacts; for purchases, add --constant 'event=Order Completed'",
-            );
-        }
-    }
-
-    /// Gives a column the target of its name, if its values fit.
-    fn map_known(&mut self, index: usize, target: &str) {
-        let column = &self.sample.columns[index];
-        let is_undated = || column.values().next().is_some() && !column.values().any(is_date);
-        let target = match target {
-            "other" => return drop(self.assign_other(index, column.kind())),
-            "amount" => self.amount_target(column).to_owned(),
-            "timestamp" if column.values().next().is_none() => return,
-            // The rows of events are rejected instead: they would count for today.
-            "timestamp" | "traits.birthday:date" if self.rest == "traits" && is_undated() => {
-                let value = column.values().next().unwrap_or_default();
-                return self
-                    .warnings
-                    .add(&format!("`{}` has no full dates: `{value}`", column.name));
-            }
-            "order.status" if self.varies(column) => "item.status".to_owned(),
-            "order.delivered" => match column.kind() {
-                kind @ (":date" | ":time") if !self.varies(column) => format!("{target}{kind}"),
-                _ => return,
-            },
-            // Beside a first name, `Name` is the last name.
-            "traits.name"
-                if member(&column.name) == "name"
-                    && self.expects("traits.firstName")
-                    && !self.layouts.first().is_system
-                    && !self.expects("traits.lastName") =>
-            {
-                "traits.lastName".to_owned()
-            }
-            "traits.email" | "traits.phone" if !self.sample.is_members => {
-                if column.mostly(|value| {
-                    value.starts_with(char::is_alphabetic) && boolean(value).is_some()
-                }) {
-                    return self.warnings.add(&format!(
-                        "`{}` has yes and no; if it is a consent, map it to consent.<purpose>",
-                        column.name
-                    ));
-                }
-                let namespace = target.trim_start_matches("traits.");
-                let has_lists =
-                    column.values().any(|value| cells::identifiers(namespace, value).len() > 1);
-                format!("{target}{}", if has_lists { ":list" } else { "" })
-            }
-            _ => target.to_owned(),
-        };
-        self.assign(index, &target);
-    }
-
-    /// Whether a column has the target, or a name for it.
-    fn expects(&self, target: &str) -> bool {
-        let mut known = self.sample.columns.iter().filter_map(|one| self.layouts.known(&one.name));
-        self.has(target) || known.any(|known| known.target == target)
-    }
-
-    /// Gives a column a target with its own name, and returns it.
-    fn assign_other(&mut self, index: usize, kind: &str) -> String {
-        let column = &self.sample.columns[index];
-        let root = if self.layouts.is_orders() && self.varies(column) { "item" } else { self.rest };
-        let member = member(&column.name);
-        self.taken.retain(|(own, _)| *own != Some(index));
-        // These traits have a meaning that the column lacks.
-        let is_reserved = ["email", "phone", "preferences"].contains(&member.as_str());
-        let plain = (!is_reserved).then(|| format!("{root}.{member}{kind}"));
-        // From the third on, equal names get the number of their column, which is free at once.
-        let numbered = [2]
-            .into_iter()
-            .chain((index + 1..).take(self.taken.len() + 1))
-            .map(|number| format!("{root}.{member}_{number}{kind}"));
-        plain
-            .into_iter()
-            .chain(numbered)
-            .find(|target| self.assign(index, target))
-            .unwrap_or_default()
-    }
-
     /// Gives a column a target, unless another one excludes it.
     fn assign(&mut self, index: usize, target: &str) -> bool {
         let is_free = self.take(Some(index), target);
@@ -305,25 +204,44 @@ impl<'a> Planner<'a> {
         self.all_targets().any(|one| one.parse().is_ok_and(|target| condition(&target)))
     }
 
+    fn index(&self, target: &str) -> Option<usize> {
+        self.targets.iter().position(|one| one.as_deref().map(path) == Some(target))
+    }
+
     fn column(&self, target: &str) -> Option<&'a Column> {
-        let index = self.targets.iter().position(|one| one.as_deref().map(path) == Some(target))?;
-        self.sample.columns.get(index)
+        self.sample.columns.get(self.index(target)?)
+    }
+
+    /// The column of a target, unless the user has chosen it.
+    fn guessed(&self, target: &str) -> Option<&'a Column> {
+        self.sample.columns.get(self.index(target).filter(|index| !self.is_given[*index])?)
+    }
+
+    /// Reads a value of a column as another one, unless the user has translated it.
+    fn translate(&mut self, column: &Column, value: &str, new: &str) {
+        if self.formats.replacement(&column.key, value).is_none() {
+            self.formats.values.push(Assignment::new(&format!("{}:{value}", column.key), new));
+        }
+    }
+
+    /// The different values of a column that have no translation yet.
+    fn untranslated(&self, column: &'a Column) -> Vec<&'a str> {
+        let mut values = column.distinct();
+        values.retain(|value| self.formats.replacement(&column.key, value).is_none());
+        values
     }
 
     fn check(&mut self) {
         let line = self.sample.header_line;
         if self.sample.columns.is_empty() {
-            self.missing.push("a header: the file is empty".to_owned());
+            self.questions = vec![Question::new("a header: the file is empty")];
         } else if self.sample.columns.iter().any(|column| is_address(&column.name)) {
-            self.missing
-                .push(format!("a header: line {line} has an email address in place of a name"));
+            let reason = format!("a header: line {line} has an email address in place of a name");
+            self.questions = vec![Question::new(reason)];
         } else if !self.has_any(Target::is_identifier) {
-            self.missing.push(format!(
-                "an identifier: --map a column of the header in line {line} to userId, \
-                 traits.email, traits.phone or id.<namespace>, or choose another --header-line"
-            ));
+            self.questions.insert(0, self.identifier_question());
         }
-        if self.missing.is_empty() {
+        if self.questions.is_empty() {
             self.report_odd_cells();
         }
     }
@@ -336,19 +254,26 @@ impl<'a> Planner<'a> {
         if !self.has_any(Target::is_date) {
             self.formats.dates = Dates::default();
         }
-        let is_events = self.rest != "traits" && !self.layouts.is_orders();
-        let layout = if is_events { "events" } else { &self.layouts.first().name };
+        let is_itemised = self.kind == Kind::Orders && self.has("item.") && !self.orders.is_empty();
+        let kind = Some(if is_itemised { Kind::Items } else { self.kind });
+        let layout = &self.layouts.first().name;
+        let login = self.guessed("userId").filter(|_| self.has("traits.email"));
+        let (login, purposes) =
+            (login.map(|column| column.key.clone()), self.guessed_purposes(given));
         let columns = self.sample.columns.iter().zip(self.targets).zip(self.is_given);
         let new = columns.filter_map(|((column, target), is_given)| {
             Some(Assignment::new(&column.key, &target.filter(|_| !is_given)?))
         });
-        let Self { constants, formats, missing, .. } = self;
+        let Self { constants, formats, questions, .. } = self;
         Proposal {
+            kind,
             layout,
             map: given.map.iter().cloned().chain(new).collect(),
             constants,
             formats,
-            missing,
+            questions,
+            login,
+            purposes,
         }
     }
 }

@@ -1,79 +1,200 @@
-//! Whether a column of a table of orders belongs to the order or to the item.
+//! The amounts of orders and payments: their column, unit, sign and currency.
 
-use std::collections::HashMap;
-
-use super::Planner;
+use super::question::{Question, constant, map};
 use super::sample::{Column, number};
+use super::totals::{self, OF_ITEM, OF_ORDER};
+use super::{Planner, path};
+use crate::mapping::{Kind, WORDS, boolean, member};
 use crate::values::numbers::currency;
 
-impl Planner<'_> {
-    /// The lines of the further rows of orders, each with the line of the first row.
-    fn pairs(&self) -> Vec<(u64, u64)> {
-        let mut first = HashMap::new();
-        let ids = self.column("properties.order_id").into_iter().flat_map(|column| &column.cells);
-        let pairs = ids.map(|(line, id)| (*first.entry(id).or_insert(*line), *line));
-        pairs.filter(|(first, line)| first != line).collect()
-    }
+pub(super) const ORDER_EVENT: &str = "Order Completed";
+/// The targets from which an order gets its amount, the best first.
+const AMOUNTS: [&str; 6] = [
+    "properties.revenue",
+    "properties.total",
+    "properties.value",
+    "properties.amount",
+    "item.total",
+    "item.price",
+];
+/// The targets that have the unit of the amount.
+const MONEY: [&str; 4] = ["properties.revenue", "item.total", "item.price", "order.refunded"];
 
-    /// Whether two rows of one order have different values.
-    pub(super) fn varies(&self, column: &Column) -> bool {
-        let mut values =
-            self.pairs().into_iter().filter_map(|(one, two)| column.at(one).zip(column.at(two)));
-        values.any(|(one, two)| one != two)
-    }
-
-    /// Takes the currency from the header, and warns of what the orders lack.
-    pub(super) fn check_orders(&mut self) {
-        let amount = ["properties.revenue", "item.total", "item.price"]
-            .iter()
-            .find_map(|one| self.column(one));
-        if let Some(code) = amount.and_then(|column| currency(&column.name)) {
-            self.constant("properties.currency", code);
+impl<'a> Planner<'a> {
+    pub(super) fn map_orders(&mut self) {
+        self.read_statuses();
+        // A later file changes the status of an order by its id.
+        if let [(index, id), ..] = self.named("id")[..]
+            && (self.kind == Kind::Payments || self.has("order.") || !id.is_unique())
+        {
+            self.assign(index, "properties.order_id");
         }
-        let has_sign =
-            amount.is_some_and(|column| column.values().any(|one| currency(one).is_some()));
-        for (is_there, text) in [
-            (amount.is_some(), "no amount: map a column to properties.revenue:number"),
-            (
-                has_sign || self.has("properties.currency"),
-                "no currency: add, for example, --constant properties.currency=USD",
-            ),
-            (self.has("timestamp"), "no time, and count for today: map a column to timestamp"),
-        ] {
-            if !is_there {
-                self.warnings.add(&format!("the orders have {text}"));
+        self.group_rows();
+        self.map_amounts();
+        match self.amount() {
+            Some(amount) => {
+                self.check_unit(amount);
+                self.check_sign(amount);
+                self.check_currency(amount);
+                self.name_unread_money();
+            }
+            None if !self.questions.is_empty() => {}
+            None => self
+                .warnings
+                .add("the orders have no amount: map a column to properties.revenue:number"),
+        }
+        self.constant("event", ORDER_EVENT);
+        if !self.has("item.") && !self.has("order.") && !self.orders.is_empty() {
+            // It joins the rows of an order, so that different totals are noticed.
+            self.constant("order.outcome", "counted");
+        }
+    }
+
+    fn amount(&self) -> Option<&'a Column> {
+        AMOUNTS.iter().find_map(|target| self.column(target))
+    }
+
+    fn map_amounts(&mut self) {
+        if let Some(total) = self.guessed("properties.revenue")
+            && self.amount_target(total) == Some(OF_ITEM)
+            && self.varies(total)
+            && !self.has(OF_ITEM)
+        {
+            // The rows contradict the name of the column.
+            self.questions.push(totals::question(total));
+        }
+        for (index, column) in self.named("amount") {
+            if column.cells.is_empty() {
+                continue;
+            }
+            let target = match self.amount_target(column) {
+                _ if self.has(OF_ORDER) => OF_ITEM,
+                Some(target) => target,
+                None if self.has(OF_ITEM) => &format!("item.file_{}:number", member(&column.name)),
+                None => {
+                    self.questions.push(totals::question(column));
+                    OF_ORDER
+                }
+            };
+            self.assign(index, target);
+            if target == OF_ORDER && self.questions.is_empty() && !self.orders.is_empty() {
+                self.warnings.add(&format!(
+                    "`{}` counts once for each order, not for each row",
+                    column.name
+                ));
             }
         }
+        if self.amount().is_none() {
+            self.ask_for_amount();
+        }
     }
 
-    /// The target of a column such as `Total`.
-    pub(super) fn amount_target(&self, column: &Column) -> &'static str {
-        let (of_order, of_item) = ("properties.revenue:number", "item.total:number");
-        if self.has("properties.revenue") || self.varies(column) {
-            return of_item;
-        }
-        let pairs = self.pairs();
-        if pairs.is_empty() || self.has("item.total") {
-            return of_order;
-        }
-        let value = |target, line| number(self.column(target)?.at(line)?);
-        let is_product = |line| {
-            let product = value("item.price", line)? * value("item.quantity", line).unwrap_or(1.0);
-            Some((product - number(column.at(line)?)?).abs() < 0.01)
-        };
-        let is_copy =
-            |one, two| self.sample.columns.iter().all(|column| column.at(one) == column.at(two));
-        let is_item = pairs.iter().all(|&(one, two)| {
-            is_product(two).unwrap_or_else(|| self.has("item.") && is_copy(one, two))
+    fn ask_for_amount(&mut self) {
+        let mut candidates = self.unmapped();
+        candidates.retain(|(_, column)| {
+            let has_cents = column.mostly(|value| value.contains(['.', ',']));
+            column.kind() == ":number" && (has_cents || WORDS.patterns.money.is_in(&column.name))
         });
-        if !self.has("item.price") && pairs.iter().all(|(_, two)| column.at(*two).is_some()) {
-            let (taken, other) = if is_item { ("item", of_order) } else { ("order", of_item) };
+        if candidates.is_empty() {
+            return;
+        }
+        let mut question = Question::new("no column is certain to be the amount");
+        for (_, column) in &candidates {
+            let shown = self.amount_target(column);
+            for (target, part) in [(OF_ORDER, "order"), (OF_ITEM, "row")] {
+                if shown.is_none_or(|shown| shown == target) {
+                    let label = format!("`{}` is the amount of its {part}", column.name);
+                    question = question.or(label, [map(column, target)]);
+                }
+            }
+        }
+        let plain = candidates.iter().map(|(_, column)| self.as_plain(column));
+        self.questions.push(question.or("the orders have no amount", plain));
+    }
+
+    /// Payment providers count in cents.
+    fn check_unit(&mut self, amount: &Column) {
+        let guessed: Vec<(&str, &Column)> =
+            MONEY.iter().filter_map(|target| Some((*target, self.guessed(target)?))).collect();
+        let is_in_cents = |column: &Column| member(&column.name).ends_with("cents");
+        for (target, _) in guessed.iter().filter(|(_, column)| is_in_cents(column)) {
+            if let Some(index) = self.index(target) {
+                self.targets[index] = Some(format!("{}:cents", path(target)));
+            }
+        }
+        let may_be_cents = |value: &str| value.parse::<i64>().is_ok_and(|whole| whole.abs() >= 100);
+        if self.kind == Kind::Payments
+            && !self.layouts.first().is_system
+            && guessed.iter().any(|(_, column)| column.key == amount.key)
+            && !is_in_cents(amount)
+            && amount.mostly(may_be_cents)
+        {
+            let typed = |unit: &'static str| {
+                guessed.iter().map(move |(target, column)| map(column, &format!("{target}:{unit}")))
+            };
+            let question = Question::new(format!("`{}` has only large whole numbers", amount.name))
+                .or("1250 is 1,250.00", typed("number"))
+                .or("1250 is 12.50", typed("cents"));
+            self.questions.push(question);
+        }
+    }
+
+    fn check_sign(&mut self, amount: &'a Column) {
+        let is_negative = |value: &str| number(value).is_some_and(|one| one < 0.0);
+        let is_product = self.column("item.price").is_some_and(|price| price.key == amount.key);
+        let quantity = self.column("item.quantity").filter(|_| is_product);
+        for column in [amount].into_iter().chain(quantity) {
+            let name = &column.name;
+            let Some((line, _)) = column.cells.iter().find(|(_, cell)| is_negative(cell)) else {
+                continue;
+            };
+            let negatives = column.values().filter(|value| is_negative(value)).count();
+            if 2 * negatives > column.values().count() && !self.has("event") {
+                let question = Question::new(format!("most numbers in `{name}` are negative"))
+                    .or("all rows are refunds", [constant("event", "Order Refunded")])
+                    .or("only the negative rows are refunds", [constant("event", ORDER_EVENT)]);
+                return self.questions.push(question);
+            }
             self.warnings.add(&format!(
-                "`{}` is equal in the rows of an order, and counts once for each {taken}; \
-                 otherwise map it to {other}",
-                column.name
+                "`{name}` has negative numbers, first in line {line}: a negative total is a refund \
+                 and no order, and a negative item lowers the total of its order"
             ));
         }
-        if is_item { of_item } else { of_order }
+    }
+
+    fn check_currency(&mut self, amount: &Column) {
+        if let Some(code) = currency(&amount.name.to_uppercase()) {
+            self.constant("properties.currency", code);
+        }
+        if !self.has("properties.currency") && !amount.mostly(|one| currency(one).is_some()) {
+            self.warnings.add(
+                "the orders have no currency: add, for example, --constant properties.currency=USD",
+            );
+        }
+    }
+
+    /// Names the columns that look as if they change revenue, and do not.
+    fn name_unread_money(&self) {
+        let is_computed = !self.has(OF_ORDER) && !self.has(OF_ITEM);
+        let is_nothing = |value: &str| number(value) == Some(0.0) || boolean(value) == Some(false);
+        for (_, column) in self.unmapped() {
+            let (name, patterns) = (&column.name, &WORDS.patterns);
+            if column.values().all(is_nothing) {
+                continue;
+            }
+            if patterns.loss.is_in(name) {
+                self.warnings.add(&format!(
+                    "`{name}` does not change revenue; order.refunded reads an amount, and \
+                     order.outcome a status"
+                ));
+            } else if is_computed
+                && (patterns.discount.is_in(name) || patterns.money.is_in(name))
+                && column.kind() == ":number"
+            {
+                self.warnings.add(&format!(
+                    "revenue is price times quantity, and `{name}` does not change it"
+                ));
+            }
+        }
     }
 }

@@ -1,25 +1,32 @@
-//! The first rows of a table, by column, and the types of their values.
+//! The first and the rare rows of a table, by column, and the types of their values.
 
-use std::io::Cursor;
+use std::collections::HashSet;
+use std::io::{self, Read};
 
 use jiff::tz::TimeZone;
 
+use super::rare_rows::{RareRows, VALUES_MAX};
 use crate::error::Error;
-use crate::mapping::{Mapping, boolean, is_code, numbered};
+use crate::mapping::{Kind, Layouts, Mapping, boolean, comparable, is_code, numbered};
+use crate::replay::Replay;
 use crate::tables::{Shape, Table};
 use crate::values::cells::is_missing;
 use crate::values::numbers::{self, Decimal};
 use crate::values::{DateOrder, Dates};
 use crate::warnings::Warnings;
 
-/// The part of a file that is read.
-pub(crate) const SAMPLE_BYTES: usize = 1 << 20;
+/// The start of a file, of which all rows are kept.
+pub(crate) const SAMPLE_BYTES: u64 = 1 << 20;
+/// The limit of all kept rows.
+const KEPT_BYTES_MAX: u64 = 8 << 20;
+/// The values among which a single one is not odd.
+pub(super) const FEW: usize = 3;
 /// Each target is compared with all others.
 const COLUMNS_MAX: usize = 2_000;
 /// The least likely first.
 const DELIMITERS: [u8; 4] = *b"|\t;,";
 
-/// The start of a table.
+/// The rows that decide the mapping of a table.
 pub(crate) struct Sample {
     pub(super) columns: Vec<Column>,
     pub(super) header_line: u64,
@@ -38,19 +45,16 @@ pub(super) struct Column {
 }
 
 impl Sample {
-    /// Reads the start of a file, and sets the delimiter that gives the best header.
+    /// Reads a whole table, and sets the delimiter that gives the best header.
     pub(crate) fn new(
-        mut head: Vec<u8>,
+        text: &Replay,
         shape: &mut Shape,
         mapping: &Mapping<'_>,
         warnings: &Warnings,
     ) -> Result<Self, Error> {
-        let is_whole = head.len() < SAMPLE_BYTES;
-        if !is_whole && let Some(end) = head.iter().rposition(|byte| b"\r\n".contains(byte)) {
-            head.truncate(end);
-        }
+        let is_whole = text.bytes < SAMPLE_BYTES;
         let open = |shape, warnings| {
-            Table::open(Box::new(Cursor::new(head.clone())), shape, mapping, warnings)
+            Table::open(Box::new(text.source().take(SAMPLE_BYTES)), shape, mapping, warnings)
         };
         if shape.delimiter.is_none() && !shape.is_sheet {
             shape.delimiter = DELIMITERS.into_iter().max_by_key(|delimiter| {
@@ -59,7 +63,7 @@ impl Sample {
                 table.ok().map(|table| (table.known, table.header.len()))
             });
         }
-        let mut table = open(*shape, warnings.clone())?;
+        let mut table = Table::open(text.source(), *shape, mapping, warnings.clone())?;
         shape.delimiter = Some(table.delimiter());
         let mut names: Vec<&str> = table.header.iter().map(str::trim).collect();
         while names.last().is_some_and(|name| name.is_empty()) {
@@ -75,16 +79,61 @@ impl Sample {
             key,
             cells: Vec::new(),
         };
-        let mut columns: Vec<Column> = names.iter().zip(numbered(&names)).map(column).collect();
-        while let Some(row) = table.next()? {
-            for (column, cell) in columns.iter_mut().zip(row.cells.iter().flatten()) {
+        let columns: Vec<Column> = names.iter().zip(numbered(&names)).map(column).collect();
+        let Table { header_line, is_members, .. } = table;
+        let mut sample = Self { columns, header_line, is_whole, is_members, shape: *shape };
+        sample.read(&mut table, mapping, warnings)?;
+        Ok(sample)
+    }
+
+    fn read(
+        &mut self,
+        table: &mut Table,
+        mapping: &Mapping<'_>,
+        warnings: &Warnings,
+    ) -> io::Result<()> {
+        let mut rare = RareRows::new(self.columns.len(), self.order_column(mapping));
+        let (mut kept_bytes, mut next) = (0, table.next()?);
+        while let Some(row) = next {
+            next = table.next()?;
+            let Ok(cells) = &row.cells else { continue };
+            let following = next.as_ref().and_then(|row| row.cells.as_ref().ok());
+            if !rare.keeps(cells, following, kept_bytes < SAMPLE_BYTES) {
+                continue;
+            }
+            kept_bytes += (cells.as_slice().len() + cells.len()) as u64;
+            if kept_bytes > KEPT_BYTES_MAX {
+                warnings.add(&format!(
+                    "the rows from line {} on are not examined: the sample exceeds limit \
+                     {KEPT_BYTES_MAX} bytes",
+                    row.line
+                ));
+                break;
+            }
+            for (column, cell) in self.columns.iter_mut().zip(cells) {
                 if !cell.trim().is_empty() {
                     column.cells.push((row.line, cell.trim().to_owned()));
                 }
             }
         }
-        let Table { header_line, is_members, .. } = table;
-        Ok(Self { columns, header_line, is_whole, is_members, shape: *shape })
+        Ok(())
+    }
+
+    fn order_column(&self, mapping: &Mapping<'_>) -> Option<usize> {
+        let layouts = Layouts::of_kind(&self.names(), Kind::Orders);
+        self.columns.iter().position(|column| {
+            let known = || layouts.known(&column.name).map(|known| known.target);
+            mapping.target_of(&column.key).or_else(known) == Some("properties.order_id")
+        })
+    }
+
+    /// The compared names of the columns.
+    pub(super) fn names(&self) -> Vec<String> {
+        self.columns.iter().map(|column| comparable(&column.name)).collect()
+    }
+
+    pub(super) fn has_dates(&self) -> bool {
+        self.columns.iter().any(Column::has_dates)
     }
 }
 
@@ -106,6 +155,37 @@ impl Column {
         count > 0 && self.values().filter(|value| !condition(value)).nth(odd_max).is_none()
     }
 
+    /// Whether some values meet a condition, and not only one odd cell.
+    pub(super) fn several(&self, condition: impl Fn(&str) -> bool) -> bool {
+        let odd_max = usize::from(self.values().nth(FEW).is_some());
+        self.values().filter(|value| condition(value)).nth(odd_max).is_some()
+    }
+
+    /// The different cells in their order, without regard to case.
+    pub(super) fn distinct(&self) -> Vec<&str> {
+        let mut seen = HashSet::new();
+        let cells = self.cells.iter().map(|(_, cell)| cell.as_str());
+        cells.filter(|cell| seen.insert(cell.to_ascii_lowercase())).collect()
+    }
+
+    /// Whether nine in ten cells are the first with their value.
+    pub(super) fn is_unique(&self) -> bool {
+        !self.cells.is_empty() && 10 * (self.distinct().len() + 1) >= 9 * self.cells.len()
+    }
+
+    /// Whether the sample has every value of the column.
+    pub(super) fn is_category(&self) -> bool {
+        (1..=VALUES_MAX).contains(&self.distinct().len())
+    }
+
+    pub(super) fn has_numbers(&self) -> bool {
+        self.mostly(is_number)
+    }
+
+    pub(super) fn has_dates(&self) -> bool {
+        matches!(self.kind(), ":date" | ":time")
+    }
+
     /// The type of the values, as the suffix of a target. Text has none.
     pub(super) fn kind(&self) -> &'static str {
         let is_word = |value: &str| {
@@ -121,8 +201,8 @@ impl Column {
         if is_code(&self.name) {
             ""
         } else if self.mostly(|value| boolean(value).is_some())
-            && self.values().any(is_word)
-            && !self.values().any(is_abbreviation)
+            && self.several(is_word)
+            && !self.several(is_abbreviation)
         {
             ":bool"
         } else if self.mostly(|value| {
@@ -130,8 +210,8 @@ impl Column {
                 && (value.len() >= 8 || value.contains('/'))
                 && is_date(value)
         }) {
-            if self.values().any(|value| value.contains(':')) { ":time" } else { ":date" }
-        } else if self.mostly(is_number) && !self.values().any(has_code) {
+            if self.several(|value| value.contains(':')) { ":time" } else { ":date" }
+        } else if self.mostly(is_number) && !self.several(has_code) {
             ":number"
         } else {
             ""

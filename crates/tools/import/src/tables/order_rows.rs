@@ -45,8 +45,8 @@ impl OrderRows {
         let (mut file, mut last) = (BufWriter::new(spool()), DiskMap::default());
         let (mut order, mut end) = (String::new(), 1);
         while let Some(Row { line, content, cells }) = table.next()? {
-            match cells.as_ref().ok().and_then(|cells| columns.order_id(cells)) {
-                Some(id) => order = format!("order {id}"),
+            match cells.as_ref().ok().and_then(|cells| columns.group(cells)) {
+                Some(group) => order = group,
                 None if cells.as_ref().is_ok_and(|cells| columns.is_only_item(cells)) => {}
                 None => order = format!("line {line}"),
             }

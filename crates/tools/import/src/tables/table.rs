@@ -324,7 +324,7 @@ fn find_header(rows: &VecDeque<Row>, mapping: &Mapping<'_>) -> (usize, usize) {
         if index == 0 && is_wide && names.iter().all(|name| is_mapped(name)) {
             return (0, names.len());
         }
-        let layouts = Layouts::of(names.iter().copied(), true);
+        let layouts = Layouts::of(names.iter().copied());
         let known = names.iter().filter(|name| is_mapped(name) || layouts.known(name).is_some());
         let has_value = has_address || names.iter().any(|name| name.starts_with(char::is_numeric));
         let known = known.count().saturating_sub(usize::from(has_value && !is_wide || has_address));
@@ -338,7 +338,7 @@ fn find_header(rows: &VecDeque<Row>, mapping: &Mapping<'_>) -> (usize, usize) {
 }
 
 fn identifier_columns(header: &StringRecord, mapping: &Mapping<'_>) -> Vec<usize> {
-    let layouts = LazyCell::new(|| Layouts::of(header.iter().take(HEAD_CELLS_MAX), true));
+    let layouts = LazyCell::new(|| Layouts::of(header.iter().take(HEAD_CELLS_MAX)));
     let is_identifier = |name: &str| {
         let given = mapping.target_of(name).unwrap_or(name).parse().ok();
         let known = || layouts.known(name)?.target.parse().ok();

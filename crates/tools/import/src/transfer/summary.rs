@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::Note;
 
+use crate::mapping::Kind;
 use crate::messages::Restored;
 
 /// The outcome of all lines.
@@ -47,6 +48,9 @@ pub struct Summary {
     /// The warnings about skipped lines and assumptions.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// The kind of table that `--auto` has found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kind: Option<Kind>,
     /// The flags that `--auto` has applied.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub arguments: Vec<String>,

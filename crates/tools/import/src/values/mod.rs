@@ -4,5 +4,6 @@ pub(crate) mod cells;
 mod date_spellings;
 mod dates;
 pub(crate) mod numbers;
+pub(crate) mod secrets;
 
 pub use dates::{DateOrder, Dates, time_zone};

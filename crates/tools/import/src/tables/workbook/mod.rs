@@ -53,12 +53,8 @@ pub(crate) struct Unpack<'a> {
 
 impl Unpack<'_> {
     /// The text, and the name of the file if it is from an archive.
-    pub(crate) fn read(&self, source: Source) -> Result<(Source, Option<String>), Reason> {
-        self.read_with_zeros(source, false)
-    }
-
-    /// The same. With `keeps_zeros`, a number has the leading zeros of its format.
-    pub(crate) fn read_with_zeros(
+    /// With `keeps_zeros`, a number has the leading zeros of its format.
+    pub(crate) fn read(
         &self,
         source: Source,
         keeps_zeros: bool,

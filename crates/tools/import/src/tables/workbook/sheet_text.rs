@@ -104,7 +104,7 @@ impl SheetText {
             let (column, row) = (column + 1, row + 1);
             format!(
                 "column {column} is read without the leading zeros of its number format, first in \
-                 row {row}; save the table as CSV to keep them"
+                 row {row}; --leading-zeros keep reads them"
             )
         });
         let mut warnings: Vec<String> = lost.collect();

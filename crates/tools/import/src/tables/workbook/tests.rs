@@ -51,7 +51,7 @@ fn read(book: &[u8], target: &str, keeps_zeros: bool) -> Result<Vec<String>, Rea
     let (map, warnings) = ([Assignment::new("Value", target)], Warnings::default());
     let mapping = Mapping { map: &map, ..Mapping::default() };
     let unpack = Unpack { sheet: None, delimiter: None, mapping: &mapping, warnings: &warnings };
-    let (text, _) = unpack.read_with_zeros(Box::new(Cursor::new(book.to_vec())), keeps_zeros)?;
+    let (text, _) = unpack.read(Box::new(Cursor::new(book.to_vec())), keeps_zeros)?;
     let shape = Shape { is_sheet: true, ..Shape::default() };
     let mut table = Table::open(text, shape, &mapping, warnings.clone())?;
     let mut rows = Vec::new();

@@ -1,0 +1,91 @@
+//! The questions of an import: asked at a terminal, and otherwise listed with their flags.
+
+use std::io::{self, BufRead, IsTerminal};
+
+use acquaint_import::{Choice, Question, Settings};
+
+use crate::terminal::{printable, quoted};
+
+/// Adds the user's answer to the settings. Returns whether there is one.
+pub(super) fn ask(question: &Question, settings: &mut Settings) -> io::Result<bool> {
+    let is_attended = io::stdin().is_terminal() && io::stderr().is_terminal();
+    if !is_attended || question.choices.is_empty() || settings.name.as_os_str() == "-" {
+        return Ok(false);
+    }
+    eprint!("\n{}", listed(question));
+    read_answer(question, settings, &mut io::stdin().lock())
+}
+
+/// No choice is a default, so that a hasty Enter sends nothing.
+fn read_answer(
+    question: &Question,
+    settings: &mut Settings,
+    input: &mut impl BufRead,
+) -> io::Result<bool> {
+    let mut read = |prompt: &str| -> io::Result<Option<String>> {
+        eprint!("{prompt}, or Enter to stop: ");
+        let mut line = String::new();
+        input.read_line(&mut line)?;
+        Ok(Some(line.trim().to_owned()).filter(|line| !line.is_empty()))
+    };
+    while let Some(number) = read(&format!("1 to {}", question.choices.len()))? {
+        let index = number.parse::<usize>().ok().and_then(|number| number.checked_sub(1));
+        let Some(choice) = index.and_then(|index| question.choices.get(index)) else { continue };
+        let Some(text) = choice.blank.map_or(Ok(Some(String::new())), &mut read)? else { break };
+        match choice.completed(&text).iter().try_for_each(|flag| settings.answer(flag)) {
+            Ok(()) => return Ok(true),
+            Err(error) => eprintln!("{}", printable(&error)),
+        }
+    }
+    Ok(false)
+}
+
+/// The error of an import that stops for its questions.
+pub(super) fn refusal(questions: &[Question]) -> String {
+    let all: Vec<String> = questions.iter().map(in_one_line).collect();
+    format!("cannot import without {}", all.join("; and without "))
+}
+
+pub(super) fn in_one_line(question: &Question) -> String {
+    let choices: Vec<String> = question.choices.iter().map(flags).collect();
+    match choices.is_empty() {
+        true => printable(&question.reason),
+        false => format!("{}: {}", choices.join(" or "), printable(&question.reason)),
+    }
+}
+
+/// The question with a numbered line for each choice.
+pub(super) fn listed(question: &Question) -> String {
+    let mut text = printable(&question.reason) + "\n";
+    for (number, choice) in (1..).zip(&question.choices) {
+        text.push_str(&format!("  {number}. {}: {}\n", printable(&choice.label), flags(choice)));
+    }
+    text
+}
+
+fn flags(choice: &Choice) -> String {
+    let flags = choice.completed(choice.blank.unwrap_or_default());
+    let words: Vec<String> =
+        flags.iter().map(|(name, value)| format!("{name} {}", quoted(value))).collect();
+    printable(&words.join(" "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_answer_is_asked_again_and_an_empty_one_stops() -> io::Result<()> {
+        let flags = vec![("--timezone", String::new())];
+        let choices = vec![Choice { label: String::new(), flags, blank: Some("ZONE") }];
+        let question = Question { reason: String::new(), choices };
+        for (typed, is_answered) in
+            [("0\n2\nx\n1\nMars\n1\nUTC\n", true), ("\n", false), ("1\n", false)]
+        {
+            let mut settings = Settings::default();
+            assert_eq!(read_answer(&question, &mut settings, &mut typed.as_bytes())?, is_answered);
+            assert_eq!(settings.formats.dates.zone.is_some(), is_answered, "{typed}");
+        }
+        Ok(())
+    }
+}

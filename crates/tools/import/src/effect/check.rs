@@ -1,0 +1,95 @@
+//! The guesses of a proposal that only the workspace can confirm: its logins and its purposes.
+
+use std::collections::BTreeSet;
+
+use acquaint_api::ReadOptions;
+use acquaint_api::experience::SegmentRequest;
+use acquaint_client::Client;
+use serde_json::json;
+
+use super::Tally;
+use crate::error::Error;
+use crate::file::File;
+use crate::proposal::{MAILING, Question};
+
+/// The messages whose customers are looked up.
+const MESSAGES_MAX: usize = 200;
+/// The purposes for which all customers are sampled.
+const SAMPLED_MAX: usize = 8;
+
+impl File {
+    /// Adds a question if the guessed logins are those of other people, and a warning for each
+    /// guessed purpose that the workspace does not use.
+    pub async fn check(&mut self, client: &Client) -> Result<(), Error> {
+        let lines = self.first_lines()?;
+        let (Some(lines), Some(proposal)) = (lines, &mut self.proposal) else { return Ok(()) };
+        if proposal.login.is_none() && proposal.purposes.is_empty() {
+            return Ok(());
+        }
+        let mut tally = Tally::default();
+        for item in lines.take(MESSAGES_MAX) {
+            tally.add(&item?)?;
+        }
+        let stored = match tally.effect.people.compare(client).await {
+            Ok(stored) => stored,
+            Err(error) => {
+                let logins =
+                    proposal.login.iter().map(|column| format!("the logins in `{column}`"));
+                let purposes = proposal.purposes.keys().map(|one| format!("the purpose {one}"));
+                let guesses = Vec::from_iter(logins.chain(purposes)).join(" and ");
+                self.warnings.add(&format!("cannot compare {guesses} with the workspace: {error}"));
+                return Ok(());
+            }
+        };
+        if let Some(column) = &proposal.login
+            && stored.contradicted > stored.confirmed
+        {
+            let reason = format!(
+                "for {} of {} known customers, `{column}` and the email address do not belong \
+                 together in the workspace",
+                stored.contradicted,
+                stored.contradicted + stored.confirmed
+            );
+            proposal.questions.push(Question::of_login(reason, column));
+        }
+        if proposal.purposes.keys().all(|purpose| stored.purposes.contains(purpose)) {
+            return Ok(());
+        }
+        let used = &stored.purposes | &purposes_of_policy(client).await;
+        for (index, (purpose, origin)) in proposal.purposes.iter().enumerate() {
+            // The opt-outs of mail tools refuse this purpose by default.
+            let is_default = used.is_empty() && purpose == MAILING;
+            if is_default
+                || used.contains(purpose)
+                || index < SAMPLED_MAX && is_granted(client, purpose).await
+            {
+                continue;
+            }
+            let others = match Vec::from_iter(used.iter().map(String::as_str))[..] {
+                [] => format!("the opt-outs of mail tools refuse {MAILING}"),
+                ref names => format!("it has {}", names.join(", ")),
+            };
+            self.warnings.add(&format!(
+                "{origin} decides on the purpose {purpose}, of which no use was found in the \
+                 workspace: {others}; --map names another purpose"
+            ));
+        }
+        Ok(())
+    }
+}
+
+/// The consents that the privacy policy requires; none if the caller may not read it.
+async fn purposes_of_policy(client: &Client) -> BTreeSet<String> {
+    let text = client.privacy_policy().await.map(|body| body.policy).unwrap_or_default();
+    let policy: toml::Table = text.parse().unwrap_or_default();
+    let purposes = policy.get("purpose").and_then(toml::Value::as_table).into_iter().flatten();
+    purposes.filter_map(|(_, one)| Some(one.get("consent")?.as_str()?.to_owned())).collect()
+}
+
+/// Whether the node finds a customer who has granted the purpose.
+async fn is_granted(client: &Client, purpose: &str) -> bool {
+    let when = Some(json!({"consent": purpose, "is": true}));
+    let request = SegmentRequest { when, ..SegmentRequest::default() };
+    let members = client.preview_segment(&request, &ReadOptions::default()).await;
+    members.is_ok_and(|members| members.total > 0)
+}

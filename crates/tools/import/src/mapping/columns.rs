@@ -1,0 +1,141 @@
+//! A mapping that is applied to a header. It turns rows into messages.
+
+use csv::StringRecord;
+
+use super::column_names::member;
+use super::csv_target::Target;
+use super::draft::{Draft, object};
+use super::formats::Formats;
+use super::orders::Outcome;
+use crate::values::cells::is_missing;
+use crate::values::numbers::number;
+
+/// The target of each column of one file.
+#[derive(Debug)]
+pub(crate) struct Columns {
+    /// By the index of the column; `None` for a column that is left out.
+    pub(super) targets: Vec<Option<Target>>,
+    pub(super) constants: Vec<(Target, String)>,
+    pub(super) formats: Formats,
+    pub(super) names: Vec<String>,
+    pub(super) is_events: bool,
+    /// Whether rows are the items of orders.
+    pub(crate) is_orders: bool,
+    /// Whether the spaces around a text belong to it.
+    pub(crate) keeps_spaces: bool,
+}
+
+impl Columns {
+    /// The property that a column of deliveries fills too. The derived ids of stored orders
+    /// depend on it.
+    fn property_of_delivery(&self, index: usize, target: &Target) -> Option<Target> {
+        let property =
+            target.is_delivery().then(|| target.as_property(member(&self.names[index])))?;
+        let constants = self.constants.iter().map(|(target, _)| target);
+        let is_taken =
+            self.targets.iter().flatten().chain(constants).any(|one| one.excludes(&property));
+        (!is_taken).then_some(property)
+    }
+
+    /// The filled cells of the mapped columns, with their indexes.
+    fn cells<'a>(
+        &'a self,
+        record: &'a StringRecord,
+    ) -> impl Iterator<Item = (usize, &'a Target, &'a str)> {
+        self.targets.iter().zip(record).enumerate().filter_map(|(index, (target, cell))| {
+            let text = if self.keeps_spaces { cell } else { self.formats.text(cell) };
+            let text = self.formats.replacement(&self.names[index], text).unwrap_or(text);
+            (!text.is_empty()).then_some((index, target.as_ref()?, text))
+        })
+    }
+
+    /// Whether `--skip` leaves the row out.
+    pub(crate) fn is_skipped(&self, record: &StringRecord) -> bool {
+        self.names.iter().zip(record).any(|(name, cell)| self.formats.is_skipped(name, cell))
+    }
+
+    /// The name that the rows of one message share. A credit is no row of the order that it names.
+    pub(crate) fn group(&self, record: &StringRecord) -> Option<String> {
+        let id = self.order_id(record)?;
+        if !self.is_credit(record) {
+            return Some(format!("order {id}"));
+        }
+        let is_product = |one: &Target| one.is_at(&["item", "name"]) || one.is_at(&["item", "sku"]);
+        self.targets.iter().flatten().any(is_product).then(|| format!("credit {id}"))
+    }
+
+    fn is_credit(&self, record: &StringRecord) -> bool {
+        let is_negative = |text| {
+            let amount = number(text, self.formats.decimal).ok().and_then(|one| one.as_f64());
+            amount.is_some_and(|amount| amount < 0.0)
+        };
+        self.cells(record).any(|(_, target, text)| {
+            target.is_outcome() && text.parse() == Ok(Outcome::Credit)
+                || target.is_at(&["properties", "revenue"]) && is_negative(text)
+        })
+    }
+
+    fn order_id<'a>(&'a self, record: &'a StringRecord) -> Option<&'a str> {
+        let is_id = |target: &Target| {
+            ["order_id", "order_number"].iter().any(|name| target.is_at(&["properties", name]))
+        };
+        self.cells(record).find(|cell| is_id(cell.1) && !is_missing(cell.2)).map(|cell| cell.2)
+    }
+
+    /// Whether a row has a named item and nothing else, and so continues the order above it.
+    pub(crate) fn is_only_item(&self, record: &StringRecord) -> bool {
+        self.targets.iter().flatten().any(|target| target.is_at(&["properties", "order_id"]))
+            && self.cells(record).all(|cell| cell.1.is_at(&["item"]))
+            && self.cells(record).any(|cell| !cell.1.is_typed())
+    }
+
+    /// The message of a row, or the error of a cell.
+    pub(crate) fn draft(&self, record: &StringRecord) -> Result<Draft, String> {
+        let columns = self.targets.len();
+        let surplus = record.iter().skip(columns).any(|cell| !cell.trim().is_empty());
+        if record.len() < columns && self.formats.keeps_short_rows != Some(true) || surplus {
+            let cells = counted_cells(record.len());
+            return Err(format!("row has {cells}: expected {columns}"));
+        }
+        let mut draft = Draft { is_event: self.is_events, ..Draft::default() };
+        for (target, text) in &self.constants {
+            target.put(&mut draft, text, &self.formats)?;
+        }
+        let mut currency = None;
+        for (index, target, text) in self.cells(record) {
+            let named = |text: &str| format!("column `{}`: {text}", self.names[index]);
+            let before = draft.remarks.len();
+            target.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
+            if let Some(property) = self.property_of_delivery(index, target) {
+                // The remarks on the cell are made already.
+                let remarks = draft.remarks.len();
+                property.put(&mut draft, text, &self.formats).map_err(|error| named(&error))?;
+                draft.remarks.truncate(remarks);
+            }
+            draft.remarks[before..].iter_mut().for_each(|remark| *remark = named(remark));
+            currency = currency.or(target.currency(text));
+        }
+        let message = &mut draft.message;
+        if let Some(code) = currency {
+            let stated = object(message, "properties")?.entry("currency").or_insert(code.into());
+            if !stated.as_str().is_some_and(|stated| stated.eq_ignore_ascii_case(code)) {
+                return Err(format!("the amount is in {code}, but the currency is {stated}"));
+            }
+        }
+        if !message.contains_key("type") {
+            let kind = if message.contains_key("event") { "track" } else { "identify" };
+            message.insert("type".to_owned(), kind.into());
+        }
+        Ok(draft)
+    }
+}
+
+/// `1 cell`, `2,000 cells`.
+pub(super) fn counted_cells(count: usize) -> String {
+    let mut digits = count.to_string();
+    for place in (1..=digits.len().saturating_sub(3)).rev().step_by(3) {
+        digits.insert(place, ',');
+    }
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{digits} cell{plural}")
+}

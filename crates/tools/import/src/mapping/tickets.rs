@@ -1,0 +1,63 @@
+//! The later steps of a ticket, from the row that opens it.
+//!
+//! - The status is newer than the dates beside it: a reopened ticket keeps the time of its solution.
+//! - No step is earlier than the opening, which would open the ticket again.
+
+use jiff::SignedDuration;
+use serde_json::json;
+
+use super::draft::{Draft, object};
+use super::orders::instant;
+use super::words::WORDS;
+
+const SOLVED: &str = "Ticket Solved";
+/// The members with the time to the solution, and the seconds of their units.
+const DURATIONS: [(&str, f64); 3] = [("minutes", 60.0), ("hours", 3_600.0), ("days", 86_400.0)];
+
+/// Turns the members `ticket.…` into further events.
+pub(crate) fn add_steps(ticket: &mut Draft) -> Result<(), String> {
+    let Some(steps) = ticket.message.remove("ticket") else { return Ok(()) };
+    let properties = object(&mut ticket.message, "properties")?;
+    let id = properties.get("ticket_id").cloned().ok_or("a ticket needs properties.ticket_id")?;
+    let opened = ticket.message.get("timestamp").and_then(instant);
+    let [replied, solved, updated] = ["replied", "solved", "updated"].map(|step| {
+        let time = steps.get(step)?;
+        if instant(time) < opened {
+            ticket.remarks.push(format!("ticket.{step} is before the opening, and is left out"));
+            return None;
+        }
+        Some(time)
+    });
+    let duration = DURATIONS.iter().find_map(|(unit, seconds)| {
+        let count = steps[unit].as_f64().filter(|count| *count >= 0.0)?;
+        SignedDuration::try_from_secs_f64((count * seconds).round()).ok()
+    });
+    let computed = duration.and_then(|duration| opened?.checked_add(duration).ok());
+    let computed = computed.map(|time| json!(time.to_string()));
+    let is_solved = match steps["status"].as_str() {
+        Some(status) if WORDS.tickets.solved.has(status) => true,
+        Some(status) if WORDS.tickets.open.has(status) => false,
+        Some(status) => {
+            return Err(format!(
+                "unknown status `{status}`: expected open or solved; --value translates it"
+            ));
+        }
+        None => steps.get("solved").is_some() || duration.is_some(),
+    };
+    let end = solved.or(computed.as_ref()).or(updated).or(replied);
+    if opened.is_some() && replied.is_some() {
+        ticket.add_event("Ticket Replied", replied, json!({"ticket_id": id}));
+    }
+    if is_solved && opened.is_some() {
+        ticket.add_event(SOLVED, end, json!({"ticket_id": id}));
+    } else if is_solved {
+        // An opening without a time counts at its receipt, after the solution.
+        ticket.message.insert("event".to_owned(), SOLVED.into());
+        ticket.message.extend(end.map(|time| ("timestamp".to_owned(), time.clone())));
+    }
+    if let Some(score) = steps.get("score") {
+        let answer = json!({"ticket_id": id, "survey": "csat", "score": score});
+        ticket.add_event("Survey Answered", end, answer);
+    }
+    Ok(())
+}

@@ -1,0 +1,257 @@
+//! The targets of all columns, in the order in which the decisions depend on each other.
+
+use std::collections::HashSet;
+
+use super::Planner;
+use super::question::{Question, map};
+use super::sample::{Column, is_date};
+use crate::mapping::{Kind, Target, WORDS, boolean, comparable, member};
+use crate::preview::Flag;
+use crate::values::cells;
+
+/// The names in layouts whose target depends on other columns.
+const ROLES: [&str; 5] = ["amount", "created", "customer", "id", "score"];
+
+impl<'a> Planner<'a> {
+    pub(super) fn map_columns(&mut self, file: &str) {
+        self.taken = self.all_targets().filter_map(|one| Some((None, one.parse().ok()?))).collect();
+        self.leave_out_secrets();
+        // The id of the order shows which columns belong to its items.
+        for (index, _) in self.named("properties.order_id") {
+            self.assign(index, "properties.order_id");
+        }
+        self.group_rows();
+        for (index, target) in self.known() {
+            self.map_known(index, target);
+        }
+        self.apply_layouts();
+        match self.kind {
+            Kind::Contacts => {}
+            Kind::Orders | Kind::Items | Kind::Payments => self.map_orders(),
+            Kind::Tickets => self.map_tickets(),
+            Kind::Answers => self.map_answers(),
+            Kind::Events => self.map_events(),
+        }
+        self.map_people();
+        self.map_consents(file);
+        self.map_time();
+        self.warn_of_undated_rows();
+        self.map_rest();
+        self.redact_secrets();
+    }
+
+    /// The unmapped columns with known names and their targets, the best first.
+    fn known(&self) -> Vec<(usize, &'static str)> {
+        let known =
+            |(index, column): (usize, &Column)| Some((self.layouts.known(&column.name)?, index));
+        let mut all: Vec<_> = self.unmapped().into_iter().filter_map(known).collect();
+        all.sort();
+        all.into_iter().map(|(known, index)| (index, known.target)).collect()
+    }
+
+    /// The unmapped columns whose names have this target or role, the best first.
+    pub(super) fn named(&self, target: &str) -> Vec<(usize, &'a Column)> {
+        let own = self.known().into_iter().filter(|(_, own)| *own == target);
+        own.map(|(index, _)| (index, &self.sample.columns[index])).collect()
+    }
+
+    /// Adds the translations and the warnings that the layouts have for the targets in use.
+    fn apply_layouts(&mut self) {
+        for layout in Vec::from_iter(self.layouts.all()) {
+            for (target, translations) in &layout.values {
+                let Some(column) = self.guessed(target) else { continue };
+                for value in column.distinct() {
+                    if let Some(new) = translations.get(&comparable(value)) {
+                        self.translate(column, value, new);
+                    }
+                }
+            }
+            for (target, text) in &layout.warnings {
+                if let Some(column) = self.guessed(target) {
+                    self.warnings.add(&format!("`{}`: {text}", column.name));
+                }
+            }
+        }
+    }
+
+    fn map_time(&mut self) {
+        // A refusal with the time of the creation would lose against every grant since.
+        if self.kind != Kind::Contacts || !self.has("consent.") && !self.has("optout.") {
+            for (index, _) in self.named("created") {
+                self.map_known(index, "timestamp");
+            }
+        }
+        if self.kind == Kind::Contacts || self.has("timestamp") {
+            return;
+        }
+        let mut dated = self.unmapped();
+        dated.retain(|(_, column)| column.has_dates());
+        let rows = self.kind.name();
+        match dated[..] {
+            [] => self.warnings.add(&format!(
+                "the {rows} have no time, and count for today: map a column to timestamp"
+            )),
+            // The only date of a ticket can be that of the purchase.
+            [(_, column)] if self.kind == Kind::Tickets => {
+                let question = Question::new("no column is certain to be the time of the opening");
+                let question = question.or_columns(&dated, "timestamp");
+                self.questions
+                    .push(question.or("open tickets count for today", [self.as_plain(column)]));
+            }
+            [(index, column)] => {
+                self.warnings
+                    .add(&format!("`{}` is taken for the time of the {rows}", column.name));
+                self.assign(index, "timestamp");
+            }
+            _ => {
+                let question =
+                    Question::new(format!("several columns can be the time of the {rows}"));
+                self.questions.push(question.or_columns(&dated, "timestamp"));
+            }
+        }
+    }
+
+    fn warn_of_undated_rows(&self) {
+        let times = self.column("timestamp").filter(|_| self.kind != Kind::Contacts);
+        let (Some(times), Some(first)) = (times, self.sample.columns.first()) else { return };
+        let is_dated = |line: &u64| times.at(*line).is_some();
+        let dated_orders = self.orders.iter().filter(|lines| lines.iter().any(is_dated));
+        let covered: HashSet<&u64> = dated_orders.flatten().collect();
+        if let Some((line, _)) =
+            first.cells.iter().find(|(line, _)| !is_dated(line) && !covered.contains(line))
+        {
+            self.warnings.add(&format!(
+                "`{}` is empty, first in line {line}: such rows count for today",
+                times.name
+            ));
+        }
+    }
+
+    /// Makes a trait or a property of each remaining column.
+    fn map_rest(&mut self) {
+        for (index, column) in self.unmapped() {
+            if column.name.is_empty() {
+                if !column.cells.is_empty() {
+                    self.warnings
+                        .add(&format!("column {} has no name, and is left out", index + 1));
+                }
+                self.assign(index, "-");
+                continue;
+            }
+            let target = self.assign_other(index, column.kind());
+            if self.layouts.known(&column.name).is_none_or(|one| one.target.starts_with("traits")) {
+                self.warn_of_consent(column, &target);
+            }
+        }
+    }
+
+    /// The member that takes columns with unknown names.
+    fn rest(&self) -> &'static str {
+        let has_traits = self.kind == Kind::Contacts || self.has("type") && !self.has("event");
+        if has_traits { "traits" } else { "properties" }
+    }
+
+    /// The flag that keeps a column under a name that has no meaning.
+    pub(super) fn as_plain(&self, column: &Column) -> Flag {
+        map(column, &format!("{}.file_{}{}", self.rest(), member(&column.name), column.kind()))
+    }
+
+    /// Gives a column the target of its name, if its values fit.
+    fn map_known(&mut self, index: usize, target: &str) {
+        let column = &self.sample.columns[index];
+        let is_undated = || column.values().next().is_some() && !column.values().any(is_date);
+        let is_step =
+            target.starts_with("ticket.") && target.parse().is_ok_and(|one| Target::is_time(&one));
+        let target = match target {
+            "other" => return drop(self.assign_other(index, column.kind())),
+            _ if ROLES.contains(&target) => return,
+            // `Phone (Shipping)` is known without its end.
+            _ if WORDS.patterns.stranger.is_in(&column.name)
+                && column.name.contains(" (")
+                && (target.starts_with("traits.") || target == "userId") =>
+            {
+                return;
+            }
+            "event" if self.has("type") => return,
+            "ticket.score" if column.several(|value| !self.is_satisfaction(value)) => return,
+            "ticket.minutes" | "ticket.hours" | "ticket.days" if !column.has_numbers() => return,
+            _ if is_step && is_undated() => return,
+            "timestamp"
+                if self.kind != Kind::Contacts && is_undated() && self.sample.has_dates() =>
+            {
+                return;
+            }
+            "timestamp" if column.values().next().is_none() => return,
+            // The rows of events are rejected instead: they would count for today.
+            "timestamp" | "traits.birthday:date" if self.kind == Kind::Contacts && is_undated() => {
+                let value = column.values().next().unwrap_or_default();
+                return self
+                    .warnings
+                    .add(&format!("`{}` has no full dates: `{value}`", column.name));
+            }
+            "order.status" if self.varies(column) => "item.status".to_owned(),
+            "order.delivered" => match column.kind() {
+                kind @ (":date" | ":time") if !self.varies(column) => format!("{target}{kind}"),
+                _ => return,
+            },
+            // In a table of events, a bare `Name` can be that of a product.
+            "traits.name"
+                if member(&column.name) == "name" && !self.is_name_of_customer(column) =>
+            {
+                return;
+            }
+            // Beside a first name, `Name` is the last name.
+            "traits.name"
+                if member(&column.name) == "name"
+                    && self.expects("traits.firstName")
+                    && !self.layouts.first().is_system
+                    && !self.expects("traits.lastName") =>
+            {
+                "traits.lastName".to_owned()
+            }
+            "traits.email" | "traits.phone" if !self.sample.is_members => {
+                if column.mostly(|value| {
+                    value.starts_with(char::is_alphabetic) && boolean(value).is_some()
+                }) {
+                    return self.warnings.add(&format!(
+                        "`{}` has yes and no; if it is a consent, map it to consent.<purpose>",
+                        column.name
+                    ));
+                }
+                let namespace = target.trim_start_matches("traits.");
+                let has_lists =
+                    column.values().any(|value| cells::identifiers(namespace, value).len() > 1);
+                format!("{target}{}", if has_lists { ":list" } else { "" })
+            }
+            _ => target.to_owned(),
+        };
+        self.assign(index, &target);
+    }
+
+    /// Whether a column has the target, or a name for it.
+    pub(super) fn expects(&self, target: &str) -> bool {
+        let mut known = self.sample.columns.iter().filter_map(|one| self.layouts.known(&one.name));
+        self.has(target) || known.any(|known| known.target == target)
+    }
+
+    /// Gives a column a target with its own name, and returns it.
+    pub(super) fn assign_other(&mut self, index: usize, kind: &str) -> String {
+        let column = &self.sample.columns[index];
+        let root = if self.varies(column) { "item" } else { self.rest() };
+        let member = member(&column.name);
+        self.taken.retain(|(own, _)| *own != Some(index));
+        // These traits have a meaning that the column lacks.
+        let is_reserved = ["email", "phone", "preferences"].contains(&member.as_str());
+        let plain = (!is_reserved).then(|| format!("{root}.{member}{kind}"));
+        // From the third on, equal names get the number of their column, which is free at once.
+        let numbered = [2]
+            .into_iter()
+            .chain((index + 1..).take(self.taken.len() + 1))
+            .map(|number| format!("{root}.{member}_{number}{kind}"));
+        plain
+            .into_iter()
+            .chain(numbered)
+            .find(|target| self.assign(index, target))
+            .unwrap_or_default()
+    }
+}

@@ -1,0 +1,68 @@
+//! The kind of a table: by the flags, else by the export of a system, else by its signs.
+
+use super::question::Question;
+use super::sample::{Column, Sample};
+use crate::mapping::{Evidence, Kind, Layout, Layouts, Mapping, Sign, Target, comparable};
+
+/// The repeated customers from which a table is no plain list of contacts.
+const REPEATS_MIN: usize = 3;
+
+/// The kind that the given targets and constants leave.
+pub(super) fn of_mapping(
+    sample: &Sample,
+    targets: &[Option<String>],
+    given: &Mapping<'_>,
+) -> Option<Kind> {
+    let constant = |name| given.constants.iter().find(|one| one.column() == name);
+    let has_column = |name: &str| targets.iter().flatten().any(|target| target == name);
+    if let Some(event) = constant("event") {
+        return Some(match comparable(event.target()).as_str() {
+            "ordercompleted" | "orderplaced" | "orderrefunded" | "creditnoteissued" => {
+                of_columns(sample).into_iter().find(|kind| kind.has_money()).unwrap_or(Kind::Orders)
+            }
+            "ticketopened" | "ticketcreated" => Kind::Tickets,
+            "surveyanswered" | "productreviewed" => Kind::Answers,
+            _ => Kind::Events,
+        });
+    }
+    match constant("type").map(|one| one.target()) {
+        Some("identify" | "group" | "alias") => Some(Kind::Contacts),
+        Some("page" | "screen") => Some(Kind::Events),
+        _ => (has_column("event") || has_column("type")).then_some(Kind::Events),
+    }
+}
+
+/// The kinds that the table can have, the most likely first.
+pub(super) fn of_columns(sample: &Sample) -> Vec<Kind> {
+    let names = sample.names();
+    if let Some(system) = Layout::system(&names) {
+        return vec![system.kinds[0]];
+    }
+    let contacts = Layouts::of_kind(&names, Kind::Contacts);
+    let target = |column: &Column| contacts.known(&column.name).map(|known| known.target);
+    let mut dated = sample.columns.iter().filter(|column| column.has_dates());
+    let is_dated = dated.any(|column| target(column) != Some("traits.birthday:date"));
+    let is_identifier = |target: &str| {
+        target == "customer" || target.parse().is_ok_and(|one: Target| one.is_identifier())
+    };
+    let identifiers = sample.columns.iter().filter(|one| target(one).is_some_and(is_identifier));
+    let filled: Vec<&Column> = identifiers.filter(|column| !column.cells.is_empty()).collect();
+    let repeats = !filled.is_empty() && filled.into_iter().all(repeats);
+    let has_numbers = |index: usize| sample.columns[index].has_numbers();
+    let sign = Sign::of(&names, has_numbers, Evidence { is_dated, repeats });
+    sign.map_or(vec![Kind::Contacts], |sign| sign.kinds.clone())
+}
+
+/// Whether more than a quarter of the values are repetitions.
+fn repeats(column: &Column) -> bool {
+    let count = column.values().count();
+    let repeats = count.saturating_sub(column.distinct().len());
+    repeats >= REPEATS_MIN && 4 * repeats > count
+}
+
+pub(super) fn question(kinds: &[Kind]) -> Question {
+    let question = Question::new("the table does not show what a row is");
+    kinds.iter().fold(question, |question, kind| {
+        question.or(kind.row(), [("--kind", kind.name().to_owned())])
+    })
+}

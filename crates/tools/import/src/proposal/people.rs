@@ -1,0 +1,133 @@
+//! The columns that say who the customer is.
+//!
+//! A bare `id` numbers the rows of some system, and is a login only if the user says so.
+
+use std::collections::{HashMap, HashSet};
+
+use super::Planner;
+use super::question::Question;
+use super::sample::Column;
+use crate::mapping::{Kind, Target, WORDS, is_code};
+use crate::tables::is_address;
+
+impl<'a> Planner<'a> {
+    pub(super) fn map_people(&mut self) {
+        for (index, column) in self.named("customer") {
+            self.map_customer(index, column);
+        }
+        if let [(index, column)] = self.addresses()[..]
+            && !self.has_any(Target::is_identifier)
+            && !WORDS.patterns.stranger.is_in(&column.name)
+        {
+            self.warnings.add(&format!("`{}` is taken for the customer's email", column.name));
+            self.assign(index, "traits.email");
+        }
+        if let Some(login) = self.guessed("userId") {
+            self.check_login(login);
+        } else if let [(_, id), ..] = self.named("id")[..]
+            && self.kind == Kind::Contacts
+            && !self.has("userId")
+            && self.has_any(Target::is_identifier)
+        {
+            self.warnings.add(&format!(
+                "`{}` is no login, and becomes a trait; if your other data has these ids as \
+                 userId, map it to userId",
+                id.name
+            ));
+        }
+    }
+
+    /// A column such as `Customer` has addresses, numbers or names.
+    fn map_customer(&mut self, index: usize, column: &Column) {
+        let is_number =
+            |value: &str| value.contains(char::is_numeric) && !value.contains([' ', '+']);
+        if column.mostly(is_address) {
+            if !self.has("traits.email") {
+                self.assign(index, "traits.email");
+            }
+        } else if column.mostly(is_number) {
+            // A help desk numbers its own users.
+            if self.kind != Kind::Tickets && !self.has_any(Target::is_identifier) {
+                self.warnings.add(&format!("`{}` is taken for the customer's login", column.name));
+                self.assign(index, "userId");
+            }
+        } else if column.mostly(|value| value.contains(' ')) && self.has_any(Target::is_identifier)
+        {
+            self.assign(index, "traits.name");
+        }
+    }
+
+    pub(super) fn is_name_of_customer(&self, column: &Column) -> bool {
+        let is_beside_contact = self.expects("traits.email") || self.expects("traits.phone");
+        self.kind == Kind::Contacts || is_beside_contact && !self.varies(column)
+    }
+
+    fn addresses(&self) -> Vec<(usize, &'a Column)> {
+        let mut columns = self.unmapped();
+        columns.retain(|(_, column)| column.mostly(is_address));
+        columns
+    }
+
+    fn check_login(&mut self, login: &'a Column) {
+        for guest in login.distinct().into_iter().filter(|one| is_guest(one)) {
+            self.warnings.add(&format!("`{guest}` in `{}` is a guest, and no login", login.name));
+            self.translate(login, guest, "");
+        }
+        let mut rivals = self.named("userId");
+        rivals.retain(|(_, other)| !other.cells.is_empty() && other.cells != login.cells);
+        if !rivals.is_empty() {
+            rivals.splice(..0, self.index("userId").map(|index| (index, login)));
+            let question = Question::new("several columns can be the customer's login");
+            self.questions.push(question.or_columns(&rivals, "userId"));
+        } else if self.column("traits.email").is_some_and(|emails| is_shared(login, emails)) {
+            let reason = format!("the rows of one `{}` have many email addresses", login.name);
+            self.questions.push(Question::of_login(reason, &login.key));
+        }
+    }
+
+    pub(super) fn identifier_question(&self) -> Question {
+        let is_candidate = |column: &Column| {
+            let is_of_row =
+                self.kind == Kind::Contacts && is_code(&column.name) && column.is_unique();
+            let is_of_person = WORDS.patterns.person.is_in(&column.name);
+            (is_of_row || is_of_person) && column.mostly(|value| !value.contains([' ', '@']))
+        };
+        // Secrets and mapped columns are not offered.
+        let free = self.sample.columns.iter().enumerate().filter(|(index, _)| {
+            let target = self.targets[*index].as_deref().and_then(|one| one.parse::<Target>().ok());
+            !self.is_given[*index] && target.is_some_and(|target| target.is_free())
+        });
+        let (addresses, mut logins): (Vec<_>, Vec<_>) =
+            free.partition(|(_, column)| column.mostly(is_address));
+        logins.retain(|(_, column)| is_candidate(column));
+        if logins.is_empty() && addresses.is_empty() {
+            return Question::new(format!(
+                "an identifier: --map a column of the header in line {} to userId, traits.email, \
+                 traits.phone or id.<namespace>, or choose another --header-line",
+                self.sample.header_line
+            ));
+        }
+        Question::new(
+            "no column is certain to be an identifier of the customer; rows with a userId join \
+             the customer who has this login",
+        )
+        .or_columns(&addresses, "traits.email")
+        .or_columns(&logins, "userId")
+    }
+}
+
+fn is_guest(login: &str) -> bool {
+    ["0", "0.0", "-1"].contains(&login) || WORDS.guests.has(login)
+}
+
+/// Whether the logins have two addresses on average, as the ids of employees or companies do.
+fn is_shared(logins: &Column, emails: &Column) -> bool {
+    let mut addresses: HashMap<&str, HashSet<String>> = HashMap::new();
+    for (line, login) in logins.cells.iter().filter(|(_, login)| !is_guest(login)) {
+        if let Some(email) = emails.at(*line) {
+            addresses.entry(login).or_default().insert(email.to_lowercase());
+        }
+    }
+    let count: usize = addresses.values().map(HashSet::len).sum();
+    count > 2 && count >= 2 * addresses.len()
+}

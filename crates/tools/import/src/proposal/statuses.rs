@@ -1,0 +1,236 @@
+//! The statuses of orders and tickets. Each value is known, or is a question.
+
+use super::Planner;
+use super::question::{Question, map, skip, translation};
+use super::sample::{Column, number};
+use crate::mapping::orders::Outcome;
+use crate::mapping::{WORDS, boolean, comparable, member};
+use crate::values::cells::is_missing;
+use crate::warnings::excerpt;
+
+const OUTCOME: &str = "order.outcome";
+/// The unknown values of a column that are asked for one by one.
+const UNKNOWN_MAX: usize = 12;
+
+impl<'a> Planner<'a> {
+    /// Reads every column that can say whether an order counts.
+    pub(super) fn read_statuses(&mut self) {
+        for (index, column) in self.unmapped() {
+            if !self.layouts.first().is_system && column.is_category() {
+                self.find_outcomes(index, column);
+            }
+        }
+        for (index, column) in self.sample.columns.iter().enumerate() {
+            match self.targets[index].as_deref() {
+                Some("order.status") => self.read_outcomes(column, true),
+                Some(OUTCOME) => self.read_outcomes(column, false),
+                Some("item.status") if !self.is_given[index] => self.ask_for_items(column),
+                _ => {}
+            }
+        }
+    }
+
+    /// Examines a column beside the status: `Refunded` with yes and no, `Payment status`, `Type`.
+    fn find_outcomes(&mut self, index: usize, column: &'a Column) {
+        let (name, patterns) = (&column.name, &WORDS.patterns);
+        let flag = flag_outcomes(column);
+        let outcome = |value: &str| match flag {
+            Some([no, yes]) => boolean(value).map(|is_yes| if is_yes { yes } else { no }),
+            None => WORDS.outcome(value),
+        };
+        let is_certain = flag.is_some() || patterns.payment.is_in(name);
+        // A pending parcel is no unpaid order.
+        let is_loss = |value: &&str| match outcome(value) {
+            Some(Outcome::Counted) => false,
+            Some(Outcome::Unpaid) => is_certain,
+            Some(_) => true,
+            None => is_certain && comparable(name).contains("status") && !is_missing(value),
+        };
+        let (losses, others): (Vec<&str>, Vec<&str>) =
+            column.distinct().into_iter().partition(is_loss);
+        let Some(loss) = losses.first().filter(|_| is_certain || patterns.status.is_in(name))
+        else {
+            return;
+        };
+        let has_credits = losses.iter().any(|value| outcome(value) == Some(Outcome::Credit));
+        if self.varies(column) && !has_credits {
+            self.questions.push(items_question(column, &losses));
+        } else if is_certain {
+            self.assign(index, OUTCOME);
+            for value in column.distinct() {
+                if let Some(outcome) = outcome(value) {
+                    self.read_as(column, value, outcome, true);
+                }
+            }
+        } else {
+            let counted =
+                others.iter().map(|value| translation(column, value, Outcome::Counted.name()));
+            let question =
+                Question::new(format!("`{name}` has values such as `{}`", excerpt(loss)))
+                    .or(
+                        "they cancel or refund their orders",
+                        [map(column, OUTCOME)].into_iter().chain(counted),
+                    )
+                    .or("they do not change revenue", [self.as_plain(column)]);
+            self.questions.push(question);
+        }
+    }
+
+    /// A status keeps its text where a node understands it.
+    fn read_outcomes(&mut self, column: &'a Column, is_status: bool) {
+        let mut unknown = Vec::new();
+        for value in self.untranslated(column) {
+            match WORDS.outcome(value).or(is_missing(value).then_some(Outcome::Counted)) {
+                Some(Outcome::Credit) if is_status => unknown.push(value),
+                Some(outcome) => {
+                    let is_understood =
+                        outcome == Outcome::Counted || WORDS.status(value).is_some();
+                    self.read_as(column, value, outcome, !(is_status && is_understood));
+                }
+                None => unknown.push(value),
+            }
+            if comparable(value).starts_with("partiallyrefund") && !self.has("order.refunded") {
+                self.warnings.add(&format!(
+                    "`{value}` in `{}` counts in full: map the refunded amount to order.refunded",
+                    column.name
+                ));
+            }
+        }
+        let choices = |value: &str| {
+            let mut question = unknown_question(column, value);
+            for outcome in Outcome::ALL {
+                let keeps_text = is_status && outcome == Outcome::Counted && !value.contains('=');
+                let new =
+                    translation(column, value, if keeps_text { value } else { outcome.name() });
+                let target =
+                    (is_status && outcome == Outcome::Credit).then(|| map(column, OUTCOME));
+                question = question.or(meaning(outcome), target.into_iter().chain([new]));
+            }
+            question
+        };
+        self.ask_for_values(column, &unknown, choices);
+    }
+
+    fn read_as(&mut self, column: &Column, value: &str, outcome: Outcome, is_translated: bool) {
+        if self.formats.replacement(&column.key, value).is_some() {
+            return;
+        }
+        if is_translated {
+            self.translate(column, value, outcome.name());
+        }
+        if outcome != Outcome::Counted {
+            self.warnings.add(&format!("`{value}` in `{}`: {}", column.name, meaning(outcome)));
+        }
+    }
+
+    /// Asks for each unknown value. Every question also offers to do without the column.
+    pub(super) fn ask_for_values(
+        &mut self,
+        column: &Column,
+        unknown: &[&str],
+        ask: impl Fn(&str) -> Question,
+    ) {
+        let questions: Vec<Question> = match unknown.len() {
+            ..=UNKNOWN_MAX => {
+                let with_skip =
+                    |value: &&str| ask(value).or("leave such rows out", [skip(column, value)]);
+                unknown.iter().map(with_skip).collect()
+            }
+            count => vec![Question::new(format!(
+                "`{}` has {count} unknown values, which --value can translate",
+                column.name
+            ))],
+        };
+        for question in questions {
+            self.questions
+                .push(question.or("no value of the column has an effect", [self.as_plain(column)]));
+        }
+    }
+
+    fn ask_for_items(&mut self, column: &Column) {
+        let mut losses = column.distinct();
+        losses.retain(|value| WORDS.outcome(value) != Some(Outcome::Counted));
+        if !losses.is_empty() {
+            self.questions.push(items_question(column, &losses));
+        }
+    }
+
+    pub(super) fn map_tickets(&mut self) {
+        self.constant("event", "Ticket Opened");
+        if !self.has("properties.ticket_id") && self.has("ticket.") {
+            let mut ids = self.unmapped();
+            ids.retain(|(_, column)| column.is_unique());
+            let question = Question::new("an id of the tickets: --map it to properties.ticket_id");
+            self.questions.push(question.or_columns(&ids, "properties.ticket_id"));
+        }
+        let ends = ["ticket.solved", "ticket.minutes", "ticket.hours", "ticket.days"];
+        let has_end = ends.iter().any(|target| self.has(target));
+        let Some(status) = self.column("ticket.status") else {
+            if !has_end && !self.has("ticket.status") {
+                self.warnings
+                    .add("all tickets stay open: map a column to ticket.status or ticket.solved");
+            }
+            return;
+        };
+        let mut unknown = self.untranslated(status);
+        unknown.retain(|value| !WORDS.tickets.open.has(value) && !WORDS.tickets.solved.has(value));
+        self.ask_for_values(status, &unknown, |value| {
+            unknown_question(status, value)
+                .or("the ticket is open", [translation(status, value, "open")])
+                .or("the ticket is solved", [translation(status, value, "solved")])
+        });
+        if !has_end && status.values().any(|one| WORDS.tickets.solved.has(one)) {
+            self.warnings.add(
+                "a solved ticket ends at the latest time in its row, which changes the time to \
+                 resolution: map a column to ticket.solved",
+            );
+        }
+    }
+
+    /// Whether a value is a score from 1 to 5, or a layout makes it one.
+    pub(super) fn is_satisfaction(&self, value: &str) -> bool {
+        let mut words = self.layouts.all().filter_map(|layout| layout.values.get("ticket.score"));
+        number(value).is_some_and(|score| (1.0..=5.0).contains(&score))
+            || words.any(|words| words.contains_key(&comparable(value)))
+    }
+}
+
+/// The outcomes of no and of yes in a column such as `Is paid` or `Returned`.
+fn flag_outcomes(column: &Column) -> Option<[Outcome; 2]> {
+    let name = comparable(&column.name);
+    let word = name.trim_start_matches("is").trim_start_matches("order").trim_end_matches("flag");
+    let outcomes = match word {
+        "paid" | "captured" | "success" | "successful" | "bezahlt" => {
+            [Outcome::Unpaid, Outcome::Counted]
+        }
+        "return" | "returns" | "refund" if !name.starts_with("is") => {
+            [Outcome::Counted, Outcome::Refunded]
+        }
+        _ => [Outcome::Counted, WORDS.outcome(word)?],
+    };
+    column.mostly(|value| boolean(value).is_some()).then_some(outcomes)
+}
+
+pub(super) fn unknown_question(column: &Column, value: &str) -> Question {
+    Question::new(format!("the meaning of `{}` in `{}` is unknown", excerpt(value), column.name))
+}
+
+fn items_question(column: &Column, losses: &[&str]) -> Question {
+    let of_item = map(column, &format!("item.{}", member(&column.name)));
+    let losses = &losses[..losses.len().min(UNKNOWN_MAX)];
+    let skips = losses.iter().map(|value| skip(column, value));
+    let listed = losses.join("`, `");
+    Question::new(format!("single rows of orders have `{listed}` in `{}`", column.name))
+        .or("leave these rows out", [of_item.clone()].into_iter().chain(skips))
+        .or("they count", [of_item])
+}
+
+fn meaning(outcome: Outcome) -> &'static str {
+    match outcome {
+        Outcome::Counted => "the order counts",
+        Outcome::Unpaid => "the order is unpaid, and no revenue until it is paid or shipped",
+        Outcome::Cancelled => "the order is cancelled, and no revenue",
+        Outcome::Refunded => "the order counts, and is refunded",
+        Outcome::Credit => "the row is a refund, and no order",
+    }
+}
