@@ -84,7 +84,7 @@ fn money_is_read_or_asked() {
             "2 9.00 8.00",
         ),
         ("Total,Status", "1,1,paid 2,2,lost", &["lost=cancelled"], "1 1.00 0.00"),
-        ("Total,Status", "1,1,paid 2,2,lost", &["lost=lost"], "2 3.00 0.00"),
+        ("Total,Status", "1,1,paid 2,2,lost", &["lost=counted"], "2 3.00 0.00"),
         ("Total,Status", "1,9,paid 2,2,refund", &["refund=credit"], "1 9.00 2.00"),
         (
             "Total,Status,Payment Status",
@@ -96,6 +96,13 @@ fn money_is_read_or_asked() {
         ("Total,Delivery Status", "1,1,pending 2,2,cancelled", &["outcome"], "1 1.00 0.00"),
         ("Price,Status", "1,1,shipped 1,2,cancelled", &["--skip"], "1 1.00 0.00"),
         ("Order Date,Net Sum", "1,TIME,7.5", &["Net Sum"], "1 7.50 0.00"),
+        ("Total,Status", "1,9,good 2,2,back", &["good=counted", "back=credit"], "1 9.00 2.00"),
+        ("Total,Answer", "1,1,Approved 2,2,Declined", &["outcome"], "1 1.00 0.00"),
+        ("Total,Type", "1,9,REC 2,2,CRED", &["outcome", "counted", "credit"], "1 9.00 2.00"),
+        ("Total,is_test", "1,1,0 2,2,1", &[], "1 1.00 0.00"),
+        ("Total,Status,Payment Status", "1,2,new,Chargeback", &["refunded"], "1 2.00 2.00"),
+        ("Refund ID,Amount", "1,r,7", &["Order Refunded"], "0 0.00 7.00"),
+        ("Refund ID,Refund Amount", "1,r,7", &["Order Refunded"], "0 0.00 7.00"),
         ("Amount Cents", "1,1250", &[], "1 12.50 0.00"),
         ("Payment ID,Amount", "1,p,1250", &["cents"], "1 12.50 0.00"),
         ("Event Name,Time,Revenue", "1,purchase,TIME,7 ,view,TIME,9", &[], "1 7.00 0.00"),
@@ -119,7 +126,10 @@ fn a_refusal_is_read_or_asked_and_doubt_grants_nothing() {
         ("Status", "confirmed confirmed confirmed unsubscribed", &[], [0, 1]),
         ("Status", "subscribed subscribed unsubscribed gone", &["refused"], [2, 2]),
         ("Subscription Status", "yes no", &["traits."], [0, 0]),
-        ("Opt-out", "letter phone", &[":any"], [0, 2]),
+        ("Opt-out", "letter phone fax web", &[":any"], [0, 4]),
+        ("Opt-out", "active never", &["active=refused", "never=\""], [0, 1]),
+        ("Do not allow Bulk Emails", "Allow Do-Not-Allow", &[], [0, 1]),
+        ("Opt-in email,Ne pas contacter", "oui,oui oui,non", &[], [1, 1]),
         ("Order ID,Total,Accepts Marketing", "1,5,yes 2,5,no", &[], [1, 0]),
     ] {
         let rows =
@@ -134,6 +144,18 @@ fn a_refusal_is_read_or_asked_and_doubt_grants_nothing() {
     }
     let named = Settings { name: "unsubscribes.csv".into(), ..proposing() };
     assert_eq!(open("Email\na@b.example", &named).questions().len(), 1);
+}
+
+#[test]
+fn a_row_of_a_partial_refund_does_not_refund_the_whole_order() {
+    let table = "Refund ID,Order ID,Customer ID,Amount,Status\nr,1,ada,7,refunded";
+    assert_eq!(effect(table, &["Order Refunded"])["events"], json!({"Order Refunded": 1}));
+}
+
+#[test]
+fn a_failed_refund_does_not_cancel_its_order() {
+    let table = "Order ID,Customer ID,Total,Status\n1,ada,9,paid\n1,ada,-2,failed";
+    assert_eq!(messages(answered(table, &[])).len(), 1);
 }
 
 #[test]

@@ -96,6 +96,8 @@ pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> 
         }
         return terminal::print_json(&body);
     }
+    // An open question rejects its rows.
+    preview.lines.retain(|line| line.get("message").is_some() || file.questions().is_empty());
     let mut text = rows(&preview.lines)?;
     text.extend(preview.effect.as_ref().map(effect::text));
     for question in file.questions() {

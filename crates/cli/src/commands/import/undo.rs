@@ -71,7 +71,7 @@ impl Undo<'_> {
         terminal::print(&format!("{text}\n"))?;
         let mut heading = "these refusals stay; only a later grant lifts one:\n";
         self.print_refusals(|KeptRefusalBody { key, purpose, time }| {
-            let key = key.as_deref().unwrap_or("(the key needs the scope profiles:read)");
+            let key = key.as_deref().unwrap_or("(the key needs profiles:read, and no purposes)");
             let line = printable(&format!("{time}  {purpose}  {key}"));
             Ok(format!("{}  {line}\n", std::mem::take(&mut heading)))
         })

@@ -66,12 +66,12 @@ impl File {
                 continue;
             }
             let others = match Vec::from_iter(used.iter().map(String::as_str))[..] {
-                [] => format!("the opt-outs of mail tools refuse {MAILING}"),
-                ref names => format!("it has {}", names.join(", ")),
+                [] => String::new(),
+                ref names => format!(" (it has {})", names.join(", ")),
             };
             self.warnings.add(&format!(
-                "{origin} decides on the purpose {purpose}, of which no use was found in the \
-                 workspace: {others}; --map names another purpose"
+                "{origin} gets the purpose {purpose}, which the workspace does not seem to \
+                 use{others}; --map can name another"
             ));
         }
         Ok(())

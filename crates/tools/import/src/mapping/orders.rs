@@ -14,6 +14,8 @@ use serde_json::{Value, json};
 use super::draft::{Draft, Members, object};
 use super::words::WORDS;
 
+pub(crate) const ORDER_EVENT: &str = "Order Completed";
+pub(crate) const REFUND_EVENT: &str = "Order Refunded";
 /// The part of a message that its products can take.
 const PRODUCTS_BYTES_MAX: usize = MESSAGE_BYTES_MAX / 4 * 3;
 /// The properties from which a node takes the amount of an order.
@@ -57,10 +59,6 @@ impl Outcome {
     pub(super) fn put(self, message: &mut Members) -> Result<(), String> {
         object(object(message, "order")?, "outcome")?.insert(self.name().to_owned(), true.into());
         Ok(())
-    }
-
-    fn is_in(self, steps: &Value) -> bool {
-        steps["outcome"][self.name()] == true
     }
 }
 
@@ -127,9 +125,11 @@ fn merge(into: &mut Members, row: Members, remarks: &mut Vec<String>) -> Result<
             (Some(held), value) => {
                 let text = format!("the rows of one order differ in `{name}`: {held} and {value}");
                 if DECISIVE.contains(&name.as_str()) {
-                    return Err(format!(
-                        "{text}; a column of the item needs the target item.<name>"
-                    ));
+                    let advice = match name.as_str() {
+                        "userId" | "email" => "is properties.order_id unique?",
+                        _ => "a column of the item needs the target item.<name>",
+                    };
+                    return Err(format!("{text}; {advice}"));
                 }
                 // A refusal in any row holds.
                 if value == false {
@@ -150,47 +150,83 @@ fn is_same(one: &Value, two: &Value) -> bool {
     }
 }
 
+/// The members `order.…` of an order.
+struct Steps {
+    members: Value,
+}
+
+impl Steps {
+    fn status(&self) -> &str {
+        self.members["status"].as_str().unwrap_or_default()
+    }
+
+    fn has_outcome(&self, outcome: Outcome) -> bool {
+        self.members["outcome"][outcome.name()] == true
+    }
+
+    /// Whether the status or an outcome says so.
+    fn is(&self, outcome: Outcome) -> bool {
+        self.has_outcome(outcome) || WORDS.status(self.status()) == Some(outcome)
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.members.get("cancelled").is_some() || self.is(Outcome::Cancelled)
+    }
+
+    fn refunded(&self) -> Option<f64> {
+        self.members["refunded"].as_f64().map(f64::abs).filter(|amount| *amount > 0.0)
+    }
+}
+
 fn add_steps(order: &mut Draft) -> Result<(), String> {
-    let Some(steps) = order.message.remove("order") else { return Ok(()) };
+    let Some(members) = order.message.remove("order") else { return Ok(()) };
+    let steps = Steps { members };
+    let is_credit = steps.is(Outcome::Credit)
+        || order.message.get("event").is_some_and(|event| event == REFUND_EVENT);
     let properties = object(&mut order.message, "properties")?;
-    properties
-        .extend(steps.get("status").map(|status| ("order_status".to_owned(), status.clone())));
+    properties.extend(
+        steps.members.get("status").map(|status| ("order_status".to_owned(), status.clone())),
+    );
     let total = AMOUNTS.iter().find_map(|name| properties.get(*name)?.as_f64());
-    let status = steps["status"].as_str().unwrap_or_default();
-    let is_cancelled = steps.get("cancelled").is_some()
-        || WORDS.cancelled.has(status)
-        || Outcome::Cancelled.is_in(&steps);
-    // A node prefers the property `status`.
-    let is_final = !properties.contains_key("status")
-        && FINAL_STATUSES.iter().any(|word| word.eq_ignore_ascii_case(status));
-    let refunded = steps["refunded"].as_f64().map(f64::abs).filter(|amount| *amount > 0.0);
-    let is_refunded =
-        refunded.is_some() || WORDS.refunded.has(status) || Outcome::Refunded.is_in(&steps);
-    if Outcome::Credit.is_in(&steps) {
-        if is_cancelled || WORDS.unpaid.has(status) || Outcome::Unpaid.is_in(&steps) {
-            return Err("the refund is not paid, and so is none".to_owned());
-        }
-        order.message.insert("event".to_owned(), "Order Refunded".into());
+    let is_negative = total.is_some_and(|total| total < 0.0);
+    // The status of a refund is not that of the order which it names.
+    if (is_credit || is_negative) && (steps.is_cancelled() || steps.is(Outcome::Unpaid)) {
+        return Err("the row is a refund that is not paid; --skip leaves such rows out".to_owned());
+    }
+    if is_credit {
+        properties.extend(steps.refunded().map(|sum| ("refund_amount".to_owned(), sum.into())));
+        order.message.insert("event".to_owned(), REFUND_EVENT.into());
+    }
+    if is_credit || is_negative {
         return Ok(());
     }
-    // A negative row is a refund by itself.
-    let is_refunded = is_refunded && total.is_none_or(|total| total >= 0.0);
+    add_steps_of_purchase(order, &steps, total)
+}
+
+fn add_steps_of_purchase(
+    order: &mut Draft,
+    steps: &Steps,
+    total: Option<f64>,
+) -> Result<(), String> {
+    let properties = object(&mut order.message, "properties")?;
     let id = properties.get("order_id").cloned();
-    if Outcome::Cancelled.is_in(&steps) || is_cancelled && id.is_none() {
+    if steps.has_outcome(Outcome::Cancelled) || steps.is_cancelled() && id.is_none() {
         properties.insert("payment_status".to_owned(), "cancelled".into());
-    } else if Outcome::Unpaid.is_in(&steps) {
+    } else if steps.has_outcome(Outcome::Unpaid) {
         properties.insert("payment_status".to_owned(), "unpaid".into());
     }
+    let refunded = steps.refunded();
+    let is_refunded = refunded.is_some() || steps.is(Outcome::Refunded);
     let Some(id) = id else {
-        if is_refunded && !is_cancelled {
+        if is_refunded && !steps.is_cancelled() {
             let currency = properties.get("currency");
             let refund = json!({"refund_amount": refunded.or(total), "currency": currency});
-            order.add_event("Order Refunded", None, refund);
+            order.add_event(REFUND_EVENT, None, refund);
         }
         return Ok(());
     };
     for (step, event) in PARCEL_STEPS {
-        if let time @ Some(_) = steps.get(step).filter(|time| instant(time).is_some()) {
+        if let time @ Some(_) = steps.members.get(step).filter(|time| instant(time).is_some()) {
             order.add_event(event, time, json!({"order_id": id}));
         }
     }
@@ -200,19 +236,27 @@ fn add_steps(order: &mut Draft) -> Result<(), String> {
             Some(amount) => json!({"order_id": id, "refund_id": "part", "refund_amount": amount}),
             None => json!({"order_id": id, "refund_id": "whole"}),
         };
-        order.add_event("Order Refunded", None, refund);
+        order.add_event(REFUND_EVENT, None, refund);
     }
-    if is_cancelled {
-        order.add_event("Order Cancelled", steps.get("cancelled"), json!({"order_id": id}));
+    if steps.is_cancelled() {
+        add_cancellation(order, steps, &id);
     }
+    Ok(())
+}
+
+fn add_cancellation(order: &mut Draft, steps: &Steps, id: &Value) {
+    let (status, time) = (steps.status(), steps.members.get("cancelled"));
+    order.add_event("Order Cancelled", time, json!({"order_id": id}));
+    // A node prefers the property `status`.
+    let is_final = order.message["properties"].get("status").is_none()
+        && FINAL_STATUSES.iter().any(|word| word.eq_ignore_ascii_case(status));
     // A later parcel would lift that cancellation. It keeps its time, on which its id depends.
-    let cancelled = steps.get("cancelled").or(order.message.get("timestamp")).and_then(instant);
-    let parcel = PARCEL_STEPS.iter().filter_map(|(step, _)| steps.get(step));
+    let cancelled = time.or(order.message.get("timestamp")).and_then(instant);
+    let parcel = PARCEL_STEPS.iter().filter_map(|(step, _)| steps.members.get(step));
     let latest = parcel.max_by_key(|time| instant(time));
     if WORDS.cancelled.has(status) && !is_final && latest.and_then(instant) > cancelled {
         order.add_event("Order Cancelled", latest, json!({"order_id": id}));
     }
-    Ok(())
 }
 
 pub(super) fn instant(time: &Value) -> Option<Timestamp> {

@@ -35,7 +35,9 @@ impl<'a> Planner<'a> {
         self.map_people();
         self.map_consents(file);
         self.map_time();
-        self.warn_of_undated_rows();
+        if let Some(times) = self.column("timestamp").filter(|_| self.kind != Kind::Contacts) {
+            self.warn_of_gap(times, "count for today");
+        }
         self.map_rest();
         self.redact_secrets();
     }
@@ -111,19 +113,16 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn warn_of_undated_rows(&self) {
-        let times = self.column("timestamp").filter(|_| self.kind != Kind::Contacts);
-        let (Some(times), Some(first)) = (times, self.sample.columns.first()) else { return };
-        let is_dated = |line: &u64| times.at(*line).is_some();
-        let dated_orders = self.orders.iter().filter(|lines| lines.iter().any(is_dated));
-        let covered: HashSet<&u64> = dated_orders.flatten().collect();
-        if let Some((line, _)) =
-            first.cells.iter().find(|(line, _)| !is_dated(line) && !covered.contains(line))
-        {
-            self.warnings.add(&format!(
-                "`{}` is empty, first in line {line}: such rows count for today",
-                times.name
-            ));
+    /// Names the first row that lacks a value, also in the other rows of its order.
+    pub(super) fn warn_of_gap(&self, column: &Column, consequence: &str) {
+        let is_filled = |line: &u64| column.at(*line).is_some();
+        let filled_orders = self.orders.iter().filter(|lines| lines.iter().any(is_filled));
+        let covered: HashSet<&u64> = filled_orders.flatten().collect();
+        let mut lines = self.sample.columns[0].cells.iter().map(|(line, _)| line);
+        if let Some(line) = lines.find(|line| !is_filled(line) && !covered.contains(line)) {
+            let name = &column.name;
+            self.warnings
+                .add(&format!("`{name}` has no value in line {line}: such rows {consequence}"));
         }
     }
 

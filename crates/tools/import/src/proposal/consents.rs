@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 
 use super::question::{Question, constant, map, translation};
-use super::sample::{Column, is_date};
+use super::sample::{Column, FEW, is_date};
 use super::statuses::unknown_question;
 use super::{Planner, path};
 use crate::mapping::consents::Answer;
 use crate::mapping::{Kind, Mapping, WORDS, comparable, is_code, member};
-use crate::values::cells::is_missing;
+use crate::values::cells::{is_missing, list};
 use crate::warnings::excerpt;
 
 /// The purpose of a subscription that names none.
@@ -35,6 +35,7 @@ impl<'a> Planner<'a> {
                 self.check_consent(column, &target);
             }
         }
+        self.warn_of_tags();
         self.grant_by_file(file);
         self.refuse_by_file(file);
     }
@@ -72,13 +73,13 @@ impl<'a> Planner<'a> {
         }
         if target.ends_with(":time")
             || target.ends_with(":any")
-            || !WORDS.patterns.status.is_in(name)
+            || !WORDS.patterns.status.is_in(name) && !is_refusal(name)
         {
             return;
         }
         let mut unknown = self.untranslated(column);
         unknown.retain(|value| Answer::of(value).is_err() && !is_missing(value));
-        for value in unknown.extract_if(.., |value| WORDS.listed.has(value)) {
+        for value in unknown.extract_if(.., |value| WORDS.listed.has(value) && !is_refusal(name)) {
             self.translate(column, value, "");
             self.warnings.add(&format!(
                 "`{value}` in `{name}` is no consent; if it is one, map the column to \
@@ -91,6 +92,14 @@ impl<'a> Planner<'a> {
                 .or("it is neither a grant nor a refusal", [translation(column, value, "")])
                 .or("it is a refusal", [translation(column, value, "refused")])
         });
+    }
+
+    fn warn_of_tags(&self) {
+        let Some(tags) = self.column("traits.tags") else { return };
+        if let Some(tag) = tags.values().flat_map(list).find(|tag| is_opt_out(tag)) {
+            self.warnings
+                .add(&format!("`{tag}` in `{}` is a tag, and refuses no consent", tags.name));
+        }
     }
 
     /// Many mail tools export their opt-outs as a file with nothing but addresses.
@@ -155,11 +164,16 @@ impl<'a> Planner<'a> {
         });
         let kind = match is_refusal(name) && !is_double {
             true if column.mostly(is_date) => ":time",
-            true if !patterns.detail.is_in(name) && has_answers(column) => "",
+            // `check_consent` asks for a few unknown values.
+            true if !patterns.detail.is_in(name)
+                && (has_answers(column) || column.distinct().len() <= FEW) =>
+            {
+                ""
+            }
             _ => return None,
         };
         let purpose = self.purpose_or_only(name);
-        if purpose.as_deref() == Some("contact") && kind.is_empty() {
+        if purpose.as_deref().is_some_and(|one| WORDS.general.has(one)) && kind.is_empty() {
             return Some(self.all_channels());
         }
         Some(format!("optout.{}{kind}", purpose.as_deref().unwrap_or(MAILING)))

@@ -1,21 +1,37 @@
-//! The name of the events in a table, and those of them that are orders.
+//! The name of the events in a table, and those of them that are orders or opt-outs.
 
 use super::Planner;
-use super::orders::ORDER_EVENT;
 use super::question::{Question, map, translation};
 use super::sample::Column;
 use super::totals::OF_ORDER;
+use crate::mapping::orders::{ORDER_EVENT, REFUND_EVENT};
 use crate::mapping::{WORDS, comparable};
 
 impl<'a> Planner<'a> {
     pub(super) fn map_events(&mut self) {
         if let Some(events) = self.column("event") {
+            self.find_opt_outs(events);
             self.find_purchases(events);
         } else if !self.has("event") && !self.has("type") {
             let mut names = self.unmapped();
             names.retain(|(_, column)| column.is_category() && column.kind().is_empty());
             let question = Question::new("the events have no name").or_columns(&names, "event");
             self.questions.push(question.or_text("--constant", "event=", "NAME"));
+        }
+    }
+
+    fn find_opt_outs(&mut self, events: &'a Column) {
+        for value in self.untranslated(events) {
+            let event = match comparable(value).as_str() {
+                "unsubscribe" | "unsub" | "optout" | "optedout" | "groupunsubscribe" => {
+                    "Unsubscribed"
+                }
+                "spamreport" | "spamcomplaint" => "Email Marked as Spam",
+                _ => continue,
+            };
+            self.translate(events, value, event);
+            self.warnings
+                .add(&format!("`{value}` in `{}` refuses marketing by email", events.name));
         }
     }
 
@@ -27,10 +43,10 @@ impl<'a> Planner<'a> {
         let name = &events.name;
         for value in self.untranslated(events) {
             let (event, noun) = match comparable(value).as_str() {
-                "purchase" | "purchased" | "buy" | "order" | "transaction" => {
+                "purchase" | "purchased" | "buy" | "order" | "transaction" | "payment" | "sale" => {
                     (ORDER_EVENT, "order")
                 }
-                "refund" | "refunded" => ("Order Refunded", "refund"),
+                "refund" | "refunded" => (REFUND_EVENT, "refund"),
                 _ => continue,
             };
             if has_revenue || self.has(OF_ORDER) && !self.formats.values.is_empty() {

@@ -1,7 +1,7 @@
 //! The kind of a table: by the flags, else by the export of a system, else by its signs.
 
 use super::question::Question;
-use super::sample::{Column, Sample};
+use super::sample::{Column, Sample, is_date};
 use crate::mapping::{Evidence, Kind, Layout, Layouts, Mapping, Sign, Target, comparable};
 
 /// The repeated customers from which a table is no plain list of contacts.
@@ -40,7 +40,11 @@ pub(super) fn of_columns(sample: &Sample) -> Vec<Kind> {
     }
     let contacts = Layouts::of_kind(&names, Kind::Contacts);
     let target = |column: &Column| contacts.known(&column.name).map(|known| known.target);
-    let mut dated = sample.columns.iter().filter(|column| column.has_dates());
+    // Seconds since 1970 are dates only under the name of a time.
+    let is_named_time =
+        |column: &Column| target(column) == Some("created") && column.mostly(is_date);
+    let mut dated =
+        sample.columns.iter().filter(|column| column.has_dates() || is_named_time(column));
     let is_dated = dated.any(|column| target(column) != Some("traits.birthday:date"));
     let is_identifier = |target: &str| {
         target == "customer" || target.parse().is_ok_and(|one: Target| one.is_identifier())

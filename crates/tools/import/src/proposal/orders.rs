@@ -1,13 +1,16 @@
 //! The amounts of orders and payments: their column, unit, sign and currency.
 
+use acquaint_profile::Currency;
+
+use super::Planner;
 use super::question::{Question, constant, map};
 use super::sample::{Column, number};
 use super::totals::{self, OF_ITEM, OF_ORDER};
-use super::{Planner, path};
+use crate::mapping::orders::{ORDER_EVENT, REFUND_EVENT};
 use crate::mapping::{Kind, WORDS, boolean, member};
 use crate::values::numbers::currency;
+use crate::warnings::excerpt;
 
-pub(super) const ORDER_EVENT: &str = "Order Completed";
 /// The targets from which an order gets its amount, the best first.
 const AMOUNTS: [&str; 6] = [
     "properties.revenue",
@@ -31,10 +34,12 @@ impl<'a> Planner<'a> {
         }
         self.group_rows();
         self.map_amounts();
+        self.check_credit_notes();
         match self.amount() {
             Some(amount) => {
                 self.check_unit(amount);
                 self.check_sign(amount);
+                self.warn_of_gap(amount, "have no amount");
                 self.check_currency(amount);
                 self.name_unread_money();
             }
@@ -119,7 +124,7 @@ impl<'a> Planner<'a> {
         let is_in_cents = |column: &Column| member(&column.name).ends_with("cents");
         for (target, _) in guessed.iter().filter(|(_, column)| is_in_cents(column)) {
             if let Some(index) = self.index(target) {
-                self.targets[index] = Some(format!("{}:cents", path(target)));
+                self.targets[index] = Some(format!("{target}:cents"));
             }
         }
         let may_be_cents = |value: &str| value.parse::<i64>().is_ok_and(|whole| whole.abs() >= 100);
@@ -139,6 +144,30 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// Refunds with positive amounts show only by their ids.
+    fn check_credit_notes(&mut self) {
+        let (patterns, columns) = (&WORDS.patterns, &self.sample.columns);
+        let rows = columns.iter().map(|column| column.cells.len()).max().unwrap_or_default();
+        let is_of_refunds =
+            |one: &&Column| patterns.refund_id.is_in(&one.name) && 2 * one.cells.len() > rows;
+        if let Some(ids) = columns.iter().find(is_of_refunds).filter(|_| !self.has("event")) {
+            let question = Question::new(format!("most rows have a `{}`", ids.name))
+                .or("all rows are refunds", [constant("event", REFUND_EVENT)])
+                .or("they are orders", [constant("event", ORDER_EVENT)]);
+            self.questions.push(question);
+        }
+        if let Some(ids) = self.column("properties.order_id")
+            && let Some(id) = ids.values().find(|id| patterns.credit_id.is_in(id))
+            && !self.has("order.outcome")
+        {
+            self.warnings.add(&format!(
+                "`{id}` in `{}` looks like a credit note; it counts as an order unless its amount \
+                 is negative",
+                ids.name
+            ));
+        }
+    }
+
     fn check_sign(&mut self, amount: &'a Column) {
         let is_negative = |value: &str| number(value).is_some_and(|one| one < 0.0);
         let is_product = self.column("item.price").is_some_and(|price| price.key == amount.key);
@@ -151,7 +180,7 @@ impl<'a> Planner<'a> {
             let negatives = column.values().filter(|value| is_negative(value)).count();
             if 2 * negatives > column.values().count() && !self.has("event") {
                 let question = Question::new(format!("most numbers in `{name}` are negative"))
-                    .or("all rows are refunds", [constant("event", "Order Refunded")])
+                    .or("all rows are refunds", [constant("event", REFUND_EVENT)])
                     .or("only the negative rows are refunds", [constant("event", ORDER_EVENT)]);
                 return self.questions.push(question);
             }
@@ -166,7 +195,16 @@ impl<'a> Planner<'a> {
         if let Some(code) = currency(&amount.name.to_uppercase()) {
             self.constant("properties.currency", code);
         }
-        if !self.has("properties.currency") && !amount.mostly(|one| currency(one).is_some()) {
+        let odd = match self.column("properties.currency") {
+            Some(codes) => codes.values().find(|code| Currency::parse(code).is_none()),
+            None if self.has("properties.currency") => None,
+            None => amount.values().find(|one| currency(one).is_none()),
+        };
+        let Some(odd) = odd else { return };
+        if self.has("properties.currency") || amount.values().any(|one| currency(one).is_some()) {
+            self.warnings
+                .add(&format!("`{}` names no currency: such orders have none", excerpt(odd)));
+        } else {
             self.warnings.add(
                 "the orders have no currency: add, for example, --constant properties.currency=USD",
             );

@@ -17,6 +17,7 @@ impl<'a> Planner<'a> {
         }
         if let [(index, column)] = self.addresses()[..]
             && !self.has_any(Target::is_identifier)
+            && self.kind != Kind::Tickets
             && !WORDS.patterns.stranger.is_in(&column.name)
         {
             self.warnings.add(&format!("`{}` is taken for the customer's email", column.name));

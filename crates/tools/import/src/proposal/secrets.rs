@@ -53,7 +53,7 @@ impl Planner<'_> {
             {
                 target.push_str(":redacted");
                 self.warnings.add(&format!(
-                    "`{}` has card numbers or tokens, first in line {line}, which are left out",
+                    "`{}` has passwords, tokens or card numbers, first in line {line}, which are left out",
                     column.name
                 ));
             }

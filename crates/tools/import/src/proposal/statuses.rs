@@ -36,22 +36,35 @@ impl<'a> Planner<'a> {
         let flag = flag_outcomes(column);
         let outcome = |value: &str| match flag {
             Some([no, yes]) => boolean(value).map(|is_yes| if is_yes { yes } else { no }),
-            None => WORDS.outcome(value),
+            None => outcome_in(column, value),
         };
         let is_certain = flag.is_some() || patterns.payment.is_in(name);
         // A pending parcel is no unpaid order.
         let is_loss = |value: &&str| match outcome(value) {
             Some(Outcome::Counted) => false,
-            Some(Outcome::Unpaid) => is_certain,
+            Some(Outcome::Unpaid) => !patterns.parcel.is_in(name),
             Some(_) => true,
             None => is_certain && comparable(name).contains("status") && !is_missing(value),
         };
         let (losses, others): (Vec<&str>, Vec<&str>) =
             column.distinct().into_iter().partition(is_loss);
-        let Some(loss) = losses.first().filter(|_| is_certain || patterns.status.is_in(name))
-        else {
+        let Some(loss) = losses.first() else {
+            if let Some(unknown) =
+                others.iter().find(|one| outcome(one).is_none() && !is_missing(one))
+                && patterns.payment.is_in(name)
+                && others.len() > 1
+            {
+                let question = unknown_question(column, unknown)
+                    .or("the column does not change revenue", [self.as_plain(column)])
+                    .or("its values decide whether a row counts", [map(column, OUTCOME)]);
+                self.questions.push(question);
+            }
             return;
         };
+        let has_statuses = !others.is_empty() && column.mostly(|value| outcome(value).is_some());
+        if !is_certain && !patterns.status.is_in(name) && !has_statuses {
+            return;
+        }
         let has_credits = losses.iter().any(|value| outcome(value) == Some(Outcome::Credit));
         if self.varies(column) && !has_credits {
             self.questions.push(items_question(column, &losses));
@@ -68,7 +81,7 @@ impl<'a> Planner<'a> {
             let question =
                 Question::new(format!("`{name}` has values such as `{}`", excerpt(loss)))
                     .or(
-                        "they cancel or refund their orders",
+                        "they cancel or refund their orders, or leave them unpaid",
                         [map(column, OUTCOME)].into_iter().chain(counted),
                     )
                     .or("they do not change revenue", [self.as_plain(column)]);
@@ -80,7 +93,7 @@ impl<'a> Planner<'a> {
     fn read_outcomes(&mut self, column: &'a Column, is_status: bool) {
         let mut unknown = Vec::new();
         for value in self.untranslated(column) {
-            match WORDS.outcome(value).or(is_missing(value).then_some(Outcome::Counted)) {
+            match outcome_in(column, value).or(is_missing(value).then_some(Outcome::Counted)) {
                 Some(Outcome::Credit) if is_status => unknown.push(value),
                 Some(outcome) => {
                     let is_understood =
@@ -99,9 +112,7 @@ impl<'a> Planner<'a> {
         let choices = |value: &str| {
             let mut question = unknown_question(column, value);
             for outcome in Outcome::ALL {
-                let keeps_text = is_status && outcome == Outcome::Counted && !value.contains('=');
-                let new =
-                    translation(column, value, if keeps_text { value } else { outcome.name() });
+                let new = translation(column, value, outcome.name());
                 let target =
                     (is_status && outcome == Outcome::Credit).then(|| map(column, OUTCOME));
                 question = question.or(meaning(outcome), target.into_iter().chain([new]));
@@ -193,6 +204,12 @@ impl<'a> Planner<'a> {
         number(value).is_some_and(|score| (1.0..=5.0).contains(&score))
             || words.any(|words| words.contains_key(&comparable(value)))
     }
+}
+
+/// As a status, a word such as `chargeback` can describe the order or be the row of its refund.
+fn outcome_in(column: &Column, value: &str) -> Option<Outcome> {
+    let is_status = comparable(&column.name).contains("status");
+    WORDS.outcome(value).filter(|outcome| !(is_status && *outcome == Outcome::Credit))
 }
 
 /// The outcomes of no and of yes in a column such as `Is paid` or `Returned`.

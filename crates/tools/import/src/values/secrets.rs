@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 
 /// The length of the shortest secret.
-const BYTES_MIN: usize = 14;
+const BYTES_MIN: usize = 6;
 
 /// The group `card` also needs the prefix of an issuer and a check digit. A fraction and a phone
 /// number are matched only so that their digits are no card.
@@ -14,7 +14,8 @@ static CANDIDATES: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = r"(?x-u)
         (?<token> \$(2[aby]|argon2id?|scrypt|P|[156])\$[!-~]{20,} | pbkdf2[_:]sha[0-9]+[$:][!-~]{20,}
             | \beyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]+ | \b([sr]k_(live|test)|gh[pous]|shpat)_\w{16,}
-            | \bxox[abp]-[\w-]{16,} | \bAKIA[A-Z0-9]{16}\b )
+            | \bxox[abp]-[\w-]{16,} | \bAKIA[A-Z0-9]{16}\b
+            | (?i: \b(passwor[dt]|kennwort)\ ?[:=]\ ?[!-~]+ | \b\w*token=[\w.%-]{6,} | \bcv[vc]2?:?\ ?\d{3,4}\b ) )
         | (\d\.|\+)\d+
         | \b(?<card> \d{4}([\ -]?\d{4}){3} | \d{4}[\ -]?\d{6}[\ -]?\d{4,5} )\b";
     Regex::new(pattern).expect("the pattern is valid")
@@ -59,7 +60,14 @@ mod tests {
     #[test]
     fn secrets_are_removed_and_other_numbers_stay() {
         let hash = format!("$2y$10${}", "a".repeat(53));
-        for secret in ["4242 4242 4242 4242", "5555555555554444", "3782-822463-10005", &hash] {
+        for secret in [
+            "4242 4242 4242 4242",
+            "5555555555554444",
+            "3782-822463-10005",
+            &hash,
+            "Password: plum",
+            "cvv 123",
+        ] {
             assert_eq!(redacted(&format!("für {secret} now")), "für [removed] now");
         }
         for text in ["4242424242424241", "0.4242424242424242", "+378282246310005", "20250131140500"]

@@ -71,6 +71,10 @@ fn leading_zeros_are_kept_or_warned_of() {
     let book =
         xlsx("", &[("a", "<c><v>7</v></c>"), ("b", code), ("c", r#"<c s="1"><v>1.5</v></c>"#)]);
     assert_eq!(read(&book, "traits.zip", true).unwrap(), ["a,7", "b,02139", "c,1.5"]);
+    let source = Box::new(Cursor::new(book.clone()));
+    let mut proposed = crate::File::open(&crate::file_tests::proposing(), source).unwrap();
+    assert!(proposed.words().join(" ").contains("--leading-zeros keep"));
+    assert_eq!(proposed.preview(false).unwrap().lines[1]["message"]["traits"]["value"], "02139");
     let released = rows(&book);
     assert_eq!(released[1], "b,2139");
     assert!(released[3].starts_with("column 2 is read without the leading zeros"), "{released:?}");
