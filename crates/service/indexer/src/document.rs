@@ -13,7 +13,7 @@ use acquaint_profile::{
     ProfileId, Timestamp,
 };
 use acquaint_query::{ReadContext, is_complete, timeline};
-use acquaint_search::{Named, Period, ProfileDocument, VALUES_MAX};
+use acquaint_search::{Named, Passages, Period, ProfileDocument, VALUES_MAX};
 use acquaint_story::readable;
 
 use crate::story_cache::StoryCache;
@@ -209,19 +209,13 @@ fn latest_first<'a>(names: impl Iterator<Item = (&'a str, &'a Tally)>) -> Vec<St
     names.into_iter().map(|(_, name)| name.to_owned()).collect()
 }
 
-/// Adds the notes and texts of an interaction, after those of the story.
+/// Adds the notes and texts of an interaction, unless the story has them.
 fn add_texts(document: &mut ProfileDocument, interaction: &Interaction) {
     let event = interaction.event.as_deref();
-    let add = |texts: &mut Vec<Named>, text: &str| {
+    let add = |texts: &mut Vec<Named>, story: &Passages, text: &str| {
         let named = Named::new(text_origin(interaction.kind, event), readable(text));
-        // The story has only the beginning of a long text.
-        let is_start = |known: &str| {
-            known.strip_suffix('…').is_some_and(|start| named.value.starts_with(start))
-        };
-        let mut own = texts.iter_mut().filter(|known| known.name == named.name);
-        match own.find(|known| known.value == named.value || is_start(&known.value)) {
-            Some(known) => *known = named,
-            None => texts.push(named),
+        if !story.has_whole(&named) && !texts.contains(&named) {
+            texts.push(named);
         }
     };
     // The description of a viewed product is the shop's text, and would make each click a write.
@@ -232,8 +226,8 @@ fn add_texts(document: &mut ProfileDocument, interaction: &Interaction) {
     };
     let catalogue = interaction.properties.get("description").filter(|_| is_browsing());
     let catalogue = catalogue.and_then(|text| text.as_str()).map(str::trim);
-    interaction.notes().for_each(|note| add(&mut document.notes, note));
+    interaction.notes().for_each(|note| add(&mut document.notes, &document.story_notes, note));
     for text in interaction.texts().filter(|text| Some(*text) != catalogue) {
-        add(&mut document.texts, text);
+        add(&mut document.texts, &document.story_texts, text);
     }
 }

@@ -7,10 +7,11 @@ use std::collections::BTreeSet;
 
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::reading::{Aliases, Role, WORDS};
+use acquaint_profile::Value;
+use acquaint_profile::reading::{Aliases, Reading, Role, WORDS, plain_name};
 use acquaint_query::{Depth, Folded, ReadContext};
 use acquaint_search::{Named, ProfileDocument, Reference};
-use acquaint_story::{Matter, Report, Story};
+use acquaint_story::{Matter, Report, Story, readable};
 
 use crate::visibility::text_origin;
 
@@ -19,6 +20,8 @@ const REFERENCE_BYTES_MAX: usize = 64;
 /// Properties that name a product outside of the lines of an order.
 const PRODUCTS: [&str; 8] =
     ["product", "products", "product_name", "product_id", "item", "items", "item_name", "sku"];
+/// The properties from which a report takes its text if it has none of [`WORDS`].
+const REMARKS: &[&str] = &["note", "notes", "description", "review_body", "feedback"];
 /// Nouns whose id or code belongs to a machine, to many customers, or to another person.
 const NO_REFERENCES: &str = "\
     agent anonymous assignee author campaign cart category checkout country currency decline \
@@ -33,7 +36,8 @@ pub(crate) fn add_story(
     folded: &Folded,
 ) -> Result<(), Error> {
     let disclosed = context.disclosed_of(view, folded);
-    let (mut reports, _) = context.reports(view, folded, &disclosed, Depth::Notable)?;
+    let (mut reports, _) =
+        context.reports(view, folded, &disclosed, Depth::Notable, whole_report)?;
     // The lists have limits, within which a public key displaces nothing of a server.
     reports.sort_by(|a, b| (a.sender.public, Reverse(a)).cmp(&(b.sender.public, Reverse(b))));
     for report in &reports {
@@ -46,6 +50,48 @@ pub(crate) fn add_story(
     reports.retain(|report| matches!(report.role, Role::Matter(..)));
     document.open = open(Story::of(reports, &context.workspace.order_rules()).matters);
     Ok(())
+}
+
+/// A report with all the words of a long mail or transcript. That of a story has their beginning.
+fn whole_report(sent: &Reading<'_>, shown: &Reading<'_>) -> Report {
+    let mut report = Report::of(sent, shown);
+    let is_clipped = |text: &&mut String| text.ends_with('…');
+    if let Some(text) = report.text.as_mut().filter(is_clipped)
+        && let Some(value) = shown.value(WORDS).or_else(|| shown.value(REMARKS))
+    {
+        restore(text, value);
+    }
+    for (name, text) in report.details.iter_mut().filter(|(_, text)| is_clipped(text)) {
+        let name = name.as_str();
+        if (WORDS.contains(&name) || REMARKS.contains(&name))
+            && let Some(value) = shown.value(&[name])
+        {
+            restore(text, value);
+        }
+    }
+    report
+}
+
+/// Replaces a clipped text with the words of its property, if that has any.
+fn restore(text: &mut String, property: &Value) {
+    let whole = said(property);
+    if !whole.trim().is_empty() {
+        *text = whole;
+    }
+}
+
+/// The words of a text, or of the turns of a transcript.
+fn said(value: &Value) -> String {
+    let parts: Vec<String> = match value {
+        Value::String(text) => return readable(text),
+        Value::List(turns) => turns.iter().map(|turn| said(&turn)).collect(),
+        Value::Map(members) => {
+            let words = members.iter().filter(|(name, _)| WORDS.contains(&&*plain_name(name)));
+            words.map(|(_, member)| said(&member)).collect()
+        }
+        _ => Vec::new(),
+    };
+    parts.join(" ")
 }
 
 fn add_report(document: &mut ProfileDocument, report: &Report, aliases: &Aliases) {

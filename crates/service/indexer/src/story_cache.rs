@@ -3,13 +3,14 @@
 //! An entry holds while the profile has the same members, settings and number of notable
 //! interactions. The indexer clears the cache when the feed reports a change of stored ones.
 
+use std::mem::take;
 use std::sync::Arc;
 
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{ProfileId, WorkspaceId};
 use acquaint_query::{Folded, ReadContext};
-use acquaint_search::ProfileDocument;
+use acquaint_search::{Passages, ProfileDocument};
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
 
@@ -71,10 +72,15 @@ impl StoryCache {
             return Ok(entry.document.clone());
         }
         add_story(&mut document, context, view, folded)?;
+        let notes = Passages::of(take(&mut document.notes));
+        let texts = Passages::of(take(&mut document.texts));
         document.bound();
+        // Passages count without their terms, or a few long histories would fill the cache.
+        let story_bytes = document.memory_bytes() + notes.memory_bytes() + texts.memory_bytes();
+        (document.story_notes, document.story_texts) = (notes, texts);
         if is_counted {
             let identifiers: usize = view.members.iter().map(|one| one.identifiers.len()).sum();
-            let bytes = document.memory_bytes() + (identifiers + view.strands.len()) * MEMBER_BYTES;
+            let bytes = story_bytes + (identifiers + view.strands.len()) * MEMBER_BYTES;
             let entry = Entry { view: view.clone(), state, document: document.clone(), bytes };
             self.0.insert(key, Arc::new(entry));
         }

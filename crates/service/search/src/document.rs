@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::field::root_path;
 use crate::measure::Measures;
-use crate::{Field, Measure, Period};
+use crate::{Field, Measure, Passages, Period};
 
 /// The limit of the values of one kind: names, identifiers, traits, texts and so on. The first ones
 /// count.
@@ -16,7 +16,7 @@ pub const VALUES_MAX: usize = 100;
 /// count.
 pub const TEXT_BYTES_MAX: usize = 16_384;
 /// The limit of the notes, and of the texts.
-const TEXTS_MAX: usize = 500;
+pub(crate) const TEXTS_MAX: usize = 500;
 /// The limit of the references.
 const REFERENCES_MAX: usize = 2_000;
 /// The limit of the products.
@@ -104,6 +104,12 @@ pub struct ProfileDocument {
     /// The texts of interactions, such as chat messages, with their event.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub texts: Vec<Named>,
+    /// The notes of notable interactions of any age. They have limits of their own.
+    #[serde(default, skip_serializing_if = "Passages::is_empty")]
+    pub story_notes: Passages,
+    /// The same for their texts.
+    #[serde(default, skip_serializing_if = "Passages::is_empty")]
+    pub story_texts: Passages,
     /// The numbers of orders, matters, parcels and the like.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub references: Vec<Reference>,
@@ -167,6 +173,8 @@ impl ProfileDocument {
             expiring_consents: Vec::new(),
             notes: Vec::new(),
             texts: Vec::new(),
+            story_notes: Passages::default(),
+            story_texts: Passages::default(),
             references: Vec::new(),
             products: Vec::new(),
             companies: Vec::new(),
@@ -211,7 +219,9 @@ impl ProfileDocument {
             named.chain(self.references.iter().map(|one| &one.number)).map(Named::terms_bytes);
         let plain = [&self.names, &self.companies, &self.consents, &self.events, &self.channels];
         let plain = plain.into_iter().flatten().map(|value| terms_bytes(value, value));
-        size_of::<Self>() + named.chain(plain).sum::<usize>()
+        let passages = self.story_notes.stored().chain(self.story_texts.stored());
+        let passages = passages.map(|(event, text)| terms_bytes(event, text));
+        size_of::<Self>() + named.chain(plain).chain(passages).sum::<usize>()
     }
 
     /// Cuts lists and values to their limits. Events and channels are then sorted, so that a
@@ -283,7 +293,9 @@ impl ProfileDocument {
             .chain(self.companies.iter().map(|name| (Field::Company, name.as_str())))
             .chain(preferences)
             .chain(all(&self.notes, Field::Note))
+            .chain(self.story_notes.iter().map(|(event, note)| (Field::Note(event), note)))
             .chain(all(&self.texts, Field::Text))
+            .chain(self.story_texts.iter().map(|(event, text)| (Field::Text(event), text)))
             .chain(all(&self.products, Field::Product))
             .chain(events)
             .chain(channels)

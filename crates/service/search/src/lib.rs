@@ -19,6 +19,7 @@
 //! | module | contents |
 //! |---|---|
 //! | `text` | words, in the forms in which they are compared |
+//! | `passages` | the searchable part of a long history |
 //! | `index` | the index on disk, its terms, its updates |
 //! | `query` | the query language |
 //! | `searcher` | plans, scores, pages, highlights |
@@ -28,6 +29,7 @@ mod error;
 mod field;
 mod index;
 mod measure;
+mod passages;
 mod period;
 mod query;
 mod searcher;
@@ -42,6 +44,7 @@ pub use error::Error;
 pub use field::{Field, path_root};
 pub use index::{IndexScrub, IndexSize, Mirror, Options, SearchIndex, Update};
 pub use measure::Measure;
+pub use passages::Passages;
 pub use period::Period;
 pub use query::QueryError;
 pub use searcher::Searcher;

@@ -68,7 +68,7 @@ impl ReadContext<'_> {
         disclosed: &Disclosed<'_>,
         depth: Depth,
     ) -> Result<Told, Error> {
-        let (reports, truncated) = self.reports(view, folded, disclosed, depth)?;
+        let (reports, truncated) = self.reports(view, folded, disclosed, depth, Report::of)?;
         let rules = folded.profile.order_rules(self.workspace.order_rules());
         let mut story = Story::of(reports, &rules);
         if !self.disclosure.shows_data(&[Data::Interactions]) {
@@ -80,12 +80,14 @@ impl ReadContext<'_> {
     }
 
     /// The visible reports of such a profile in no order, and whether older ones are missing.
+    /// `report` gets each interaction as it was sent and as it is shown.
     pub fn reports(
         &self,
         view: &ProfileView,
         folded: &Folded,
         disclosed: &Disclosed<'_>,
         depth: Depth,
+        report: fn(&Reading<'_>, &Reading<'_>) -> Report,
     ) -> Result<(Vec<Report>, bool), Error> {
         if !disclosed.shows_interactions() {
             return Ok((Vec::new(), false));
@@ -95,6 +97,7 @@ impl ReadContext<'_> {
             context: self,
             folded,
             disclosed,
+            report,
             read: BTreeSet::new(),
             reports: Vec::new(),
             bytes_left: self.part_bytes_max,
@@ -122,6 +125,7 @@ struct Reader<'a> {
     context: &'a ReadContext<'a>,
     folded: &'a Folded,
     disclosed: &'a Disclosed<'a>,
+    report: fn(&Reading<'_>, &Reading<'_>) -> Report,
     read: BTreeSet<Key>,
     reports: Vec<Report>,
     bytes_left: usize,
@@ -149,7 +153,7 @@ impl Reader<'_> {
             if self.is_told(&row.interaction) {
                 let shown = self.disclosed.redacted(&row.interaction);
                 let shown = shown.as_ref().map(|shown| Reading::of(shown, aliases));
-                self.reports.push(Report::of(&sent, shown.as_ref().unwrap_or(&sent)));
+                self.reports.push((self.report)(&sent, shown.as_ref().unwrap_or(&sent)));
             }
         }
         Ok(keys.len() <= rows_max)

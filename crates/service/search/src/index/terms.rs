@@ -9,6 +9,7 @@
 //! | joined | adjacent words of a name without their gaps |
 //! | present | nothing: the profile has a value in the field |
 //! | whole | an identifier, a reference or a profile id, without punctuation |
+//! | address | a domain, an email address or a URL within a value |
 //! | number | the name of a trait or a score, and its value in an order that can be searched |
 //! | value | the name of a field, and its value for facets |
 //! | consent | a consent that the customer has granted, with its expiry if it has one |
@@ -16,6 +17,8 @@
 //!
 //! - Every term begins with its workspace, so no search reads a term of another one.
 //! - The field is at the end, so one range of terms has a word in all fields.
+
+use std::ops::Range;
 
 use acquaint_profile::{ProfileId, Timestamp, WorkspaceId};
 use data_encoding::HEXLOWER;
@@ -57,6 +60,7 @@ pub(crate) enum Class {
     Joined,
     Present,
     Whole,
+    Address,
     Number,
     Value,
     Consent,
@@ -65,7 +69,7 @@ pub(crate) enum Class {
 }
 
 impl Class {
-    const ALL: [Self; 12] = [
+    const ALL: [Self; 13] = [
         Self::Word,
         Self::Digits,
         Self::Start,
@@ -73,6 +77,7 @@ impl Class {
         Self::Joined,
         Self::Present,
         Self::Whole,
+        Self::Address,
         Self::Number,
         Self::Value,
         Self::Consent,
@@ -89,6 +94,7 @@ impl Class {
             Self::Joined => 'j',
             Self::Present => 'p',
             Self::Whole => 'i',
+            Self::Address => 'u',
             Self::Number => 'n',
             Self::Value => 'v',
             Self::Consent => 'c',
@@ -196,7 +202,17 @@ pub(crate) fn value_terms(field: Field<'_>, value: &str) -> Vec<ValueTerm> {
         }
     }
     add_whole_terms(field, value, &mut terms);
+    add_address_terms(field, value, &mut terms);
     terms
+}
+
+fn add_address_terms(field: Field<'_>, value: &str, terms: &mut Vec<ValueTerm>) {
+    for (content, Range { start, end }) in text::address_forms(value) {
+        let has_whole_term = matches!(field, Field::Identifier(_)) && end - start == value.len();
+        if !has_whole_term {
+            terms.push(ValueTerm { class: Class::Address, content, is_form: false, start, end });
+        }
+    }
 }
 
 /// Adds the terms that stand for a value as a whole.

@@ -5,6 +5,7 @@
 //! | [`WordMatcher`] | words, in any field |
 //! | [`NameMatcher`] | names by their first letters, without their gaps, and by their sound |
 //! | [`IdentifierMatcher`] | identifiers as a whole |
+//! | [`AddressMatcher`] | domains, email addresses and URLs as a whole, in any field |
 //! | [`NumberMatcher`] | traits with a number or a date in a range |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -216,6 +217,22 @@ impl TermMatcher for IdentifierMatcher {
             true => Some(Quality::IDENTIFIER),
             false => self.is_prefix.then(|| Quality::prefix(&self.text, content)),
         }
+    }
+}
+
+/// Finds a domain, an email address or a URL as a whole.
+#[derive(Debug)]
+pub(super) struct AddressMatcher {
+    pub(super) address: String,
+}
+
+impl TermMatcher for AddressMatcher {
+    fn lookups(&self, terms: Terms) -> Vec<Lookup> {
+        vec![Lookup::Prefix(format!("{}{SEPARATOR}", terms.start(Class::Address, &self.address)))]
+    }
+
+    fn quality(&self, class: Class, content: &str, _: Field<'_>) -> Option<Quality> {
+        (class == Class::Address && content == self.address).then_some(Quality::ADDRESS)
     }
 }
 

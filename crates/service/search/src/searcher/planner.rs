@@ -7,7 +7,7 @@ use acquaint_api::search::Matching;
 use acquaint_identity::NameRules;
 
 use super::filters::{OpenFilter, SCORES};
-use super::matchers::{IdentifierMatcher, NameMatcher, NumberMatcher, WordMatcher};
+use super::matchers::{AddressMatcher, IdentifierMatcher, NameMatcher, NumberMatcher, WordMatcher};
 use super::plan::Plan;
 use super::terms_query::{Scope, TermMatcher};
 use super::text_clause::{TextClause, Way, WordPart};
@@ -16,7 +16,7 @@ use crate::field::{SEPARATOR, Selector, plain};
 use crate::index::{Terms, last_member, phone_digits};
 use crate::query::{Clause, End, Node, QueryError, Value};
 use crate::span::{Span, sortable};
-use crate::text::{JOINED_WORDS_MAX, Word, words, written_out_words};
+use crate::text::{JOINED_WORDS_MAX, Word, first_address, words, written_out_words};
 use crate::{Measure, Visibility};
 
 /// The digits from which a text can be a part of a phone number.
@@ -172,6 +172,8 @@ impl Planner<'_> {
         let mut ways = vec![Way::Words(parts.collect())];
         // The beginning of a single word is already found as a word.
         let matcher = IdentifierMatcher::new(text, is_prefix && own.len() > 1);
+        ways.extend(matcher.map(|matcher| Way::Identifier(Arc::new(matcher), own.len())));
+        let matcher = first_address(text).map(|address| AddressMatcher { address });
         ways.extend(matcher.map(|matcher| Way::Identifier(Arc::new(matcher), own.len())));
         let digits = phone_digits(text);
         if is_number(text) && digits.len() >= PHONE_DIGITS_MIN {

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! score  = 10 × (points of each word, added up) + recency
-//! points = weight of the field × quality of the match
+//! points = weight of the field × quality of the match (+ 110 within a whole address)
 //! ```
 //!
 //! - A score depends on the query, the profile and the time only. It is the same on every node, and
@@ -27,7 +27,7 @@ pub(crate) enum Kind {
     Identifier,
     /// The same word.
     Exact,
-    /// The words of a phrase.
+    /// The words of a phrase, or of an address.
     Phrase,
     /// The same word in another script, or with written-out letters.
     Script,
@@ -66,6 +66,8 @@ impl Kind {
 /// The quality of a match, in percent of an exact one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Quality {
+    /// The points that it adds in any field.
+    bonus: u32,
     percent: u32,
     pub(crate) kind: Kind,
 }
@@ -73,6 +75,9 @@ pub(crate) struct Quality {
 impl Quality {
     /// A whole identifier names a customer better than any word.
     pub(crate) const IDENTIFIER: Self = Self::new(200, Kind::Identifier);
+    /// A whole address in any field is better than its words in the name of a customer who was just
+    /// seen, and worse than an identifier.
+    pub(crate) const ADDRESS: Self = Self { bonus: 110, ..Self::new(50, Kind::Phrase) };
     pub(crate) const EXACT: Self = Self::new(100, Kind::Exact);
     pub(crate) const PHRASE: Self = Self::new(100, Kind::Phrase);
     pub(crate) const SCRIPT: Self = Self::new(95, Kind::Script);
@@ -88,7 +93,7 @@ impl Quality {
     pub(crate) const SOUND: Self = Self::new(35, Kind::Sound);
 
     const fn new(percent: u32, kind: Kind) -> Self {
-        Self { percent, kind }
+        Self { bonus: 0, percent, kind }
     }
 
     /// The quality of digits of a phone number, at its end or elsewhere. Few digits are rather a
@@ -112,7 +117,7 @@ impl Quality {
 
     /// The points of a match in a field, at least 1.
     pub(crate) fn points(self, field: Field<'_>) -> u8 {
-        let points = field.weight() * self.percent / 100;
+        let points = self.bonus + field.weight() * self.percent / 100;
         u8::try_from(points.max(1)).unwrap_or(u8::MAX)
     }
 }

@@ -27,9 +27,17 @@ const NAMES: [&str; 12] = [
     "O'Neil",
 ];
 const CITIES: [&str; 5] = ["Berlin", "New York", "York", "Bern", "Berlingen"];
-const TEXTS: [&str; 4] =
-    ["my lamp is broken", "the broken lamp", "Anna called about the lamp", "lamp 4711 refund"];
-const QUERIES: [&str; 58] = [
+const TEXTS: [&str; 4] = [
+    "my lamp is broken",
+    "the broken lamp: example.com/lamp",
+    "Anna called about the lamp, annavogt@example.com",
+    "lamp 4711 refund",
+];
+const QUERIES: [&str; 62] = [
+    "example.com",
+    "https://www.example.com/lamp",
+    "lamp annavogt@example.com",
+    "text:example.com",
     "WS-1007",
     "ws 1007",
     "1007",

@@ -47,7 +47,7 @@ pub(super) struct TextClause {
 pub(super) enum Way {
     /// Each word matches, in any field.
     Words(Vec<WordPart>),
-    /// An identifier matches as a whole. The number is that of the words.
+    /// An identifier or an address matches as a whole. The number is that of the words.
     Identifier(Arc<dyn TermMatcher>, usize),
     /// A phone number has these digits in a row. The number is that of the words.
     Digits(String, usize),
@@ -197,7 +197,12 @@ impl TextClause {
         let mut best: Option<Found> = None;
         for (index, value) in self.included(values) {
             // Fields are in descending order of their weight, so no later value has more points.
-            let points_max = u64::from(Quality::IDENTIFIER.points(value.field));
+            // An address exceeds this maximum, but its first match is also its best.
+            let quality_max = match value.field {
+                Field::Note(_) | Field::Text(_) => Quality::EXACT,
+                _ => Quality::IDENTIFIER,
+            };
+            let points_max = u64::from(quality_max.points(value.field));
             if best.as_ref().is_some_and(|best| best.points >= points_max) {
                 break;
             }

@@ -98,7 +98,7 @@ fn is_inner(letter: char) -> bool {
 }
 
 /// Whether the script writes words without spaces: Chinese, Japanese, Korean.
-fn is_unspaced(letter: char) -> bool {
+pub(crate) fn is_unspaced(letter: char) -> bool {
     matches!(letter, '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{ac00}'..='\u{d7af}')
 }
 

@@ -218,3 +218,63 @@ async fn an_agent_is_told_how_closely_a_customer_matches() {
     assert!(text.contains("question: What is your postcode?\n"), "{text}");
     check(&surface, "u3", "exact", &["Greta Lindqvist 80331"]).await;
 }
+
+/// The first highlight of each customer, with its matches in brackets.
+async fn highlights(surface: &Surface, query: &str) -> Vec<String> {
+    let marked = |fragment: &Value| {
+        let text = fragment["text"].as_str().unwrap();
+        if fragment["matches"] == true { format!("[{text}]") } else { text.to_owned() }
+    };
+    let first = |customer: &Value| {
+        customer["highlights"][0]["fragments"].as_array().unwrap().iter().map(marked).collect()
+    };
+    search(surface, query).await["customers"].as_array().unwrap().iter().map(first).collect()
+}
+
+#[tokio::test]
+async fn the_words_of_old_and_long_conversations_are_found() {
+    let surface = shop().await;
+    let routine = "Where is my parcel? ".repeat(70);
+    let chat = |text: String| track("u2", "Live Chat Message Sent", json!({"text": text}));
+    let turns = json!([{"text": routine}, {"text": "a zither"}]);
+    let mut old = [
+        chat(format!("{routine}Samovar! {routine}Ask bo@tea.example")),
+        track("u2", "Call Completed", json!({"summary": "late", "transcript": turns})),
+        track("u2", "Order Shipped", json!({"order_id": "7", "reason": "second samovar"})),
+    ];
+    for (days, message) in (100..).zip(&mut old) {
+        message["timestamp"] = json!(from_now(-days * 86_400_000).to_string());
+    }
+    send(&surface, &old).await;
+    let later: Vec<_> = (0..60).map(|number| chat(format!("{routine}{number}"))).collect();
+    send(&surface, &later).await;
+
+    check(&surface, "u2", "exact", &["samovar", "text:zither", "sol bo@tea.example"]).await;
+    let excerpt = "…Where is my parcel? [Samovar]! Where is my parcel…";
+    assert_eq!(highlights(&surface, "samovar").await, [excerpt]);
+    // The purpose shows only the shipment, whose word a later chat has too.
+    for (query, total) in [("samovar", 1), ("zither", 0), ("tea.example", 0)] {
+        let found = search_with(&surface, "&purpose=post", query).await;
+        assert!(found["total"] == total && !found.to_string().contains("Where"), "{found}");
+    }
+}
+
+#[tokio::test]
+async fn a_whole_address_comes_before_its_parts() {
+    let surface = Surface::open().await;
+    let chat = |user, text| track(user, "Live Chat Message Sent", json!({"text": text}));
+    let messages = [
+        identify("u1", json!({"name": "Ann Oak Example"})),
+        identify("u2", json!({"email": "ann@oak.example"})),
+        chat("u3", "Ask Ann@oak.example."),
+        chat("u4", "See elm.example/a?b=1"),
+        identify("u5", json!({"name": "Elm Example"})),
+    ];
+    send(&surface, &messages).await;
+    let by_address = ["[ann@oak.example]", "Ask [Ann@oak.example].", "[Ann] [Oak] [Example]"];
+    assert_eq!(highlights(&surface, "ann@oak.example").await, by_address);
+    let by_domain = ["ann@[oak.example]", "Ask Ann@[oak.example].", "Ann [Oak] [Example]"];
+    assert_eq!(highlights(&surface, "oak.example").await, by_domain);
+    let by_url = highlights(&surface, "https://www.elm.example/a/").await;
+    assert_eq!(by_url, ["See [elm.example/a]?b=1"]);
+}
