@@ -302,6 +302,23 @@ tests:
       - eval_time: 40m
         expr: 'count(ALERTS{alertname="AcquaintWebhooksGivenUp", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintConnectorFails
+    interval: 1m
+    input_series:
+      - {series: "acquaint_connector_events_total{instance=\"n1\",connector=\"a\",outcome=\"failed\"}", values: "0x9 1x50"}
+      - {series: "acquaint_connector_events_total{instance=\"n1\",connector=\"a\",outcome=\"unauthorized\"}", values: "0x9 9x50"}
+      - {series: "acquaint_connector_events_total{instance=\"n1\",connector=\"a\",outcome=\"stored\"}", values: "0+1x60"}
+      - {series: "acquaint_connector_events_total{instance=\"n1\",connector=\"b\",outcome=\"unauthorized\"}", values: "0x9 9x50"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintConnectorFails", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 12m
+        expr: 'count(ALERTS{alertname="AcquaintConnectorFails", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 2}]
+      - eval_time: 50m
+        expr: 'count(ALERTS{alertname="AcquaintConnectorFails", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintAuditIncomplete
     interval: 1m
     input_series:

@@ -149,6 +149,18 @@ groups:
         annotations:
           summary: "A webhook did not accept messages for 12 hours."
           runbook: docs/runbooks/webhooks-given-up.md
+      # Anybody can send a wrong signature, so those count only while no event is taken.
+      - alert: AcquaintConnectorFails
+        expr: >-
+          increase(acquaint_connector_events_total{outcome=~"failed|invalid"}[15m]) > 0
+          or (increase(acquaint_connector_events_total{outcome="unauthorized"}[30m]) > 5
+          unless ignoring (outcome)
+          increase(acquaint_connector_events_total{outcome=~"stored|answered|ignored"}[30m]) > 0)
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "The connector {{ $labels.connector }} has {{ $labels.outcome }} events on {{ $labels.instance }}."
+          runbook: docs/runbooks/connector-fails.md
       - alert: AcquaintAuditIncomplete
         expr: "increase(acquaint_audit_dropped_total[15m]) > 0"
         for: 0m

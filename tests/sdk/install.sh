@@ -41,6 +41,12 @@ if ! fresh vendors; then
         '@rudderstack/rudder-sdk-node@3' '@rudderstack/analytics-js@3' 'oidc-provider@9'
     touch "$dir/vendors.installed"
 fi
+# The libraries that sign the webhooks of other systems.
+if ! fresh signers; then
+    "$dir/python-newest/bin/python" -m pip install --quiet --disable-pip-version-check --upgrade \
+        --no-compile stripe twilio cryptography
+    touch "$dir/signers.installed"
+fi
 # The clients of agents: of the newest protocol, and of the one with `initialize`.
 if ! fresh mcp; then
     mkdir -p "$dir/mcp-node"

@@ -9,5 +9,7 @@ mod verdict;
 pub use json::quote_long_numbers;
 pub use message::{Message, MessageKind, parse_message};
 pub use recorded::Recorded;
-pub use source::{RemarkBody, SampleBody, SourceBody, SourcesBody};
+pub use source::{
+    ConnectorBody, ConnectorEventsBody, RemarkBody, SampleBody, SourceBody, SourcesBody,
+};
 pub use verdict::{Note, RejectReason, Rejection, Report, Verdict, VerdictKind};

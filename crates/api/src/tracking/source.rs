@@ -37,6 +37,37 @@ pub struct SourceBody {
     /// The time of receipt of the last message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_seen: Option<String>,
+    /// The connector with this name, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub connector: Option<ConnectorBody>,
+}
+
+/// A receiver of the webhooks of another system.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ConnectorBody {
+    /// The preset, if the connector has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub preset: Option<String>,
+    /// The configured URL without its query, or else the path.
+    pub url: String,
+    /// The events that the responding node has received since its start, by outcome.
+    pub events: Vec<ConnectorEventsBody>,
+}
+
+/// The events of a connector with the same outcome.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ConnectorEventsBody {
+    /// `stored`, `answered`, `ignored`, `unauthorized`, `invalid`, `failed` or `deferred`.
+    pub outcome: String,
+    /// The number of events.
+    pub count: u64,
+    /// The time of receipt of the last one.
+    pub last_seen: String,
+    /// The reason of the last one, if it is a failure. It quotes nothing of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
 }
 
 /// The messages of a source with the same reason or note.

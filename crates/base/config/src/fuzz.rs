@@ -26,6 +26,10 @@ trust = "server"
 name = "agent"
 token = "token-that-reads"
 scopes = ["profiles:read", "cluster:admin"]
+[[workspace.connector]]
+name = "payments"
+preset = "stripe"
+secret = "signing-secret"
 "#;
 
 #[test]

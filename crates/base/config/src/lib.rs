@@ -40,6 +40,7 @@ pub use sections::aliases::AliasesConfig;
 pub use sections::backup::{BackupConfig, BackupUrl};
 pub use sections::changes::ChangesConfig;
 pub use sections::cluster::ClusterConfig;
+pub use sections::connector::{ConnectorConfig, MappingFile};
 pub use sections::duplicates::DuplicatesConfig;
 pub use sections::experience::ExperienceConfig;
 pub use sections::oauth::OAuthConfig;

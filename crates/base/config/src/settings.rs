@@ -92,15 +92,29 @@ impl Settings {
 }
 
 impl Config {
-    /// The change of the workspaces, if there is one. It has no values, because they have secrets.
-    pub fn change_of_workspaces(&self, new: &Self) -> Option<SettingChange> {
-        (self.workspaces != new.workspaces).then(|| SettingChange {
-            key: "workspace".to_owned(),
-            from: "(not shown)".to_owned(),
-            to: "(not shown)".to_owned(),
-            takes_effect: TakesEffect::Restart,
-        })
+    /// Takes the connectors of the workspaces from another configuration, and returns their change.
+    pub fn reload_connectors(&mut self, other: &Self) -> Option<SettingChange> {
+        let mut has_changed = false;
+        for workspace in &mut self.workspaces {
+            let new = other.workspaces.iter().find(|new| new.name == workspace.name);
+            let connectors = new.map(|new| new.connectors.clone()).unwrap_or_default();
+            has_changed |= workspace.connectors != connectors;
+            workspace.connectors = connectors;
+        }
+        has_changed.then(|| hidden_change("workspace.connector", TakesEffect::Reload))
     }
+
+    /// The change of the workspaces, if there is one.
+    pub fn change_of_workspaces(&self, new: &Self) -> Option<SettingChange> {
+        let has_changed = self.workspaces != new.workspaces;
+        has_changed.then(|| hidden_change("workspace", TakesEffect::Restart))
+    }
+}
+
+/// A change without its values, because they have secrets.
+fn hidden_change(key: &str, takes_effect: TakesEffect) -> SettingChange {
+    let hidden = || "(not shown)".to_owned();
+    SettingChange { key: key.to_owned(), from: hidden(), to: hidden(), takes_effect }
 }
 
 #[cfg(test)]

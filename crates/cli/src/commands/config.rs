@@ -4,6 +4,7 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 use acquaint_api::cluster::{SettingChange, TakesEffect};
+use acquaint_node::Connector;
 use acquaint_node::config::{ConfigSources, Settings, WorkspaceConfig, standard_rules};
 use clap::{Args, Subcommand};
 
@@ -88,9 +89,12 @@ async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
         eprintln!("warning: {warning}");
     }
     config.check_certificates()?;
+    let connectors = Connector::all(&config)?;
     if let Some(path) = check.against {
-        let (earlier, earlier_settings) = ConfigSources { path: Some(path), ..sources }.load()?;
+        let (mut earlier, earlier_settings) =
+            ConfigSources { path: Some(path), ..sources }.load()?;
         let mut changes = earlier_settings.changes_to(&settings);
+        changes.extend(earlier.reload_connectors(&config));
         changes.extend(earlier.change_of_workspaces(&config));
         return explain(&changes, "at a reload", check.json);
     }
@@ -112,6 +116,9 @@ async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
             counted(workspace.namespaces.len() as u64, "custom namespace")
         ))?;
         terminal::print(&rules(workspace)?)?;
+        for one in connectors.iter().filter(|one| one.workspace == workspace.name) {
+            terminal::print(&format!("#   connector {}: {}\n", one.config.name, one.url()))?;
+        }
     }
     terminal::print("# the configuration is valid\n")?;
     Ok(Exit::Success)

@@ -8,6 +8,7 @@ mod changes;
 mod cluster;
 mod completions;
 mod config;
+mod connector;
 mod context;
 mod demo;
 mod duplicates;
@@ -109,6 +110,8 @@ pub(crate) enum Command {
     Cert(cert::Arguments),
     /// Import interactions from NDJSON or CSV; safe to repeat
     Import(import::Arguments),
+    /// Try the mapping of a connector on an event of another system
+    Connector(connector::Arguments),
     /// Count the messages of each write key and import by verdict, reason and note
     Sources(sources::Arguments),
     /// Export all profiles and interactions as NDJSON, or all data of one person
@@ -161,6 +164,7 @@ impl Command {
             Self::Audit(arguments) => audit::run(arguments).await,
             Self::Cert(arguments) => cert::run(arguments),
             Self::Import(arguments) => import::run(arguments).await,
+            Self::Connector(arguments) => connector::run(arguments),
             Self::Sources(arguments) => sources::run(arguments).await,
             Self::Export(arguments) => export::run(arguments).await,
             Self::Bench(arguments) => bench::run(arguments).await,

@@ -38,6 +38,7 @@ fn text(body: &SourcesBody) -> String {
         text.push_str(&format!("\n{}", table(heading, remarks)));
         text.push_str(&format!("\n`{} identity doctor` says what to do\n", terminal::program()));
     }
+    text.extend(body.sources.iter().filter_map(connector));
     if body.truncated {
         text.push_str("\nthe list is truncated\n");
     }
@@ -54,6 +55,20 @@ fn row(source: &SourceBody) -> [String; 7] {
         grouped(source.notes.iter().map(|note| note.messages).sum()),
         source.last_seen.as_deref().map_or_else(|| "never".to_owned(), minute),
     ]
+}
+
+/// The URL of a connector, and its events on the node.
+fn connector(source: &SourceBody) -> Option<String> {
+    let connector = source.connector.as_ref()?;
+    let title = printable(&format!("connector {}: {}", source.name, connector.url));
+    if connector.events.is_empty() {
+        return Some(format!("\n{title}\n"));
+    }
+    let rows = connector.events.iter().map(|events| {
+        let failure = printable(events.failure.as_deref().unwrap_or_default());
+        [printable(&events.outcome), grouped(events.count), minute(&events.last_seen), failure]
+    });
+    Some(format!("\n{title}\n{}", table(["outcome", "events", "last event", "failure"], rows)))
 }
 
 /// The reasons and notes of a source, each with the id of its latest message.

@@ -22,6 +22,7 @@
 
 mod admin;
 mod authentication;
+mod connectors;
 mod health;
 mod node;
 mod open_files;
@@ -34,18 +35,23 @@ mod worker;
 pub use acquaint_access::{Caller, Error as AccessError};
 pub use acquaint_config as config;
 pub use acquaint_config::Config;
+pub use acquaint_connector as connector;
 pub use acquaint_consensus::NodeId;
 pub use acquaint_error::Error;
 pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
-pub use acquaint_query::{AuditFilters, LookupOptions, StoryPart, TimelineOptions, profile_api};
+pub use acquaint_query::{
+    AuditFilters, LookupOptions, RecallOptions, StoryPart, TimelineOptions, profile_api,
+};
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
 pub use admin::admission::{AdmittedNode, checked as checked_admission};
+pub use connectors::Connector;
 pub use node::Node;
 pub use open_files::OpenFiles;
 pub use startup::bootstrap::UnjoinedNode;
 pub use startup::error::StartupError;
 pub use use_cases::{
-    Authorized, Chunks, ClusterAccess, NOT_READY, NodeService, Reached, Read, scopes,
+    Authorized, Chunks, ClusterAccess, ConnectorAccess, Delivered, DeliveryError, NOT_READY,
+    NodeService, Reached, Read, scopes,
 };

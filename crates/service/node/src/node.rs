@@ -33,6 +33,8 @@ use acquaint_webhooks::Webhooks;
 use parking_lot::Mutex;
 use prometheus::IntGauge;
 
+use crate::connectors::Connectors;
+
 /// The name of the workspace that exists if none is configured.
 pub(crate) const DEFAULT_WORKSPACE: &str = "default";
 
@@ -65,6 +67,7 @@ pub struct Node {
     pub backup: Arc<Backup>,
     /// Erasure and retention.
     pub lifecycle: Arc<Lifecycle>,
+    pub(crate) connectors: Connectors,
     pub(crate) reloads: Mutex<Reloads>,
     /// 1 if the last reload found an invalid configuration, else 0.
     pub(crate) reload_failed: IntGauge,
@@ -111,6 +114,7 @@ impl Node {
             duplicates: Arc::new(Duplicates::new(&local, &usage, &query, &search)?),
             webhooks: Arc::new(Webhooks::new(&local, &audit, &query, &segments)?),
             lifecycle: Arc::new(lifecycle),
+            connectors: Connectors::new(&local.config(), local.counters().registry())?,
             reload_failed: registered(local.counters().registry(), reload_failed)?,
             local,
             audit,

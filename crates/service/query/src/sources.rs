@@ -91,6 +91,7 @@ fn body(name: String, totals: SourceTotals) -> SourceBody {
         notes: remarks(totals.notes),
         first_seen: Some(totals.first_seen.to_string()),
         last_seen: Some(totals.last_seen.to_string()),
+        connector: None,
     }
 }
 

@@ -7,6 +7,7 @@
 //   a#more                    appends the next page to #items when it comes into view
 //   input[data-refreshes=ID]  replaces the element ID regularly while it is checked
 //   #feed[data-follows=URL]   waits for changes, lists them, and replaces #watched
+//   code[data-url]            completes its path to a URL
 
 const TYPING_PAUSE_MS = 150;
 const REFRESH_MS = 2000;
@@ -133,3 +134,7 @@ document.querySelectorAll("[data-refreshes]").forEach(refresh);
 document.querySelectorAll("[data-follows]").forEach(follow);
 document.addEventListener("keydown", moveThroughResults);
 scrollEndlessly();
+
+for (const code of document.querySelectorAll("code[data-url]")) {
+  if (code.textContent.startsWith("/")) code.prepend(location.origin);
+}

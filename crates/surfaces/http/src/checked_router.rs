@@ -7,6 +7,7 @@
 //! | class | CORS | rebinding guard | ready, permit | time limit |
 //! |---|---|---|---|---|
 //! | tracking | yes | | yes | yes |
+//! | connector | | | yes | yes |
 //! | bounded | reads and tools, for configured origins | yes | yes | yes |
 //! | administrative | | yes | | yes |
 //! | console | | yes | by page | yes |
@@ -132,7 +133,9 @@ impl CheckedRouter {
         })?;
         if class == Class::Tracking {
             tracking::cors::allow(response.headers_mut());
-        } else if class != Class::Console && response.status().is_success() {
+        } else if !matches!(class, Class::Console | Class::Connector)
+            && response.status().is_success()
+        {
             // These routes need a token.
             client.raise(Rank::Trusted);
         }
@@ -160,6 +163,7 @@ impl CheckedRouter {
         client.raise(rank);
         let bytes_max = match class {
             Class::Tracking => tracking::body_bytes_max(request.uri().path(), rank),
+            Class::Connector => Some(acquaint_node::connector::BODY_BYTES_MAX),
             // The token of a login is in its form.
             Class::Console => Some(acquaint_console::FORM_BYTES_MAX),
             _ => (rank > Rank::Unknown).then_some(BODY_BYTES_MAX),

@@ -36,6 +36,8 @@ const STATUSES: [StatusCode; 4] =
 pub enum Class {
     /// The tracking API, open to pages of any origin.
     Tracking,
+    /// The webhooks of other systems. Their proof needs the body.
+    Connector,
     /// Reads and writes, with a limit on concurrent requests.
     Bounded,
     /// Cluster administration, available on an overloaded node.
@@ -56,7 +58,7 @@ impl Class {
 
     /// Whether a request requires a ready node and a permit.
     pub(crate) fn is_bounded(self) -> bool {
-        matches!(self, Self::Bounded | Self::Tracking)
+        matches!(self, Self::Bounded | Self::Tracking | Self::Connector)
     }
 }
 
@@ -71,6 +73,7 @@ impl RouteTable {
         let mut table =
             Self { paths: Paths::new(), unmatched: Route::new(UNMATCHED, Class::Public) };
         table.add(Class::Tracking, tracking::paths());
+        table.add(Class::Connector, documented(&routes::of_connectors()));
         table.add(Class::Bounded, documented(&routes::bounded()));
         table.add(Class::Bounded, routes::undocumented::PATHS);
         table.add(Class::Administrative, documented(&routes::administrative()));

@@ -26,6 +26,7 @@ pub(crate) fn router(app: App) -> Router {
         .with_syntax_highlight(false);
     let try_it_out = SwaggerUi::new("/docs").config(config);
     let others = Router::from(routes::bounded())
+        .merge(Router::from(routes::of_connectors()))
         .merge(routes::undocumented::router())
         .merge(Router::from(routes::administrative()))
         .merge(Router::from(routes::public().merge(openapi::route())))

@@ -11,6 +11,7 @@ use data_encoding::HEXLOWER;
 use serde::Deserialize;
 
 use super::aliases::AliasesConfig;
+use super::connector::ConnectorConfig;
 use super::duplicates::DuplicatesConfig;
 use super::opt_outs::OptOutsConfig;
 use crate::bounds::{name, region, share};
@@ -59,6 +60,9 @@ pub struct WorkspaceConfig {
     /// Tokens of the rest of the API.
     #[serde(default, rename = "token")]
     pub tokens: Vec<TokenConfig>,
+    /// The receivers of the webhooks of other systems.
+    #[serde(default, rename = "connector")]
+    pub connectors: Vec<ConnectorConfig>,
     /// The preferences of customers who have none, by topic.
     #[serde(default)]
     pub default_preferences: BTreeMap<String, serde_json::Value>,

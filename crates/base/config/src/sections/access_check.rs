@@ -12,6 +12,9 @@ use crate::secret::Secret;
 /// search for a short secret offline.
 pub const IDENTITY_SECRET_CHARACTERS_MIN: usize = 32;
 
+/// The longest name of a connector. It is a part of each message id.
+const CONNECTOR_NAME_BYTES_MAX: usize = 32;
+
 /// A key of the configuration, and the reason to reject its value.
 type Problem = (&'static str, String);
 
@@ -27,6 +30,7 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
         check_secrets(workspace)?;
         check_rules(workspace)?;
         check_sources(workspace)?;
+        check_connectors(workspace)?;
         let invalid =
             |reason| ("aliases", format!("invalid aliases of workspace `{name}`: {reason}"));
         workspace.aliases.check().map_err(invalid)?;
@@ -73,7 +77,7 @@ fn check_secrets(workspace: &WorkspaceConfig) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Checks the privacy policy, and the purposes of tokens that it must have.
+/// Checks the privacy policy, and the purposes of tokens and connectors that it must have.
 fn check_privacy(workspace: &WorkspaceConfig, namespaces: &Namespaces) -> Result<(), Problem> {
     let Some(file) = &workspace.privacy else {
         return Ok(());
@@ -83,8 +87,9 @@ fn check_privacy(workspace: &WorkspaceConfig, namespaces: &Namespaces) -> Result
         ("privacy", format!("{path} of workspace `{}`: {message}", workspace.name))
     };
     let policy = file.policy(namespaces).map_err(invalid)?;
-    let mut purposes = workspace.tokens.iter().flat_map(|token| &token.purposes);
-    purposes.try_for_each(|purpose| policy.check(purpose)).map_err(invalid)
+    let of_tokens = workspace.tokens.iter().flat_map(|token| &token.purposes);
+    let of_connectors = workspace.connectors.iter().flat_map(|connector| &connector.purpose);
+    of_tokens.chain(of_connectors).try_for_each(|purpose| policy.check(purpose)).map_err(invalid)
 }
 
 /// Checks the namespaces, and the files that refer to them.
@@ -105,6 +110,27 @@ fn check_rules(workspace: &WorkspaceConfig) -> Result<(), Problem> {
         let message = format!("{path} of workspace `{name}`: {error}");
         ("identity_rules", message)
     })
+}
+
+/// Checks the names of connectors. Each is a source of its own.
+fn check_connectors(workspace: &WorkspaceConfig) -> Result<(), Problem> {
+    let keys = workspace.write_keys.iter().map(|key| key.name.clone());
+    let tokens = workspace.tokens.iter().map(|token| token.author());
+    let mut sources: BTreeSet<String> = keys.chain(tokens).collect();
+    let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-');
+    for connector in &workspace.connectors {
+        let (name, max) = (&connector.name, CONNECTOR_NAME_BYTES_MAX);
+        let problem = if !(1..=max).contains(&name.len()) || !name.bytes().all(is_allowed) {
+            format!("an invalid name: expected 1 to {max} lower-case letters, digits, `_` or `-`")
+        } else if !sources.insert(name.clone()) {
+            "the name of a key, a token or another connector: choose another name".to_owned()
+        } else {
+            continue;
+        };
+        let message = format!("connector `{name}` of workspace `{}` has {problem}", workspace.name);
+        return Err(("workspace", message));
+    }
+    Ok(())
 }
 
 /// Checks the names of keys and tokens. The name is the source of messages and the author of facts,

@@ -6,6 +6,7 @@ pub(crate) mod aliases;
 pub(crate) mod backup;
 pub(crate) mod changes;
 pub(crate) mod cluster;
+pub(crate) mod connector;
 pub(crate) mod duplicates;
 pub(crate) mod experience;
 pub(crate) mod oauth;

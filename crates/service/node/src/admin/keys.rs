@@ -180,9 +180,14 @@ impl Node {
     /// The id of a new key: the given one, or one derived from the label that no key has.
     fn new_id(&self, workspace: WorkspaceId, request: &NewKeyBody) -> Result<String, Error> {
         let max = Interaction::SOURCE_BYTES_MAX;
+        let workspace_name = &self.local.workspace(workspace)?.name;
+        let is_connector = |id: &str| self.connectors.find(workspace_name, id).is_some();
         if let Some(id) = &request.id {
             if id.is_empty() || id.len() > max {
                 return Err(invalid(format!("invalid `id`: expected 1 to {max} bytes")));
+            }
+            if is_connector(id) {
+                return Err(invalid(format!("invalid `id`: `{id}` is the name of a connector")));
             }
             return Ok(id.clone());
         }
@@ -191,7 +196,7 @@ impl Node {
         let base = slug(&request.name);
         let numbered = (2..).map(|number: usize| format!("{base}-{number}"));
         let mut ids = std::iter::once(base.clone()).chain(numbered);
-        Ok(ids.find(|id| !taken.contains(id.as_str())).unwrap_or(base))
+        Ok(ids.find(|id| !taken.contains(id.as_str()) && !is_connector(id)).unwrap_or(base))
     }
 }
 

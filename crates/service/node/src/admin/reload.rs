@@ -10,7 +10,7 @@ use acquaint_error::Error;
 use acquaint_replica::version;
 use acquaint_telemetry::log;
 
-use crate::Node;
+use crate::{Connector, Node};
 
 impl Node {
     /// Names the sources of the configuration, with the settings that they gave at the start.
@@ -50,12 +50,17 @@ impl Node {
         let mut reloads = self.reloads.lock();
         let Some(sources) = &reloads.sources else { return Ok(Vec::new()) };
         let (read, settings) = sources.load()?;
+        let mut connectors = Connector::all(&read)?;
         log::set_level(&read.log.level)?;
 
         let earlier = self.local.config();
         let mut changes = reloads.in_force.changes_to(&settings);
-        changes.extend(earlier.change_of_workspaces(&read));
         let mut config = Config::clone(&earlier);
+        changes.extend(config.reload_connectors(&read));
+        changes.extend(config.change_of_workspaces(&read));
+        // A new workspace needs a restart.
+        connectors.retain(|one| config.workspaces.iter().any(|known| known.name == one.workspace));
+        self.connectors.replace(connectors);
         config.reload_from(&read);
         reloads.in_force.reload_from(&settings);
         // New limiters have full buckets, so they are replaced only for a reason.

@@ -111,6 +111,7 @@ fn default_workspace() -> WorkspaceConfig {
         identity_secrets: Vec::new(),
         write_keys: Vec::new(),
         tokens: Vec::new(),
+        connectors: Vec::new(),
         default_preferences: BTreeMap::new(),
         orders: OrdersConfig::default(),
         aliases: Default::default(),
@@ -309,9 +310,10 @@ fn compare(
 ) -> Result<(), Error> {
     let name = &known.name;
     let frozen = |setting, detail| Err(StartupError::FrozenSetting { setting, detail }.into());
-    let exact = |namespaces: &Namespaces| namespaces.clone().with_exact_logins();
+    let exact =
+        |namespaces: &Namespaces| namespaces.clone().with_exact_logins().declared().to_vec();
     if let Some(given) = configured.login_addresses
-        && *namespaces != known.namespaces
+        && namespaces.declared() != known.namespaces.declared()
         && exact(namespaces) == exact(&known.namespaces)
     {
         return frozen(
@@ -324,7 +326,8 @@ fn compare(
         );
     }
     if exact(namespaces) != exact(&known.namespaces) {
-        let order: Vec<&str> = known.namespaces.iter().map(|spec| spec.name.as_str()).collect();
+        let order: Vec<&str> =
+            known.namespaces.declared().iter().map(|spec| spec.name.as_str()).collect();
         return frozen(
             "workspace.namespace",
             format!(
@@ -425,7 +428,9 @@ fn warn_of_unknown_sources(node: &Node, configured: &WorkspaceConfig) {
     let Some(workspace) = node.local.workspaces().by_name(&configured.name) else { return };
     let known = node.local.workspaces().access_keys(workspace.id);
     for source in configured.orders.sources.union(&configured.orders.separate) {
-        if source != OrderRules::ALL_SOURCES && !known.iter().any(|(_, key)| key.id == *source) {
+        let is_key = known.iter().any(|(_, key)| key.id == *source);
+        let is_connector = configured.connectors.iter().any(|connector| connector.name == *source);
+        if source != OrderRules::ALL_SOURCES && !is_key && !is_connector {
             tracing::warn!(
                 workspace = %configured.name,
                 source,

@@ -18,7 +18,12 @@ use super::scopes::{FactsRead, FactsWrite, Restore};
 impl Authorized<FactsRead> {
     /// The sources, with their messages by verdict.
     pub fn sources(&self) -> Running<'_, SourcesBody> {
-        Box::pin(self.node.query.list_sources(&self.caller))
+        Box::pin(async move {
+            let mut sources = self.node.query.list_sources(&self.caller).await?;
+            let workspace = self.node.local.workspace(self.caller.workspace)?;
+            self.node.connectors.describe(&workspace.name, &mut sources);
+            Ok(sources)
+        })
     }
 
     /// The facts of the workspace.

@@ -14,6 +14,7 @@
 mod administration;
 mod authorized;
 mod cluster;
+mod connectors;
 mod customers;
 mod erasure;
 mod experience;
@@ -26,6 +27,7 @@ mod service;
 
 pub use authorized::Authorized;
 pub use cluster::{ClusterAccess, NOT_READY};
+pub use connectors::{ConnectorAccess, Delivered, DeliveryError};
 pub use exports::Chunks;
 pub use read::{Reached, Read};
 pub use service::NodeService;

@@ -1,7 +1,7 @@
 //! The sources of messages with their verdicts and notes, and the identity doctor.
 
 use acquaint_api::profiles::FindingBody;
-use acquaint_api::tracking::{RemarkBody, SourceBody};
+use acquaint_api::tracking::{ConnectorBody, RemarkBody, SourceBody};
 use acquaint_api::{Service, ServiceError};
 use maud::{Markup, html};
 
@@ -24,12 +24,43 @@ pub(super) async fn list(service: &impl Service) -> Result<Page, ServiceError> {
         @if list.sources.is_empty() { (empty("No source has sent a message yet.")) }
         @if list.truncated { p.notice.warn { "There are more sources than this list can hold." } }
     };
-    Ok(framed("Verdicts", "The messages of each write key, token and import.", content))
+    Ok(framed("Verdicts", "The messages of each write key, token, connector and import.", content))
 }
 
 fn source(source: &SourceBody) -> Markup {
     let title = html! { (text(&source.name)) " " span.badge { (source.trust) " trust" } };
-    let Some(last) = &source.last_seen else { return card(title, empty("No message yet.")) };
+    card(
+        title,
+        html! { (messages(source)) @if let Some(one) = &source.connector { (connector(one)) } },
+    )
+}
+
+fn connector(connector: &ConnectorBody) -> Markup {
+    let rows = html! {
+        @for events in &connector.events {
+            tr {
+                th scope="row" { span.badge.bad[events.failure.is_some()] { (events.outcome) } }
+                td { (number(events.count)) }
+                td {
+                    @if let Some(failure) = &events.failure { (sentence(failure)) }
+                    small { (minute(&events.last_seen)) }
+                }
+            }
+        }
+    };
+    html! {
+        p {
+            "Connector " @if let Some(preset) = &connector.preset { "for " (preset) " " }
+            "at " code data-url { (connector.url) }
+        }
+        @if !connector.events.is_empty() {
+            (table("Events", &["Outcome", "Events on this node", "Last event, UTC"], rows))
+        }
+    }
+}
+
+fn messages(source: &SourceBody) -> Markup {
+    let Some(last) = &source.last_seen else { return empty("No message yet.") };
     let verdicts = [
         ("Accepted", source.accepted),
         ("Duplicate", source.duplicate),
@@ -39,7 +70,7 @@ fn source(source: &SourceBody) -> Markup {
         @for one in &source.reasons { (remark(html! { span.badge.bad { "rejected" } }, one)) }
         @for one in &source.notes { (remark(html! { span.badge.warn { "note" } }, one)) }
     };
-    let content = html! {
+    html! {
         ul.figures {
             @for (label, count) in verdicts { li { small { (label) } strong { (number(count)) } } }
             li.wide { small { "Last message, UTC" } strong { (minute(last)) } }
@@ -47,8 +78,7 @@ fn source(source: &SourceBody) -> Markup {
         @if !remarks.0.is_empty() {
             (table("Reasons and notes", &["Reason or note", "Messages", "Latest"], remarks))
         }
-    };
-    card(title, content)
+    }
 }
 
 fn remark(badge: Markup, remark: &RemarkBody) -> Markup {

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::HealthBody;
 use acquaint_node::scopes::{ClusterAdmin, Ingest, ProfilesRead, ScopeMarker};
-use acquaint_node::{AccessError, Authorized, Caller, ClusterAccess, Config, Node, OAuthError};
+use acquaint_node::{
+    AccessError, Authorized, Caller, ClusterAccess, Config, ConnectorAccess, Node, OAuthError,
+};
 use axum::http::HeaderMap;
 use prometheus::Registry;
 
@@ -42,6 +44,11 @@ impl NodeAccess {
     /// The configuration in force.
     pub(crate) fn config(&self) -> Arc<Config> {
         self.node.local.config()
+    }
+
+    /// A connector, which checks its senders itself.
+    pub(crate) fn connector(&self, workspace: &str, name: &str) -> Option<ConnectorAccess> {
+        ConnectorAccess::find(&self.node, workspace, name)
     }
 
     /// The health of the node, which is public.

@@ -34,6 +34,8 @@ fn parameter(method: &str, path: &str, name: &str) -> Option<Value> {
         ("/v1/segments/{name}", "name") if method == "delete" => "anniversary".into(),
         (_, "name") if path.starts_with("/v1/measures/") => "nps".into(),
         (_, "name") if path.contains("/segments/") => "cart_left".into(),
+        ("/v1/connectors/{workspace}/{name}", "name") => "example".into(),
+        (_, "name") if path.contains("/traits/") => "city".into(),
         (_, "key") => EMAIL.into(),
         ("/v1/explain", "a") => EMAIL.into(),
         ("/v1/explain", "b") => PHONE.into(),
@@ -69,6 +71,7 @@ fn body(method: &str, path: &str) -> Option<Value> {
         "reason": "two customers with one phone",
     });
     Some(match (method, path) {
+        ("post", "/v1/connectors/{workspace}/{name}") => json!({"id": "evt_1", "type": "ping"}),
         ("post", "/v1/profiles/lookup") => json!({"keys": [EMAIL, PHONE], "interactions": 3}),
         ("put", "/v1/profiles/{key}/preferences/{topic}") => json!({"value": "m"}),
         ("put", "/v1/profiles/{key}/consents/{purpose}") => json!({"granted": true}),

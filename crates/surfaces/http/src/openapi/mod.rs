@@ -43,6 +43,7 @@ pub(crate) fn route<S: Clone + Send + Sync + 'static>() -> OpenApiRouter<S> {
 /// The routes with their OpenAPI descriptions.
 fn documented() -> OpenApiRouter<App> {
     tracking::router()
+        .merge(routes::of_connectors())
         .merge(routes::bounded())
         .merge(routes::administrative())
         .merge(routes::public())
@@ -60,7 +61,7 @@ pub(crate) fn document() -> OpenApi {
                 .description(Some(
                     "A customer-360 profile store. It collects interactions and returns customer profiles. \
                      Tracking calls require a write key, as the Basic user name or as `writeKey` in the body. \
-                     All other calls require a bearer token.",
+                     A connector checks the signature of its system. All other calls require a bearer token.",
                 ))
                 .build(),
         )
@@ -119,6 +120,9 @@ fn schemas() -> utoipa::openapi::Components {
 /// Adds the required credential to each path. Paths outside `/v1` need none.
 fn secure(document: &mut OpenApi) {
     for (path, item) in &mut document.paths.paths {
+        if path.starts_with(routes::connectors::PREFIX) {
+            continue;
+        }
         // A statement about a customer is a message.
         let endings = ["/preferences/{topic}", "/{purpose}", "/statements"];
         let is_statement = endings.iter().any(|ending| path.ends_with(ending));

@@ -5,6 +5,7 @@ mod audit;
 mod backup;
 mod changes;
 mod cluster;
+pub(crate) mod connectors;
 pub(crate) mod console;
 mod context;
 mod docs;
@@ -63,6 +64,7 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(context::read))
         .routes(routes!(lookup::lookup))
         .routes(routes!(timeline::timeline))
+        .routes(routes!(profiles::trait_history))
         .routes(routes!(story::orders))
         .routes(routes!(story::matters))
         .routes(routes!(story::conversations))
@@ -112,6 +114,11 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(retention::preview_retention))
         .routes(routes!(imports::undo_import))
         .routes(routes!(imports::kept_refusals))
+}
+
+/// The routes that other systems call, each with a proof of its own.
+pub(crate) fn of_connectors() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(connectors::deliver, connectors::handshake))
 }
 
 /// The routes of administrators. They respond even if the node is overloaded or not ready.

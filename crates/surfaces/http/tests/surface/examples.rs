@@ -13,7 +13,7 @@ use crate::Surface;
 
 /// The operations that change the members of a cluster. The demo is a single node, so it rejects
 /// them, with these codes.
-pub(crate) const REJECTED: [(&str, &str); 19] = [
+pub(crate) const REJECTED: [(&str, &str); 21] = [
     ("delete /v1/cluster/nodes/{node}", "node_not_found"),
     ("post /v1/cluster/backup", "cluster_conflict"),
     ("post /v1/cluster/groups/{group}/transfer-leader", "node_not_found"),
@@ -26,6 +26,9 @@ pub(crate) const REJECTED: [(&str, &str); 19] = [
     ("post /v1/cluster/nodes/{node}/add-read-replica", "node_not_found"),
     ("post /v1/cluster/nodes/{node}/drain", "node_not_found"),
     ("post /v1/cluster/nodes/{node}/promote", "node_not_found"),
+    // Only its system can call a connector.
+    ("get /v1/connectors/{workspace}/{name}", "unauthorized"),
+    ("post /v1/connectors/{workspace}/{name}", "unauthorized"),
     // The example has the mode `forget`.
     ("delete /v1/erasures/{id}/suppression", "erasure_conflict"),
     // One customer is too few.

@@ -1,0 +1,192 @@
+//! Converts a request to tracking messages.
+//!
+//! - The mapping does not get the credentials of the request, so it cannot store them.
+//! - A message id depends only on the connector and the event, so a retry is a duplicate.
+
+use std::cell::LazyCell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use acquaint_mail::{Company, Mail};
+
+use crate::mapping::{Budget, Value, short_digest};
+use crate::protocol::Format;
+use crate::request::{Field, fields};
+use crate::verifier::TOKEN_PARAMETER;
+use crate::{Effort, Error, Mapping, Protocol, Request};
+
+/// The longest message id. A digest stands for a longer one.
+const MESSAGE_ID_BYTES_MAX: usize = 100;
+/// The headers with credentials, beside that of the protocol.
+const CREDENTIALS: [&str; 3] = ["authorization", "proxy-authorization", "cookie"];
+
+/// The result of a mapping. Without messages and key, the event is ignored.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Event {
+    /// The tracking messages, as JSON.
+    pub messages: Vec<String>,
+    /// The key of the customer whose context the reply has.
+    pub context_key: Option<String>,
+}
+
+/// The mapping of a connector, with its settings.
+pub struct Converter {
+    name: String,
+    protocol: Protocol,
+    mapping: Mapping,
+    options: Value,
+    answer: Option<Mapping>,
+    /// The addresses of the company, if the bodies are mails.
+    company: Option<Company>,
+}
+
+impl Converter {
+    /// The converter of the connector with this name.
+    pub fn new(
+        name: &str,
+        protocol: &Protocol,
+        mapping: Mapping,
+        options: &toml::Table,
+    ) -> Result<Self, Error> {
+        let json = serde_json::to_vec(options).unwrap_or_default();
+        Ok(Self {
+            name: name.to_owned(),
+            protocol: protocol.clone(),
+            mapping,
+            options: Value::parse(&json, &Budget::new(Effort::Full))?,
+            answer: protocol.answer.as_deref().map(Mapping::parse).transpose()?,
+            company: (protocol.body == Format::Mail).then(|| company(options)).transpose()?,
+        })
+    }
+
+    /// The protocol.
+    pub fn protocol(&self) -> &Protocol {
+        &self.protocol
+    }
+
+    /// Converts a request, without checking its sender.
+    pub fn convert(&self, request: &Request, effort: Effort) -> Result<Event, Error> {
+        without_panic(|| {
+            let budget = Budget::new(effort);
+            let Some(body) = self.body(&request.body, &budget)? else {
+                return Ok(Event::default());
+            };
+            let outputs = self.mapping.outputs(self.input(request, body, &budget)?, &budget)?;
+            self.event(&outputs, &request.body, &budget)
+        })
+    }
+
+    /// The body of a successful reply, given the context of the customer if there is one.
+    pub fn reply(&self, context: Option<&str>) -> Result<String, Error> {
+        let Some(answer) = &self.answer else { return Ok(self.protocol.reply.clone()) };
+        without_panic(|| {
+            let budget = Budget::new(Effort::Brief);
+            let input = vec![
+                ("known".into(), Value::Bool(context.is_some())),
+                ("context".into(), Value::text(context.unwrap_or_default(), &budget)?),
+                ("options".into(), self.options.clone()),
+            ];
+            match answer.outputs(Value::object(input, &budget)?, &budget)?.as_slice() {
+                [reply] => Ok(reply.write(&budget)?),
+                _ => Err(failed("`answer` must emit one value")),
+            }
+        })
+    }
+
+    /// The parsed body, unless it has no event.
+    fn body(&self, body: &[u8], budget: &Budget) -> Result<Option<Value>, Error> {
+        if body.trim_ascii().is_empty() {
+            return Ok(None);
+        }
+        if let Some(company) = &self.company {
+            let mail = Mail::parse(body).map_err(|error| Error::Body(error.to_string()))?;
+            let Ok(message) = mail.message(company) else { return Ok(None) };
+            return Ok(Some(Value::parse(message.to_string().as_bytes(), budget)?));
+        }
+        if self.protocol.body == Format::Form {
+            return object(fields(body)?, budget).map(Some);
+        }
+        Value::parse(body, budget).map(Some).map_err(|stop| match stop.into() {
+            Error::Mapping { reason, .. } => Error::Body(reason),
+            limit => limit,
+        })
+    }
+
+    fn input(&self, request: &Request, body: Value, budget: &Budget) -> Result<Value, Error> {
+        let credentials = CREDENTIALS.into_iter().chain(self.protocol.header.as_deref());
+        let mut headers = Vec::with_capacity(request.headers.len());
+        for (name, value) in &request.headers {
+            if !credentials.clone().any(|credential| credential.eq_ignore_ascii_case(name)) {
+                headers.push((name.to_ascii_lowercase().into(), value.into()));
+            }
+        }
+        let mut query = fields(request.query.as_bytes())?;
+        query.retain(|(name, _)| name != TOKEN_PARAMETER);
+        let members = vec![
+            ("body".into(), body),
+            ("headers".into(), object(headers, budget)?),
+            ("options".into(), self.options.clone()),
+            ("query".into(), object(query, budget)?),
+        ];
+        Ok(Value::object(members, budget)?)
+    }
+
+    fn event(&self, outputs: &[Value], body: &[u8], budget: &Budget) -> Result<Event, Error> {
+        let body_digest = LazyCell::new(|| short_digest(body));
+        let mut event = Event::default();
+        for (place, output) in outputs.iter().enumerate() {
+            let members = output.as_object().map_err(|_| output.is_not("a message"))?;
+            if matches!(output.member("type"), Some(Value::Text(kind)) if &**kind == "context") {
+                if self.answer.is_none() {
+                    return Err(failed("the type `context` needs `answer` in the protocol"));
+                }
+                let key = output.member("key").unwrap_or(&Value::Null);
+                event.context_key = Some(key.as_text()?.to_string());
+                continue;
+            }
+            let id = match output.member("messageId") {
+                Some(Value::Text(id)) if !id.is_empty() => id.to_string(),
+                Some(Value::Integer(id)) => id.to_string(),
+                None | Some(Value::Null | Value::Text(_)) => format!("{}:{place}", *body_digest),
+                Some(other) => return Err(other.is_not("a string as `messageId`").into()),
+            };
+            budget.read(id.len())?;
+            let id = ("messageId".into(), Value::text(&self.message_id(&id), budget)?);
+            let message = Value::object([members, &[id]].concat(), budget)?;
+            event.messages.push(message.write(budget)?);
+        }
+        Ok(event)
+    }
+
+    fn message_id(&self, of_vendor: &str) -> String {
+        let whole = format!("{}:{of_vendor}", self.name);
+        if whole.len() <= MESSAGE_ID_BYTES_MAX {
+            return whole;
+        }
+        format!("{}:{}", self.name, short_digest(of_vendor.as_bytes()))
+    }
+}
+
+fn company(options: &toml::Table) -> Result<Company, Error> {
+    let invalid = |reason| Error::Definition(format!("invalid `options.company`: {reason}"));
+    let list = options.get("company").and_then(|list| list.clone().try_into::<Vec<String>>().ok());
+    let expected = "expected a list of the company's addresses or domains";
+    let list = list.ok_or_else(|| invalid(expected.to_owned()))?;
+    Company::new(&list).map_err(|error| invalid(error.to_string()))
+}
+
+fn object(fields: Vec<Field<'_>>, budget: &Budget) -> Result<Value, Error> {
+    let mut members = Vec::with_capacity(fields.len());
+    for (name, value) in fields {
+        members.push((name.into(), Value::text(&value, budget)?));
+    }
+    Ok(Value::object(members, budget)?)
+}
+
+fn failed(reason: &str) -> Error {
+    Error::Mapping { reason: reason.to_owned(), raised: None }
+}
+
+/// Turns a panic into the failure of one event. A run changes nothing that others share.
+fn without_panic<T>(run: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
+    catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|_| Err(failed("internal error")))
+}

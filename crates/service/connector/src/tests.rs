@@ -1,0 +1,81 @@
+//! Tests of protocols and message ids. `tests/sdk/connectors.py` has the signers of others.
+
+#![allow(clippy::unwrap_used)]
+
+use super::*;
+
+const URL: &str = "https://example.com/hook";
+const NOW_S: i64 = 1_800_000_000;
+
+fn protocol(preset: Option<&str>, changes: &str) -> Result<Protocol, Error> {
+    Protocol::new(preset, &changes.parse().unwrap())
+}
+
+fn messages(mapping: &str, request: &Request) -> Vec<serde_json::Value> {
+    let (protocol, mapping) = (Protocol::default(), Mapping::parse(mapping).unwrap());
+    let converter = Converter::new("crm", &protocol, mapping, &toml::Table::new()).unwrap();
+    let event = converter.convert(request, Effort::Brief).unwrap();
+    event.messages.iter().map(|json| json.parse().unwrap()).collect()
+}
+
+#[test]
+fn a_signature_proves_the_secret_the_body_and_the_time() {
+    for preset in presets().into_iter().filter(|preset| *preset != "sendgrid") {
+        let protocol = protocol(Some(preset), "").unwrap();
+        let verifier = Verifier::new(&protocol, &["new", "old"], Some(URL), Some("t")).unwrap();
+        let accepts = |secret, body: &str, sent_s| {
+            let headers = sign(preset, secret, URL, b"a=1", sent_s).unwrap();
+            let request = Request { headers, body: body.into(), ..Request::default() };
+            verifier.verify(&request, NOW_S).is_ok()
+        };
+        assert!(accepts("new", "a=1", NOW_S) && accepts("old", "a=1", NOW_S - 300), "{preset}");
+        assert!(!accepts("other", "a=1", NOW_S), "{preset}");
+        assert!(verifier.verify(&Request::default(), NOW_S).is_err(), "{preset}");
+        let has_token = ["elevenlabs", "mail", "mailchimp"].contains(&preset);
+        assert_eq!(accepts("new", "a=2", NOW_S), has_token, "{preset}");
+        let has_time = ["chatwoot", "stripe", "zendesk"].contains(&preset);
+        for sent_s in [NOW_S - 301, NOW_S + 301, i64::MIN] {
+            assert_eq!(accepts("new", "a=1", sent_s), !has_time, "{preset}");
+        }
+    }
+}
+
+#[test]
+fn a_protocol_that_proves_too_little_is_refused() {
+    for (preset, changes, expected) in [
+        (None, "signature = 'hmac-sha256'", "needs `header`"),
+        (Some("stripe"), "signed = '{timestamp}'", "needs {body}"),
+        (Some("stripe"), "signed = '{body}'", "{timestamp} in `signed`"),
+        (Some("twilio"), "body = 'json'", "{fields} of a form"),
+        (None, "retry_status = 200", "from 400 to 599"),
+        (None, "sign = 1", "unknown field `sign`"),
+    ] {
+        let error = protocol(preset, changes).unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+/// A change of these ids would count the retries during an upgrade twice.
+#[test]
+fn message_ids_depend_on_the_event_only() {
+    let request = Request { body: "{}".into(), ..Request::default() };
+    let messages = messages(r#"{messageId: ("a", 7, null, null, "a" * 100)}"#, &request);
+    let ids: Vec<_> = messages.iter().map(|message| &message["messageId"]).collect();
+    let expected = [
+        "crm:a",
+        "crm:7",
+        "crm:44136fa355b3678a1146ad16f7e8649e:2",
+        "crm:44136fa355b3678a1146ad16f7e8649e:3",
+        "crm:2816597888e4a0d3a36b82b83316ab32",
+    ];
+    assert_eq!(ids, expected);
+}
+
+#[test]
+fn a_mapping_gets_no_credential() {
+    let headers = [("Authorization", "Bearer secret"), ("X-Topic", "paid")];
+    let headers = headers.map(|(name, value)| (name.into(), value.into())).into();
+    let request = Request { headers, query: "token=secret&shop=1".into(), body: "{}".into() };
+    let seen = &messages("{seen: (.headers + .query)}", &request)[0]["seen"];
+    assert_eq!(*seen, serde_json::json!({"x-topic": "paid", "shop": "1"}));
+}

@@ -1,0 +1,197 @@
+//! Connectors on a real node: protocols, an operator's mapping, failures, reload and calls.
+
+#![allow(clippy::unwrap_used)]
+
+use std::process::Command;
+
+use acquaint_testing::{
+    ImportOptions, Server, ServerOptions, TOKEN, binary, import, repository, run_command,
+    sdk_cache, skip,
+};
+use serde_json::{Value, json};
+
+const VENDORS: &str = r#"connector = [
+  { name = "chatwoot", preset = "chatwoot", secret = "signing-secret" },
+  { name = "intercom", preset = "intercom", secret = "signing-secret" },
+  { name = "shopify", preset = "shopify", secret = "signing-secret" },
+  { name = "stripe", preset = "stripe", secret = "newer-secret", previous_secrets = ["signing-secret"] },
+  { name = "twilio", preset = "twilio", secret = "signing-secret", url = "https://example.com/sms#rp=all" },
+  { name = "typeform", preset = "typeform", secret = "signing-secret" },
+  { name = "whatsapp", preset = "whatsapp", secret = "signing-secret", verify_token = "verify-me" },
+  { name = "zendesk", preset = "zendesk", secret = "signing-secret" },
+  { name = "sendgrid", preset = "sendgrid", secret = """
+-----BEGIN PUBLIC KEY-----
+MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEsuG3wXrpMRlbg1pRUwge62N2Shzb
+0GM8SbHa4pXs/xPmwEQTE6PrzPIzoaKq11jDh9oamBfeouajukmJshh9RA==
+-----END PUBLIC KEY-----""" },
+]"#;
+
+const OWN: &str = r#"privacy = "privacy.toml"
+connector = [
+  { name = "crm", mapping = "crm.jq", secret = "url-secret", url = "https://example.com/crm?token=url-secret" },
+  { name = "calls", preset = "elevenlabs", secret = "url-secret", purpose = "voice" },
+  { name = "mail", preset = "mail", secret = "url-secret", options = { company = ["shop.example"] } },
+]"#;
+
+const MAPPING: &str = r#".body
+| if .kind == "booked" then
+    {type: "track", event: .name, messageId: .id, context: {traits: {email, phone}}}
+  elif .kind == "broken" then error(.email)
+  elif .kind == "endless" then range(1e18) | {}
+  else empty end"#;
+
+async fn start() -> Server {
+    let sections = "[log]\nslow_request_ms = 1";
+    let options = ServerOptions { workspace: OWN, sections, ..ServerOptions::default() };
+    let mut server = Server::prepare(&options);
+    write(&server, "crm.jq", MAPPING);
+    write(&server, "privacy.toml", "[purpose.voice]\nfields = ['traits.firstName']");
+    server.restart().await;
+    server
+}
+
+fn write(server: &Server, file: &str, text: &str) {
+    std::fs::write(server.dir().join(file), text).unwrap();
+}
+
+async fn post(server: &Server, name: &str, token: &str, body: String) -> (u16, Value) {
+    let url = server.url(&format!("/v1/connectors/tests/{name}?token={token}"));
+    let response = server.http().post(url).body(body).send().await.unwrap();
+    let status = response.status().as_u16();
+    assert_eq!(response.headers().contains_key("retry-after"), status == 503);
+    (status, response.json().await.unwrap())
+}
+
+async fn deliver(server: &Server, event: &Value) -> u16 {
+    post(server, "crm", "url-secret", event.to_string()).await.0
+}
+
+async fn page(server: &Server, path: &str) -> String {
+    let response = server.http().get(server.url(path)).bearer_auth(TOKEN).send().await.unwrap();
+    response.text().await.unwrap()
+}
+
+fn booking() -> Value {
+    let (email, phone) = ("ada@example.com", "+12015550100");
+    json!({"kind": "booked", "id": u64::MAX, "name": "Table Booked", "email": email, "phone": phone})
+}
+
+#[tokio::test]
+async fn the_signers_of_others_are_accepted() {
+    if !sdk_cache().join("signers.installed").is_file() {
+        return skip("sdk-signers", "not installed; run `make sdk`");
+    }
+    let server = Server::start(&ServerOptions { workspace: VENDORS, ..Default::default() }).await;
+    let mut python = Command::new(sdk_cache().join("python-newest/bin/python"));
+    python.arg(repository().join("tests/sdk/connectors.py"));
+    let output = python.arg(server.url("/v1/connectors/tests")).output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+
+    let handshake = "/v1/connectors/tests/whatsapp?hub.challenge=1158&hub.verify_token";
+    assert_eq!(page(&server, &format!("{handshake}=verify-me")).await, "1158");
+    assert_eq!(server.get(&format!("{handshake}=other")).await.0, 401);
+    let head = server.http().head(server.url("/v1/connectors/tests/intercom"));
+    assert_eq!(head.send().await.unwrap().status(), 200);
+}
+
+#[tokio::test]
+async fn each_outcome_is_counted_without_its_data() {
+    let mut server = start().await;
+    assert_eq!(post(&server, "crm", "wrong", booking().to_string()).await.0, 401);
+    assert_eq!(post(&server, "none", "url-secret", booking().to_string()).await.0, 401);
+    assert_eq!(server.get("/v1/profiles/email:ada@example.com").await.0, 404);
+    assert_eq!(post(&server, "crm", "url-secret", "ada@example.com".to_owned()).await.0, 400);
+    for (event, status) in [
+        (booking(), 200),
+        (booking(), 200),
+        (json!({"kind": "other", "padding": "x".repeat(100_000)}), 200),
+        (json!({"kind": "endless"}), 503),
+        (json!({"kind": "booked", "name": "By Nobody"}), 503),
+        (json!({"kind": "broken", "email": "ada@example.com"}), 503),
+    ] {
+        assert_eq!(deliver(&server, &event).await, status, "{}", event["kind"]);
+    }
+
+    let (_, list) = server.get("/v1/sources").await;
+    let crm = list["sources"].as_array().unwrap().iter().find(|one| one["name"] == "crm").unwrap();
+    assert_eq!([&crm["accepted"], &crm["duplicate"], &crm["rejected"]], [1, 1, 1]);
+    assert_eq!(crm["connector"]["url"], "https://example.com/crm");
+    let events = crm["connector"]["events"].as_array().unwrap().iter();
+    let counts: Value =
+        events.map(|one| (one["outcome"].as_str().unwrap(), one["count"].clone())).collect();
+    assert_eq!(
+        counts,
+        json!({"stored": 2, "ignored": 1, "unauthorized": 1, "invalid": 1, "failed": 3})
+    );
+    let metrics = page(&server, "/metrics").await;
+    assert!(metrics.contains(r#"{connector="crm",outcome="failed",workspace="tests"} 3"#));
+    for text in [list.to_string(), metrics, server.log()] {
+        assert!(!text.contains("url-secret") && !text.contains("ada@"), "{text}");
+    }
+
+    server.kill_nine();
+    server.restart().await;
+    let by_phone = "/v1/profiles/phone:+12015550100/timeline";
+    assert!(page(&server, by_phone).await.contains("crm:18446744073709551615"));
+    run_command(&server, &["facts", "add", "revoke", "crm", "--reason", "leak"]).unwrap();
+    assert!(!page(&server, by_phone).await.contains("Table Booked"));
+}
+
+#[tokio::test]
+async fn a_reload_changes_and_removes_connectors() {
+    let server = start().await;
+    let (broken, reload) =
+        (json!({"kind": "broken"}), || run_command(&server, &["config", "reload"]));
+    write(&server, "crm.jq", "\nenv");
+    assert!(reload().unwrap_err().contains("crm.jq: invalid mapping: line 2"));
+    assert_eq!(deliver(&server, &broken).await, 503);
+    write(&server, "crm.jq", "empty");
+    reload().unwrap();
+    assert_eq!(deliver(&server, &broken).await, 200);
+    server.configure(&ServerOptions::default());
+    reload().unwrap();
+    assert_eq!(deliver(&server, &broken).await, 401);
+}
+
+#[tokio::test]
+async fn a_call_gets_what_its_purpose_sees_of_one_customer() {
+    let server = start().await;
+    let people = [("Ada", "+12015550100"), ("Bob", "+12015550101"), ("Cleo", "+12015550101")];
+    let people = people.map(|(name, phone)| {
+        let traits = json!({"firstName": name, "lastName": "Hidden", "phone": phone});
+        json!({"type": "identify", "userId": format!("user-{name}"), "traits": traits})
+    });
+    import(&server, &people, ImportOptions { batch_messages: 3, in_flight: 1 }).await;
+    let call = async |number: Option<&str>| {
+        let body = json!({"caller_id": number}).to_string();
+        let (status, reply) = post(&server, "calls", "url-secret", body).await;
+        assert_eq!(status, 200, "{reply}");
+        reply["dynamic_variables"].clone()
+    };
+    let ada = call(Some("+12015550100")).await.to_string();
+    assert!(ada.contains("Ada") && !ada.contains("Hidden"), "{ada}");
+    for number in [Some("+12015550101"), Some("+12015550199"), Some("anonymous"), Some(""), None] {
+        assert_eq!(call(number).await, json!({"customer_known": false, "customer_context": ""}));
+    }
+}
+
+#[tokio::test]
+async fn a_raw_mail_is_a_conversation() {
+    let server = start().await;
+    let mail = "From: ada@example.com\r\nTo: help@shop.example\r\nMessage-ID: <1@example.com>\r\n\
+                Date: Mon, 5 Jan 2026 10:00:00 +0000\r\nSubject: Parcel\r\n\r\nWhere is it?\r\n";
+    assert_eq!(post(&server, "mail", "url-secret", mail.to_owned()).await.0, 200);
+    let conversations = page(&server, "/v1/profiles/email:ada@example.com/conversations").await;
+    assert!(conversations.contains("Where is it?"), "{conversations}");
+}
+
+#[test]
+fn a_preset_is_tried_without_a_node() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let form = "MessageSid=SM1&From=%2B12015550100&Body=Hello&SmsStatus=received\n";
+    std::fs::write(&file, form).unwrap();
+    let mut command = Command::new(binary());
+    let output = command.args(["connector", "try", "twilio"]).arg(file.path()).output().unwrap();
+    let message: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(message["messageId"].as_str().unwrap().starts_with("twilio:SM1"), "{message}");
+}
