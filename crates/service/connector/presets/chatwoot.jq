@@ -1,0 +1,98 @@
+# Chatwoot: conversations with notes and ratings, and contacts.
+#
+# Each installation counts its contacts from 1. The option `installation` keeps two apart.
+
+# A visitor can type any name and address. One address alone joins no two customers.
+def person($system):
+  (if (.email // "") != "" then {email} else {phone: .phone_number} end) as $address
+  | customer($system; .id; $address + {nickname: .name});
+
+def channel:
+  {Email: "email", Sms: "sms", TwilioSms: "sms", Whatsapp: "whatsapp", FacebookPage: "social",
+   Instagram: "social"}[.channel // "" | ltrimstr("Channel::")] // "chat";
+
+def instant: if type == "number" then from_seconds else . end;
+
+# The input of `track` for a conversation. Its bare number could be that of a ticket elsewhere.
+def step($system; $id; $time; $properties):
+  {
+    $id,
+    time: ($time | instant),
+    customer: (.meta.sender | person($system)),
+    channel: channel,
+    properties: ({conversation_id: "\($system)-\(.id)"} + $properties)
+  };
+
+def is_automatic:
+  .message_type == "template"
+  or .content_attributes.automation_rule_id
+  or .additional_attributes.campaign_id;
+
+# An echo is a reply that an employee wrote in the app of the channel.
+def side($options):
+  if .message_type == "incoming" then "customer"
+  elif is_automatic then "bot"
+  elif .sender.type == "user" then .sender.id | staff_side($options)
+  elif .content_attributes.external_echo then "agent"
+  else "bot"
+  end;
+
+def message($system; $options):
+  select(.message_type != "activity")
+  | . as $message
+  | side($options) as $side
+  | {
+      text: ((.content | present | clipped) // "[\(.attachments[0].file_type // "attachment")]"),
+      subject: .conversation.additional_attributes.mail_subject,
+      agent_name: (if $side == "agent" then .sender.name else null end)
+    } as $words
+  | def sent($properties):
+      .conversation | step($system; "message:\($message.id)"; $message.created_at; $properties);
+    if .private then sent($words + {internal: true}) | track("Note Added")
+    elif .content_type == "input_csat" then
+      sent({}) | .properties = {survey: "csat"} | track("Survey Sent")
+    elif $side == "customer" then sent($words + {from: $side}) | track("Message Received")
+    else sent($words + {from: $side}) | track("Message Sent")
+    end;
+
+# The question is updated with the score, and again with a comment. Both updates must give the same
+# answer, so the comment is an event of its own, and the contact has no traits.
+def rating($system):
+  . as $message
+  | .content_attributes.submitted_values.csat_survey_response as $answer
+  | select($answer.rating)
+  | .conversation
+  | .meta.sender |= {id}
+  | def answered($id; $properties):
+      step($system; "rating:\($message.id):\($id)"; $message.created_at; $properties)
+      | .channel = "survey";
+    ( answered($answer.rating; {survey: "csat", score: $answer.rating, touchpoint: "support"})
+      | track("Survey Answered")
+    ),
+    ( ($answer.feedback_message | present | clipped) as $comment
+      | answered($comment | hash; {$comment})
+      | track("Survey Commented")
+    );
+
+def ending($system):
+  select(.status == "resolved")
+  | (.updated_at // .timestamp) as $time
+  | step($system; "end:\(.id):\($time)"; $time; {})
+  | track("Conversation Ended");
+
+# Each visit updates a contact. Only a new address is news.
+def new_address($system):
+  (.changed_attributes // [] | add) as $changed
+  | select($changed.email or $changed.phone_number)
+  | {time: $changed.updated_at.current_value, customer: person($system)}
+  | identify;
+
+.options as $options
+| ($options.installation // "chatwoot") as $system
+| .body
+| if .event == "message_created" then message($system; $options)
+  elif .event == "message_updated" and .content_type == "input_csat" then rating($system)
+  elif .event == "conversation_status_changed" then ending($system)
+  elif .event == "contact_updated" then new_address($system)
+  else empty
+  end

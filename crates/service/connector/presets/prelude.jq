@@ -1,0 +1,73 @@
+# The definitions that every mapping can use.
+
+# The input, unless it is null or an empty text.
+def present: select(. != null and . != "");
+
+# An object without the members that are not present.
+def compact: map_values(present);
+
+# The time of a number of seconds since 1970, which can be a text.
+def from_seconds: if . == null then null else tonumber | floor | todate end;
+
+# The start of a text, so that its message stays within the size limit.
+def clipped: .[:4000];
+
+# The context that names a customer by traits such as `email` and `phone`.
+def customer($traits): {traits: ($traits | compact)};
+
+# The same with the ids that a system has for the customer.
+def customer($system; ids; $traits):
+  {
+    externalIds: [ids | present | {type: "vendor_id", id: "\($system):\(.)"}],
+    traits: ($traits | compact)
+  };
+
+def names_customer: .traits.email or .traits.phone or .externalIds[0];
+
+# An event, from {id, time, customer, channel, properties}. Without a customer there is none.
+def track($event):
+  select(.customer | names_customer)
+  | {
+      type: "track",
+      event: $event,
+      messageId: .id,
+      timestamp: .time,
+      channel: (.channel // "server"),
+      context: .customer,
+      properties: (.properties // {} | compact)
+    };
+
+# The traits of a customer, from {time, customer}. The id follows from the content, because a
+# record can change twice in one second.
+def identify:
+  select(.customer | names_customer)
+  | {
+      type: "identify",
+      messageId: "customer:\(hash)",
+      timestamp: .time,
+      traits: .customer.traits,
+      context: {externalIds: (.customer.externalIds // [])}
+    };
+
+# A decision on a purpose, from the input of `track`. A grant without a time lifts no refusal.
+def consent($purpose; $granted):
+  if $granted and .time == null then .customer.undated = true else . end
+  | .properties = {purpose: $purpose, granted: $granted}
+  | track("Consent Updated");
+
+# The input of `track`, unless its time is before the option `imported_until`.
+def unless_imported($options):
+  select(
+    $options.imported_until == null or (.time | fromdate) >= ($options.imported_until | fromdate)
+  );
+
+# The id that `acquaint import` gives to a partial refund. With it, the first refund of an order is
+# the same as the imported one.
+def first_refund_id: "part";
+
+# The side of a member of the staff with this id. The option `bots` lists the accounts of programs.
+def staff_side($options):
+  tostring as $id | if any($options.bots[]?; tostring == $id) then "bot" else "agent" end;
+
+# A short text as a command: `Stop!` is `stop`.
+def keyword: . // "" | ascii_downcase | trim | rtrimstr(".") | rtrimstr("!");

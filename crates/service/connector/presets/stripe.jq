@@ -1,0 +1,147 @@
+# Stripe: payments, refunds, subscriptions and customers.
+#
+# A shop reports the same purchase under another id, and so do a charge and its invoice. The option
+# `orders` therefore names the one kind of object that is an order.
+
+def orders_option:
+  .orders // "none"
+  | if IN("none", "charges", "invoices") then .
+    else error("unknown option `orders`: expected none, charges or invoices")
+    end;
+
+# Stripe writes ISK and UGX with two decimals, although they have none.
+def minor_units:
+  if test("^(bif|clp|djf|gnf|jpy|kmf|krw|mga|pyg|rwf|vnd|vuv|xaf|xof|xpf)$") then 1
+  elif test("^(bhd|jod|kwd|omr|tnd)$") then 1000
+  else 100
+  end;
+
+def money($minor): $minor / (.currency | minor_units);
+def currency: .currency | ascii_upcase;
+
+def payer:
+  (.customer_email // .receipt_email // .billing_details.email) as $email
+  | customer("stripe"; .customer; {$email});
+
+# The input of `track` for the object of an event.
+def step($event; $properties):
+  {id: $event.id, time: ($event.created | from_seconds), customer: payer, properties: $properties};
+
+# A charge has the id and the time that it has in an imported export of payments.
+def charge($orders):
+  select(.captured)
+  | money(.amount_captured // .amount) as $amount
+  | if $orders == "charges" then
+      step(.; {order_id: .id, revenue: $amount, currency: currency, description})
+      | track("Order Completed")
+    else
+      step(.; {payment_id: .id, amount: $amount, currency: currency, description})
+      | track("Payment Charged")
+    end;
+
+def failure:
+  step(.; {
+    payment_id: .id,
+    invoice_id: .invoice,
+    amount: money(.amount),
+    currency: currency,
+    reason: (.failure_message // .failure_code)
+  })
+  | track("Payment Failed");
+
+# A charge has the sum of its refunds. The release of an uncaptured one returns no money.
+def refund($event; $orders; $options):
+  ($event.data.previous_attributes.amount_refunded // 0) as $earlier
+  | select(.captured and .amount_refunded > $earlier)
+  | {refund_amount: money(.amount_refunded - $earlier), currency: currency} as $money
+  | if $orders == "charges" then
+      (if $earlier == 0 then first_refund_id else $event.id end) as $refund_id
+      | step($event; $money + {order_id: .id, $refund_id})
+      | unless_imported($options)
+      | track("Order Refunded")
+    else
+      step($event; $money + {payment_id: .id}) | track("Payment Refunded")
+    end;
+
+# Any other invoice, such as that of a trial, only gives the address of its customer.
+def invoice($event; $orders):
+  if $orders == "invoices" and .amount_paid > 0 then
+    step($event; {
+      invoice_id: .id,
+      invoice_number: .number,
+      subscription_id: (.parent.subscription_details.subscription // .subscription),
+      revenue: money(.amount_paid),
+      currency: currency,
+      products: [.lines.data[]? | {name: .description, quantity} | compact]
+    })
+    | track("Invoice Paid")
+  else
+    {time: (.created | from_seconds), customer: payer} | identify
+  end;
+
+# A credit to the customer's balance is no refund: it lowers what the next invoice collects.
+def credit_note($event):
+  select(.type == "post_payment" and .customer_balance_transaction == null)
+  | step($event; {
+      invoice_id: .invoice,
+      refund_id: .id,
+      refund_amount: money(.amount),
+      currency: currency,
+      reason
+    })
+  | track("Credit Note Issued");
+
+def is_running: .status == "active" or .status == "trialing";
+
+def name_of_update($before):
+  if $before.status == "incomplete" then select(is_running) | "Subscription Started"
+  elif $before | has("cancel_at") or has("cancel_at_period_end") then
+    if .cancel_at or .cancel_at_period_end then "Cancellation Requested"
+    else "Cancellation Withdrawn"
+    end
+  elif $before.plan or $before.quantity then "Subscription Changed"
+  else empty
+  end;
+
+# A subscription whose first payment never succeeds neither starts nor ends.
+def name_of_change($event):
+  ($event.type | ltrimstr("customer.subscription.")) as $change
+  | if $change == "created" then select(is_running) | "Subscription Started"
+    elif $change == "updated" then name_of_update($event.data.previous_attributes // {})
+    elif $change == "deleted" and .status != "incomplete_expired" then "Subscription Cancelled"
+    elif $change == "paused" then "Subscription Paused"
+    elif $change == "resumed" then "Subscription Resumed"
+    else empty
+    end;
+
+def subscription($event):
+  name_of_change($event) as $name
+  | step($event; {
+      subscription_id: .id,
+      plan: (.items.data[0].price | .nickname // .lookup_key // .id),
+      ends_at: (.cancel_at | from_seconds),
+      reason: (.cancellation_details | .comment // .feedback // .reason)
+    })
+  | track($name);
+
+# The name on a bill can be that of a company, and must not replace the name from a shop.
+def contact($event; $orders):
+  ({email, phone} + if $orders == "charges" then {name} else {billing_name: .name} end) as $traits
+  | {time: ($event.created | from_seconds), customer: customer("stripe"; .id; $traits)}
+  | identify;
+
+.options as $options
+| ($options | orders_option) as $orders
+| .body as $event
+| ($event.type // "") as $type
+| select($event.livemode != false or $options.test)
+| $event.data.object
+| if $type == "charge.succeeded" or $type == "charge.captured" then charge($orders)
+  elif $type == "charge.failed" then failure
+  elif $type == "charge.refunded" then refund($event; $orders; $options)
+  elif $type == "invoice.paid" then invoice($event; $orders)
+  elif $type == "credit_note.created" and $orders == "invoices" then credit_note($event)
+  elif $type | startswith("customer.subscription.") then subscription($event)
+  elif $type == "customer.created" or $type == "customer.updated" then contact($event; $orders)
+  else empty
+  end

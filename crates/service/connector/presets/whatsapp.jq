@@ -1,0 +1,99 @@
+# WhatsApp's Cloud API: messages, calls and marketing preferences.
+#
+# A user with a user name can hide the number, and then has only an id. The id of a message encodes
+# the number, so only its hash is stored.
+
+def purpose: "whatsapp_marketing";
+def error_of_stopped_marketing: 131050;
+
+def phone: strings | select(test("^[0-9]+$")) | "+\(.)";
+
+# The user with this number or id, completed from the contacts of the same change.
+def person($contacts; $number; $user_id):
+  ($contacts[$user_id // ""] // $contacts[$number // ""]) as $contact
+  | customer("whatsapp"; $user_id // $contact.user_id; {
+      phone: (($number | phone) // ($contact.wa_id | phone) // null),
+      nickname: $contact.profile.name
+    });
+
+def contacts_by_key:
+  [.contacts[]? | {key: (.wa_id, .user_id | present), value: .}] | from_entries;
+
+# The input of `track` for an item with an id and a time.
+def step($customer; $properties):
+  {
+    id: ([.id, .status] | hash),
+    time: (.timestamp | from_seconds),
+    $customer,
+    channel: "whatsapp",
+    $properties
+  };
+
+def text:
+  .text.body
+  // .button.text
+  // (.interactive | .button_reply.title // .list_reply.title)
+  // (.image // .video // .document).caption
+  // "[\(.type)]"
+  | clipped;
+
+def is_speech:
+  .group_id == null
+  and (.type | IN("reaction", "system", "edit", "revoke", "request_welcome") | not);
+
+def incoming($contacts):
+  select(is_speech)
+  | step(person($contacts; .from; .from_user_id); {from: "customer", text: text})
+  | if .properties.text | keyword | IN("stop", "stop promotions", "unsubscribe") then
+      consent(purpose; false)
+    else track("Message Received")
+    end;
+
+# An echo is a message that an employee wrote in the WhatsApp Business app.
+def echo($contacts):
+  select(is_speech)
+  | step(person($contacts; .to; .to_user_id); {from: "agent", text: text})
+  | track("Message Sent");
+
+# A status has no text, and does not tell an employee from a bot. Templates are no service.
+def status($contacts; $options):
+  select(.recipient_type != "group")
+  | person($contacts; .recipient_id; .recipient_user_id) as $customer
+  | if any(.errors[]?; .code == error_of_stopped_marketing) then
+      step($customer; {}) | consent(purpose; false)
+    elif .status == "failed" then
+      step($customer; {reason: .errors[0].title}) | track("Notification Failed")
+    elif .status == "sent" and .pricing.category == "service" and $options.agents_reply then
+      step($customer; {from: "agent"}) | track("Message Sent")
+    elif .status == "delivered" then step($customer; {}) | track("Message Delivered")
+    else empty
+    end;
+
+def call($contacts):
+  select(.event == "terminate")
+  | (.direction == "USER_INITIATED") as $is_inbound
+  | (if .duration > 0 then "Call Completed" elif $is_inbound then "Call Missed" else empty end)
+    as $name
+  | (if $is_inbound then person($contacts; .from; .from_user_id)
+     else person($contacts; .to; .to_user_id)
+     end) as $customer
+  | (if $is_inbound then "inbound" else "outbound" end) as $direction
+  | step($customer; {$direction, duration_seconds: .duration})
+  | track($name);
+
+def preference($contacts):
+  select(.category == "marketing_messages" and (.value | IN("stop", "resume", "signup")))
+  | (.value != "stop") as $granted
+  | step(person($contacts; .wa_id; .user_id); {}) + {id: hash}
+  | consent(purpose; $granted);
+
+.options as $options
+| .body.entry[]?.changes[]?
+| select(.field | IN("messages", "smb_message_echoes", "calls", "user_preferences"))
+| .value
+| contacts_by_key as $contacts
+| (.messages[]? | incoming($contacts)),
+  (.message_echoes[]? | echo($contacts)),
+  (.statuses[]? | status($contacts; $options)),
+  (.calls[]? | call($contacts)),
+  (.user_preferences[]? | preference($contacts))

@@ -1,0 +1,92 @@
+# Zendesk: tickets with comments and ratings, and the addresses of their requesters.
+#
+# A ticket names only the id of its requester. An event of this user joins the id with an address.
+
+def system_user: "-1";
+
+def channel:
+  {mail: "email", email: "email", voice: "phone", chat: "chat", native_messaging: "chat",
+   sms: "sms", whatsapp: "whatsapp"}[.detail.via.channel // "" | ascii_downcase] // "help_desk";
+
+# The input of `track` for a step of the ticket.
+def step($properties):
+  {
+    id,
+    time,
+    customer: customer("zendesk"; .detail.requester_id; {}),
+    channel: channel,
+    properties: ({ticket_id: "\(.detail.id)"} + $properties)
+  };
+
+def is_solved: . // "" | ascii_downcase | IN("solved", "closed", "archived", "deleted", "scrubbed");
+
+def opening:
+  .detail as $ticket
+  | (($ticket.submitter_id // $ticket.requester_id) == $ticket.requester_id) as $is_own
+  | step({
+      subject: $ticket.subject,
+      text: (if $ticket.is_public == false then null else $ticket.description | clipped end),
+      from: (if $is_own then "customer" else "agent" end)
+    })
+  | .time = $ticket.created_at
+  | track("Ticket Opened");
+
+def solution: step({subject: .detail.subject}) | .id += ":solved" | track("Ticket Solved");
+
+def side($options):
+  if "\(.id)" == system_user then "bot"
+  elif .is_staff then .id | staff_side($options)
+  else "customer"
+  end;
+
+# The first comment is the description, which the opening has.
+def is_description:
+  .event.comment as $comment
+  | .detail
+  | $comment.body == .description
+    or (.updated_at == .created_at and "\($comment.author.id)" == "\(.submitter_id)");
+
+def comment($options):
+  .event.comment as $comment
+  | ($comment.author | side($options)) as $side
+  | {
+      text: ($comment.body | clipped),
+      agent_name: (if $side == "agent" then $comment.author.name else null end)
+    } as $words
+  | if $comment.is_public != true then step($words + {internal: true}) | track("Note Added")
+    elif is_description then empty
+    else step($words + {from: $side, subject: .detail.subject}) | track("Ticket Replied")
+    end;
+
+def change_of_status:
+  if (.event.current | is_solved) == (.event.previous | is_solved) then empty
+  elif .event.current | is_solved then solution
+  else step({subject: .detail.subject}) | track("Ticket Reopened")
+  end;
+
+# The scores are those of an imported export.
+def rating($options):
+  .event.satisfaction_score as $rating
+  | ($rating.score // "" | ascii_downcase) as $word
+  | (if $word | startswith("good") then 5 elif $word | startswith("bad") then 1 else empty end)
+    as $score
+  | step({survey: "csat", $score, touchpoint: "support", text: ($rating.comment | clipped)})
+  | unless_imported($options)
+  | track("Survey Answered");
+
+def user:
+  select(.detail.role // "" | test("^end.?user$"; "i"))
+  | ((.event.identity | select(.type == "phone_number") | .value) // null) as $phone
+  | {time, customer: customer("zendesk"; .detail.id; {email: .detail.email, $phone})}
+  | identify;
+
+.options as $options
+| .body
+| (.type // "" | ltrimstr("zen:event-type:") | ltrimstr("zen:event-type/")) as $type
+| if $type == "ticket.created" then opening, (select(.detail.status | is_solved) | solution)
+  elif $type == "ticket.comment_added" then comment($options)
+  elif $type == "ticket.status_changed" then change_of_status
+  elif $type == "ticket.csat_received" then rating($options)
+  elif $type | IN("user.created", "user.identity_created", "user.identity_changed") then user
+  else empty
+  end
