@@ -52,6 +52,12 @@ const SUBCOMMANDS: &[Subcommand] = &[
         settings: "BENCH_PROFILES BENCH_SECONDS BENCH_ONLY=operations",
     },
     Subcommand {
+        name: "connectors",
+        task: Task::Set(Mode::Connectors),
+        summary: "processor time of a webhook beside that of a single message",
+        settings: "BENCH_PROFILES BENCH_ROUNDS",
+    },
+    Subcommand {
         name: "peers",
         task: Task::Set(Mode::Peers),
         summary: "the five main ratios to PostgreSQL and etcd, with short turns",
@@ -140,6 +146,12 @@ const SUBCOMMANDS: &[Subcommand] = &[
         task: Task::Script("benches/imports.py"),
         summary: "memory and rate of an import",
         settings: "[ROWS]...",
+    },
+    Subcommand {
+        name: "recall",
+        task: Task::Script("benches/recall.py"),
+        summary: "hits and time of a search in one history, beside SQLite's BM25",
+        settings: "[LOCOMO]",
     },
     Subcommand {
         name: "segments",

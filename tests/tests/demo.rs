@@ -38,6 +38,8 @@ fn the_demo_runs_to_its_end() {
     assert!(text.contains(&again), "{again} is missing: {text}");
     assert!(text.contains("(inferred "), "an inferred preference is in force: {text}");
     assert!(text.contains("Send a replacement") && text.contains("1 cancelled"), "{text}");
+    let of_connectors = ["vendor_id:zendesk:900", "sms marketing: refused", "9 orders"];
+    assert!(of_connectors.iter().all(|words| text.contains(words)), "{text}");
     let row = |name| text.lines().find(|line| line.starts_with(name)).unwrap_or_default();
     assert!(row("nps ").contains(" +") && row("promise_overdue ").contains(" members"), "{text}");
     assert!(!text.contains("no predicted lifetime value"), "{text}");

@@ -39,6 +39,7 @@ pub mod store;
 mod sustained;
 mod variants;
 mod versus;
+mod webhooks;
 
 use options::{Mode, Options};
 
@@ -52,6 +53,7 @@ pub(crate) async fn run(mode: Mode, arguments: &[String]) -> Result<(), String> 
         Mode::Conversation => conversation::run(&options).await,
         Mode::Growth => growth::run(&options).await,
         Mode::Costs => costs::run(&options).await,
+        Mode::Connectors => webhooks::run(&options).await,
         Mode::Peers => versus::run(&options).await,
         Mode::Sustained => sustained::run(&options).await,
         Mode::Sizes => sizes::run(&options).await,

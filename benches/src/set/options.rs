@@ -14,6 +14,7 @@ pub enum Mode {
     Conversation,
     Growth,
     Costs,
+    Connectors,
     Peers,
     Sustained,
     Sizes,
@@ -80,6 +81,7 @@ impl Options {
                 (100_000.0, 1.0, 3.0)
             }
             Mode::Costs => (100_000.0, 10.0, 1.0),
+            Mode::Connectors => (10_000.0, 1.0, 3.0),
             Mode::Quick => (20_000.0, 2.0, 3.0),
             Mode::Compare => (20_000.0, 0.5, 20.0),
             Mode::Conversation | Mode::Variants => (4_000.0, 1.0, 3.0),

@@ -5,6 +5,7 @@
 //! - It is safe to repeat: messages that the store already has count as duplicates.
 //! - The sample ends at the first run on a store.
 
+mod connectors;
 mod population;
 
 use std::io::ErrorKind;
@@ -88,6 +89,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         data_dir: arguments.data_dir.clone(),
         listen: address,
         disk_free_bytes_min: DISK_FREE_BYTES_MIN,
+        workspaces: vec![connectors::workspace(address)?],
         ..Config::default()
     };
     // The batches of the import take seconds in a build for development.
@@ -191,8 +193,17 @@ async fn show(
     population::define(client).await?;
     load(client, &sample).await?;
     let showcase = &sample.showcase;
-    print(&format!("3. looking up {} by {} identifiers\n", showcase.name, showcase.keys.len()))?;
-    let id = same_profile(client, &showcase.keys).await?;
+    let mut keys = showcase.keys.clone();
+    // The sample of 2025 has no end from which the times of the webhooks could follow.
+    if let Some(end) = end {
+        let count = connectors::send(client.address(), showcase, end).await?;
+        print(&format!(
+            "   and {count} signed webhooks as from Shopify, Stripe, Zendesk and Twilio\n"
+        ))?;
+        keys.push(connectors::KEY.to_owned());
+    }
+    print(&format!("3. looking up {} by {} identifiers\n", showcase.name, keys.len()))?;
+    let id = same_profile(client, &keys).await?;
     print(&format!("   all lead to one profile: {id}\n\n"))?;
     present(client, &id).await?;
     population::present(client).await?;
