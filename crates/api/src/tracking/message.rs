@@ -161,6 +161,31 @@ impl Message {
     ///
     /// Rejects JSON that is not a valid message.
     pub fn from_json(value: Value, kind: Option<MessageKind>) -> Result<Self, Rejection> {
+        let message = Self::unchecked(value, kind)?;
+        message.check_identifiers()?;
+        message.check_event()?;
+        Ok(message)
+    }
+
+    /// Reads a message that the mapping of a connector has made. It needs neither `userId` nor
+    /// `anonymousId`: an address, a number or a vendor id can name its customer.
+    ///
+    /// # Errors
+    ///
+    /// Rejects text that is too large, not valid JSON, or not a message.
+    pub fn from_connector(text: &[u8]) -> Result<Self, Rejection> {
+        let read = parse_message(text)?;
+        let mut message = Self::unchecked(read.value, None)?;
+        if message.kind == MessageKind::Alias {
+            message.check_identifiers()?;
+        }
+        message.check_event()?;
+        message.notes.extend(read.is_repaired.then_some(Note::ValueDropped));
+        Ok(message)
+    }
+
+    /// Reads a message that may lack required members.
+    fn unchecked(value: Value, kind: Option<MessageKind>) -> Result<Self, Rejection> {
         let Value::Object(mut members) = value else {
             return Err(reject(
                 None,
@@ -194,7 +219,7 @@ impl Message {
             }
             id.unwrap_or_default()
         };
-        let message = Self {
+        Ok(Self {
             kind,
             message_id,
             user_id: take_id(members, "userId"),
@@ -214,9 +239,7 @@ impl Message {
             context,
             notes,
             recorded: None,
-        };
-        message.check()?;
-        Ok(message)
+        })
     }
 
     /// Whether this is an alias from an id to itself. analytics.js sends such messages, which have
@@ -227,7 +250,7 @@ impl Message {
             && self.user_id == self.previous_id
     }
 
-    fn check(&self) -> Result<(), Rejection> {
+    fn check_identifiers(&self) -> Result<(), Rejection> {
         let identified = match self.kind {
             MessageKind::Alias => self.user_id.is_some() && self.previous_id.is_some(),
             _ => self.user_id.is_some() || self.anonymous_id.is_some(),
@@ -239,11 +262,15 @@ impl Message {
                 }
                 _ => "missing identifier: a message requires `userId` or `anonymousId`",
             };
-            return Err(reject(None, RejectReason::MissingIdentifier, detail));
+            return Err(reject(self.message_id.clone(), RejectReason::MissingIdentifier, detail));
         }
+        Ok(())
+    }
+
+    fn check_event(&self) -> Result<(), Rejection> {
         if self.kind == MessageKind::Track && self.event.is_none() {
             return Err(reject(
-                None,
+                self.message_id.clone(),
                 RejectReason::MissingEvent,
                 "missing event: a track message requires `event`",
             ));

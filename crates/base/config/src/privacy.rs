@@ -32,7 +32,7 @@ impl PrivacyFile {
 
     /// The policy for a workspace with these namespaces.
     pub fn policy(&self, namespaces: &Namespaces) -> Result<PrivacyPolicy, String> {
-        PrivacyPolicy::parse(&self.text, 0, namespaces)
+        PrivacyPolicy::parse(&self.text, 0, &namespaces.clone().with_vendor_ids())
     }
 }
 

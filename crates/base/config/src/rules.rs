@@ -44,7 +44,7 @@ pub fn standard_rules(namespaces: &Namespaces) -> Rules {
 /// The namespaces as the rules use them: the name, and whether a person has one value. Strongest
 /// first.
 pub fn names(namespaces: &Namespaces) -> Vec<(&str, bool)> {
-    let specs = namespaces.iter();
+    let specs = namespaces.declared().iter();
     specs.map(|spec| (spec.name.as_str(), spec.exclusive)).collect()
 }
 

@@ -61,7 +61,10 @@ pub(crate) fn algorithm(row: &MatchingRow) -> Algorithm {
 
 /// The function that a row describes.
 pub fn function(row: &MatchingRow) -> Result<MatchingFunction, Error> {
-    let settings = || codec::decode::<MatchingSettings>(&row.settings);
+    let settings = || -> Result<MatchingSettings, Error> {
+        let stored: MatchingSettings = codec::decode(&row.settings)?;
+        Ok(MatchingSettings { namespaces: stored.namespaces.with_vendor_ids(), ..stored })
+    };
     match row.version {
         0 => Ok(MatchingFunction::default()),
         1..=ALGORITHM => Ok(MatchingFunction::new(settings()?)),

@@ -14,6 +14,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use acquaint_access::{Caller, Experience, LoginSecret, PrivacyPolicy, Scope, Workspace, now};
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
+use acquaint_storage::command::CONNECTOR_COMMANDS;
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
     SettingRow, StoryRules, UndoRow, WorkspaceRow, opt_outs_setting,
@@ -24,7 +25,7 @@ use parking_lot::Mutex;
 
 use crate::Erasures;
 use crate::machine::access_keys::access_keys;
-use crate::machine::members::members;
+use crate::machine::members::{allowed_commands, members};
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
@@ -135,6 +136,8 @@ impl Workspaces {
                 _ => {}
             }
         }
+        // An earlier program would resolve a vendor id as a browser.
+        let has_vendor_ids = allowed_commands(&view)? >= CONNECTOR_COMMANDS;
         let range = KeyRange::workspaces();
         for (_, row) in view.scan::<WorkspaceRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
             let secrets = identity_secrets.remove(&row.id).unwrap_or_default();
@@ -149,6 +152,9 @@ impl Workspaces {
                 _ => Arc::new(Experience::of(defined, &story.aliases)),
             };
             let mut workspace = Workspace::of(row, secrets, quotas, privacy, story, experience);
+            if has_vendor_ids {
+                workspace.namespaces = workspace.namespaces.with_vendor_ids();
+            }
             workspace.public_sources = public_sources.remove(&workspace.id).unwrap_or_default();
             workspace.retention = retentions.remove(&RetentionRow::setting(workspace.id));
             workspace.undo = undos.remove(&UndoRow::setting(workspace.id));
@@ -178,7 +184,8 @@ impl Workspaces {
         {
             return Arc::clone(&known.privacy);
         }
-        let policy = PrivacyPolicy::parse(&row.text, row.version, &workspace.namespaces);
+        let namespaces = workspace.namespaces.clone().with_vendor_ids();
+        let policy = PrivacyPolicy::parse(&row.text, row.version, &namespaces);
         Arc::new(policy.unwrap_or_else(|error| {
             // Another version of the program has stored it. Reads with a purpose then fail.
             tracing::error!(workspace = %workspace.name, error, "cannot read the privacy policy");

@@ -20,12 +20,12 @@ use crate::admission::{Admission, Permit};
 use crate::batcher::entries::{Entries, Entry, MESSAGE_BYTES, entry_bytes_max};
 use crate::batcher::gather::Gather;
 use crate::metrics::Metrics;
-use crate::normalize::Normalizer;
 use crate::normalize::consents::Consents;
 use crate::normalize::fence::Standing;
 use crate::normalize::message_id::{self, Delivery};
 use crate::normalize::rudderstack::with_consents;
 use crate::normalize::time::SenderTime;
+use crate::normalize::{Normalizer, Origin};
 use crate::options::{Ack, IngestOptions};
 use crate::returns::Undated;
 use crate::statements::Refusal;
@@ -129,6 +129,35 @@ impl Ingest {
         messages: Messages,
         options: &IngestOptions,
     ) -> Result<Report, Error> {
+        let is_import = options.import_run.is_some() && !caller.is_public();
+        let origin = if is_import { Origin::Import } else { Origin::Api };
+        self.ingest_from(origin, caller, messages, options).await
+    }
+
+    /// Ingests the messages of a connector, whose vendor ids are identifiers.
+    ///
+    /// It is unavailable until every node knows vendor ids. Without them, messages would miss their
+    /// customers, and count again in a later retry.
+    pub async fn ingest_connector(
+        &self,
+        caller: &Caller,
+        messages: Vec<Result<Message, Rejection>>,
+        options: &IngestOptions,
+    ) -> Result<Report, Error> {
+        if self.local.workspace(caller.workspace)?.namespaces.vendor_ids().is_none() {
+            let message = "connectors need a newer version on every node: finish the upgrade";
+            return Err(Error::Unavailable { message: message.to_owned() });
+        }
+        self.ingest_from(Origin::Connector, caller, Box::new(messages.into_iter()), options).await
+    }
+
+    async fn ingest_from(
+        &self,
+        origin: Origin,
+        caller: &Caller,
+        messages: Messages,
+        options: &IngestOptions,
+    ) -> Result<Report, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
         let mut permit = self.admission.admit(caller, &workspace, messages.len(), options).await?;
         let source = options.source.as_deref().unwrap_or(&caller.source);
@@ -137,6 +166,7 @@ impl Ingest {
             workspace: &workspace,
             source: stored_source(source),
             trust: caller.trust,
+            origin,
             may_restore: caller.may(Scope::Restore),
             email_in_properties: self.has_email_in_properties(&workspace.name),
             received: now(),
@@ -147,7 +177,9 @@ impl Ingest {
         let messages =
             if normalizer.may_restore { self.with_trust(&workspace, messages) } else { messages };
         let mut request = self.normalize_all(&normalizer, messages, &mut permit).await?;
-        self.drop_stored_contacts(&workspace, &mut request).await?;
+        if origin != Origin::Connector {
+            self.drop_stored_contacts(&workspace, &mut request).await?;
+        }
         if !request.undated.is_empty() {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }

@@ -18,7 +18,7 @@ use crate::Ingest;
 use crate::batcher::entries::{Entries, entry_bytes_max};
 use crate::ingest::Messages;
 use crate::normalize::message_id::Delivery;
-use crate::normalize::{Normalizer, of_interaction, order_sources};
+use crate::normalize::{Normalizer, Origin, of_interaction, order_sources};
 
 /// The trust in the sources of a workspace.
 pub struct SourceTrust {
@@ -83,6 +83,7 @@ impl Ingest {
             workspace,
             source: "",
             trust: Trust::Server,
+            origin: Origin::Api,
             may_restore: true,
             email_in_properties: false,
             received: Timestamp::MIN,

@@ -1,8 +1,10 @@
-//! Rows of an import that are stored without the name in their anonymous id.
+//! Rows of an import that are stored without the name in their anonymous id, or without a vendor
+//! id.
 //!
 //! An import tells people at one address apart by a suffix of the id that it derives. Release
-//! e4eb9d30 wrote none. With other identifiers, its rows would count again in a repeated import.
-//! They are found before the proposal, so that replicas of every version apply the same entries.
+//! e4eb9d30 wrote none, and 9af08902 had no vendor ids. With other identifiers, their rows would
+//! count again in a repeated import. They are found before the proposal, so that replicas of every
+//! version apply the same entries.
 
 use acquaint_access::Workspace;
 use acquaint_api::tracking::VerdictKind;
@@ -24,7 +26,7 @@ impl Ingest {
         for entry in &mut request.entries {
             let mut wanted = Vec::new();
             for (position, message) in entry.batch.messages.messages.iter().enumerate() {
-                if let Some(strand) = plain_strand(workspace, &message.interaction) {
+                for strand in earlier_strands(workspace, &message.interaction) {
                     let keys = [None, Some(strand)].map(|strand| Key::Seen {
                         slot: Slot::of(&message.anchor),
                         workspace: workspace.id,
@@ -49,6 +51,7 @@ impl Ingest {
                         }
                     }
                 }
+                stored.dedup();
                 Ok(stored)
             });
             for position in Box::pin(stored).await?.into_iter().rev() {
@@ -62,13 +65,24 @@ impl Ingest {
     }
 }
 
-/// The strand that an interaction has without the name in its anonymous id, if there is one.
-fn plain_strand(workspace: &Workspace, interaction: &Interaction) -> Option<StrandId> {
-    let all = &interaction.identifiers;
-    all.iter().find_map(without_name)?;
-    let plain = all.iter().map(|one| without_name(one).unwrap_or_else(|| one.clone()));
-    let plain = Identifiers::new(&workspace.namespaces, plain.collect()).ok()?;
-    Some(strand_id(&plain.ids(&workspace.secret), interaction.trust, interaction.is_from_mail()))
+/// The other strands that earlier releases gave an interaction.
+fn earlier_strands(workspace: &Workspace, interaction: &Interaction) -> Vec<StrandId> {
+    let (all, namespaces) = (&interaction.identifiers, &workspace.namespaces);
+    let is_vendor_id = |one: &Identifier| namespaces.is_vendor_id(one.namespace.as_str());
+    let others = || all.iter().filter(|one| !is_vendor_id(one));
+    let strand = |identifiers: Vec<Identifier>| {
+        let ids = Identifiers::new(namespaces, identifiers).ok()?.ids(&workspace.secret);
+        Some(strand_id(&ids, interaction.trust, interaction.is_from_mail()))
+    };
+    let mut strands = Vec::new();
+    if all.iter().any(is_vendor_id) {
+        strands.extend(strand(others().cloned().collect()));
+    }
+    if all.iter().any(|one| without_name(one).is_some()) {
+        let plain = others().map(|one| without_name(one).unwrap_or_else(|| one.clone()));
+        strands.extend(strand(plain.collect()));
+    }
+    strands
 }
 
 /// The derived id of an address, for that of one person at it.

@@ -81,10 +81,11 @@ impl ReadContext<'_> {
         self.addressee_at(&view, holder)
     }
 
-    /// Whether a known key is an address, a number or a card.
+    /// Whether a known key is an address, a number, a card or a vendor id.
     pub fn is_address(&self, key: &ProfileKey) -> Result<bool, Error> {
-        let rule = self.serving_rules().rules.namespace(self.vertex_row(self.vertex(key)?)?.rank);
-        Ok(matches!(key, ProfileKey::Identifier { .. }) && rule.describes && !rule.exclusive)
+        let rank = self.vertex_row(self.vertex(key)?)?.rank;
+        let is_login = self.serving_rules().rules.namespace(rank).exclusive;
+        Ok(matches!(key, ProfileKey::Identifier { .. }) && !is_login && !self.is_device(rank))
     }
 
     /// The customers whose messages name a shared address, number or card. `None` for a device, a

@@ -34,6 +34,7 @@ pub(crate) fn nouns(namespace: &str) -> (&str, &str) {
         "device_id" => ("device", "devices"),
         "advertising_id" => ("advertising id", "advertising ids"),
         "anonymous_id" => ("browser", "browsers"),
+        "vendor_id" => ("vendor id", "vendor ids"),
         other => (other, other),
     }
 }
@@ -59,6 +60,7 @@ pub(crate) fn rule(link: &LinkBody, share: Share) -> String {
         "alias" => "alias from a server".into(),
         "owned" if share == Share::Days => "owned on some days".into(),
         "owned" => "owned".into(),
+        "same_asset_layer_0" => "same vendor id".into(),
         "same_asset_layer_1" => "same phone or card".into(),
         "same_asset_layer_2" => "same device".into(),
         "same_asset_layer_3" => "same browser".into(),

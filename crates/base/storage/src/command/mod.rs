@@ -21,8 +21,9 @@ pub use identity::{
 };
 pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
-    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, COMMANDS, DeliveryChange, EDITION_COMMANDS,
-    LAYOUT_COMMANDS, NODES_MAX, RegistryCommand, RegistryOutcome, UNDO_COMMANDS, WebhookReport,
+    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, COMMANDS, CONNECTOR_COMMANDS, DeliveryChange,
+    EDITION_COMMANDS, LAYOUT_COMMANDS, NODES_MAX, RegistryCommand, RegistryOutcome, UNDO_COMMANDS,
+    WebhookReport,
 };
 
 use crate::codec::Stored;

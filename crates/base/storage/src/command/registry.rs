@@ -336,7 +336,7 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 8;
+pub const COMMANDS: u16 = 9;
 /// The first command version with layouts.
 pub const LAYOUT_COMMANDS: u16 = 5;
 /// The first command version with the audiences of segments.
@@ -345,6 +345,8 @@ pub const AUDIENCE_COMMANDS: u16 = 6;
 pub const EDITION_COMMANDS: u16 = 7;
 /// The first command version with the undo of imports.
 pub const UNDO_COMMANDS: u16 = 8;
+/// The first command version with connectors and vendor ids.
+pub const CONNECTOR_COMMANDS: u16 = 9;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 

@@ -53,8 +53,8 @@ pub enum LinkRule {
     /// The two were seen with the same asset, and a name, a birth date or a mistyped mailbox
     /// corroborates the link.
     SameAsset {
-        /// The layer of the asset: 1 a phone or card, 2 a device, 3 a browser. Smaller layers are
-        /// stronger.
+        /// The layer of the asset: 0 a vendor id, 1 a phone or card, 2 a device, 3 a browser.
+        /// Smaller layers are stronger.
         layer: u8,
     },
     /// One is an asset of the other.

@@ -21,6 +21,7 @@ mod sorted_map;
 mod stage;
 mod subgraph;
 mod tables;
+pub(crate) mod vendor_ids;
 mod view;
 
 pub use algorithm::Algorithm;

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::{
     Algorithm, Class, KeyPattern, LinkRow, MatchingFunction, Rank, SortedMap, Trust, VertexRow,
+    vendor_ids,
 };
 use crate::names::{Agreement, NameRules, Slip};
 
@@ -118,10 +119,10 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// The rules of a namespace. An unknown rank has the rules of the last, weakest one.
+    /// The rules of a namespace. The rank after the last one is that of vendor ids.
     #[must_use]
     pub fn namespace(&self, rank: Rank) -> &NamespaceRule {
-        &self.namespaces[usize::from(rank.0).min(self.namespaces.len() - 1)]
+        self.namespaces.get(usize::from(rank.0)).unwrap_or_else(|| &vendor_ids::RULE)
     }
 
     /// The number of distinct neighbours of rank `to` beyond which a vertex of rank `from` is a
@@ -152,17 +153,17 @@ impl Rules {
         })
     }
 
-    /// The cap in the rules file.
+    /// The cap in the rules file, which has none for vendor ids.
     pub(crate) fn neighbours_max(&self, from: Rank, to: Rank) -> u32 {
         let caps = &self.namespace(from).neighbours_max;
-        caps[usize::from(to.0).min(caps.len() - 1)]
+        caps.get(usize::from(to.0)).copied().unwrap_or_else(|| self.vendor_cap(to))
     }
 
     /// The tier of a link. Smaller tiers are stronger; zero is reserved for aliases and operator
     /// facts.
     pub(crate) fn tier(&self, a: Rank, b: Rank) -> u8 {
         let tiers = &self.namespace(a).tiers;
-        tiers[usize::from(b.0).min(tiers.len() - 1)]
+        tiers.get(usize::from(b.0)).copied().unwrap_or(vendor_ids::TIER)
     }
 
     /// Whether values of the namespace name people.
@@ -196,7 +197,7 @@ impl Rules {
     /// Whether a value of the namespace is a device or browser. It belongs to the login that it
     /// names, even if only a public key says so.
     pub(crate) fn is_device(&self, rank: Rank) -> bool {
-        !self.names_people(rank) && !self.namespace(rank).describes
+        !self.names_people(rank) && !self.namespace(rank).describes && !self.is_vendor_id(rank)
     }
 
     /// Whether trusted evidence says to whom the vertex belongs. Then a claim adds nothing to it.

@@ -94,7 +94,7 @@ pub(crate) fn set_pairs<E>(
     if row.co_occurring == co_occurring {
         return Ok(());
     }
-    let layer = rules.namespace(row.rank).layer;
+    let layer = rules.pair_layer(row.rank);
     let old = row.co_occurring.clone();
     for (a, b) in pairs(&old) {
         if !(co_occurring.contains(&a) && co_occurring.contains(&b)) {

@@ -15,7 +15,7 @@ type Weighted<'a> = (&'a str, u32);
 /// A group of vertices that links have joined so far.
 pub(crate) struct Component<'a> {
     pub(crate) members: Vec<usize>,
-    /// The number of vertices per rank.
+    /// The number of vertices per rank. Vendor ids have no limit of their own.
     ranks: Vec<u32>,
     /// The vertices of exclusive namespaces, of which a person has one.
     exclusive: BTreeSet<KeyId>,
@@ -35,7 +35,9 @@ pub(crate) struct Component<'a> {
 impl<'a> Component<'a> {
     pub(crate) fn of(index: usize, vertex: &'a Vertex, rules: &Rules) -> Self {
         let mut ranks = vec![0; rules.namespaces.len()];
-        ranks[usize::from(vertex.row.rank.0).min(rules.namespaces.len() - 1)] = 1;
+        if !rules.is_vendor_id(vertex.row.rank) {
+            ranks[usize::from(vertex.row.rank.0)] = 1;
+        }
         let is_customer = rules.names_people(vertex.row.rank);
         let is_exclusive = rules.namespace(vertex.row.rank).exclusive;
         let all = |values: &'a [WeightedValue]| -> Vec<Weighted<'a>> {

@@ -22,6 +22,7 @@
 
 use std::cmp::Reverse;
 
+use crate::model::vendor_ids::VENDOR_PAIR_LAYER;
 use crate::model::{
     Algorithm, Class, Fact, FactId, LinkRule, Reason, Rules, Statement, Trust, VertexRow,
 };
@@ -255,9 +256,9 @@ impl PartitionBuilder<'_> {
         let people = |row: &VertexRow| self.rules.names_people(row.rank);
         let attempt = MergeAttempt {
             is_alias,
-            is_shared: match edge.bond {
+            is_shared: match &edge.bond {
                 Bond::Link(_) => !(is_alias || people(&low.row) && people(&high.row)),
-                Bond::CoOccurrence(_) => true,
+                Bond::CoOccurrence(row) => !row.assets.contains_key(&VENDOR_PAIR_LAYER),
             },
             shared_assets: match &edge.bond {
                 Bond::Link(_) => 0,

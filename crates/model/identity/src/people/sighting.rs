@@ -123,7 +123,7 @@ fn common_asset<E>(graph: &mut Graph<'_, E>, a: KeyId, b: KeyId) -> Result<Optio
             let days = |link: Option<Arc<LinkRow>>| link.map_or(0, |link| link.days.len());
             let both = days(link_between(graph, a, neighbour)?)
                 .min(days(link_between(graph, neighbour, b)?));
-            let layer = graph.rules.namespace(rank).layer;
+            let layer = graph.rules.pair_layer(rank);
             best = best.max(Some((Reverse(layer), both, Reverse(neighbour))));
         }
     }

@@ -1,8 +1,8 @@
 //! Properties of the resolver, in small graphs written as text and in random ones.
 //!
 //! Identifiers are written as `u1` (user id), `e1` (email), `s1` (social), `p1` (phone), `l1`
-//! (card), `d1` (device), `g1` (advertising id) and `a1` (anonymous id). The matching key ignores
-//! everything from a `+`.
+//! (card), `d1` (device), `g1` (advertising id), `a1` (anonymous id) and `v1` (vendor id). The
+//! matching key ignores everything from a `+`.
 
 mod cliffs;
 mod evidence;
@@ -19,6 +19,7 @@ mod proxies;
 mod reads;
 mod shrinking;
 mod subgraph;
+mod vendor_ids;
 mod worst_days;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,7 +101,7 @@ fn key(text: &str) -> String {
 }
 
 pub(crate) fn identifier(text: &str) -> EvidenceIdentifier {
-    let rank = "uespldga".find(&text[..1]).unwrap();
+    let rank = "uespldgav".find(&text[..1]).unwrap();
     EvidenceIdentifier {
         id: IdentifierId(id(&format!("identifier {text}"))),
         rank: Rank(u8::try_from(rank).unwrap()),
@@ -245,7 +246,10 @@ impl World {
                 let identifiers = view.members.into_iter().flat_map(|member| member.identifiers);
                 let mut texts: Vec<(usize, String)> = identifiers
                     .map(|identifier| {
-                        ("uespldga".find(&identifier.canonical[..1]).unwrap(), identifier.canonical)
+                        (
+                            "uespldgav".find(&identifier.canonical[..1]).unwrap(),
+                            identifier.canonical,
+                        )
                     })
                     .collect();
                 texts.sort();

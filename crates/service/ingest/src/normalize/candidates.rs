@@ -24,7 +24,7 @@ use super::rudderstack;
 const UUID_CHARS: usize = 36;
 
 /// A value that is no identifier in any namespace.
-const PLACEHOLDER: &str = "null";
+pub(super) const PLACEHOLDER: &str = "null";
 
 /// The limit of addresses or numbers in one field. A longer list is not that of one person.
 const FIELD_VALUES_MAX: usize = 4;
@@ -116,7 +116,7 @@ fn login_addresses(namespaces: &Namespaces, found: &mut Vec<Candidate>) {
     }
 }
 
-fn candidate(namespace: &str, value: &str, role: Role) -> Candidate {
+pub(super) fn candidate(namespace: &str, value: &str, role: Role) -> Candidate {
     Candidate { namespace: namespace.to_owned(), value: value.to_owned(), role }
 }
 

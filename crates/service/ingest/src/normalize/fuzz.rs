@@ -14,8 +14,8 @@ use acquaint_storage::command::{AnchorsCommand, IngestBatch, IngestMessage};
 use acquaint_storage::row::{OrderSources, QuotasRow};
 use acquaint_storage::{GroupId, codec};
 
-use super::Normalizer;
 use super::message_id::Delivery;
+use super::{Normalizer, Origin};
 
 const WORKSPACE: WorkspaceId = WorkspaceId(7);
 
@@ -74,6 +74,7 @@ fn received_messages() {
         workspace: &workspace,
         source: "web",
         trust: Trust::Public,
+        origin: Origin::Api,
         may_restore: true,
         email_in_properties: true,
         received: Timestamp::parse_rfc3339("2026-01-31T12:00:00Z").expect("it is a time"),

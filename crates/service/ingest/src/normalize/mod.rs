@@ -17,6 +17,7 @@ pub(crate) mod order_sources;
 mod receipt;
 pub(crate) mod rudderstack;
 pub(crate) mod time;
+mod vendor_ids;
 
 use std::collections::BTreeMap;
 
@@ -38,12 +39,14 @@ use serde_json::{Map, Value as Json};
 use self::candidates::{Role, candidates};
 use self::message_id::Delivery;
 use self::receipt::Receipt;
+pub(crate) use self::vendor_ids::Origin;
 
 /// The values that all messages of a request share.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Normalizer<'a> {
     pub(crate) workspace: &'a Workspace,
     pub(crate) source: &'a str,
+    pub(crate) origin: Origin,
     /// The trust class of the sender's key.
     pub(crate) trust: Trust,
     /// Whether the sender may send messages of an export.
@@ -169,8 +172,10 @@ impl Normalizer<'_> {
         flags: &mut Flags,
     ) -> Result<Identifiers, Refused> {
         let namespaces = &self.workspace.namespaces;
+        let mut candidates = candidates(message, namespaces, self.email_in_properties);
+        vendor_ids::select(message, namespaces, self.origin, &mut candidates);
         let mut found = Vec::new();
-        for candidate in candidates(message, namespaces, self.email_in_properties) {
+        for candidate in candidates {
             let Some((_, spec)) = namespaces.get(&candidate.namespace) else {
                 continue;
             };

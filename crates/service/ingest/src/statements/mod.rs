@@ -30,7 +30,7 @@ use crate::Ingest;
 use crate::admission::Permit;
 use crate::ingest::{NormalizedRequest, stored_source};
 use crate::normalize::message_id::Delivery;
-use crate::normalize::{Normalizer, facts_not_taken};
+use crate::normalize::{Normalizer, Origin, facts_not_taken};
 use crate::options::IngestOptions;
 use plan::{NoEffect, Plan};
 
@@ -73,6 +73,7 @@ impl Ingest {
             workspace: &workspace,
             source: stored_source(&caller.source),
             trust: caller.trust,
+            origin: Origin::Api,
             may_restore: false,
             email_in_properties: false,
             received: now(),
@@ -241,9 +242,16 @@ fn receivers(
         let message = "cannot write to a profile id with a public key: use an identifier";
         return Err(Error::refused(ErrorCode::Forbidden, message));
     }
+    let namespace = draft.identifiers.anchor().namespace.as_str();
+    let is_vendor_id = context.workspace.namespaces.is_vendor_id(namespace);
+    if is_vendor_id && is_public {
+        let message = "cannot write to a vendor id with a public key: use another identifier";
+        return Err(Error::refused(ErrorCode::Forbidden, message));
+    }
     let itself = || Addressee::alone(draft.identifiers.clone());
     match context.addressee(key) {
-        Err(error) if error.code() == ErrorCode::ProfileNotFound && !is_id => {
+        // Only connectors and imports create vendor ids.
+        Err(error) if error.code() == ErrorCode::ProfileNotFound && !is_id && !is_vendor_id => {
             context.check_unblocked(draft.identifiers.anchor())?;
             let message = format!(
                 "{error}: nothing is stored; correct the key, or set `create` for a new customer"

@@ -53,5 +53,6 @@ mod strands;
 mod support;
 mod trust;
 mod two_versions;
+mod vendor_ids;
 mod webhooks;
 mod workspaces;

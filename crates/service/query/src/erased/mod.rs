@@ -30,7 +30,8 @@ impl ReadContext<'_> {
 
     /// Whether a namespace is that of devices or browsers.
     pub fn is_device(&self, rank: Rank) -> bool {
-        let rule = self.serving_rules().rules.namespace(rank);
-        !rule.describes && !rule.exclusive
+        let rules = &self.serving_rules().rules;
+        let rule = rules.namespace(rank);
+        !rule.describes && !rule.exclusive && !rules.is_vendor_id(rank)
     }
 }

@@ -136,6 +136,7 @@ fn rule(rule: &str) -> &str {
         "alias" => "A server sent an alias",
         "owned" => "Used by this customer",
         _ if rule.starts_with("seen_together") => "Seen in the same message",
+        "same_asset_layer_0" => "Same customer in another system",
         _ if rule.starts_with("same_asset") => "Same phone or device, and matching details",
         _ => rule,
     }

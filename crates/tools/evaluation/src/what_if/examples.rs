@@ -192,7 +192,7 @@ impl Examples<'_> {
             let Some(RowValue::Identifier(row)) = row else {
                 return None;
             };
-            let rule = rules.namespaces.get(usize::from(rank.0))?;
+            let rule = rules.namespace(rank);
             Some(format!("{}:{}", rule.name, row.canonical))
         });
         known.unwrap_or_else(|| "an identifier without evidence".to_owned())

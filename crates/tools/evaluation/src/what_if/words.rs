@@ -1,6 +1,6 @@
 //! Link rules and refusals as short phrases.
 
-use acquaint_identity::{Explanation, KeyId, LinkRule, PersonName, Reason, Rules, Stopped};
+use acquaint_identity::{Explanation, KeyId, LinkRule, PersonName, Rank, Reason, Rules, Stopped};
 
 /// The rule that accepted a link.
 pub(super) fn rule(rule: LinkRule) -> String {
@@ -77,6 +77,5 @@ fn stop(stopped: &Stopped, rules: &Rules, name: impl Fn(KeyId) -> String) -> Str
 }
 
 fn namespace(rules: &Rules, rank: u8) -> &str {
-    let rule = rules.namespaces.get(usize::from(rank));
-    rule.map_or("an unknown namespace", |rule| rule.name.as_str())
+    &rules.namespace(Rank(rank)).name
 }

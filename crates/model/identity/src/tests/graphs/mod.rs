@@ -17,7 +17,7 @@ mod found;
 mod households;
 mod hubs;
 mod oracle;
-mod random;
+pub(super) mod random;
 mod released;
 mod removals;
 mod reported;

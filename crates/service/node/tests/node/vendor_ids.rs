@@ -1,0 +1,84 @@
+//! Vendor ids: who may state them, and how a workspace gets them in an upgrade.
+
+use std::sync::Arc;
+
+use acquaint_api::imports::ImportRun;
+use acquaint_api::tracking::{Message, VerdictKind};
+use acquaint_error::Error;
+use acquaint_ingest::IngestOptions;
+use acquaint_node::Node;
+use acquaint_storage::command::{COMMANDS, CONNECTOR_COMMANDS};
+use serde_json::{Value, json};
+
+use super::cluster::Cluster;
+use super::support::{caller, export, ingest, lookup, open, try_ingest, until};
+
+fn event(vendor_id: &str, user: Option<&str>, email: Option<&str>) -> Value {
+    json!({"type": "track", "event": "Called", "messageId": vendor_id, "userId": user,
+        "context": {"traits": {"email": email},
+            "externalIds": [{"type": "vendor_id", "id": vendor_id}]}})
+}
+
+async fn connect(node: &Node, message: Value) -> Result<VerdictKind, Error> {
+    let messages = vec![Message::from_connector(message.to_string().as_bytes())];
+    let options = IngestOptions::default();
+    Ok(node.ingest.ingest_connector(&caller(node), messages, &options).await?.verdicts[0].verdict)
+}
+
+async fn import(node: &Node, message: Value) -> VerdictKind {
+    let options = IngestOptions { import_run: Some(ImportRun::random()), ..Default::default() };
+    try_ingest(node, &[message], &options).await.unwrap().verdicts[0].verdict
+}
+
+async fn id_of(node: &Arc<Node>, key: &str) -> Option<String> {
+    lookup(node, key).await.ok().map(|profile| profile.id)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_connectors_and_imports_state_them_and_an_export_keeps_them() {
+    let directories = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
+    let node = open(directories[0].path(), 1).await;
+    ingest(&node, &[event("api:1", Some("ada"), Some("ada@x.example"))]).await;
+    import(&node, event("shopify:1", Some("ada"), None)).await;
+    connect(&node, event("stripe:A", None, None)).await.unwrap();
+    connect(&node, event("stripe:A", None, Some("ada@x.example"))).await.unwrap();
+    for (email, verdict) in
+        [(None, VerdictKind::Rejected), (Some("b@x.example"), VerdictKind::Accepted)]
+    {
+        assert_eq!(connect(&node, event("stripe:null", None, email)).await.unwrap(), verdict);
+    }
+
+    let copy = open(directories[1].path(), 1).await;
+    let text = export(&node).await;
+    let messages =
+        Vec::from_iter(text.lines().filter_map(|line| Message::from_export(line.as_bytes())));
+    copy.ingest.ingest(&caller(&copy), messages, &IngestOptions::default()).await.unwrap();
+    for node in [node, copy] {
+        let ada = lookup(&node, "vendor_id:stripe:A").await.unwrap();
+        let values = ada.identifiers.iter().flatten().map(|one| one.value.as_str());
+        let mut values = Vec::from_iter(values);
+        values.sort_unstable();
+        assert_eq!(values, ["ada", "ada@x.example", "shopify:1", "stripe:A"]);
+        node.shutdown().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn they_wait_for_every_node_and_change_no_profile_id() {
+    let mut cluster = Cluster::start_with(1, [CONNECTOR_COMMANDS - 1, COMMANDS, COMMANDS]).await;
+    let node = Arc::clone(&cluster.nodes[1]);
+    let (row, call) = (event("shopify:1", Some("ada"), None), event("desk:1", Some("ada"), None));
+    assert_eq!(import(&node, row.clone()).await, VerdictKind::Accepted);
+    assert!(matches!(connect(&node, call.clone()).await, Err(Error::Unavailable { .. })));
+    let ada = id_of(&node, "user_id:ada").await;
+
+    cluster.restart(0, COMMANDS).await;
+    let workspace = || node.local.workspace(caller(&node).workspace).unwrap();
+    until("the upgrade", || workspace().namespaces.vendor_ids().is_some()).await;
+    assert_eq!(import(&node, row).await, VerdictKind::Duplicate);
+    connect(&node, call).await.unwrap();
+    assert_eq!(id_of(&node, "vendor_id:desk:1").await, ada);
+    assert_eq!(id_of(&node, "vendor_id:shopify:1").await, None);
+    drop(node);
+    cluster.shutdown().await;
+}
