@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use crate::error::Error;
+use crate::mail::{Mailbox, mbox};
 use crate::messages::Lines;
 use crate::proposal::{Proposal, SAMPLE_BYTES, Sample};
 use crate::replay::Replay;
@@ -69,6 +70,19 @@ impl File {
         let mut source = to_utf8(source, encoding.filter(|_| !shape.is_sheet))?;
         let start = source.fill_buf()?.trim_ascii_start();
         let is_table = is_packed || format.unwrap_or(format_of(&path)) == Format::Csv;
+        let is_mail = match format {
+            Some(given) => given == Format::Mail,
+            None => format_of(&path) == Format::Mail || mbox::is_mail(start),
+        };
+        if is_mail && !is_table {
+            let mut mailbox = Mailbox::new();
+            mailbox.add_file(&path.to_string_lossy(), source).map_err(Error::Sample)?;
+            return Self::of_mailbox(settings, mailbox);
+        }
+        if !settings.company.is_empty() {
+            let message = "--company applies to mail only; is --format mail missing?";
+            return Err(Error::Invalid(message.to_owned()));
+        }
         if !is_table && proposes && format.is_none() && may_be_table(&path, start) {
             format = Some(Format::Csv);
         } else if !is_table || !proposes {
@@ -99,11 +113,44 @@ impl File {
         )
     }
 
-    /// The same table with settings that have the answer to a question.
-    pub fn reopen(self, settings: &Settings) -> Result<Self, Error> {
+    /// Reads the mails in the folder that the settings name.
+    pub fn of_folder(settings: &Settings) -> Result<Self, Error> {
+        Self::of_mailbox(settings, Mailbox::of_folder(&settings.name)?)
+    }
+
+    fn of_mailbox(settings: &Settings, mut mailbox: Mailbox) -> Result<Self, Error> {
+        // Each mail names its own encoding.
+        if !settings.mapping().is_empty() || settings.kind.is_some() || settings.encoding.is_some()
+        {
+            let message = "--encoding, --kind, --map and the flags for cells do not apply to mail";
+            return Err(Error::Invalid(message.to_owned()));
+        }
+        mailbox.set_company(&settings.company)?;
+        Ok(Self {
+            warnings: mailbox.warnings.clone(),
+            lines: Lines::mail(mailbox),
+            proposal: None,
+            copy: None,
+            settings: settings.clone(),
+            format: Some(Format::Mail),
+            encoding: None,
+            shape: Shape::default(),
+        })
+    }
+
+    /// Whether the messages are those of mails. Their numbers then count mails instead of lines.
+    pub fn is_mail(&self) -> bool {
+        self.format == Some(Format::Mail)
+    }
+
+    /// The same file with settings that have the answer to a question.
+    pub fn reopen(mut self, settings: &Settings) -> Result<Self, Error> {
         match self.copy {
             Some(copy) => Self::propose(settings, copy),
-            None => Ok(self),
+            None => {
+                self.lines.set_company(&settings.company)?;
+                Ok(self)
+            }
         }
     }
 

@@ -287,3 +287,25 @@ fn a_delivery_is_a_further_message_and_stays_a_property() {
         assert_eq!(messages[3]["timestamp"], time);
     }
 }
+
+#[test]
+fn vendor_ids_change_no_derived_id() {
+    let rows = "'7001,ann@x.example,yes,\n7.1E+12,bob@x.example,yes,\n";
+    let flags = ["Customer ID=traits.no", "Email=traits.email", "Accepts Marketing=-"];
+    let with = |last: &str, more: &[&str]| {
+        let mut settings = plain();
+        for flag in flags.iter().chain(&[format!("{last}=-").as_str()]).chain(more) {
+            settings.answer(&("--map", (*flag).to_owned())).unwrap();
+        }
+        read(format!("Customer ID,Email,Accepts Marketing,{last}\n{rows}"), settings)
+    };
+    let mut shopify = with("Total Spent", &[]);
+    let context = shopify[0].as_object_mut().unwrap().remove("context").unwrap();
+    assert_eq!(context["externalIds"][0]["id"], "shopify:7001");
+    assert_eq!(shopify, with("Other", &[]));
+    assert!(with("Total Spent", &["Customer ID=-"])[0]["context"].is_null());
+
+    let mapped = with("Other", &["Customer ID=vendor.intercom"]);
+    assert_eq!(mapped[0]["context"]["externalIds"][0]["id"], "intercom:7001");
+    assert!(mapped[1]["context"].is_null());
+}

@@ -88,3 +88,14 @@ fn number_formats() {
         true
     });
 }
+
+#[test]
+fn mbox_files() {
+    let mail = "From: a@x.example\nTo: b@shop.example\nDate: 3 May 2026 10:00 GMT\n\
+                Message-ID: <1@x>\nIn-Reply-To: <2@x>\n\n>From here\n";
+    let corpus = [format!("From a Sun May 3 10:00:00 2026\n{mail}\nFrom \r\n{mail}"), mail.into()];
+    let company = vec!["shop.example".to_owned()];
+    let settings = crate::Settings { name: "a.mbox".into(), company, ..Default::default() };
+    Target::new("mbox files", corpus, 500)
+        .test(|input| has_message(input, |source| Ok(File::open(&settings, source)?.lines)));
+}

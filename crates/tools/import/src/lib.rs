@@ -32,6 +32,7 @@
 //! |---|---|
 //! | `text` | bytes as lines, CSV rows and JSON values |
 //! | `tables` | the header and the data rows of a text or a workbook |
+//! | `mail` | the mails of a file or a folder, their threads and sides |
 //! | `values` | numbers, dates and lists in cells |
 //! | `mapping` | the targets of columns, and a row as a message |
 //! | `proposal` | a mapping from the names and the values of columns |
@@ -49,6 +50,7 @@ mod file_tests;
 mod fuzz;
 #[cfg(test)]
 mod guess_tests;
+mod mail;
 mod mapping;
 mod messages;
 mod preview;
@@ -66,9 +68,9 @@ pub use error::Error;
 pub use file::File;
 pub use mapping::{Assignment, Formats, Kind};
 pub use messages::{Entry, Exported, Item, Lines, Reject, Restored};
-pub use preview::{Flag, Preview};
+pub use preview::Preview;
 pub use proposal::{Choice, Proposal, Question};
-pub use settings::{Format, Settings};
+pub use settings::{Flag, Format, Settings};
 pub use tables::kept_rows::KeptRows;
 pub use text::{Encoding, Source, decompressed};
 pub use transfer::{Options, Rejects, Summary, load, with_retries};

@@ -1,4 +1,4 @@
-//! The preview of a file: its effect, its first messages as they would be sent, and the mapping of a table.
+//! The preview of a file: its effect, its first messages, and the mapping of a table.
 
 use serde_json::{Value, json};
 
@@ -7,13 +7,11 @@ use crate::error::Error;
 use crate::file::File;
 use crate::mapping::Assignment;
 use crate::proposal::Question;
+use crate::settings::Flag;
 use crate::values::numbers::Decimal;
 
 /// The lines of a preview.
 const LINES: usize = 5;
-
-/// A flag of `acquaint import` and its value.
-pub type Flag = (&'static str, String);
 
 /// The content of a file as it would be sent.
 pub struct Preview {
@@ -54,7 +52,7 @@ impl File {
 
     /// The decisions that must be made before the file is sent.
     pub fn questions(&self) -> &[Question] {
-        self.proposal.as_ref().map_or(&[], |proposal| &proposal.questions)
+        self.proposal.as_ref().map_or(self.lines.questions(), |proposal| &proposal.questions)
     }
 
     /// The proposed mapping as arguments.

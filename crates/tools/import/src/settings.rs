@@ -2,16 +2,20 @@
 
 use std::path::{Path, PathBuf};
 
+use acquaint_mail::Company;
+
 use crate::mapping::{Assignment, Formats, Kind, Mapping};
-use crate::preview::Flag;
 use crate::text::Encoding;
 use crate::values::numbers::Decimal;
 use crate::values::{DateOrder, time_zone};
 
+/// A flag of `acquaint import` and its value.
+pub type Flag = (&'static str, String);
+
 /// The user's choices for reading a file. The name or the content decides those that are `None`.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
-    /// The name of the file, which can select the format and a consent. It is not opened.
+    /// The name of the file, which can select the format and a consent. Only a folder is opened.
     pub name: PathBuf,
     /// Whether a [`Proposal`](crate::Proposal) completes the mapping of a table.
     pub proposes: bool,
@@ -35,6 +39,8 @@ pub struct Settings {
     pub constants: Vec<Assignment>,
     /// The forms of the values in cells.
     pub formats: Formats,
+    /// The addresses and the domains of the company in mails.
+    pub company: Vec<String>,
 }
 
 impl Settings {
@@ -47,6 +53,11 @@ impl Settings {
                 let new = Assignment::of_column(value)?;
                 self.map.retain(|old| old.column() != new.column());
                 self.map.push(new);
+            }
+            ("--company", _) => {
+                let entries = Vec::from_iter(value.split(',').map(str::to_owned));
+                Company::new(&entries).map_err(|error| error.to_string())?;
+                self.company = entries;
             }
             ("--constant", _) => self.constants.push(Assignment::of_constant(value)?),
             ("--value", _) => formats.values.push(Assignment::of_column(value)?),
@@ -76,6 +87,8 @@ pub enum Format {
     Ndjson,
     /// A header and one row per message.
     Csv,
+    /// One mail, or an mbox.
+    Mail,
 }
 
 impl Format {
@@ -84,6 +97,7 @@ impl Format {
         match self {
             Self::Ndjson => "ndjson",
             Self::Csv => "csv",
+            Self::Mail => "mail",
         }
     }
 }
@@ -93,6 +107,9 @@ pub(crate) fn has_ending(path: &Path, ending: &str) -> bool {
 }
 
 pub(crate) fn format_of(path: &Path) -> Format {
+    if [".eml", ".eml.gz", ".mbox", ".mbox.gz"].iter().any(|ending| has_ending(path, ending)) {
+        return Format::Mail;
+    }
     match [".csv", ".csv.gz", ".tsv", ".tsv.gz"].iter().any(|ending| has_ending(path, ending)) {
         true => Format::Csv,
         false => Format::Ndjson,

@@ -9,6 +9,9 @@ pub(super) enum Format {
     Ndjson,
     /// A header and one row per message
     Csv,
+    /// One mail, or an mbox
+    #[value(aliases = ["eml", "mbox"])]
+    Mail,
 }
 
 impl From<Format> for acquaint_import::Format {
@@ -16,6 +19,7 @@ impl From<Format> for acquaint_import::Format {
         match format {
             Format::Ndjson => Self::Ndjson,
             Format::Csv => Self::Csv,
+            Format::Mail => Self::Mail,
         }
     }
 }

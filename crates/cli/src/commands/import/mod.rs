@@ -33,8 +33,8 @@ pub(crate) use acquaint_import::{Entry, Options, Rejects};
 /// The arguments of an import.
 #[derive(Debug, Args)]
 pub(crate) struct Arguments {
-    /// NDJSON, JSON or CSV file, optionally compressed with gzip, or a workbook; - for standard
-    /// input
+    /// NDJSON, JSON, CSV, .eml or mbox file, optionally compressed with gzip, a workbook, or a
+    /// folder of mails; - for standard input
     #[arg(required_unless_present = "undo")]
     file: Option<PathBuf>,
     /// Delete the messages that an earlier run has added; its refusals stay. Needs the scope erase.

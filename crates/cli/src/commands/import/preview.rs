@@ -1,6 +1,9 @@
-//! The steps before a file is sent: its kind, questions and mapping, and the preview of `--dry-run`.
+//! The steps before a file is sent: its kind, questions and mapping, and the preview.
 //!
 //! The mapping is printed as a command that can be run as it is.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 
 use acquaint_client::Client;
 use acquaint_import::{File, Flag, Settings};
@@ -24,8 +27,21 @@ pub(super) struct Opened {
     pub(super) warned: usize,
 }
 
-fn input(settings: &Settings) -> anyhow::Result<Input> {
-    Input::open(&settings.name).with_context(|| format!("cannot read {}", settings.name.display()))
+/// The size of an input, if it is known, and the part that has been read.
+#[derive(Default)]
+struct Extent {
+    bytes_total: Option<u64>,
+    bytes_read: Arc<AtomicU64>,
+}
+
+fn read(settings: &Settings) -> anyhow::Result<(File, Extent)> {
+    let name = &settings.name;
+    if name.is_dir() {
+        return Ok((File::of_folder(settings).map_err(reported)?, Extent::default()));
+    }
+    let Input { reader, bytes_total, bytes_read } =
+        Input::open(name).with_context(|| format!("cannot read {}", name.display()))?;
+    Ok((File::open(settings, reader).map_err(reported)?, Extent { bytes_total, bytes_read }))
 }
 
 /// Opens a file, gets the answers to its questions, and prints its mapping and warnings.
@@ -36,8 +52,7 @@ pub(super) async fn open(
 ) -> anyhow::Result<Opened> {
     // A closed pipe would end the program with success, and without the import.
     let say = |text: &str| drop((!json).then(|| terminal::print(text)));
-    let input = input(&settings)?;
-    let mut file = File::open(&settings, input.reader).map_err(reported)?;
+    let (mut file, input) = read(&settings)?;
     let mut said = String::new();
     loop {
         let line = kind(&settings, &file);
@@ -68,14 +83,13 @@ pub(super) async fn open(
 /// Prints the preview of a file.
 pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> anyhow::Result<()> {
     settings.proposes = true;
-    let input = input(&settings)?;
-    let mut file = File::open(&settings, input.reader).map_err(reported)?;
+    let (mut file, input) = read(&settings)?;
     if !json {
         terminal::print(&(kind(&settings, &file) + &mapping(&settings, &file)))?;
     }
     file.check(client).await.map_err(reported)?;
     // A stream may never end, and the effect of a table depends on the answers.
-    let is_stream = input.bytes_total.is_none() && file.proposal.is_none();
+    let is_stream = input.bytes_total.is_none() && file.proposal.is_none() && !file.is_mail();
     let has_effect = !is_stream && file.questions().is_empty();
     let mut preview = file.preview(has_effect).map_err(reported)?;
     let warnings = print_warnings(&file.warnings, 0);
@@ -90,8 +104,10 @@ pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> 
             body["kind"] = json!(proposal.kind);
             body["layout"] = proposal.layout.into();
             body["arguments"] = file.words().into();
-            body["missing"] = proposal.questions.iter().map(questions::in_one_line).collect();
-            body["questions"] = json!(proposal.questions);
+        }
+        if file.proposal.is_some() || file.is_mail() {
+            body["missing"] = file.questions().iter().map(questions::in_one_line).collect();
+            body["questions"] = json!(file.questions());
             body["warnings"] = warnings.into();
         }
         return terminal::print_json(&body);
@@ -106,10 +122,11 @@ pub(super) async fn run(mut settings: Settings, client: &Client, json: bool) -> 
     Ok(terminal::print(&(text + "\nnothing was sent\n"))?)
 }
 
-/// The first line of the output for a table.
+/// The first line of the output for a table or for mail.
 fn kind(settings: &Settings, file: &File) -> String {
     let name = printable(&settings.name.to_string_lossy());
     match file.proposal.as_ref().map(|proposal| proposal.kind) {
+        None if file.is_mail() => format!("{name} has mails: each counts as one line\n"),
         None => String::new(),
         Some(None) => format!("{name} is a table whose kind is not certain\n"),
         Some(Some(kind)) => format!("{name} is a table of {}: {}\n", kind.name(), kind.row()),

@@ -11,17 +11,21 @@ use super::choices::{DateOrder, Encoding, Format};
 /// The format and the mapping of a file.
 #[derive(Debug, Args)]
 pub(super) struct Reading {
-    /// Apply the mapping that --dry-run proposes, and print it; other flags take precedence. A doubt
-    /// about a person, a consent or money is a question, or without a terminal an error
+    /// Apply the mapping that --dry-run proposes, and print it; other flags take precedence. A
+    /// doubt about a person, a consent or money is a question, or without a terminal an error
     #[arg(long)]
     auto: bool,
     /// Kind of the table, which implies --auto: contacts, orders, items, payments, tickets, answers
     /// or events; by default its columns decide
     #[arg(long)]
     kind: Option<Kind>,
-    /// Format of the file; by default CSV for names with .csv or .tsv, otherwise NDJSON
+    /// Format of the file; by default CSV for names with .csv or .tsv, mail for .eml or .mbox,
+    /// otherwise NDJSON
     #[arg(long, value_enum)]
     format: Option<Format>,
+    /// Mail: address or domain from which the company writes, for example shop.example; repeatable
+    #[arg(long, value_name = "ADDRESS", value_delimiter = ',')]
+    company: Vec<String>,
     /// CSV: target of a column, for example "Customer No=userId", "Mail=traits.email",
     /// "Card=id.loyalty_id", "Total=properties.revenue:number", or "Notes=-" to leave the column
     /// out; repeatable
@@ -95,6 +99,7 @@ impl Reading {
             keeps_zeros: is(&self.leading_zeros, "keep"),
             header_line: self.header_line,
             delimiter: self.delimiter,
+            company: self.company.clone(),
             map: self.map.clone(),
             constants: self.constants.clone(),
             formats: Formats {

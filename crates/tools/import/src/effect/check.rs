@@ -10,7 +10,7 @@ use serde_json::json;
 use super::Tally;
 use crate::error::Error;
 use crate::file::File;
-use crate::proposal::{MAILING, Question};
+use crate::proposal::{MAILING, Proposal, Question};
 
 /// The messages whose customers are looked up.
 const MESSAGES_MAX: usize = 200;
@@ -21,11 +21,12 @@ impl File {
     /// Adds a question if the guessed logins are those of other people, and a warning for each
     /// guessed purpose that the workspace does not use.
     pub async fn check(&mut self, client: &Client) -> Result<(), Error> {
-        let lines = self.first_lines()?;
-        let (Some(lines), Some(proposal)) = (lines, &mut self.proposal) else { return Ok(()) };
-        if proposal.login.is_none() && proposal.purposes.is_empty() {
+        let has_guess = |one: &Proposal| one.login.is_some() || !one.purposes.is_empty();
+        if !self.proposal.as_ref().is_some_and(has_guess) {
             return Ok(());
         }
+        let lines = self.first_lines()?;
+        let (Some(lines), Some(proposal)) = (lines, &mut self.proposal) else { return Ok(()) };
         let mut tally = Tally::default();
         for item in lines.take(MESSAGES_MAX) {
             tally.add(&item?)?;

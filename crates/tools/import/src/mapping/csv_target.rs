@@ -6,6 +6,7 @@
 use std::str::FromStr;
 
 use acquaint_api::tracking::quote_long_numbers;
+use acquaint_profile::Namespaces;
 use acquaint_profile::Value as Data;
 use serde_json::{Map, Value, json};
 
@@ -13,6 +14,7 @@ use super::consents::{self, Answer};
 use super::draft::{Draft, object};
 use super::formats::Formats;
 use super::orders::Outcome;
+use super::vendor_ids::vendor_id;
 use crate::values::{cells, numbers, secrets};
 
 const MEMBERS: [&str; 10] = [
@@ -50,6 +52,8 @@ enum Destination {
     Identifier(String),
     /// The id of the row in another system: an external id, and a trait of that name.
     Record(String),
+    /// The id of the customer in the system with this name.
+    Vendor(String),
     /// A grant or a refusal of this purpose.
     Consent(String),
     /// A grant of this purpose, or nothing.
@@ -125,6 +129,7 @@ impl FromStr for Target {
             | ["order", "status" | "outcome"]
             | ["ticket", "status"] => (at(&parts), Kind::Text),
             ["id", namespace] => (Destination::Identifier(namespace.into()), Kind::Text),
+            ["vendor", system] => (Destination::Vendor(system.into()), Kind::Text),
             ["record", namespace] => (Destination::Record(namespace.into()), Kind::Text),
             ["id", _, ..] => {
                 return Err(format!("invalid target `{path}`: a namespace has no dots"));
@@ -212,9 +217,10 @@ impl Target {
             || is_of_context
     }
 
-    fn namespace(&self) -> Option<&str> {
+    pub(super) fn namespace(&self) -> Option<&str> {
         match &self.destination {
             Destination::Identifier(namespace) | Destination::Record(namespace) => Some(namespace),
+            Destination::Vendor(_) => Some(Namespaces::VENDOR_ID),
             Destination::Path(path) => contact_namespace(path),
             Destination::Consent(_) | Destination::OptIn(_) | Destination::OptOut(_) => None,
         }
@@ -255,6 +261,13 @@ impl Target {
         let message = &mut draft.message;
         match &self.destination {
             Destination::Identifier(namespace) => put_identifier(message, namespace, text),
+            Destination::Vendor(system) => match vendor_id(system, text) {
+                Some(id) => put_identifier(message, Namespaces::VENDOR_ID, &id),
+                None => {
+                    draft.remarks.push(format!("`{text}` is no id, and is left out"));
+                    Ok(())
+                }
+            },
             Destination::Record(namespace) => {
                 object(message, "traits")?.insert(namespace.clone(), text.into());
                 put_identifier(message, namespace, text)

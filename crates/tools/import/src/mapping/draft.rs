@@ -16,6 +16,8 @@ pub(crate) struct Draft {
     pub(crate) is_event: bool,
     /// Dated consents, and later steps of an order.
     pub(crate) further: Vec<Members>,
+    /// The id of the customer in the system whose export the table is.
+    pub(crate) vendor_id: Option<String>,
     /// The values that were left out or kept as text.
     pub(crate) remarks: Vec<String>,
 }

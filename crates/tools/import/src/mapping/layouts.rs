@@ -81,10 +81,18 @@ pub(crate) struct Layout {
     pub(crate) apostrophes: bool,
     pub(crate) empty: Vec<String>,
     pub(crate) grant: Option<Grant>,
+    pub(super) vendor: Option<Vendor>,
     pub(crate) values: BTreeMap<String, BTreeMap<String, String>>,
     pub(crate) skips: BTreeMap<String, Names>,
     pub(crate) warnings: BTreeMap<String, String>,
     columns: BTreeMap<String, Names>,
+}
+
+/// The place of a system's own ids of customers.
+#[derive(Deserialize)]
+pub(super) struct Vendor {
+    pub(super) system: String,
+    pub(super) column: String,
 }
 
 /// A consent that the name of a file shows.

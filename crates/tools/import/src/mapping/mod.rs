@@ -11,6 +11,7 @@ mod kind;
 mod layouts;
 pub(crate) mod orders;
 pub(crate) mod tickets;
+pub(crate) mod vendor_ids;
 mod words;
 
 pub(crate) use column_names::{comparable, is_code, member, numbered};

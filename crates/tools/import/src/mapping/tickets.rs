@@ -1,6 +1,7 @@
 //! The later steps of a ticket, from the row that opens it.
 //!
-//! - The status is newer than the dates beside it: a reopened ticket keeps the time of its solution.
+//! - The status is newer than the dates beside it: a reopened ticket keeps the time of its
+//!   solution.
 //! - No step is earlier than the opening, which would open the ticket again.
 
 use jiff::SignedDuration;

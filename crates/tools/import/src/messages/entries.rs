@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::contact_id::ContactIds;
 use super::entry::{Entry, Reject};
 use super::message_id::MessageIds;
-use crate::mapping::{Draft, Members};
+use crate::mapping::{Draft, Members, vendor_ids};
 
 /// The remarks on one line that are reported.
 const REMARKS_MAX: usize = 10;
@@ -26,13 +26,16 @@ pub(crate) struct Entries {
 impl Entries {
     /// Finishes the messages of a line. `content` is the text that its id is derived from.
     pub(crate) fn add(&mut self, line: u64, draft: Draft, content: &str) -> io::Result<()> {
-        let Draft { mut message, further, mut remarks, .. } = draft;
+        let Draft { mut message, further, mut remarks, vendor_id, .. } = draft;
         self.message_ids.ensure(&mut message, content)?;
         mark_undated_consent(&mut message);
         // The node corrects clocks by `sentAt`. The time at which the line was first sent would
         // move the timestamps to the day of the import.
         message.remove("sentAt");
         self.contact_ids.ensure(&mut message)?;
+        if let Some(id) = vendor_id {
+            vendor_ids::add(&mut message, &id);
+        }
         let json = serde_json::to_string(&message)?;
         if json.len() > MESSAGE_BYTES_MAX {
             let detail =

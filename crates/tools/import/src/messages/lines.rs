@@ -13,7 +13,9 @@ use super::entry::{Item, Reject};
 use super::exported::{Exported, Line};
 use super::table_lines::TableLines;
 use crate::error::Error;
+use crate::mail::Mailbox;
 use crate::mapping::{Draft, Mapping};
+use crate::proposal::Question;
 use crate::tables::Table;
 use crate::tables::kept_rows::KeptRows;
 use crate::text::{
@@ -35,6 +37,7 @@ enum Reader {
     /// An array, or messages over several lines.
     Document(JsonValues),
     Table(Box<TableLines>),
+    Mail(Box<Mailbox>),
 }
 
 impl Lines {
@@ -58,16 +61,37 @@ impl Lines {
         Ok(Self { reader, entries: Entries::default() })
     }
 
+    pub(crate) fn mail(mailbox: Mailbox) -> Self {
+        Self { reader: Reader::Mail(Box::new(mailbox)), entries: Entries::default() }
+    }
+
+    /// Sets the company's side of mails. Other files have none.
+    pub(crate) fn set_company(&mut self, entries: &[String]) -> Result<(), Error> {
+        match &mut self.reader {
+            Reader::Mail(mailbox) => mailbox.set_company(entries),
+            _ => Ok(()),
+        }
+    }
+
+    /// The question about that side.
+    pub(crate) fn questions(&self) -> &[Question] {
+        match &self.reader {
+            Reader::Mail(mailbox) => mailbox.question.as_slice(),
+            _ => &[],
+        }
+    }
+
     /// Whether the whole input is read before the first message.
     pub(crate) fn reads_ahead(&self) -> bool {
         matches!(&self.reader, Reader::Table(table) if table.columns.is_orders)
+            || matches!(self.reader, Reader::Mail(_))
     }
 
     /// Keeps rows until they are taken. `None` if the file is no table.
     pub fn keep_rows(&mut self) -> Option<KeptRows> {
         match &mut self.reader {
             Reader::Table(table) => Some(table.keep_rows()),
-            Reader::Ndjson { .. } | Reader::Document(_) => None,
+            Reader::Ndjson { .. } | Reader::Document(_) | Reader::Mail(_) => None,
         }
     }
 
@@ -75,7 +99,7 @@ impl Lines {
     pub fn exported(&self) -> Exported {
         match &self.reader {
             Reader::Ndjson { exported, .. } => exported.clone(),
-            Reader::Document(_) | Reader::Table(_) => Exported::default(),
+            Reader::Document(_) | Reader::Table(_) | Reader::Mail(_) => Exported::default(),
         }
     }
 
@@ -108,6 +132,7 @@ impl Lines {
                 None => {}
             },
             Reader::Table(table) => table.read(entries)?,
+            Reader::Mail(mailbox) => mailbox.read(entries)?,
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use acquaint_api::tracking::RejectReason;
 use super::entries::Entries;
 use super::entry::Reject;
 use crate::error::Error;
+use crate::mapping::vendor_ids::VendorColumn;
 use crate::mapping::{Columns, Draft, Mapping, consents, orders, tickets};
 use crate::tables::kept_rows::KeptRows;
 use crate::tables::{OrderRows, Table};
@@ -16,6 +17,7 @@ use crate::text::Row;
 pub(crate) struct TableLines {
     table: Table,
     pub(crate) columns: Columns,
+    vendor: Option<VendorColumn>,
     orders: Option<OrderRows>,
     kept: Option<KeptRows>,
 }
@@ -36,7 +38,8 @@ impl TableLines {
             }
         })?;
         columns.keeps_spaces = table.is_members;
-        Ok(Self { table, columns, orders: None, kept: None })
+        let vendor = VendorColumn::of(&columns);
+        Ok(Self { table, columns, vendor, orders: None, kept: None })
     }
 
     pub(crate) fn keep_rows(&mut self) -> KeptRows {
@@ -103,6 +106,10 @@ impl TableLines {
         };
         tickets::add_steps(&mut draft).map_err(invalid)?;
         consents::date(&mut draft).map_err(invalid)?;
+        if let Some(vendor) = &self.vendor {
+            let mut cells = rows.iter().flat_map(|row| &row.cells);
+            draft.vendor_id = cells.find_map(|cells| vendor.id(&self.columns, cells));
+        }
         Ok(draft)
     }
 }

@@ -6,7 +6,7 @@ use super::Planner;
 use super::question::{Question, map};
 use super::sample::{Column, is_date};
 use crate::mapping::{Kind, Target, WORDS, boolean, comparable, member};
-use crate::preview::Flag;
+use crate::settings::Flag;
 use crate::values::cells;
 
 /// The names in layouts whose target depends on other columns.

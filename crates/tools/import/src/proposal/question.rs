@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::sample::Column;
 use crate::mapping::member;
-use crate::preview::Flag;
+use crate::settings::Flag;
 use crate::warnings::excerpt;
 
 /// The columns that one question offers.
@@ -43,7 +43,7 @@ impl Choice {
 }
 
 impl Question {
-    pub(super) fn new(reason: impl Into<String>) -> Self {
+    pub(crate) fn new(reason: impl Into<String>) -> Self {
         Self { reason: reason.into(), choices: Vec::new() }
     }
 
@@ -55,7 +55,7 @@ impl Question {
             .or("it is the customer's login", [("--map", format!("{column}=userId"))])
     }
 
-    pub(super) fn or(
+    pub(crate) fn or(
         mut self,
         label: impl Into<String>,
         flags: impl IntoIterator<Item = Flag>,
@@ -76,7 +76,7 @@ impl Question {
     }
 
     /// Adds a choice whose flag the user completes.
-    pub(super) fn or_text(mut self, flag: &'static str, start: &str, blank: &'static str) -> Self {
+    pub(crate) fn or_text(mut self, flag: &'static str, start: &str, blank: &'static str) -> Self {
         let label = "another one, which you type".to_owned();
         self.choices.push(Choice {
             label,

@@ -14,7 +14,7 @@ const STYLE_ELEMENTS_MAX: u64 = 1_000_000;
 /// The type and the length of the first record of the texts in an `.xlsb` file.
 const BINARY_TEXTS_START: &[u8] = b"\x9f\x01\x08";
 
-/// What the parts say about the cells.
+/// The settings of a workbook that the reader of its cells does not report.
 #[derive(Default)]
 pub(crate) struct Parts {
     /// Whether the writer has left the results of formulas to the next spreadsheet.

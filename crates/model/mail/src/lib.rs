@@ -1,0 +1,44 @@
+//! Raw mail as the messages of conversations, for imports and connectors.
+//!
+//! [`Mail::parse`] reads the headers and the sender's own words. [`Mail::message`] finds the side
+//! and the customer from the addresses of the [`Company`], or gives the reason to [`Skip`] it.
+//!
+//! - Anybody can write any `From`. A message therefore has one address and no name as a trait, so
+//!   it cannot join two customers.
+//! - What a machine has sent is neither a request nor a reply.
+//! - The crate has no IO and no clock.
+
+mod company;
+mod content;
+#[cfg(test)]
+mod fuzz;
+mod mail;
+mod message;
+mod quotes;
+mod skip;
+#[cfg(test)]
+mod tests;
+
+pub use company::Company;
+pub use mail::Mail;
+pub use skip::Skip;
+
+/// An input that cannot be read. The text has no content of a mail.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    /// The bytes are no mail, or it has no sender.
+    #[error("cannot read the mail: it has no `From` with an address")]
+    NoSender,
+    /// The headers are too long.
+    #[error("size of the mail's headers exceeds limit {} bytes", content::HEADERS_BYTES_MAX)]
+    LongHeaders,
+    /// The parameters of the headers have too many pieces.
+    #[error("number of continued parameters in the mail exceeds limit {}", content::PIECES_MAX)]
+    ManyPieces,
+    /// The list of the company's addresses is empty.
+    #[error("missing company: expected its addresses or domains")]
+    NoCompany,
+    /// An entry of that list is invalid.
+    #[error("invalid company `{0}`: expected an address, or a domain such as shop.example")]
+    InvalidCompany(String),
+}
