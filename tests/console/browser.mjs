@@ -24,6 +24,7 @@ export const PAGES = [
   ["search", "?q=elena+young", "elena0@example.net"],
   ["profile", customer(EMAIL), "Lowest:"],
   ["timeline", customer(EMAIL, "/timeline"), "Order Completed"],
+  ["recall", customer(EMAIL, "/timeline?q=What+was+damaged"), "arrived damaged"],
   ["orders", customer(EMAIL, "/orders"), "out of stock"],
   ["matters", customer(EMAIL, "/matters"), "overdue"],
   ["conversations", customer(EMAIL, "/conversations"), "arrived damaged"],

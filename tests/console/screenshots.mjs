@@ -33,7 +33,7 @@ await take("sign-in");
 await signIn(page, { token: secret });
 await see(page, "Sign out");
 for (const [name, path, text] of PAGES) {
-  if (["orders", "matters", "conversations", "membership", "measure", "segment"].includes(name)) continue;
+  if (["recall", "orders", "matters", "conversations", "membership", "measure", "segment"].includes(name)) continue;
   await open(page, path, text);
   if (name === "identity") {
     await press(page, "Explain");

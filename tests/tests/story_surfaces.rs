@@ -106,6 +106,33 @@ async fn an_agent_reads_orders_and_keeps_one_of_two_promises() {
     assert!(text(&open).contains("A new lid") && !text(&open).contains(id), "{open}");
 }
 
+#[tokio::test]
+async fn words_and_earlier_values_are_found_until_an_erasure() {
+    let server = shop().await;
+    for (month, city) in [(1, "Bonn"), (6, "Kiel")] {
+        let message = json!({"type": "identify", "userId": "ada", "traits": {"city": city},
+            "timestamp": format!("2025-0{month}-01T10:00:00Z")});
+        track(&server, &message).await;
+    }
+    let read = async |mut arguments: Value| {
+        arguments["customer"] = "user_id:ada".into();
+        text(&tool(&server, "customer_timeline", arguments).await).to_owned()
+    };
+    let day = read(json!({"from": "2025-06-01", "to": "2025-06-01"})).await;
+    assert!(day.contains("identify city: Kiel (before: Bonn)") && !day.contains("Order"), "{day}");
+    let hits = read(json!({"q": "Where are the kettles?"})).await;
+    assert!(hits.contains("\n  2025-03-02T10:00 Order Shipped") && !hits.contains("A-2"), "{hits}");
+    assert!(read(json!({"q": "kettle", "from": "2025-04-01"})).await.contains("Nothing has"));
+    let reads = [
+        ("timeline user_id:ada -q leaking", 0, "customer on chat: \"It leaks\\u{1b}"),
+        ("lookup user_id:ada --history city", 0, "city: Kiel (before: Bonn)"),
+        ("lookup user_id:ada --as-of 2025-02-01T00:00:00Z", 0, "Bonn"),
+    ];
+    check(&server, &reads);
+    output(&server, "erase user_id:ada --yes --wait", 0);
+    check(&server, &reads.map(|(line, ..)| (line, 3, "unknown")));
+}
+
 /// Sends events of Ada, one a minute.
 async fn events(server: &Server, events: impl IntoIterator<Item = (&str, Value)>) {
     for (minute, (event, properties)) in (10..).zip(events) {

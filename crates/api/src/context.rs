@@ -13,7 +13,7 @@ pub use crate::token::ContextPosition;
 pub struct ContextQuery {
     /// The maximum number of tokens, 100 to 8,000; by default 600.
     pub budget: Option<usize>,
-    /// The subject of the conversation. Facts with its words come first.
+    /// Words or a whole question. Hits from the whole history get up to half of the budget.
     pub topic: Option<String>,
     /// Only what has changed since an earlier context: its `asOf`. A time selects later facts.
     pub since: Option<String>,

@@ -118,3 +118,10 @@ pub const ERASURE_TEXTS_MAX: u64 = 2_000;
 pub const ERASURE_SAFEGUARDS_SHOWN_MAX: usize = 100;
 /// The longest period of retention.
 pub const RETENTION_DAYS_MAX: u32 = 36_500;
+
+/// The maximum size of the words of a search in a timeline.
+pub const RECALL_QUESTION_BYTES_MAX: usize = 2_000;
+/// The default number of its hits in a page.
+pub const RECALL_HITS_DEFAULT: usize = 10;
+/// The maximum number of its hits in a page.
+pub const RECALL_HITS_MAX: usize = 100;

@@ -27,8 +27,9 @@ use crate::privacy::{PolicyBody, PolicyRequest};
 use crate::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
     GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery,
+    RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
+    TraitHistoryQuery,
 };
 use crate::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use crate::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
@@ -81,6 +82,31 @@ pub trait Service: Send + Sync {
 
     /// Returns a page of the interactions of a customer, latest first.
     fn timeline(&self, key: &str, query: &TimelineQuery) -> impl Reply<TimelinePage>;
+
+    /// Returns the interactions that fit a question best, or a page with the changes of traits.
+    fn recall(&self, _key: &str, _query: &RecallQuery) -> impl Reply<TimelinePage> {
+        unsupported("search a timeline")
+    }
+
+    /// Returns the values that a trait has had.
+    fn trait_history(
+        &self,
+        _key: &str,
+        _name: &str,
+        _query: &TraitHistoryQuery,
+    ) -> impl Reply<TraitHistoryBody> {
+        unsupported("read the history of a trait")
+    }
+
+    /// Returns the traits, preferences and consents at a time, RFC 3339.
+    fn profile_as_of(
+        &self,
+        _key: &str,
+        _time: &str,
+        _query: &ProfileQuery,
+    ) -> impl Reply<ProfileBody> {
+        unsupported("read an earlier profile")
+    }
 
     /// Returns a page of the orders of a customer.
     fn orders(&self, _key: &str, _query: &StoryQuery) -> impl Reply<OrdersPage> {

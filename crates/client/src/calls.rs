@@ -13,8 +13,9 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
     HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery, RebuildBody,
-    RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody, StatementRequest,
-    SubjectQuery, TimelinePage, TimelineQuery,
+    RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
+    TraitHistoryQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
@@ -57,6 +58,32 @@ impl Client {
         key: &str,
         query: &ProfileQuery,
     ) -> Result<ProfileBody, ClientError> {
+        self.read(self.profile_request(key, query)).await
+    }
+
+    /// Returns the traits, preferences and consents at a time, RFC 3339.
+    pub async fn profile_as_of(
+        &self,
+        key: &str,
+        time: &str,
+        query: &ProfileQuery,
+    ) -> Result<ProfileBody, ClientError> {
+        self.read(self.profile_request(key, query).query(&[("as_of", time)])).await
+    }
+
+    /// Returns the values that a trait has had.
+    pub async fn trait_history(
+        &self,
+        key: &str,
+        name: &str,
+        query: &TraitHistoryQuery,
+    ) -> Result<TraitHistoryBody, ClientError> {
+        let path = ["v1", "profiles", key, "traits", name, "history"];
+        let request = self.authorized(Method::GET, &path).query(&[("to", &query.to)]);
+        self.read(request.query(&parameters(&query.at))).await
+    }
+
+    fn profile_request(&self, key: &str, query: &ProfileQuery) -> RequestBuilder {
         let mut given = vec![
             ("interactions", query.interactions.to_string()),
             ("verbose", query.verbose.to_string()),
@@ -65,7 +92,7 @@ impl Client {
             given.push(("fields", query.fields.join(",")));
         }
         let request = self.authorized(Method::GET, &["v1", "profiles", key]);
-        self.read(request.query(&given).query(&parameters(&query.at))).await
+        request.query(&given).query(&parameters(&query.at))
     }
 
     /// Returns many profiles. An unknown key does not affect the others.
@@ -79,6 +106,20 @@ impl Client {
         key: &str,
         query: &TimelineQuery,
     ) -> Result<TimelinePage, ClientError> {
+        self.read(self.timeline_request(key, query)).await
+    }
+
+    /// Returns the interactions that fit a question best, or a page with the changes of traits.
+    pub async fn recall(
+        &self,
+        key: &str,
+        query: &RecallQuery,
+    ) -> Result<TimelinePage, ClientError> {
+        let given = [("q", query.q.as_deref()), ("changes", Some("true"))];
+        self.read(self.timeline_request(key, &query.timeline).query(&given)).await
+    }
+
+    fn timeline_request(&self, key: &str, query: &TimelineQuery) -> RequestBuilder {
         let request = self.authorized(Method::GET, &["v1", "profiles", key, "timeline"]);
         let given = [
             ("channel", query.channel.clone()),
@@ -88,7 +129,7 @@ impl Client {
             ("limit", query.limit.map(|limit| limit.to_string())),
             ("page", query.page.map(|page| page.to_string())),
         ];
-        self.read(request.query(&given).query(&parameters(&query.at))).await
+        request.query(&given).query(&parameters(&query.at))
     }
 
     /// Returns a page of the orders of a customer.

@@ -22,8 +22,9 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
     GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery,
+    RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
+    TraitHistoryQuery,
 };
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
@@ -82,6 +83,9 @@ service! {
     fn profile(key: &str, query: &ProfileQuery) -> ProfileBody;
     fn profiles(request: &LookupRequest) -> LookupBody;
     fn timeline(key: &str, query: &TimelineQuery) -> TimelinePage;
+    fn recall(key: &str, query: &RecallQuery) -> TimelinePage;
+    fn trait_history(key: &str, name: &str, query: &TraitHistoryQuery) -> TraitHistoryBody;
+    fn profile_as_of(key: &str, time: &str, query: &ProfileQuery) -> ProfileBody;
     fn orders(key: &str, query: &StoryQuery) -> OrdersPage;
     fn matters(key: &str, query: &StoryQuery) -> MattersPage;
     fn conversations(key: &str, query: &StoryQuery) -> ConversationsPage;

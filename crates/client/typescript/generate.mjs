@@ -25,6 +25,7 @@ const ROUTES = [
   ["delete", "/v1/profiles/{key}/preferences/{topic}"],
   ["put", "/v1/profiles/{key}/consents/{purpose}"],
   ["get", "/v1/profiles/{key}/timeline"],
+  ["get", "/v1/profiles/{key}/traits/{name}/history"],
   ["get", "/v1/profiles/{key}/orders"],
   ["get", "/v1/profiles/{key}/matters"],
   ["get", "/v1/profiles/{key}/conversations"],

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
-use super::WithheldBody;
+use super::{HitBody, TraitChangeBody, WithheldBody};
 use crate::PageToken;
 use crate::tracking::Note;
 
@@ -71,8 +71,22 @@ pub struct InteractionBody {
 pub struct TimelinePage {
     /// The canonical profile id.
     pub id: String,
-    /// The interactions, latest first.
+    /// The interactions, latest first. In a search, best first.
     pub interactions: Vec<InteractionBody>,
+    /// In a search, a hit for each of the interactions.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hits: Vec<HitBody>,
+    /// With `changes` or `q`, the traits that these interactions changed, latest first. A search
+    /// adds the changes that it asks for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub changes: Vec<TraitChangeBody>,
+    /// Whether a limit has kept older interactions out of the search or of `changes`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub truncated: bool,
+    /// The token for `page` that continues a truncated search in the older interactions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub older: Option<PageToken>,
     /// The token of the next page, for the parameter `page`. Absent on the last page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]

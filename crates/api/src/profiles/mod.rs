@@ -14,6 +14,7 @@ mod preferences;
 mod profile;
 mod query;
 mod rebuild;
+mod recall;
 mod rules;
 mod safeguard;
 mod score;
@@ -40,6 +41,9 @@ pub use profile::{
 };
 pub use query::{ProfileQuery, TimelineQuery};
 pub use rebuild::{RebuildBody, RebuildRequest};
+pub use recall::{
+    HitBody, PassageBody, RecallQuery, TraitChangeBody, TraitHistoryBody, TraitHistoryQuery,
+};
 pub use rules::{BuildingBody, EpochBody, RulesBody, RulesRequest, RulesTextBody};
 pub use safeguard::{KeptPeriodBody, SafeguardBody, SafeguardEffect};
 pub use score::Thousandths;

@@ -163,6 +163,9 @@ pub struct ProfileBody {
     /// The latest interactions, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interactions: Option<Vec<InteractionBody>>,
+    /// The time of the traits, preferences and consents, RFC 3339. Only with `as_of`.
+    #[serde(default, rename = "asOf", skip_serializing_if = "Option::is_none")]
+    pub as_of: Option<String>,
     /// The names of the sections that are incomplete because they reached a limit.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub truncated: Vec<String>,

@@ -100,6 +100,9 @@ pub struct WordsBody {
     /// Whether this key is public, so that anybody can have sent it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub claimed: bool,
+    /// Whether the text is a summary, a note or a transcript, and not the words of this side.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reported: bool,
 }
 
 /// The sentiment of a conversation, from -1 to 1.

@@ -1,11 +1,13 @@
 //! `acquaint timeline`: the interactions of a customer.
 
 use acquaint_api::TimelineQuery;
+use acquaint_api::profiles::{RecallQuery, TimelinePage};
+use acquaint_context::hits_text;
 use clap::Args;
 
 use crate::connect::{self, Connection, ReadArguments};
 use crate::exit::{Exit, InvalidArguments};
-use crate::terminal::{self, fitted, interaction_text, withheld_text};
+use crate::terminal::{self, change_line, fitted, interaction_text, withheld_text};
 
 /// The arguments of a timeline.
 #[derive(Debug, Args)]
@@ -17,6 +19,9 @@ pub(crate) struct Arguments {
     connection: Connection,
     #[command(flatten)]
     reading: ReadArguments,
+    /// Words or a question: show the interactions that fit best, with their replies
+    #[arg(short, long, value_name = "WORDS", value_parser = words)]
+    query: Option<String>,
     /// Only interactions of this channel
     #[arg(long, value_name = "CHANNEL")]
     channel: Option<String>,
@@ -29,8 +34,9 @@ pub(crate) struct Arguments {
     /// Only interactions before this time (RFC 3339)
     #[arg(long, value_name = "TIME")]
     to: Option<String>,
-    /// Interactions per page, at most 1,000
+    /// Interactions per page, at most 1,000; with --query by default 10, and at most 100
     #[arg(long, default_value_t = 50, value_name = "NUMBER")]
+    #[arg(default_value_if("query", clap::builder::ArgPredicate::IsPresent, "10"))]
     limit: usize,
     /// Cursor of the page, as the previous page printed it
     #[arg(long, value_name = "CURSOR")]
@@ -57,14 +63,17 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     };
     let mut shown = false;
     loop {
-        let page = client.timeline(&arguments.key, &query).await?;
+        let page = match arguments.query.clone() {
+            None => client.timeline(&arguments.key, &query).await?,
+            q => client.recall(&arguments.key, &RecallQuery { q, timeline: query.clone() }).await?,
+        };
         shown |= !page.interactions.is_empty();
-        for interaction in &page.interactions {
-            let line = match arguments.json {
-                true => serde_json::to_string(interaction)?,
-                false => fitted(&interaction_text(interaction)),
-            };
-            terminal::print(&format!("{line}\n"))?;
+        match arguments.query {
+            Some(_) => print_hits(&page, arguments.json)?,
+            None => print_interactions(&page, arguments.json)?,
+        }
+        if let Some(older) = page.older.filter(|_| !arguments.all) {
+            eprintln!("older interactions were not searched: use --page {older}");
         }
         if !page.withheld.is_empty() && (page.next.is_none() || !arguments.all) {
             eprintln!("{}", withheld_text(&page.withheld));
@@ -83,4 +92,31 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
             Some(next) => query.page = Some(next),
         }
     }
+}
+
+fn words(text: &str) -> Result<String, &'static str> {
+    if text.trim().is_empty() { Err("expected words or a question") } else { Ok(text.to_owned()) }
+}
+
+fn print_interactions(page: &TimelinePage, as_json: bool) -> anyhow::Result<()> {
+    for interaction in &page.interactions {
+        let line = match as_json {
+            true => serde_json::to_string(interaction)?,
+            false => fitted(&interaction_text(interaction)),
+        };
+        terminal::print(&format!("{line}\n"))?;
+    }
+    Ok(())
+}
+
+fn print_hits(page: &TimelinePage, as_json: bool) -> anyhow::Result<()> {
+    if as_json {
+        for hit in &page.hits {
+            terminal::print(&(serde_json::to_string(hit)? + "\n"))?;
+        }
+        return Ok(());
+    }
+    let changes = page.changes.iter().filter(|change| change.before.is_some());
+    terminal::print(&(hits_text(&page.hits) + &String::from_iter(changes.map(change_line))))?;
+    Ok(())
 }

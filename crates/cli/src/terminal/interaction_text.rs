@@ -1,6 +1,7 @@
-//! An interaction as one line.
+//! An interaction, or a change of a trait, as one line.
 
-use acquaint_api::profiles::InteractionBody;
+use acquaint_api::profiles::{InteractionBody, TraitChangeBody};
+use acquaint_context::change_text;
 use serde_json::Value;
 
 use super::text::{padded, printable, truncated};
@@ -25,6 +26,16 @@ pub(crate) fn interaction_text(interaction: &InteractionBody) -> String {
         details(interaction)
     );
     line.trim_end().to_owned()
+}
+
+/// Time, values and source of a change, with the end of the line.
+pub(crate) fn change_line(change: &TraitChangeBody) -> String {
+    format!(
+        "{}  {}  from {}\n",
+        minute(&change.time),
+        change_text(change),
+        printable(&change.source)
+    )
 }
 
 fn details(interaction: &InteractionBody) -> String {

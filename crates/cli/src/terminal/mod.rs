@@ -13,7 +13,7 @@ mod values;
 mod width;
 
 pub(crate) use browser::open_in_browser;
-pub(crate) use interaction_text::interaction_text;
+pub(crate) use interaction_text::{change_line, interaction_text};
 pub(crate) use numbers::{ago, counted, grouped};
 pub(crate) use profile_text::{name_of, profile_text, withheld_text};
 pub(crate) use progress::Progress;

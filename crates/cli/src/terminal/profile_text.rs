@@ -30,6 +30,9 @@ const LOCAL_DIGITS_MIN: usize = 7;
 pub(crate) fn profile_text(profile: &ProfileBody) -> String {
     let mut text = ProfileText(String::new());
     text.heading(profile);
+    if let Some(time) = &profile.as_of {
+        text.row("As of", &minute(time));
+    }
     text.identifiers(profile);
     text.traits(profile);
     text.preferences(profile.preferences.as_deref().unwrap_or_default());

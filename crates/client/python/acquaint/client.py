@@ -27,6 +27,7 @@ from .models import (
     SearchBody,
     StatedBody,
     TimelinePage,
+    TraitHistoryBody,
     TrackingAnswer,
 )
 from .paths import path_of
@@ -96,15 +97,35 @@ class Client(BatchCalls, DuplicateCalls, ErasureCalls, ExperienceCalls):
         interactions: int = 0,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        *,
+        as_of: Optional[Time] = None,
     ) -> ProfileBody:
-        """The profile of the customer with an identifier such as `email:ada@example.com`."""
+        """The profile of the customer with an identifier such as `email:ada@example.com`.
+
+        With `as_of`, it has the traits, preferences and consents of that time.
+        """
         query = {
+            "as_of": moment(as_of),
             "fields": listed(fields),
             "interactions": interactions or None,
             "after": after,
             "purpose": purpose,
         }
         return cast(ProfileBody, self._request("GET", _profile(key), query))
+
+    def trait_history(
+        self,
+        key: str,
+        name: str,
+        *,
+        to: Optional[Time] = None,
+        after: Optional[str] = None,
+        purpose: Optional[str] = None,
+    ) -> TraitHistoryBody:
+        """The values that a trait has had, latest first."""
+        path = _profile(key, "traits", name, "history")
+        query = {"to": moment(to), "after": after, "purpose": purpose}
+        return cast(TraitHistoryBody, self._request("GET", path, query))
 
     def context(
         self,
@@ -223,9 +244,16 @@ class Client(BatchCalls, DuplicateCalls, ErasureCalls, ExperienceCalls):
         page: Optional[str] = None,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        q: Optional[str] = None,
+        changes: bool = False,
     ) -> TimelinePage:
-        """The interactions, latest first. `page` is the `next` of a response."""
+        """The interactions, latest first. `page` is the `next` of a response.
+
+        With words or a question in `q`, those that fit best. `changes` adds the changed traits.
+        """
         query = {
+            "q": q,
+            "changes": changes or None,
             "limit": limit,
             "channel": channel,
             "event": event,

@@ -558,6 +558,14 @@ class Highlight(TypedDict):
     fragments: list[Fragment]  # The value in pieces.
 
 
+class HitBody(TypedDict):
+    """A hit of a search in a timeline."""
+
+    passage: PassageBody  # The interaction that was found.
+    related: list[PassageBody]
+    score: int  # The relevance, in percent of that of the best hit.
+
+
 class _HoldoutBody(TypedDict):
     actual: int  # Their real orders.
     customers: int  # The customers with an order before them.
@@ -1057,6 +1065,27 @@ class ParcelBody(_ParcelBody, total=False):
     carrier: Optional[str]  # The carrier.
 
 
+class _PassageBody(TypedDict):
+    channel: str  # The channel.
+    event: str  # The name of the event, or else the type of the message.
+    messageId: str  # The message id.
+    source: str  # The write key or import.
+    time: str  # The time, RFC 3339.
+
+
+class PassageBody(_PassageBody, total=False):
+    """An interaction in a readable form."""
+
+    agent: Optional[str]  # The agent, unless the customer speaks.
+    claimed: bool  # Whether this key is public, so that anybody can have sent it.
+    conversation: Optional[str]  # The id of the conversation or ticket.
+    details: dict[str, str]  # Other properties and traits as texts, by their names in snake_case.
+    internal: bool  # Whether it is a note that the customer has not seen.
+    matched: list[str]  # The names of the details that have a word of the search.
+    speaker: Optional[Side]
+    text: Optional[str]  # The text, without markup and quoted mails.
+
+
 class PeakEndBody(TypedDict):
     """The sentiment of a conversation, from -1 to 1."""
 
@@ -1184,6 +1213,7 @@ class ProfileBody(_ProfileBody, total=False):
 
     activeDays: Optional[ActiveDaysBody]
     aliases: list[str]
+    asOf: Optional[str]  # The time of the traits, preferences and consents, RFC 3339.
     channels: Optional[dict[str, int]]  # The number of interactions by channel.
     consents: Optional[list[ConsentBody]]  # The granted and refused purposes.
     emotion: Optional[EmotionBody]
@@ -1536,7 +1566,11 @@ class _TimelinePage(TypedDict):
 class TimelinePage(_TimelinePage, total=False):
     """A page of a timeline, latest first."""
 
+    changes: list[TraitChangeBody]
+    hits: list[HitBody]  # In a search, a hit for each of the interactions.
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    older: Optional[str]
+    truncated: bool
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
@@ -1558,6 +1592,33 @@ class TrackingAnswer(_TrackingAnswer, total=False):
     """The response to a request whose messages have been processed."""
 
     marked: Optional[bool]  # Whether the accepted messages have the mark of `import_run`.
+
+
+class _TraitChangeBody(TypedDict):
+    name: str  # The name of the trait.
+    source: str  # The write key or import.
+    time: str  # The time of the change, RFC 3339.
+    value: Any  # The new value.
+
+
+class TraitChangeBody(_TraitChangeBody, total=False):
+    """A change of the value of a trait."""
+
+    before: Any  # The value until then.
+    messageId: Optional[str]  # The id of the message, if the caller may see this message.
+
+
+class _TraitHistoryBody(TypedDict):
+    history: list[TraitChangeBody]  # The changes, latest first.
+    id: str  # The canonical profile id.
+    pending: bool  # Whether identity work on the customer is pending.
+
+
+class TraitHistoryBody(_TraitHistoryBody, total=False):
+    """The values that a trait has had."""
+
+    truncated: list[str]
+    withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
 class _TransitionBody(TypedDict):
@@ -1663,6 +1724,7 @@ class WordsBody(_WordsBody, total=False):
 
     agent: Optional[str]  # The agent.
     claimed: bool  # Whether this key is public, so that anybody can have sent it.
+    reported: bool
 
 
 # The treatment of later messages of an erased person.

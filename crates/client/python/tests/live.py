@@ -57,6 +57,12 @@ expect(profile["traits"]["firstName"] == "Ada", "lookup after the position of th
 sent = client.track(f"ada-{name}", "Article Read", {"title": "Notes on the engine"})
 timeline = client.timeline(email, limit=1, event="Article Read", after=sent["position"])
 expect(timeline["interactions"][0]["event"] == "Article Read", "track and timeline", timeline)
+[hit] = client.timeline(email, q="Which engines?")["hits"]
+expect(hit["passage"]["matched"] == ["title"], "timeline with a question", hit)
+[change] = client.trait_history(email, "firstName")["history"]
+expect(change["value"] == "Ada", "trait_history", change)
+earlier = client.lookup(email, as_of="2020-01-01T00:00:00Z")
+expect(earlier["traits"] == {}, "lookup at an earlier time", earlier)
 profile = client.lookup(email, interactions=5)
 expect(len(profile["interactions"]) == 2, "lookup with interactions", profile)
 

@@ -40,6 +40,7 @@ import type {
   StatedBody,
   SubjectBody,
   TimelinePage,
+  TraitHistoryBody,
   TrackingAnswer,
   TransitionsBody,
   WebhookSecretBody,
@@ -53,7 +54,6 @@ import type {
   ForecastOptions,
   IdentifyMessage,
   LookupManyOptions,
-  LookupOptions,
   MatchOptions,
   MeasureCustomersOptions,
   MeasureOptions,
@@ -62,6 +62,7 @@ import type {
   PopulationOptions,
   PreferenceOptions,
   PreferencesOptions,
+  ProfileOptions,
   ReadOptions,
   RecordOptions,
   RemovalOptions,
@@ -70,6 +71,7 @@ import type {
   SubjectOptions,
   Time,
   TimelineOptions,
+  TraitHistoryOptions,
   TrackMessage,
   TransitionsOptions,
 } from "./options.js";
@@ -104,8 +106,18 @@ export class Client {
   }
 
   /** The profile of the customer with an identifier such as `email:ada@example.com`. */
-  lookup(key: string, options: LookupOptions = {}): Promise<ProfileBody> {
-    return this.#request("GET", profile(key), { query: options });
+  lookup(key: string, options: ProfileOptions = {}): Promise<ProfileBody> {
+    const { asOf, ...rest } = options;
+    return this.#request("GET", profile(key), { query: { ...rest, as_of: asOf } });
+  }
+
+  /** The values that a trait has had, latest first. */
+  traitHistory(
+    key: string,
+    name: string,
+    options: TraitHistoryOptions = {},
+  ): Promise<TraitHistoryBody> {
+    return this.#request("GET", profile(key, "traits", name, "history"), { query: options });
   }
 
   /** The `profile` or the `error` of each of any number of keys. */
@@ -201,7 +213,7 @@ export class Client {
     return { ...step, ...rest, merged: step.merged.concat(merged), held: step.held.concat(held) };
   }
 
-  /** The interactions, latest first. */
+  /** The interactions, latest first, or those that fit `q` best. */
   timeline(key: string, options: TimelineOptions = {}): Promise<TimelinePage> {
     return this.#request("GET", profile(key, "timeline"), { query: options });
   }

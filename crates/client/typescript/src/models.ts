@@ -742,6 +742,18 @@ export interface components {
             /** @description The value in pieces. A long one is shortened around the first match. */
             fragments: components["schemas"]["Fragment"][];
         };
+        /** @description A hit of a search in a timeline. */
+        HitBody: {
+            /** @description The interaction that was found. */
+            passage: components["schemas"]["PassageBody"];
+            /** @description Its replies, and the interactions that share an id with it, oldest first. */
+            related: components["schemas"]["PassageBody"][];
+            /**
+             * Format: int32
+             * @description The relevance, in percent of that of the best hit.
+             */
+            score: number;
+        };
         /** @description The test of a forecast on days that its fit has not seen. */
         HoldoutBody: {
             /**
@@ -1471,6 +1483,36 @@ export interface components {
             /** @description The tracking number. */
             number: string;
         };
+        /** @description An interaction in a readable form. Long texts are cut to the part that fits the search. */
+        PassageBody: {
+            /** @description The agent, unless the customer speaks. */
+            agent?: string | null;
+            /** @description The channel. */
+            channel: string;
+            /** @description Whether this key is public, so that anybody can have sent it. */
+            claimed?: boolean;
+            /** @description The id of the conversation or ticket. */
+            conversation?: string | null;
+            /** @description Other properties and traits as texts, by their names in snake_case. */
+            details?: {
+                [key: string]: string;
+            };
+            /** @description The name of the event, or else the type of the message. */
+            event: string;
+            /** @description Whether it is a note that the customer has not seen. */
+            internal?: boolean;
+            /** @description The names of the details that have a word of the search. */
+            matched?: string[];
+            /** @description The message id. */
+            messageId: string;
+            /** @description The write key or import. */
+            source: string;
+            speaker?: components["schemas"]["Side"] | null;
+            /** @description The text, without markup and quoted mails. */
+            text?: string | null;
+            /** @description The time, RFC 3339. */
+            time: string;
+        };
         /** @description The sentiment of a conversation, from -1 to 1. */
         PeakEndBody: {
             /**
@@ -1649,6 +1691,8 @@ export interface components {
              *     `verbose`.
              */
             aliases?: string[];
+            /** @description The time of the traits, preferences and consents, RFC 3339. Only with `as_of`. */
+            asOf?: string | null;
             /** @description The number of interactions by channel. */
             channels?: {
                 [key: string]: number;
@@ -2194,14 +2238,25 @@ export interface components {
         Thousandths: number;
         /** @description A page of a timeline, latest first. */
         TimelinePage: {
+            /**
+             * @description With `changes` or `q`, the traits that these interactions changed, latest first. A search
+             *     adds the changes that it asks for.
+             */
+            changes?: components["schemas"]["TraitChangeBody"][];
+            /** @description In a search, a hit for each of the interactions. */
+            hits?: components["schemas"]["HitBody"][];
             /** @description The canonical profile id. */
             id: string;
-            /** @description The interactions, latest first. */
+            /** @description The interactions, latest first. In a search, best first. */
             interactions: components["schemas"]["InteractionBody"][];
             /** @description The token of the next page, for the parameter `page`. Absent on the last page. */
             next?: string | null;
+            /** @description The token for `page` that continues a truncated search in the older interactions. */
+            older?: string | null;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            /** @description Whether a limit has kept older interactions out of the search or of `changes`. */
+            truncated?: boolean;
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
         };
@@ -2232,6 +2287,34 @@ export interface components {
         };
         /** @description The value with its source and time if `verbose`, otherwise alone. */
         TraitBody: components["schemas"]["SourcedTrait"] | unknown;
+        /** @description A change of the value of a trait. */
+        TraitChangeBody: {
+            /** @description The value until then. Absent if none is known. */
+            before?: unknown;
+            /** @description The id of the message, if the caller may see this message. */
+            messageId?: string | null;
+            /** @description The name of the trait. */
+            name: string;
+            /** @description The write key or import. */
+            source: string;
+            /** @description The time of the change, RFC 3339. */
+            time: string;
+            /** @description The new value. Null if the trait was removed. */
+            value: unknown;
+        };
+        /** @description The values that a trait has had. */
+        TraitHistoryBody: {
+            /** @description The changes, latest first. */
+            history: components["schemas"]["TraitChangeBody"][];
+            /** @description The canonical profile id. */
+            id: string;
+            /** @description Whether identity work on the customer is pending. */
+            pending: boolean;
+            /** @description The causes for which older values can be missing: `budget` or `retention`. */
+            truncated?: string[];
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
         /** @description A change of the members of a segment. */
         TransitionBody: {
             /** @description Whether only the audience has changed, as by a consent. A copy of the members skips it. */
@@ -2381,6 +2464,8 @@ export interface components {
             claimed?: boolean;
             /** @description The name of the event. */
             event: string;
+            /** @description Whether the text is a summary, a note or a transcript, and not the words of this side. */
+            reported?: boolean;
             /** @description The side that speaks. */
             side: components["schemas"]["Side"];
             /** @description The write key or import. */
@@ -2442,6 +2527,7 @@ export type ForecastBody = components['schemas']['ForecastBody'];
 export type ForecastRequest = components['schemas']['ForecastRequest'];
 export type Fragment = components['schemas']['Fragment'];
 export type Highlight = components['schemas']['Highlight'];
+export type HitBody = components['schemas']['HitBody'];
 export type HoldoutBody = components['schemas']['HoldoutBody'];
 export type IdentifierBody = components['schemas']['IdentifierBody'];
 export type ImportUndoBody = components['schemas']['ImportUndoBody'];
@@ -2484,6 +2570,7 @@ export type OrdersPage = components['schemas']['OrdersPage'];
 export type OrderState = components['schemas']['OrderState'];
 export type OrderStepBody = components['schemas']['OrderStepBody'];
 export type ParcelBody = components['schemas']['ParcelBody'];
+export type PassageBody = components['schemas']['PassageBody'];
 export type PeakEndBody = components['schemas']['PeakEndBody'];
 export type PersonaBody = components['schemas']['PersonaBody'];
 export type PointsBody = components['schemas']['PointsBody'];
@@ -2534,6 +2621,8 @@ export type TimelinePage = components['schemas']['TimelinePage'];
 export type TouchpointBody = components['schemas']['TouchpointBody'];
 export type TrackingAnswer = components['schemas']['TrackingAnswer'];
 export type TraitBody = components['schemas']['TraitBody'];
+export type TraitChangeBody = components['schemas']['TraitChangeBody'];
+export type TraitHistoryBody = components['schemas']['TraitHistoryBody'];
 export type TransitionBody = components['schemas']['TransitionBody'];
 export type TransitionCause = components['schemas']['TransitionCause'];
 export type TransitionKind = components['schemas']['TransitionKind'];

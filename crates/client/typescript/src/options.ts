@@ -39,6 +39,16 @@ export interface LookupOptions extends ReadOptions {
   interactions?: number;
 }
 
+export interface ProfileOptions extends LookupOptions {
+  /** An earlier time. The profile then has the traits, preferences and consents of that time. */
+  asOf?: Time;
+}
+
+export interface TraitHistoryOptions extends ReadOptions {
+  /** Only values that were stated before this time. */
+  to?: Time;
+}
+
 export type LookupManyOptions = LookupOptions & Pick<PreferencesOptions, "topic" | "scope">;
 
 export interface ContextOptions extends ReadOptions {
@@ -92,6 +102,10 @@ export interface SearchOptions extends ReadOptions {
 }
 
 export interface TimelineOptions extends ReadOptions {
+  /** Words or a whole question. The page then has the interactions that fit best, with `hits`. */
+  q?: string;
+  /** Whether the page has the traits that its interactions changed. */
+  changes?: boolean;
   limit?: number;
   channel?: string;
   event?: string;

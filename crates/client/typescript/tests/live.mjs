@@ -52,6 +52,13 @@ await step("track, timeline, and lookup with interactions", async () => {
   assert.equal((await client.lookup(email, { interactions: 5 })).interactions.length, 2);
 });
 
+await step("timeline with a question, traitHistory, and lookup at an earlier time", async () => {
+  const { hits } = await client.timeline(email, { q: "Which engines?" });
+  assert.deepEqual(hits[0].passage.matched, ["title"]);
+  assert.equal((await client.traitHistory(email, "firstName")).history[0].value, "Ada");
+  assert.deepEqual((await client.lookup(email, { asOf: new Date(1e12) })).traits, {});
+});
+
 await step("setPreference, preferences and removePreference", async () => {
   const { position } = await client.setPreference(email, "size", "42", { scope: "shoes" });
   assert.deepEqual(await values("size", { scope: ["shoes", "acme"], after: position }), ["42"]);

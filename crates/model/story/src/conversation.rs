@@ -110,6 +110,11 @@ pub fn channel_of(role: Role, event: &str, sent: &Channel) -> Channel {
     named.and_then(|name| name.parse().ok()).unwrap_or_else(|| sent.clone())
 }
 
+/// The longest pause within a conversation without an id.
+pub fn longest_pause_ms(channel: &Channel) -> i64 {
+    if channel.as_str() == Interaction::MAIL_CHANNEL { MAIL_PAUSE_MS } else { PAUSE_MS }
+}
+
 impl Conversation {
     fn new(first: &Report) -> Self {
         Self {
@@ -139,9 +144,8 @@ impl Conversation {
     }
 
     fn continues_with(&self, report: &Report) -> bool {
-        let is_mail = self.channel.as_str() == Interaction::MAIL_CHANNEL;
         let begins = report.role == Role::Contact(ContactStep::Started) && self.ended.is_some();
-        !begins && report.time.0 - self.updated.0 <= if is_mail { MAIL_PAUSE_MS } else { PAUSE_MS }
+        !begins && report.time.0 - self.updated.0 <= longest_pause_ms(&self.channel)
     }
 
     fn add(&mut self, report: Report) {

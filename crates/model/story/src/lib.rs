@@ -26,13 +26,13 @@ mod text;
 mod thread;
 mod waiting;
 
-pub use conversation::{Conversation, channel_of};
+pub use conversation::{Conversation, channel_of, longest_pause_ms};
 pub use due::Due;
 pub use fields::{Details, Parcel, Product};
 pub use matter::{Matter, made_matter_id};
 pub use mood::Mood;
 pub use order::{Order, OrderState, Step};
-pub use report::{AGENTS, Report};
+pub use report::{AGENTS, NOTES, Report};
 pub use story::Story;
 pub use text::readable;
 pub use thread::{Thread, Words};

@@ -3,7 +3,8 @@
 use std::borrow::Cow;
 
 use acquaint_profile::reading::{
-    AMOUNTS, CONVERSATION_IDS, MatterKind, ORDER_IDS, OrderEntry, Reading, Role, Side, WORDS,
+    AMOUNTS, CONVERSATION_IDS, MatterKind, MatterStep, ORDER_IDS, OrderEntry, Reading, Role, Side,
+    WORDS,
 };
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp};
@@ -16,7 +17,7 @@ const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"
 /// Properties with the name or the id of an agent, best first.
 pub const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username", "agent_id"];
 /// Further properties with words, in events that are known to have some.
-const NOTES: &[&str] = &["note", "notes", "description", "review_body", "feedback"];
+pub const NOTES: &[&str] = &["note", "notes", "description", "review_body", "feedback"];
 
 /// The content of one interaction. Reports are sorted by time, and the steps of one moment in their
 /// natural order.
@@ -44,6 +45,8 @@ pub struct Report {
     pub subject: Option<String>,
     /// The words.
     pub text: Option<String>,
+    /// Whether they are a summary, a note or a transcript, and not what one side said.
+    pub is_reported: bool,
     /// The reason of a failure or a change.
     pub reason: Option<String>,
     /// The name or id of the agent.
@@ -69,7 +72,8 @@ pub struct Report {
     conversation: Option<String>,
     pub(crate) is_request: bool,
     pub(crate) is_reply: bool,
-    pub(crate) is_internal: bool,
+    /// Whether it is a step of a ticket that the customer does not see.
+    pub is_internal: bool,
     pub(crate) due: Option<Due>,
 }
 
@@ -96,6 +100,7 @@ impl Report {
             id: fields.text(ids).filter(|_| key(ids).is_some()),
             subject: has_people.then(|| fields.text(SUBJECTS)).flatten(),
             text: has_words.then(|| fields.words(WORDS).or_else(|| fields.words(NOTES))).flatten(),
+            is_reported: has_words && is_reported(sent, side),
             reason: fields.reason(),
             agent: has_people.then(|| fields.text(AGENTS)).flatten(),
             side,
@@ -150,6 +155,17 @@ impl Report {
                 keys.push(link.to_owned());
             }
         }
+    }
+}
+
+fn is_reported(reading: &Reading<'_>, side: Option<Side>) -> bool {
+    let words = reading.property(WORDS).or_else(|| reading.property(NOTES));
+    match words.map(|property| &*property.name) {
+        None => false,
+        Some("summary" | "transcript" | "note" | "notes") => true,
+        // A help desk has the first message of a ticket under this name.
+        Some("description") => !matches!(reading.role, Role::Matter(_, MatterStep::Opened)),
+        Some(_) => side.is_none() && reading.is_statement(),
     }
 }
 

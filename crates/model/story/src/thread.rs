@@ -31,6 +31,8 @@ pub struct Words {
     pub agent: Option<String>,
     /// The text.
     pub text: String,
+    /// Whether it is a summary, a note or a transcript.
+    pub is_reported: bool,
     /// The sender.
     pub sender: Sender,
 }
@@ -44,6 +46,7 @@ impl Thread {
             side,
             agent: report.agent.clone().filter(|_| side != Some(Side::Customer)),
             text,
+            is_reported: report.is_reported,
             sender: report.sender.clone(),
         }));
         if self.words.len() > WORDS_MAX {

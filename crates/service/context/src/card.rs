@@ -5,6 +5,8 @@
 //! ```
 //!
 //! - The customer and the last message always have a place. A text that is too long is cut.
+//! - With hits for a topic, what is open or to be avoided is next. The hits then get up to half of
+//!   the budget, best first.
 //! - All others follow by value per token. Those that do not fit are counted by section.
 //! - A fact enters without its details, and then ends with `…`. They follow at a lower value.
 //! - The order of the card is that of the sections, not of the values.
@@ -19,13 +21,12 @@ use crate::ages::day;
 use crate::facts::Fact;
 use crate::fence::{clean, fence};
 use crate::section::Section;
-use crate::tokens;
+use crate::{tokens, topic};
 
 /// The factor of facts about the topic.
 const TOPIC_FACTOR: u64 = 4;
-/// The shortest word of a topic that counts, and the letters that are compared. `shoes` is then
-/// also found in `shoe size`.
-const TOPIC_CHARS: usize = 4;
+/// The weight from which an open matter precedes the hits. Old feedback does not.
+const URGENT_WEIGHT_MIN: u64 = 25;
 /// The tokens of the marks and of the list of what was left out, at most.
 const FRAME_TOKENS: usize = 62;
 /// Sections in the list of what was left out. Their names have up to three tokens.
@@ -90,10 +91,19 @@ impl Room<'_> {
     }
 }
 
+/// The rounds in which facts are chosen.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Round {
+    Required,
+    Urgent,
+    Hits,
+    Rest,
+}
+
 /// A fact or its details, in the order in which they are chosen.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Offer<'a> {
-    is_optional: bool,
+    round: Round,
     value: Reverse<u64>,
     is_details: bool,
     section: Section,
@@ -101,19 +111,26 @@ struct Offer<'a> {
     index: usize,
 }
 
-fn offers<'a>(facts: &'a [Fact], topic: &[String]) -> Vec<Offer<'a>> {
+fn offers<'a>(facts: &'a [Fact], topic: Option<&str>) -> Vec<Offer<'a>> {
+    let relevant = topic.map(|topic| topic::relevant(topic, facts)).unwrap_or_default();
+    let has_hits = facts.iter().any(|fact| fact.section == Section::Topic);
     let (mut offers, mut required) = (Vec::new(), BTreeSet::new());
     for (index, fact) in facts.iter().enumerate() {
         let (section, text) = (fact.section, fact.brief.as_ref().unwrap_or(&fact.text));
-        let is_optional = !(section.is_required() && required.insert(section));
-        let factor = if is_about(fact, topic) { TOPIC_FACTOR } else { 1 };
+        let factor = if relevant.contains(&index) { TOPIC_FACTOR } else { 1 };
         let value = section.importance() * fact.weight * factor * 1_000
             / (text.len() / TOKEN_BYTES + FACT_TOKENS) as u64;
-        let own =
-            Offer { is_optional, value: Reverse(value), is_details: false, section, text, index };
+        let is_urgent = has_hits && fact.words.is_none() && fact.weight >= URGENT_WEIGHT_MIN;
+        let (round, rank) = match section {
+            _ if section.is_required() && required.insert(section) => (Round::Required, value),
+            Section::Avoid | Section::Open if is_urgent => (Round::Urgent, value),
+            Section::Topic => (Round::Hits, fact.weight),
+            _ => (Round::Rest, value),
+        };
+        let own = Offer { round, value: Reverse(rank), is_details: false, section, text, index };
         if fact.brief.is_some() {
             let (value, text) = (Reverse(value / DETAILS_DIVISOR), &fact.text);
-            offers.push(Offer { is_optional: true, value, is_details: true, text, ..own });
+            offers.push(Offer { round: Round::Rest, value, is_details: true, text, ..own });
         }
         offers.push(own);
     }
@@ -121,8 +138,28 @@ fn offers<'a>(facts: &'a [Fact], topic: &[String]) -> Vec<Offer<'a>> {
     offers
 }
 
+/// The text of a chosen fact.
+#[derive(Clone)]
+struct Chosen {
+    text: String,
+    tokens: usize,
+}
+
+/// Whether a chosen hit has the words of a usual fact, or the other way round.
+fn is_repeated(fact: &Fact, facts: &[Fact], chosen: &[Option<Chosen>]) -> bool {
+    let Some(words) = &fact.words else { return false };
+    facts.iter().zip(chosen).any(|(other, chosen)| {
+        (other.section == Section::Topic) != (fact.section == Section::Topic)
+            && other.time == fact.time
+            && chosen.as_ref().is_some_and(|chosen| chosen.text.contains(words))
+    })
+}
+
 /// The source of most facts, if naming it once saves tokens.
 fn usual_source(facts: &[Fact], room: &Room<'_>) -> Option<String> {
+    if facts.iter().any(|fact| fact.source.as_deref() != fact.named_source()) {
+        return None;
+    }
     let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
     for source in facts.iter().filter_map(|fact| fact.source.as_ref()) {
         *counts.entry(source).or_default() += 1;
@@ -141,31 +178,40 @@ pub(crate) fn choose(facts: Vec<Fact>, room: &Room<'_>) -> Card {
     let usual = usual_source(&facts, room);
     let frame = FRAME_TOKENS + usual.as_ref().map_or(0, |one| tokens::of_line(&usual_line(one)));
     let mut left = room.budget.saturating_sub(frame);
-    let mut texts: Vec<Option<(String, usize)>> = vec![None; facts.len()];
-    let mut sections = BTreeSet::new();
-    for offer in offers(&facts, &room.topic.map(topic_words).unwrap_or_default()) {
-        let free = match &texts[offer.index] {
-            Some((_, tokens)) => left + tokens,
+    let mut left_for_hits = room.budget / 2;
+    let mut chosen: Vec<Option<Chosen>> = vec![None; facts.len()];
+    let (mut sections, mut repeated) = (BTreeSet::new(), BTreeSet::new());
+    for offer in offers(&facts, room.topic) {
+        let (fact, is_hit) = (&facts[offer.index], offer.section == Section::Topic);
+        let share = if is_hit { left.min(left_for_hits) } else { left };
+        let is_first = !sections.contains(&offer.section);
+        let free = match &chosen[offer.index] {
+            Some(brief) => share + brief.tokens,
             None if offer.is_details => continue,
-            None if sections.contains(&offer.section) => left,
-            None => left.saturating_sub(room.heading_tokens(offer.section)),
+            None if room.topic.is_some() && is_repeated(fact, &facts, &chosen) => {
+                repeated.insert(offer.index);
+                continue;
+            }
+            None if is_first => share.saturating_sub(room.heading_tokens(offer.section)),
+            None => share,
         };
-        let count = |text: &str| room.tokens(&facts[offer.index], text, usual.as_deref(), free);
-        let (mut text, mut tokens) = (offer.text.to_owned(), count(offer.text));
-        while tokens.is_none() && !offer.is_optional && text.chars().count() > CUT_CHARS_MIN {
-            text = clean(&text, text.chars().count() * 2 / 3);
-            tokens = count(&text);
-        }
-        if let Some(tokens) = tokens {
-            left = free - tokens;
+        let may_cut = offer.round == Round::Required || is_hit && is_first;
+        let count = |text: &str| room.tokens(fact, text, usual.as_deref(), free);
+        if let Some(fitting) = fitted(offer.text, may_cut, count) {
+            let rest = free - fitting.tokens;
+            left = left - share + rest;
+            if is_hit {
+                left_for_hits = left_for_hits - share + rest;
+            }
             sections.insert(offer.section);
-            texts[offer.index] = Some((text, tokens));
+            chosen[offer.index] = Some(fitting);
         }
     }
     let mut card = Card { facts: Vec::new(), left_out: BTreeMap::new(), usual };
-    for (fact, text) in facts.into_iter().zip(texts) {
-        match text {
-            Some((text, _)) => card.facts.push(Fact { text, ..fact }),
+    for (index, (fact, chosen)) in facts.into_iter().zip(chosen).enumerate() {
+        match chosen {
+            Some(Chosen { text, .. }) => card.facts.push(Fact { text, ..fact }),
+            None if repeated.contains(&index) => {}
             None => *card.left_out.entry(fact.section.as_str().to_owned()).or_default() += 1,
         }
     }
@@ -173,9 +219,20 @@ pub(crate) fn choose(facts: Vec<Fact>, room: &Room<'_>) -> Card {
     card
 }
 
-/// The order of the facts in a card.
+/// A text or its start, if `count` gives its tokens.
+fn fitted(text: &str, may_cut: bool, count: impl Fn(&str) -> Option<usize>) -> Option<Chosen> {
+    let (mut text, mut tokens) = (text.to_owned(), count(text));
+    while tokens.is_none() && may_cut && text.chars().count() > CUT_CHARS_MIN {
+        text = clean(&text, text.chars().count() * 2 / 3);
+        tokens = count(&text);
+    }
+    Some(Chosen { text, tokens: tokens? })
+}
+
+/// The order of the facts in a card. Hits have the oldest first, so a reply follows its question.
 fn place(fact: &Fact) -> impl Ord {
-    (fact.section, Reverse(&fact.time), Reverse(fact.weight), &fact.text)
+    let of_hit = fact.time.as_ref().filter(|_| fact.section == Section::Topic);
+    (fact.section, of_hit, Reverse(&fact.time), Reverse(fact.weight), &fact.text)
 }
 
 impl Card {
@@ -223,20 +280,6 @@ fn json(fact: &Fact, text: &str) -> ContextFact {
     }
 }
 
-fn topic_words(topic: &str) -> Vec<String> {
-    let words = topic.split(|letter: char| !letter.is_alphanumeric());
-    let starts = words.map(|word| word.to_lowercase().chars().take(TOPIC_CHARS).collect());
-    starts.filter(|start: &String| start.chars().count() == TOPIC_CHARS).collect()
-}
-
-fn is_about(fact: &Fact, topic: &[String]) -> bool {
-    if topic.is_empty() {
-        return false;
-    }
-    let mut texts = fact.subject.iter().chain([&fact.text]).map(|text| text.to_lowercase());
-    texts.any(|text| topic.iter().any(|word| text.contains(word.as_str())))
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
@@ -247,15 +290,16 @@ mod tests {
 
     fn any_fact() -> impl Strategy<Value = Fact> {
         let source = prop::option::of("web|[a-z]{1,12}");
-        (0..Section::ALL.len(), "\\PC{1,400}", 1_u64..100, source).prop_map(
+        (0..Section::ALL.len() + 4, "\\PC{1,400}", 1_u64..100, source).prop_map(
             |(section, text, weight, source)| Fact {
-                section: Section::ALL[section],
+                section: Section::ALL.get(section).copied().unwrap_or(Section::Topic),
                 text: clean(&text, 1_200),
                 brief: (weight % 2 == 0).then(|| clean(&text, 60)),
                 time: source.as_ref().map(|_| "2026-01-02T00:00:00Z".to_owned()),
                 source,
                 weight,
                 subject: None,
+                words: None,
             },
         )
     }
@@ -277,6 +321,9 @@ mod tests {
             let text = card.text(&room);
             prop_assert_eq!(tokens::count(&text), tokens::of_lines(&text));
             prop_assert!(tokens::count(&text) <= budget, "{} > {budget}\n{text}", tokens::count(&text));
+            let hits = card.facts.iter().filter(|fact| fact.section == Section::Topic);
+            let lines = hits.map(|hit| hit.line(&hit.text, now, card.usual.as_deref()));
+            prop_assert!(lines.map(|line| tokens::of_line(&line)).sum::<usize>() <= budget / 2);
             let left_out: usize = card.left_out.values().sum();
             prop_assert_eq!(card.facts.len() + left_out, facts.len());
 

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! Service ─► profile with its story ─► facts ─► ranked ─► as many as fit ─► card
+//!        ├─► hits for the topic ───────┘
 //!        └─► shared identifier ─► candidates ─► the question that tells them apart
 //! ```
 //!
@@ -16,29 +17,29 @@ mod candidates;
 mod card;
 mod facts;
 mod fence;
-mod outline;
 mod preferences;
 mod section;
 mod selection;
 mod service;
 mod since;
 mod statement;
-mod story_page;
+mod text;
 mod tokens;
-mod wording;
+mod topic;
 
 pub use candidates::question;
 pub use facts::name as customer_name;
 pub use fence::{clean, fence};
-pub use outline::{Outline, beside_thread, duration_text, product_text};
 pub use preferences::{effective, is_same_name};
 pub use selection::Selection;
 pub use service::{candidates, context};
 pub use statement::{
     closing_statement, consent_statement, preference_statement, removal_statement, statement,
 };
-pub use story_page::StoryPage;
-pub use tokens::count as count_tokens;
-pub use wording::{
+pub use text::outline::{Outline, beside_thread, duration_text, product_text};
+pub use text::story_page::StoryPage;
+pub use text::timeline::{change_text, hits_text, passage_text};
+pub use text::wording::{
     condition_text, coverage_text, experience_rows, interval_text, measure_caveats, measure_text,
 };
+pub use tokens::count as count_tokens;

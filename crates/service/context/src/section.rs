@@ -8,6 +8,7 @@ pub(crate) enum Section {
     Customer,
     Avoid,
     Open,
+    Topic,
     LastContact,
     Orders,
     Problems,
@@ -24,7 +25,7 @@ pub(crate) enum Section {
 }
 
 impl Section {
-    /// All sections, in the order of the digests of a position. New ones go to the end.
+    /// The sections of a position, in the order of its digests. New ones go to the end.
     pub(crate) const ALL: [Self; 16] = [
         Self::Customer,
         Self::Avoid,
@@ -55,6 +56,7 @@ impl Section {
             Self::Customer => "customer",
             Self::Avoid => "avoid",
             Self::Open => "open matters",
+            Self::Topic => "about the topic",
             Self::LastContact => "last contact",
             Self::Orders => "orders",
             Self::Problems => "problems",
@@ -76,7 +78,7 @@ impl Section {
         match self {
             Self::Customer => 1_000,
             Self::Avoid => 400,
-            Self::Open => 600,
+            Self::Open | Self::Topic => 600,
             Self::LastContact => 600,
             Self::Orders | Self::Problems => 600,
             Self::Notes => 400,

@@ -11,7 +11,7 @@ use crate::candidates::{bodies, question};
 use crate::card::{Room, choose};
 use crate::facts::facts;
 use crate::since::{Since, position};
-use crate::tokens;
+use crate::{tokens, topic};
 
 /// Candidates in a response. An error about a shared identifier names as many customers.
 const CANDIDATES_MAX: usize = 16;
@@ -44,8 +44,12 @@ pub async fn context<S: Service>(
     };
     let mut facts = facts(&profile, now);
     let as_of = position(&facts).to_string();
+    let topic = query.topic.as_deref().and_then(topic::clipped);
+    if let Some(topic) = topic.filter(|_| since.is_none()) {
+        facts.extend(topic::search(service, &profile, topic, budget, &query.at).await?);
+    }
     let replaced = since.map(|since| since.keep_changes(&mut facts)).unwrap_or_default();
-    let room = Room { budget, topic: query.topic.as_deref(), format: query.format, now, replaced };
+    let room = Room { budget, topic, format: query.format, now, replaced };
     let card = choose(facts, &room);
     let mut body = ContextBody {
         id: Some(profile.id),

@@ -34,6 +34,7 @@ pub mod parsed;
 pub mod profile_api;
 mod profile_changes;
 mod query;
+mod recall;
 mod render;
 mod review;
 mod sources;
@@ -55,6 +56,7 @@ pub use options::{
     AuditFilters, ExperienceFields, LookupOptions, TimelineOptions, page_size, profile_key,
 };
 pub use query::Query;
+pub use recall::RecallOptions;
 pub use render::event_names::EventNames;
 pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};

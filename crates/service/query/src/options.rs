@@ -8,7 +8,7 @@ use acquaint_api::limits::{
     LOOKUP_INTERACTIONS_MAX, LOOKUP_KEYS_MAX, LOOKUP_SCOPE_BYTES_MAX, PROFILE_INTERACTIONS_MAX,
     TIMELINE_PAGE_DEFAULT, TIMELINE_PAGE_MAX,
 };
-use acquaint_api::profiles::{LookupRequest, Section, TimelineQuery};
+use acquaint_api::profiles::{LookupRequest, ProfileQuery, Section, TimelineQuery};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ErrorCode, PageToken, ProfileKey};
 use acquaint_error::Error;
@@ -152,6 +152,15 @@ fn sections<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<BTreeSet<Sec
     names.map(section).collect()
 }
 
+impl TryFrom<&ProfileQuery> for LookupOptions {
+    type Error = Error;
+
+    fn try_from(query: &ProfileQuery) -> Result<Self, Error> {
+        let fields = (!query.fields.is_empty()).then(|| query.fields.iter().map(String::as_str));
+        Self::new(fields, query.verbose, query.interactions)
+    }
+}
+
 impl TryFrom<&TimelineQuery> for TimelineOptions {
     type Error = Error;
 
@@ -212,9 +221,12 @@ pub fn page_size(limit: Option<usize>, default: usize, max: usize) -> Result<usi
     }
 }
 
-fn time(name: &str, text: Option<&str>) -> Result<Option<Timestamp>, Error> {
-    text.map(Timestamp::parse_rfc3339)
-        .transpose()
+pub(crate) fn time(name: &str, text: Option<&str>) -> Result<Option<Timestamp>, Error> {
+    text.map(|text| parse_time(name, text)).transpose()
+}
+
+pub(crate) fn parse_time(name: &str, text: &str) -> Result<Timestamp, Error> {
+    Timestamp::parse_rfc3339(text)
         .map_err(|error| Error::refused(ErrorCode::InvalidRequest, format!("`{name}`: {error}")))
 }
 

@@ -274,7 +274,12 @@ impl<'a> Disclosed<'a> {
 /// A value without identifiers that are not visible, as JSON.
 pub struct DisclosedValue<'v>(Cow<'v, Value>);
 
-impl DisclosedValue<'_> {
+impl<'v> DisclosedValue<'v> {
+    /// The value as the caller sees it.
+    pub fn into_value(self) -> Cow<'v, Value> {
+        self.0
+    }
+
     /// The same without a borrow.
     pub fn into_owned(self) -> DisclosedValue<'static> {
         DisclosedValue(Cow::Owned(self.0.into_owned()))

@@ -150,7 +150,8 @@ impl<'a> Reading<'a> {
     }
 }
 
-fn id_of(value: &Value) -> Option<Cow<'_, str>> {
+/// The id in a value, as [`Reading::id`] reads it.
+pub fn id_of(value: &Value) -> Option<Cow<'_, str>> {
     match value {
         Value::Int(number) => Some(Cow::Owned(number.to_string())),
         Value::String(text) | Value::Decimal(text) => id_in(text).map(Cow::Borrowed),

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 
 use super::feelings::number;
 use super::line::Line;
-use super::{Fact, counted};
+use super::{Fact, counted, named_channel};
 use crate::ages::{day, days, duration, recency};
 use crate::section::Section;
 
@@ -62,27 +62,31 @@ pub(super) fn is_slight(words: &WordsBody) -> bool {
     words.text.chars().count() < SHORT_CHARS || words.side == Side::Bot
 }
 
-/// The start of a line with a text: its side, or else its event.
-pub(super) fn speaker(words: &WordsBody) -> Line {
-    let is_unknown = words.side == Side::Unknown;
+/// A line with a text. It begins with its side, or else its event. A summary is not quoted.
+pub(super) fn spoken(words: &WordsBody, before_place: &str, place: Option<&str>) -> Line {
+    let is_unknown = words.side == Side::Unknown || words.reported;
     let mut line = Line::new(if is_unknown { words.event.as_str() } else { words.side.as_str() });
     line.add(if is_unknown { " with " } else { " " }, words.agent.as_ref());
     line.add(" ", (words.claimed && words.side == Side::Agent).then_some("(unverified)"));
+    line.add(before_place, place);
+    match words.reported {
+        true => line.text(": ", Some(&words.text)),
+        false => line.quote(": ", Some(&words.text)),
+    }
     line
 }
 
 fn said(words: &WordsBody, channel: &str, section: Section) -> Fact {
-    let mut line = speaker(words);
-    line.add(" on ", Some(channel));
-    line.quote(": ", Some(&words.text));
-    line.fact(section).of(&words.time, &words.source)
+    let fact = spoken(words, " on ", named_channel(channel)).fact(section);
+    fact.of(&words.time, &words.source).saying(Some(&words.text))
 }
 
 /// All about a conversation that its texts do not show.
 fn course(one: &ConversationBody) -> Option<Line> {
-    let start = match one.words.is_empty() {
-        true => format!("{} on {}", one.event, one.channel),
-        false => one.channel.clone(),
+    let start = match (one.words.is_empty(), named_channel(&one.channel)) {
+        (true, Some(channel)) => format!("{} on {channel}", one.event),
+        (true, None) => one.event.clone(),
+        (false, channel) => channel.unwrap_or("conversation").to_owned(),
     };
     let mut line = Line::new(start.as_str());
     line.text(" about ", one.subject.as_ref());

@@ -6,7 +6,7 @@ use acquaint_api::profiles::{ProfileBody, TraitBody};
 use jiff::Timestamp;
 
 use super::line::Line;
-use super::{Fact, counted, measures, trait_value, value_text, words_of};
+use super::{Fact, counted, named_channel, trait_value, value_text, words_of};
 use crate::ages::{age, day};
 use crate::section::Section;
 
@@ -77,12 +77,12 @@ fn identity(profile: &ProfileBody) -> Option<Fact> {
     };
     let shown = identifiers.iter().filter(|one| one.namespace != "anonymous_id");
     let shown = shown.take(IDENTIFIERS_MAX).filter_map(|one| {
-        Some(format!("{} {}", one.namespace, value_text(&one.value.as_str().into())?))
+        Some(format!("{} {}", words_of(&one.namespace), value_text(&one.value.as_str().into())?))
     });
     let shown: Vec<String> = shown.collect();
-    let count = counted(identifiers.len() as u64, "identifier");
     let pending = if profile.pending { "; identity is being updated" } else { "" };
-    let text = format!("{known}; {count}: {}{pending}", shown.join(", "));
+    let colon = if shown.is_empty() { "" } else { ": " };
+    let text = format!("{known}{colon}{}{pending}", shown.join(", "));
     Some(Fact::new(Section::Customer, text).weighing(20))
 }
 
@@ -94,12 +94,13 @@ fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
         return Some(Fact::new(Section::Customer, text).weighing(20));
     };
     let channels = seen.by_channel.iter();
-    let latest = channels.max_by(|(_, a), (_, b)| a.last.cmp(&b.last)).map(|(name, _)| name);
+    let latest = channels.max_by(|(_, a), (_, b)| a.last.cmp(&b.last));
+    let latest = latest.and_then(|(name, _)| named_channel(name));
     let text = format!(
-        "customer since {}, last seen {} on {}, {} on {}",
+        "customer since {}, last seen {}{}, {} on {}",
         day(first),
         age(now, last),
-        latest.map_or("an unknown channel", String::as_str),
+        latest.map(|channel| format!(" on {channel}")).unwrap_or_default(),
         counted(seen.interactions, "interaction"),
         counted(seen.by_channel.len() as u64, "channel")
     );
@@ -108,13 +109,19 @@ fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
 
 /// The parts that have reached a limit before any budget applied.
 fn incomplete(profile: &ProfileBody) -> Option<Fact> {
-    let truncated = profile.truncated.iter().filter(|part| *part != measures::TRUNCATED);
-    let mut parts = Vec::from_iter(truncated.map(|part| format!("a part of {part}")));
+    // A card shows nothing of the other parts, or marks them in their own line.
+    let in_words = |part: &String| match part.as_str() {
+        "fold" | "identifiers" => Some("a part of the customer's records".to_owned()),
+        "traits" | "preferences" | "consents" | "groups" | "orders" => Some(format!("some {part}")),
+        _ => None,
+    };
+    let mut parts = Vec::from_iter(profile.truncated.iter().filter_map(in_words));
+    parts.dedup();
     if let Some(story) = &profile.story {
         parts.extend(story.more.iter().map(|(list, count)| format!("{count} more {list}")));
         parts.extend(story.truncated.then(|| "older history".to_owned()));
     }
-    let text = format!("not read for this card: {}", parts.join(", "));
+    let text = format!("not included: {}", parts.join(", "));
     (!parts.is_empty()).then(|| Fact::new(Section::Customer, text))
 }
 

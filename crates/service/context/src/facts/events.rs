@@ -6,9 +6,9 @@ use acquaint_api::profiles::ProfileBody;
 use acquaint_api::story::{StoryEventBody, StoryEventKind};
 use jiff::Timestamp;
 
-use super::Fact;
 use super::feelings::is_last_answer;
 use super::line::Line;
+use super::{Fact, named_channel};
 use crate::ages::{is_future_day, recency};
 use crate::section::Section;
 
@@ -53,6 +53,7 @@ pub(super) fn add(
             StoryEventKind::Routine => (Section::Activity, 20),
         };
         let fact = line(event, count.filter(|count| *count > 1 && *rank == 1)).fact(section);
+        let fact = fact.saying(event.text.as_ref());
         let weight = recency * share / 50 / (*rank + 1);
         facts.push(fact.of(&event.time, &event.source).weighing(weight));
     }
@@ -64,13 +65,13 @@ fn is_same(a: &StoryEventBody, b: &StoryEventBody) -> bool {
 
 fn line(event: &StoryEventBody, count: Option<u64>) -> Line {
     let mut line = Line::new(event.event.as_str());
-    line.add(" on ", (event.channel != "server").then_some(&event.channel));
+    line.add(" on ", named_channel(&event.channel));
     line.add(" ", count.map(|count| format!("(latest of {count})")));
     line.text(": ", event.reason.as_ref());
     match event.kind {
         StoryEventKind::Note if event.claimed => line.text(" (unverified): ", event.text.as_ref()),
-        StoryEventKind::Note => line.text(": ", event.text.as_ref()),
-        _ => line.quote(": ", event.text.as_ref()),
+        StoryEventKind::Answer => line.quote(": ", event.text.as_ref()),
+        _ => line.text(": ", event.text.as_ref()),
     }
     line.properties(&event.details, true);
     line

@@ -5,12 +5,12 @@
 use acquaint_api::story::{MatterBody, MatterKind, MatterState, Side, WordsBody};
 use jiff::Timestamp;
 
-use super::contacts::{is_slight, speaker};
+use super::contacts::{is_slight, spoken};
 use super::line::Line;
 use super::{Fact, counted};
 use crate::ages::{day, recency};
-use crate::outline::beside_thread;
 use crate::section::Section;
+use crate::text::outline::beside_thread;
 
 /// The weight of the latest text of each side, in percent of that of its ticket.
 const LATEST_SHARE: u64 = 70;
@@ -41,10 +41,8 @@ fn add_thread(matter: &MatterBody, summary: &Fact, facts: &mut Vec<Fact>) {
         } else {
             SLIGHT_SHARE
         };
-        let mut line = speaker(words);
-        line.add(" in ticket ", Some(&matter.id));
-        line.quote(": ", Some(&words.text));
-        let fact = line.fact(summary.section).of(&words.time, &words.source);
+        let fact = spoken(words, " in ticket ", Some(&matter.id)).fact(summary.section);
+        let fact = fact.of(&words.time, &words.source).saying(Some(&words.text));
         let subject = matter.subject.as_ref().or(matter.text.as_ref()).cloned();
         facts.push(Fact { subject, ..fact.weighing(summary.weight * share / 100) });
     }

@@ -4,18 +4,19 @@ use acquaint_api::experience::{CustomerMeasuresBody, PointsBody};
 use acquaint_api::profiles::ProfileBody;
 
 use super::line::Line;
-use super::{Fact, counted};
+use super::{Fact, counted, named_channel};
 use crate::section::Section;
-use crate::wording::is_risk_unknown;
+use crate::text::wording::is_risk_unknown;
 
 /// The name in `truncated` if the measures lack older events.
-pub(super) const TRUNCATED: &str = "experience";
+const TRUNCATED: &str = "experience";
 /// The categories in a card.
 const CATEGORIES_MAX: usize = 3;
 
 pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
     let measures = profile.measures.as_ref()?;
-    let mut parts = Vec::from_iter(profile.stage.iter().map(|one| format!("stage {}", one.name)));
+    let mut parts =
+        Vec::from_iter(profile.stage.iter().map(|one| format!("journey stage {}", one.name)));
     let risk = measures.risk.as_ref().filter(|risk| risk.score > 0);
     parts.extend(risk.map(|risk| format!("risk of leaving {} of 100: {}", risk.score, why(risk))));
     parts.extend(measures.clv.iter().filter_map(|value| {
@@ -35,19 +36,24 @@ pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
 
 fn add_details(measures: &CustomerMeasuresBody, line: &mut Line) {
     line.detail("; ", is_risk_unknown(measures).then_some("risk of leaving unknown"));
-    line.detail(
-        "; friction from ",
-        measures.friction.as_ref().filter(|own| own.score > 0).map(why),
-    );
+    line.detail("; trouble from ", measures.friction.as_ref().filter(|own| own.score > 0).map(why));
     let bad = measures.bad_experiences.as_ref().map_or(0, Vec::len) as u64;
     line.detail("; ", (bad > 0).then(|| counted(bad, "bad experience") + " in 90 days"));
-    line.detail("; RFM ", measures.rfm.as_ref());
-    line.detail("; mostly on ", measures.preferred_channel.as_ref());
+    line.detail("; mostly on ", measures.preferred_channel.as_deref().and_then(named_channel));
     let repeated = measures.categories.iter().filter(|category| category.count > 1);
     let names = Vec::from_iter(repeated.take(CATEGORIES_MAX).map(|one| one.name.as_str()));
     line.detail("; often buys ", (!names.is_empty()).then(|| names.join(", ")));
 }
 
 fn why(points: &PointsBody) -> String {
-    Vec::from_iter(points.reasons.iter().map(|reason| reason.says.as_str())).join(", ")
+    Vec::from_iter(points.reasons.iter().map(|reason| plain_reason(&reason.says))).join(", ")
+}
+
+/// A reason without the terms of an analyst.
+fn plain_reason(says: &str) -> String {
+    match says {
+        "NPS detractor" => "would not recommend".to_owned(),
+        _ if says.starts_with("friction ") => "recent trouble".to_owned(),
+        _ => says.replace("CSAT", "satisfaction").replace("csat", "satisfaction"),
+    }
 }

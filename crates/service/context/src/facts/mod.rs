@@ -4,6 +4,7 @@ mod contacts;
 mod customer;
 mod events;
 mod feelings;
+mod hits;
 mod line;
 mod matters;
 mod measures;
@@ -14,12 +15,14 @@ mod words;
 use acquaint_api::profiles::ProfileBody;
 use jiff::Timestamp;
 
-use crate::ages::age;
+use crate::ages::{age, day};
+use crate::fence::clean;
 use crate::section::Section;
 
 pub use customer::name;
-use words::words_of;
+pub(crate) use hits::{about, passage_fact};
 pub(crate) use words::{counted, trait_value, value_text};
+use words::{named_channel, words_of};
 
 /// A fact about a customer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,6 +40,8 @@ pub(crate) struct Fact {
     pub(crate) weight: u64,
     /// The subject of its ticket. A topic finds the fact by it, too.
     pub(crate) subject: Option<String>,
+    /// The words of its message, if it stands for one.
+    pub(crate) words: Option<String>,
 }
 
 impl Fact {
@@ -49,6 +54,7 @@ impl Fact {
             source: None,
             weight: 100,
             subject: None,
+            words: None,
         }
     }
 
@@ -57,14 +63,26 @@ impl Fact {
         Self { time: Some(time.to_owned()), source, ..self }
     }
 
+    fn saying(self, words: Option<&String>) -> Self {
+        Self { words: words.map(|words| clean(words, words.len()).replace('"', "'")), ..self }
+    }
+
     fn weighing(self, weight: u64) -> Self {
         Self { weight: weight.max(1), ..self }
     }
 
+    /// The source, unless it is that of a node without keys.
+    pub(crate) fn named_source(&self) -> Option<&str> {
+        self.source.as_deref().filter(|source| *source != "anonymous")
+    }
+
     /// The line of a card with one of its two texts. The usual source is not named.
     pub(crate) fn line(&self, text: &str, now: Timestamp, usual: Option<&str>) -> String {
-        let age = self.time.as_ref().map(|time| age(now, time));
-        match (age, self.source.as_deref().filter(|source| Some(*source) != usual)) {
+        let age = self.time.as_ref().map(|time| match self.section {
+            Section::Topic => day(time).to_owned(),
+            _ => age(now, time),
+        });
+        match (age, self.named_source().filter(|source| Some(*source) != usual)) {
             (None, _) => format!("- {text}"),
             (Some(age), None) => format!("- {text} ({age})"),
             (Some(age), Some(source)) => format!("- {text} ({age}, {source})"),

@@ -38,6 +38,11 @@ pub(crate) fn counted(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
+/// A channel that a reader knows. `server` only says that a backend has named none.
+pub(super) fn named_channel(channel: &str) -> Option<&str> {
+    Some(channel).filter(|channel| *channel != "server")
+}
+
 /// A name such as `sms_marketing` in words.
 pub(super) fn words_of(name: &str) -> String {
     clean(&name.replace('_', " "), VALUE_CHARS_MAX)

@@ -12,7 +12,9 @@ use acquaint_api::story::StoryQuery;
 use acquaint_api::{ErrorCode, ProfileKey, ServiceError};
 use acquaint_context::Selection;
 use acquaint_error::Error;
-use acquaint_query::{LookupOptions, StoryPart, TimelineOptions, parsed, profile_api};
+use acquaint_query::{
+    LookupOptions, RecallOptions, StoryPart, TimelineOptions, parsed, profile_api,
+};
 use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
@@ -87,6 +89,38 @@ impl Authorized<ProfilesRead> {
         at: &'a ReadGuarantee,
     ) -> Reading<'a, Bytes> {
         self.read(at, self.node.query.timeline_json(&self.caller, key, options))
+    }
+
+    /// A search in a customer's interactions, or a page with its changes, as JSON.
+    pub fn recall<'a>(
+        &'a self,
+        key: ProfileKey,
+        options: RecallOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read(at, self.node.query.recall(&self.caller, key, options))
+    }
+
+    /// The values of a trait before a time, as JSON.
+    pub fn trait_history<'a>(
+        &'a self,
+        key: ProfileKey,
+        name: String,
+        to: Option<&'a str>,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read(at, self.node.query.trait_history(&self.caller, key, name, to))
+    }
+
+    /// The traits, preferences and consents at a time, as JSON.
+    pub fn profile_as_of<'a>(
+        &'a self,
+        key: ProfileKey,
+        time: &'a str,
+        options: LookupOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read(at, self.node.query.lookup_as_of(&self.caller, key, time, options))
     }
 
     /// A page of orders, matters or conversations, as JSON.

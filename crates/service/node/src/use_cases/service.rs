@@ -23,8 +23,9 @@ use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactStatement, FactsBody,
     GraphBody, HealthBody, IdentifiersBody, LookupBody, LookupRequest, ProfileBody, ProfileQuery,
-    RebuildBody, RebuildRequest, RulesBody, RulesRequest, RulesTextBody, StatedBody,
-    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery,
+    RebuildBody, RebuildRequest, RecallQuery, RulesBody, RulesRequest, RulesTextBody, StatedBody,
+    StatementRequest, SubjectQuery, TimelinePage, TimelineQuery, TraitHistoryBody,
+    TraitHistoryQuery,
 };
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
@@ -189,9 +190,7 @@ impl Service for NodeService {
     async fn profile(&self, key: &str, query: &ProfileQuery) -> Result<ProfileBody, ServiceError> {
         let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
         let key = profile_key(key)?;
-        let fields = (!query.fields.is_empty()).then_some(&query.fields);
-        let fields = fields.map(|names| names.iter().map(String::as_str));
-        let options = LookupOptions::new(fields, query.verbose, query.interactions)?;
+        let options = LookupOptions::try_from(query)?;
         let json = reader.profile(&key, &options, &at).await?.outcome?;
         Ok(reader.parsed(json)?)
     }
@@ -215,6 +214,34 @@ impl Service for NodeService {
         let key = profile_key(key)?;
         let options = TimelineOptions::try_from(query)?;
         Ok(reader.timeline(key, options, &at).await?.outcome?)
+    }
+
+    async fn recall(&self, key: &str, query: &RecallQuery) -> Result<TimelinePage, ServiceError> {
+        let (reader, at) = self.reader::<ProfilesRead>(&query.timeline.at)?;
+        let json = reader.recall(profile_key(key)?, query.try_into()?, &at).await?.outcome?;
+        Ok(parsed::body(&json)?)
+    }
+
+    async fn trait_history(
+        &self,
+        key: &str,
+        name: &str,
+        query: &TraitHistoryQuery,
+    ) -> Result<TraitHistoryBody, ServiceError> {
+        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
+        let read = reader.trait_history(profile_key(key)?, name.into(), query.to.as_deref(), &at);
+        Ok(parsed::body(&read.await?.outcome?)?)
+    }
+
+    async fn profile_as_of(
+        &self,
+        key: &str,
+        time: &str,
+        query: &ProfileQuery,
+    ) -> Result<ProfileBody, ServiceError> {
+        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
+        let read = reader.profile_as_of(profile_key(key)?, time, query.try_into()?, &at);
+        Ok(reader.parsed(read.await?.outcome?)?)
     }
 
     async fn orders(&self, key: &str, query: &StoryQuery) -> Result<OrdersPage, ServiceError> {

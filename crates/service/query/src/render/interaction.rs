@@ -126,7 +126,7 @@ fn identifiers_of(disclosed: &Disclosed<'_>, interaction: &Interaction) -> Vec<S
 }
 
 /// The visible traits of an interaction. Those of a group message belong to the group.
-fn traits<'a>(
+pub(crate) fn traits<'a>(
     disclosed: &Disclosed<'a>,
     interaction: &'a Interaction,
 ) -> impl Iterator<Item = (&'a String, &'a Value)> {

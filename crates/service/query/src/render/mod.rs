@@ -17,7 +17,7 @@ use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 
 pub(crate) use identifiers::identifiers;
-pub(crate) use interaction::{exported, interaction};
+pub(crate) use interaction::{exported, interaction, traits};
 pub(crate) use profile::{ExperienceJson, ProfileJson, ProfileLine};
 
 /// The text of a profile id.

@@ -121,7 +121,7 @@ impl ProfileJson<'_> {
         Ok(())
     }
 
-    fn facts<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
+    pub(crate) fn facts<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
         let profile = &self.folded.profile;
         let disclosed = self.disclosed;
         if let Some(names) = self.names(Section::Traits) {

@@ -187,10 +187,11 @@ fn words(words: Words) -> WordsBody {
         text: words.text,
         source: words.sender.source,
         claimed: words.sender.public,
+        reported: words.is_reported,
     }
 }
 
-fn side(side: Option<Side>) -> api::Side {
+pub(crate) fn side(side: Option<Side>) -> api::Side {
     match side {
         Some(Side::Customer) => api::Side::Customer,
         Some(Side::Agent) => api::Side::Agent,

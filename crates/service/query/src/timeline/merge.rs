@@ -32,10 +32,8 @@ impl<'a> Merge<'a> {
         options: &TimelineOptions,
         order: Order,
     ) -> Result<Self, Error> {
-        let below = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
         let chunk = (CHUNK_KEYS_MAX / parts.len().max(1)).clamp(1, options.limit.saturating_add(1));
-        let cursors =
-            parts.iter().map(|part| Cursor::new(context, part, options, below, chunk, order));
+        let cursors = parts.iter().map(|part| Cursor::new(context, part, options, chunk, order));
         let mut merge = Self { context, cursors: cursors.collect(), heads: BinaryHeap::new() };
         for number in 0..merge.cursors.len() {
             merge.advance(number)?;
@@ -89,11 +87,11 @@ impl Cursor {
         context: &ReadContext<'_>,
         part: &Part,
         options: &TimelineOptions,
-        below: Option<TimelinePosition>,
         chunk: usize,
         order: Order,
     ) -> Self {
         let (workspace, is_earliest_first) = (context.workspace.id, options.is_earliest_first);
+        let below = options.page.map(|page| (Timestamp(page.time), InteractionId(page.row)));
         let end = below.map(|position| position_key(workspace, part, position));
         let range = |from: Option<Timestamp>, to: Option<Timestamp>| {
             let range = match &part.strand {
@@ -180,7 +178,11 @@ fn position_key(workspace: WorkspaceId, part: &Part, (time, row): TimelinePositi
     }
 }
 
-/// The ranges of all interactions of a part.
-pub(super) fn ranges(context: &ReadContext<'_>, part: &Part) -> Vec<KeyRange> {
-    Cursor::new(context, part, &TimelineOptions::default(), None, 0, Order::Ascending).ranges
+/// The ranges of the interactions of a part in the period of `options`, below its page.
+pub(crate) fn ranges(
+    context: &ReadContext<'_>,
+    part: &Part,
+    options: &TimelineOptions,
+) -> Vec<KeyRange> {
+    Cursor::new(context, part, options, 0, Order::Ascending).ranges
 }

@@ -19,7 +19,7 @@ mod merge;
 use std::sync::Arc;
 
 use acquaint_access::Disclosed;
-use acquaint_api::profiles::WithheldBody;
+use acquaint_api::profiles::{TraitChangeBody, WithheldBody};
 use acquaint_api::{PageToken, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
@@ -29,7 +29,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
-pub(crate) use merge::Merge;
+pub(crate) use merge::{Merge, ranges};
 
 use crate::context::ReadContext;
 use crate::fold::extent::{Part, extent};
@@ -56,15 +56,34 @@ const FRAME_BYTES_USUAL: usize = 1_024;
 pub(crate) type Weight = fn(&[u8]) -> usize;
 
 /// The serialized form of a [`TimelinePage`](acquaint_api::profiles::TimelinePage).
-#[derive(Serialize)]
-struct PageJson {
-    id: String,
-    interactions: Vec<Box<RawValue>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    next: Option<PageToken>,
+#[derive(Default, Serialize)]
+pub(crate) struct PageJson {
+    pub(crate) id: String,
+    pub(crate) interactions: Vec<Box<RawValue>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    withheld: Vec<WithheldBody>,
-    pending: bool,
+    pub(crate) hits: Vec<Box<RawValue>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) changes: Vec<TraitChangeBody>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) truncated: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) older: Option<PageToken>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) next: Option<PageToken>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) withheld: Vec<WithheldBody>,
+    pub(crate) pending: bool,
+}
+
+impl PageJson {
+    pub(crate) fn empty(view: &ProfileView, disclosed: &Disclosed<'_>) -> Self {
+        Self {
+            id: render::profile_id(view.canonical),
+            withheld: disclosed.withheld(|_| false, true),
+            pending: view.pending,
+            ..Self::default()
+        }
+    }
 }
 
 /// The digest of the filters. A page token is valid only for the same filters.
@@ -95,13 +114,7 @@ pub fn json(
         interactions.push(json);
         Ok(bytes)
     })?;
-    let page = PageJson {
-        id: render::profile_id(view.canonical),
-        interactions,
-        next,
-        withheld: disclosed.withheld(|_| false, true),
-        pending: view.pending,
-    };
+    let page = PageJson { interactions, next, ..PageJson::empty(&view, &disclosed) };
     let mut json = Vec::with_capacity(json_bytes);
     serde_json::to_writer(&mut json, &page).map_err(render::unwritten)?;
     Ok(json.into())
@@ -203,7 +216,10 @@ impl<'a> Page<'a> {
             let stretches =
                 parts.iter().flat_map(|part| match part.is_whole() && parts.len() > 1 {
                     true => vec![Stretch::Anchor(context.workspace.id, part.anchor)],
-                    false => merge::ranges(context, part).into_iter().map(Stretch::Range).collect(),
+                    false => ranges(context, part, self.options)
+                        .into_iter()
+                        .map(Stretch::Range)
+                        .collect(),
                 });
             kept.read_whole(&context.view, stretches, context.part_bytes_max)?;
         }
@@ -283,7 +299,7 @@ impl<'a> Page<'a> {
 }
 
 /// Whether an interaction belongs to the page. A filter never finds what is not visible.
-fn matches(
+pub(crate) fn matches(
     disclosed: &Disclosed<'_>,
     interaction: &Interaction,
     options: &TimelineOptions,

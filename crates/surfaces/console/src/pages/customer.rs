@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_api::profiles::{InteractionBody, ProfileBody, Section};
+use acquaint_api::profiles::{InteractionBody, ProfileBody, RecallQuery, Section, TimelinePage};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
 use jiff::civil::Date;
@@ -14,8 +14,8 @@ use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
-    Url, card, cards, counted, heading, incomplete, interaction, more, options, plots, problem,
-    tabs,
+    Url, card, cards, changes, counted, heading, hit, incomplete, interaction, more, options,
+    plots, problem, tabs,
 };
 
 /// The latest interactions that the plots show.
@@ -137,11 +137,19 @@ pub(super) async fn timeline(
         ..TimelineQuery::default()
     };
     let profile = read(service, key, ReadOptions::default()).await?;
-    let page = service.timeline(key, &query).await?;
+    let q = fields.text("q").filter(|q| !q.trim().is_empty());
+    let page = match q.clone() {
+        None => service.timeline(key, &query).await?,
+        q => service.recall(key, &RecallQuery { q, timeline: query }).await?,
+    };
     let url = Url::customer(&profile.id, "/timeline");
     let content = html! {
         (incomplete(&page.withheld, page.pending))
         form.controls action=(url) data-updates="results" {
+            label {
+                "Search"
+                input type="search" name="q" value=[&q] placeholder="Words or a question";
+            }
             label { "Channel" (filter("channel", profile.channels.as_ref(), fields)) }
             label { "Event" (filter("event", profile.events.as_ref(), fields)) }
             label { "From" input type="date" name="from" value=[fields.get("from")]; }
@@ -149,15 +157,39 @@ pub(super) async fn timeline(
             button { "Filter" }
         }
         #results .stack {
-            p.quiet {
-                @if page.next.is_some() { "At least " }
-                (counted(page.interactions.len() as u64, "interaction")) ", latest first, in UTC"
+            @let url = url.keeping(fields, &["q", "channel", "event", "from", "to"]);
+            @if let Some(older) = page.older {
+                p.notice.warn {
+                    "This history is too long for one search. "
+                    a href=(url.clone().with("page", older.to_string().as_str())) {
+                        "Search the older interactions"
+                    }
+                }
             }
-            ol #items .card.rows.timeline { @for one in &page.interactions { (interaction(one)) } }
-            (more(url.keeping(fields, &["channel", "event", "from", "to"]), page.next))
+            (results(&page, q.is_some()))
+            (more(url, page.next))
         }
     };
     Ok(framed(&profile, "Timeline", content))
+}
+
+fn results(page: &TimelinePage, is_search: bool) -> Markup {
+    html! {
+        (changes(&page.changes))
+        p.quiet {
+            @if page.next.is_some() { "At least " }
+            (counted(page.interactions.len() as u64, "interaction"))
+            @if is_search { ", best first, in UTC" } @else { ", latest first, in UTC" }
+        }
+        ol #items .card.rows.timeline {
+            @for (place, one) in page.interactions.iter().enumerate() {
+                @match page.hits.get(place) {
+                    Some(found) => (hit(one, found)),
+                    None => (interaction(one)),
+                }
+            }
+        }
+    }
 }
 
 /// A selection of the names that occur in the profile.

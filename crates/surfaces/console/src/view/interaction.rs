@@ -1,7 +1,7 @@
 //! An interaction as an entry of a timeline.
 
-use acquaint_api::profiles::InteractionBody;
-use acquaint_context::clean;
+use acquaint_api::profiles::{HitBody, InteractionBody, TraitChangeBody};
+use acquaint_context::{change_text, clean, passage_text};
 use maud::{Markup, html};
 use serde_json::Value;
 
@@ -26,25 +26,57 @@ const SUMMARY: [&str; 15] = [
     "reason",
 ];
 /// The properties with words of the customer or of an employee.
-const QUOTED: [&str; 5] = ["text", "message_body", "summary", "note", "comment"];
+const QUOTED: [&str; 3] = ["text", "message_body", "comment"];
+/// The properties with a text that nobody said in these words.
+const REPORTED: [&str; 2] = ["summary", "note"];
 /// The other properties in the line, and the characters of each, at most.
 const OTHERS_MAX: (usize, usize) = (4, 80);
 
 /// One line that opens to everything in the interaction.
 pub(crate) fn interaction(one: &InteractionBody) -> Markup {
     let present = |name: &&str| one.properties.get(*name);
+    entry(
+        one,
+        html! {
+            strong { (text(one.event.as_ref().unwrap_or(&one.kind))) }
+            @for part in SUMMARY.iter().filter_map(present) { " " (value(part)) }
+            @for words in QUOTED.iter().filter_map(present) { q { (value(words)) } }
+            @for words in REPORTED.iter().filter_map(present) { span.line { (value(words)) } }
+            (others(one))
+        },
+    )
+}
+
+/// The same for a hit of a search, with its replies and related events.
+pub(crate) fn hit(one: &InteractionBody, hit: &HitBody) -> Markup {
+    entry(
+        one,
+        html! {
+            strong { bdi { (passage_text(&hit.passage)) } }
+            @for related in &hit.related {
+                small.line { (minute(&related.time)) " " bdi { (passage_text(related)) } }
+            }
+        },
+    )
+}
+
+/// The traits that had other values.
+pub(crate) fn changes(changes: &[TraitChangeBody]) -> Markup {
+    html! {
+        @for change in changes.iter().filter(|change| change.before.is_some()) {
+            p { (minute(&change.time)) " " bdi { (change_text(change)) } }
+        }
+    }
+}
+
+fn entry(one: &InteractionBody, what: Markup) -> Markup {
     let members = one.properties.iter().chain(&one.traits).chain(&one.context);
     html! {
         li { details {
             summary {
                 (minute(&one.time))
                 span.badge { (text(&one.channel)) }
-                span.what {
-                    strong { (text(one.event.as_ref().unwrap_or(&one.kind))) }
-                    @for part in SUMMARY.iter().filter_map(present) { " " (value(part)) }
-                    @for words in QUOTED.iter().filter_map(present) { q { (value(words)) } }
-                    (others(one))
-                }
+                span.what { (what) }
             }
             dl {
                 @for (name, member) in members {
@@ -64,7 +96,8 @@ pub(crate) fn interaction(one: &InteractionBody) -> Markup {
 
 /// The first properties and traits that the summary lacks, whatever their names.
 fn others(one: &InteractionBody) -> Markup {
-    let is_shown = |name: &str| SUMMARY.contains(&name) || QUOTED.contains(&name);
+    let is_shown =
+        |name: &str| SUMMARY.contains(&name) || QUOTED.contains(&name) || REPORTED.contains(&name);
     let others = one.properties.iter().filter(|(name, _)| !is_shown(name)).chain(&one.traits);
     html! {
         small.facts {

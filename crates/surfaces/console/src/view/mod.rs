@@ -10,7 +10,7 @@ mod text;
 pub(crate) mod trend;
 mod url;
 
-pub(crate) use interaction::interaction;
+pub(crate) use interaction::{changes, hit, interaction};
 pub(crate) use parts::{
     card, empty, heading, hidden, incomplete, more, options, problem, table, tabs,
 };

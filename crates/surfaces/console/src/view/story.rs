@@ -127,7 +127,7 @@ fn thread(thread: &[WordsBody], left_out: u64) -> Markup {
             @let is_ours = matches!(words.side, Side::Agent | Side::Bot);
             p.words.ours[is_ours] {
                 small {
-                    @if words.side == Side::Unknown { (text(&words.event)) }
+                    @if words.side == Side::Unknown || words.reported { (text(&words.event)) }
                     @else { (words.side.as_str()) }
                     @if let (true, Some(agent)) = (is_ours, &words.agent) { " " (text(agent)) }
                     ", " (minute(&words.time)) (unverified(words.claimed))

@@ -1,9 +1,10 @@
 //! The profile of a customer.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::profiles::{IdentifiersBody, ProfileBody};
+use acquaint_api::profiles::{IdentifiersBody, ProfileBody, TraitHistoryBody};
 use acquaint_node::scopes::ProfilesRead;
 use acquaint_node::{Authorized, LookupOptions};
+use axum::extract::Path;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -25,6 +26,8 @@ pub(crate) struct ProfileParameters {
     /// The number of latest interactions to return, at most 100.
     #[serde(default)]
     interactions: usize,
+    /// A time, RFC 3339. The profile then has the traits, preferences and consents of that time.
+    as_of: Option<String>,
 }
 
 /// Get the profile of a customer.
@@ -54,7 +57,49 @@ pub(crate) async fn profile(
     let key = extract::key(&key)?;
     let fields = parameters.fields.as_deref().map(|text| text.split(','));
     let options = LookupOptions::new(fields, parameters.verbose, parameters.interactions)?;
-    Ok(respond(caller.profile(&key, &options, &at).await?, |body| known.json_text(body)))
+    let profile = match &parameters.as_of {
+        None => caller.profile(&key, &options, &at).await?,
+        Some(time) => caller.profile_as_of(key, time, options, &at).await?,
+    };
+    Ok(respond(profile, |body| known.json_text(body)))
+}
+
+/// The parameters of the history of a trait.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct HistoryParameters {
+    /// Only values that were stated before this time, RFC 3339.
+    to: Option<String>,
+}
+
+/// Get the values that a trait has had, latest first.
+#[utoipa::path(
+    get,
+    path = "/v1/profiles/{key}/traits/{name}/history",
+    tag = "profiles",
+    params(
+        ("key" = String, Path, description = "An identifier `namespace:value` or a profile id `pf_…`, percent-encoded."),
+        ("name" = String, Path, description = "The name of the trait, percent-encoded."),
+        HistoryParameters,
+        ReadParameters,
+    ),
+    responses(
+        (status = 200, description = "The history, with an `ETag`. That of an unknown trait is empty.", body = TraitHistoryBody),
+        (status = 304, description = "The client has the response: it still has the tag in `If-None-Match`."),
+        (status = 400, description = "The key or a parameter is invalid.", body = ErrorBody),
+        (status = 404, description = "No customer has this key.", body = ErrorBody),
+        (status = 409, description = "The identifier is shared by many customers, or blocked.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn trait_history(
+    caller: Authorized<ProfilesRead>,
+    Path((key, name)): Path<(String, String)>,
+    ReadQuery { parameters, at }: ReadQuery<HistoryParameters>,
+    known: IfNoneMatch,
+) -> Result<Response, Failure> {
+    let history = caller.trait_history(extract::key(&key)?, name, parameters.to.as_deref(), &at);
+    Ok(respond(history.await?, |body| known.json_text(body)))
 }
 
 /// Get all identifiers of a customer.

@@ -1,9 +1,9 @@
 //! The interactions of a customer.
 
-use acquaint_api::profiles::{TimelinePage, TimelineQuery};
+use acquaint_api::profiles::{RecallQuery, TimelinePage, TimelineQuery};
 use acquaint_api::{ErrorBody, ErrorCode, PageToken, TokenError};
 use acquaint_node::scopes::ProfilesRead;
-use acquaint_node::{Authorized, TimelineOptions};
+use acquaint_node::{Authorized, RecallOptions, TimelineOptions};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -17,6 +17,11 @@ use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TimelineParameters {
+    /// Words or a whole question. The page then has the interactions that fit best, with `hits`.
+    q: Option<String>,
+    /// Whether to return the traits that the interactions changed. A search always has them.
+    #[serde(default, deserialize_with = "extract::boolean")]
+    changes: bool,
     /// Only interactions of this channel.
     channel: Option<String>,
     /// Only interactions with this event.
@@ -25,13 +30,13 @@ pub(crate) struct TimelineParameters {
     from: Option<String>,
     /// Only interactions before this time, RFC 3339.
     to: Option<String>,
-    /// The page size, 1 to 1,000; by default 50.
+    /// The page size, 1 to 1,000; by default 50. With `q`, 1 to 100; by default 10.
     limit: Option<usize>,
     /// The `next` token of the previous page.
     page: Option<String>,
 }
 
-/// Get a page of the interactions of a customer, latest first.
+/// Get a page of the interactions of a customer, latest first, or search them.
 #[utoipa::path(
     get,
     path = "/v1/profiles/{key}/timeline",
@@ -56,11 +61,15 @@ pub(crate) async fn timeline(
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
-    let TimelineParameters { channel, event, from, to, limit, page } = parameters;
+    let TimelineParameters { q, changes, channel, event, from, to, limit, page } = parameters;
     let page = page_token(page)?;
     let query = TimelineQuery { channel, event, from, to, limit, page, ..TimelineQuery::default() };
-    let options = TimelineOptions::try_from(&query)?;
-    let page = caller.timeline_json(key, options, &at).await?;
+    let page = if changes || q.as_ref().is_some_and(|q| !q.trim().is_empty()) {
+        let options = RecallOptions::try_from(&RecallQuery { q, timeline: query })?;
+        caller.recall(key, options, &at).await?
+    } else {
+        caller.timeline_json(key, TimelineOptions::try_from(&query)?, &at).await?
+    };
     Ok(respond(page, |json| known.json_text(json)))
 }
 

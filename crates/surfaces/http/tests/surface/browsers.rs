@@ -98,6 +98,7 @@ async fn every_read_of_a_customer_has_a_tag() {
         ("/v1/profiles/{key}/context", format!("{ADA}/context"), ""),
         ("/v1/profiles/{key}/orders", format!("{ADA}/orders"), ""),
         ("/v1/profiles/{key}/matters", format!("{ADA}/matters"), ""),
+        ("/v1/profiles/{key}/traits/{name}/history", format!("{ADA}/traits/email/history"), ""),
         ("/v1/profiles/{key}/conversations", format!("{ADA}/conversations"), ""),
         ("/v1/profiles/{key}/segments/{name}/explain", format!("{ADA}/segments/owed/explain"), ""),
         ("/v1/profiles/{key}/identifiers", format!("{ADA}/identifiers"), ""),

@@ -142,6 +142,13 @@ async fn all_surfaces_show_the_same_to_one_caller() {
     ];
     let partial = [
         get("/v1/profiles/ID/timeline"),
+        get("/v1/profiles/ID/timeline?changes"),
+        get("/v1/profiles/ID/timeline?q=product+asked+order+plan+link+size+before"),
+        get("/v1/profiles/ID/context?budget=8000&topic=product+asked+order+plan+link"),
+        get("/console/customers/ID/timeline?q=product+asked+order+plan+link"),
+        get("/v1/profiles/ID/traits/plan/history"),
+        get("/v1/profiles/ID/traits/link/history"),
+        get("/v1/profiles/ID?as_of=2999-01-01T00:00:00Z"),
         get("/v1/profiles/ID?fields=story"),
         get("/v1/profiles/ID?fields=segments,measures,stage,emotion"),
         get("/v1/journey"),
@@ -186,6 +193,10 @@ async fn all_surfaces_show_the_same_to_one_caller() {
             assert!(is_within, "{caller} {path}: {text}");
         }
         for word in WORDS.split(' ') {
+            // Whether a word is found tells as much as the word.
+            let (path, _) = get(&format!("/v1/profiles/ID/timeline?q={word}"));
+            let text = read(&surface, caller, &path, None).await;
+            assert!(visible.contains(&word) || !text.contains("hits"), "{caller} {path}: {text}");
             // The search needs all identifiers.
             let is_found = visible.contains(&word) && visible.contains(&"kxcard");
             let search = get(&format!("/v1/search?q={word}&consistency=strong"));

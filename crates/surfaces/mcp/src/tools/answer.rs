@@ -9,7 +9,8 @@ use rmcp::model::{CallToolResult, ContentBlock};
 use serde_json::Value;
 
 /// The members that the text repeats. They follow the fence, so none may have words of a customer.
-const REPEATED: [&str; 7] = ["id", "verdict", "messageId", "position", "pending", "asOf", "next"];
+const REPEATED: [&str; 8] =
+    ["id", "verdict", "messageId", "position", "pending", "asOf", "next", "older"];
 
 /// The answer of a tool.
 pub(crate) struct Answer {

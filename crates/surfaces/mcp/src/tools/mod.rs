@@ -8,6 +8,7 @@ mod answer;
 mod find;
 mod read;
 mod story;
+mod timeline;
 mod write;
 
 use std::fmt::Write;
@@ -98,7 +99,7 @@ pub(crate) async fn call<S: Service>(
     match name {
         "customer_context" => read::context(service, parse(arguments)?, now).await,
         "find_customer" => find::find(service, parse(arguments)?).await,
-        "customer_timeline" => read::timeline(service, parse(arguments)?).await,
+        "customer_timeline" => timeline::page(service, parse(arguments)?).await,
         "what_changed" => read::changes(service, parse(arguments)?, now).await,
         "explain_identity" => read::explain(service, parse(arguments)?).await,
         "set_preference" => write::preference(service, parse(arguments)?).await,
@@ -193,7 +194,7 @@ mod tests {
             let error = match tool.name.as_ref() {
                 "customer_context" => parse::<read::Context>(unknown).map(drop),
                 "find_customer" => parse::<find::Find>(unknown).map(drop),
-                "customer_timeline" => parse::<read::Timeline>(unknown).map(drop),
+                "customer_timeline" => parse::<timeline::Timeline>(unknown).map(drop),
                 "what_changed" => parse::<read::Changes>(unknown).map(drop),
                 "explain_identity" => parse::<read::Explain>(unknown).map(drop),
                 "set_preference" => parse::<write::Preference>(unknown).map(drop),

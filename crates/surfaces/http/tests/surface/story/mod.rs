@@ -1,7 +1,9 @@
 //! Orders, matters and conversations through the API.
 
 mod context;
+mod earlier;
 mod judged;
+mod recall;
 
 use acquaint_http::Options;
 use serde_json::{Value, json};

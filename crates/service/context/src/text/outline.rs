@@ -169,7 +169,8 @@ impl Lines {
     fn thread(&mut self, thread: &[WordsBody], left_out: u64) {
         for words in thread {
             let doubt = if words.claimed { " (unverified)" } else { "" };
-            let label = format!("{} {}{doubt}", minute(&words.time), words.side.as_str());
+            let side = if words.reported { "record" } else { words.side.as_str() };
+            let label = format!("{} {side}{doubt}", minute(&words.time));
             self.add(&label, [Some(words.text.clone())]);
         }
         self.add("further texts in the timeline", [(left_out > 0).then(|| left_out.to_string())]);

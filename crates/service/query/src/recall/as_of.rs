@@ -1,0 +1,120 @@
+//! The traits, preferences and consents of a customer at an earlier time.
+//!
+//! The identity and the consent to the purpose are those of today.
+
+use acquaint_api::profiles::Section;
+use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
+use acquaint_profile::{Monoid, Rollup, Timestamp};
+use acquaint_replica::rollups::rollup_in;
+use bytes::Bytes;
+use serde::ser::{Serialize, SerializeMap, Serializer};
+
+use super::traits::{RETENTION, has_expired};
+use super::window::{BUDGET, Window};
+use crate::fold::extent::Part;
+use crate::render::{self, ExperienceJson, ProfileJson};
+use crate::{ExperienceFields, LookupOptions, ReadContext, TimelineOptions};
+
+const SECTIONS: [Section; 3] = [Section::Traits, Section::Preferences, Section::Consents];
+
+/// The options with the sections that have a past. Others would be taken for those of that time.
+pub(super) fn narrowed(mut options: LookupOptions) -> Result<LookupOptions, Error> {
+    let sections = options.sections.get_or_insert_with(|| SECTIONS.into());
+    if sections.iter().any(|section| !SECTIONS.contains(section))
+        || options.has_interactions()
+        || options.experience != ExperienceFields::default()
+    {
+        let message = "cannot read other fields or interactions with `as_of`: expected traits, \
+                       preferences or consents";
+        return Err(Error::refused(ErrorCode::InvalidRequest, message));
+    }
+    Ok(options)
+}
+
+/// The profile at a time as JSON.
+pub(super) fn json(
+    context: &ReadContext<'_>,
+    key: &ProfileKey,
+    at: Timestamp,
+    options: &LookupOptions,
+) -> Result<Bytes, Error> {
+    let view = context.profile(key)?;
+    let (mut folded, parts) = (context.fold(&view)?, context.extent(&view)?);
+    let disclosed = context.disclosed_of(&view, &folded);
+    let expires = disclosed.unlisted_expiry(&folded.profile);
+    let is_whole = turn_back(context, &parts, &mut folded.profile.rollup, at)?;
+
+    let is_shown = |name: &&str| {
+        Section::parse(name).is_some_and(|one| options.has(one) && disclosed.names(one).is_some())
+    };
+    let mut truncated = Vec::from_iter(folded.profile.rollup.truncated().filter(is_shown));
+    truncated.extend((!is_whole || view.truncated).then_some(BUDGET));
+    truncated.extend(has_expired(context, &parts, at)?.then_some(RETENTION));
+    let profile = ProfileJson {
+        context,
+        disclosed: &disclosed,
+        view: &view,
+        folded: &folded,
+        options,
+        at,
+        story: None,
+        experience: ExperienceJson::default(),
+        interactions: None,
+        interactions_truncated: false,
+        withheld: disclosed.withheld(|section| options.has(section), false),
+    };
+    let json = serde_json::to_vec(&EarlierJson { profile, truncated, expires });
+    Ok(json.map_err(render::unwritten)?.into())
+}
+
+/// Replaces the later statements of a rollup with those until a time, and returns whether all were
+/// read. A statement that still holds is right even if it is older than the window.
+fn turn_back(
+    context: &ReadContext<'_>,
+    parts: &[Part],
+    rollup: &mut Rollup,
+    at: Timestamp,
+) -> Result<bool, Error> {
+    rollup.traits.entries.retain(|_, entry| entry.time <= at);
+    rollup.preferences.entries.retain(|_, entry| entry.time <= at);
+    rollup.consents.entries.retain(|_, entry| entry.time <= at);
+    let period = TimelineOptions { to: Some(Timestamp(at.0 + 1)), ..TimelineOptions::default() };
+    let window = Window::read(context, parts, &period)?;
+    for row in 0..window.len() {
+        let stated = rollup_in(context.workspace, &window.interaction(row)?)?;
+        rollup.traits.absorb(stated.traits);
+        rollup.preferences.absorb(stated.preferences);
+        rollup.consents.absorb(stated.consents);
+    }
+    Ok(!window.truncated)
+}
+
+/// The serialized form of an earlier profile.
+struct EarlierJson<'a> {
+    profile: ProfileJson<'a>,
+    truncated: Vec<&'static str>,
+    /// The end of today's consent to the purpose.
+    expires: Option<Timestamp>,
+}
+
+impl Serialize for EarlierJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { profile, truncated, expires } = self;
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("id", &render::profile_id(profile.view.canonical))?;
+        profile.facts(&mut map)?;
+        map.serialize_entry("asOf", &profile.at.to_string())?;
+        if !truncated.is_empty() {
+            map.serialize_entry("truncated", truncated)?;
+        }
+        if !profile.withheld.is_empty() {
+            map.serialize_entry("withheld", &profile.withheld)?;
+        }
+        if let Some(expires) = expires {
+            map.serialize_entry("expiresAt", &expires.to_string())?;
+        }
+        map.serialize_entry("pending", &profile.view.pending)?;
+        map.end()
+    }
+}

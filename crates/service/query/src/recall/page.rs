@@ -1,0 +1,116 @@
+//! A page of hits, or of the latest interactions, with the changes of traits.
+
+use std::collections::BTreeSet;
+
+use acquaint_access::Disclosed;
+use acquaint_api::limits::{RECALL_HITS_DEFAULT, RECALL_HITS_MAX, RECALL_QUESTION_BYTES_MAX};
+use acquaint_api::profiles::RecallQuery;
+use acquaint_api::{ErrorCode, ProfileKey};
+use acquaint_error::Error;
+use acquaint_profile::{Interaction, MessageId, Timestamp};
+use bytes::Bytes;
+
+use super::search::{Cursor, Search};
+use super::traits::{Change, Statements, bodies, has_traits};
+use super::window::Window;
+use crate::fold::extent::Part;
+use crate::options::check_page;
+use crate::parsed::page_weight;
+use crate::timeline::{self, PageJson};
+use crate::{ReadContext, TimelineOptions, page_size, render};
+
+/// The options of a search, or of a page with changes.
+#[derive(Clone, Debug)]
+pub struct RecallOptions {
+    search: Option<(String, Cursor)>,
+    filters: TimelineOptions,
+}
+
+impl TryFrom<&RecallQuery> for RecallOptions {
+    type Error = Error;
+
+    fn try_from(query: &RecallQuery) -> Result<Self, Error> {
+        let Some(question) = query.q.as_deref().map(str::trim).filter(|q| !q.is_empty()) else {
+            let filters = TimelineOptions::try_from(&query.timeline)?;
+            check_page(filters.page, timeline::question(&filters))?;
+            return Ok(Self { search: None, filters });
+        };
+        if question.len() > RECALL_QUESTION_BYTES_MAX {
+            let message = format!("`q` exceeds the limit of {RECALL_QUESTION_BYTES_MAX} bytes");
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        let limit = page_size(query.timeline.limit, RECALL_HITS_DEFAULT, RECALL_HITS_MAX)?;
+        let filters = TimelineOptions { limit, ..TimelineOptions::try_from(&query.timeline)? };
+        Ok(Self { search: Some((question.to_owned(), Cursor::of(question, &filters)?)), filters })
+    }
+}
+
+/// The page as JSON.
+pub(super) fn json(
+    context: &ReadContext<'_>,
+    key: &ProfileKey,
+    options: &RecallOptions,
+) -> Result<Bytes, Error> {
+    let view = context.profile(key)?;
+    let (disclosed, parts) = (&context.disclosed(&view)?, &context.extent(&view)?);
+    let json = PageJson { truncated: view.truncated, ..PageJson::empty(&view, disclosed) };
+    let mut page = Page { context, disclosed, parts, json, with_traits: BTreeSet::new() };
+    match &options.search {
+        Some(_) if !disclosed.has_consent() => {}
+        Some((question, cursor)) => {
+            Search { question, cursor: *cursor, filters: &options.filters }.fill(&mut page)?;
+        }
+        None => {
+            let add = |one: &Interaction| page.add(one);
+            page.json.next = timeline::visit(context, disclosed, parts, &options.filters, add)?;
+            page.read_changes()?;
+        }
+    }
+    Ok(serde_json::to_vec(&page.json).map_err(render::unwritten)?.into())
+}
+
+/// A page that is being filled.
+pub(super) struct Page<'a> {
+    pub(super) context: &'a ReadContext<'a>,
+    pub(super) disclosed: &'a Disclosed<'a>,
+    pub(super) parts: &'a [Part],
+    pub(super) json: PageJson,
+    /// Its interactions that state traits.
+    with_traits: BTreeSet<(Timestamp, MessageId)>,
+}
+
+impl Page<'_> {
+    /// Adds a visible interaction, and returns its share in the size of the page.
+    pub(super) fn add(&mut self, interaction: &Interaction) -> Result<usize, Error> {
+        if has_traits(interaction) {
+            self.with_traits.insert((interaction.time, interaction.message_id.clone()));
+        }
+        let json = render::interaction(self.disclosed, interaction)?;
+        let weight = page_weight(json.get().as_bytes());
+        self.json.interactions.push(json);
+        Ok(weight)
+    }
+
+    /// Whether one of its interactions has made a change.
+    pub(super) fn has_made(&self, change: &Change) -> bool {
+        self.with_traits.contains(&(change.entry.time, change.entry.message_id.clone()))
+    }
+
+    /// Adds the changes that its interactions made. Their earlier values can be of any age.
+    pub(super) fn read_changes(&mut self) -> Result<(), Error> {
+        let Some((latest, _)) = self.with_traits.last() else { return Ok(()) };
+        let period = TimelineOptions { to: Some(Timestamp(latest.0 + 1)), ..Default::default() };
+        let window = Window::read(self.context, self.parts, &period)?;
+        let replay =
+            Statements::of(&window)?.replay(&window, self.disclosed, |one| self.has_made(one))?;
+        self.json.truncated |= window.truncated || replay.truncated;
+        self.set_changes(replay.changes);
+        Ok(())
+    }
+
+    /// Sets the changes that fit, from a list with the latest first.
+    pub(super) fn set_changes(&mut self, changes: Vec<Change>) {
+        self.json.changes = bodies(self.context, self.disclosed, &changes);
+        self.json.truncated |= self.json.changes.len() < changes.len();
+    }
+}
