@@ -14,6 +14,9 @@ use serde::{Deserializer, Serialize, Serializer};
 use super::Value;
 use super::budget::{Budget, Stop};
 
+/// The price of a repair, in which every byte can be a token.
+const REPAIR_STEPS_PER_BYTE: usize = 8;
+
 impl Value {
     /// Reads JSON.
     pub(crate) fn parse(json: &[u8], budget: &Budget) -> Result<Self, Stop> {
@@ -22,7 +25,7 @@ impl Value {
             Ok(value) if !reader.has_rounded.get() => Ok(value),
             Err(limit @ Stop::Limit(..)) => Err(limit),
             _ => {
-                budget.step(json.len())?;
+                budget.step(json.len() * REPAIR_STEPS_PER_BYTE)?;
                 reader.read(repaired(&String::from_utf8_lossy(json)).as_bytes())
             }
         }

@@ -49,6 +49,8 @@ fn every_way_to_run_away_ends_at_a_limit() {
     for (program, effort, limit) in [
         ("range(1e18) | empty", Brief, "steps"),
         ("[range(500)] | .[] as $a | .[] | select(. == $a) | empty", Brief, "steps"),
+        (r#"" " * 1e5 | trim"#, Brief, "steps"),
+        (r#""\"" * 1e4 | fromjson"#, Brief, "steps"),
         ("[range(9000)] | . - .", Full, "steps"),
         (r#""a" * 3e6 | test("(a|b)*a(a|b){99}c")"#, Full, "steps"),
         ("reduce range(18) as $_ (0; [., .]) | [., .] | . - .", Brief, "steps"),

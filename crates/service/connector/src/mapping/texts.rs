@@ -80,10 +80,10 @@ fn invalid(what: &str) -> Stop {
     Stop::Fault(format!("invalid {what}"))
 }
 
-/// The text of a string, after paying for a pass over it.
+/// The text of a string, after paying for a pass over its characters.
 pub(super) fn read<'a>(value: &'a Value, budget: &Budget) -> Result<&'a str, Stop> {
     let text = value.as_text()?;
-    budget.read(text.len())?;
+    budget.step(text.len())?;
     Ok(text)
 }
 
@@ -120,7 +120,7 @@ pub(super) fn join(
 }
 
 pub(super) fn split(text: &str, separator: &str, budget: &Budget) -> Result<Value, Stop> {
-    budget.read(text.len() + separator.len())?;
+    budget.step(text.len() + separator.len())?;
     let has_empty_parts = !text.is_empty() && !separator.is_empty();
     let mut parts = Vec::new();
     for part in text.split(separator).filter(|part| has_empty_parts || !part.is_empty()) {
