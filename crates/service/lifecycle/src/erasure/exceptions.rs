@@ -11,7 +11,7 @@ const HASHES: &str = "Keyed hashes of the identifiers and hashes of the message 
 const COPIES: &str = "Copies outside the cluster and its backup are not reached: exports, rejects of imports, receivers of webhooks, and copies or earlier versions of backups.";
 const BLOCKS: &str = "Disk blocks that the file system has freed are not overwritten.";
 const FORGOTTEN: &str = "Unless its identifier is suppressed, a later message begins a new profile. So does a repeated message that has neither an id nor a time.";
-const SHARED: &str = "Identifiers that other customers use too are kept, with the interactions that identity does not attribute to the person.";
+const SHARED: &str = "Identifiers that other customers use too are kept, with the interactions that identity does not attribute to the person. So are those that only revoked evidence links to the person, unless the erasure has marked them.";
 
 /// For a plan without a survey.
 const NO_TEXTS: &str = "Texts that others wrote are not searched: messages and facts about other customers, blocked values in identity rules, and conditions of segments.";

@@ -2,6 +2,9 @@
 //!
 //! Such a message is the person's, unless it also names another customer. If it has a login that
 //! the graph does not know, that must be the only one: a household can have given one address.
+//!
+//! A vendor id in such a message is the person's too, unless anything else has it beside another
+//! identifier. The tickets of a help desk name their customer in no other way.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -11,7 +14,7 @@ use acquaint_error::Error;
 use acquaint_identity::{Evidence, Lookup, Reader, RowKey, RowPrefix, RowValue, Scope, Statement};
 use acquaint_profile::{Identifier, IdentifierId, StrandId};
 use acquaint_query::ReadContext;
-use acquaint_storage::row::{ErasedPart, ErasurePlan, StrandRow};
+use acquaint_storage::row::{ErasedPart, ErasurePlan, OwnIdentifier, StrandRow};
 use acquaint_storage::{Key, Read, Slot};
 
 use super::extent::{Extent, Strand};
@@ -27,6 +30,8 @@ pub(super) struct Revoked {
     strands: BTreeMap<Strand, Named>,
     /// The identifiers of these strands that further revoked strands have.
     pub(super) elsewhere: BTreeSet<IdentifierId>,
+    /// Those of them that such a strand has beside another identifier.
+    linked_elsewhere: BTreeSet<IdentifierId>,
     /// Whether the limit of rows has ended the search.
     pub(super) is_cut: bool,
 }
@@ -53,15 +58,71 @@ impl Revoked {
             }
         })?;
         let beside: BTreeSet<_> = strands.values().flat_map(Named::keys).copied().collect();
-        let mut elsewhere = BTreeSet::new();
+        let (mut elsewhere, mut linked_elsewhere) = (BTreeSet::new(), BTreeSet::new());
         if !beside.is_empty() {
             each_revoked(context, rows_max, &mut |strand, named| {
                 if !strands.contains_key(&strand) {
-                    elsewhere.extend(named.into_keys().filter(|id| beside.contains(id)));
+                    let common = named.keys().copied().filter(|id| beside.contains(id));
+                    linked_elsewhere.extend(common.clone().filter(|_| named.len() > 1));
+                    elsewhere.extend(common);
                 }
             })?;
         }
-        Ok(Self { strands, elsewhere, is_cut })
+        Ok(Self { strands, elsewhere, linked_elsewhere, is_cut })
+    }
+
+    /// Adds the vendor ids that only revoked strands link to the person. Returns them with ranks.
+    pub(super) fn add_vendor_ids(
+        &self,
+        context: &ReadContext<'_>,
+        plan: &mut ErasurePlan,
+    ) -> Result<Vec<(u8, Identifier)>, Error> {
+        let mut added = Vec::new();
+        for (id, identifier) in self.undisputed_vendor_ids(context, &Extent::of(plan)) {
+            let Some((rank, vertex)) = context.place_in_graph(&identifier) else { continue };
+            // Valid evidence or a fact goes before a revoked link.
+            let lookup = context.resolve(|resolver| resolver.lookup(vertex))?;
+            let has_fact =
+                rows::vertex_row(context, vertex)?.is_some_and(|row| !row.facts.is_empty());
+            if has_fact || !matches!(lookup, Lookup::Unknown) {
+                continue;
+            }
+            let (rank, anchor) = (rank.0, identifier.id(&context.workspace.secret));
+            let own = OwnIdentifier {
+                matching_key: context.workspace.matching_id(&identifier),
+                is_suppressible: false,
+                is_device: false,
+                anchors_others: false,
+            };
+            plan.own.insert(anchor, own);
+            plan.parts.insert(ErasedPart { rank, anchor, strand: None, scope: Scope::All });
+            if let Some(survey) = &mut plan.survey {
+                survey.kept.remove(&id);
+            }
+            added.push((rank, identifier));
+        }
+        Ok(added)
+    }
+
+    /// The vendor ids that revoked strands link to the person, and to nothing else.
+    fn undisputed_vendor_ids(&self, context: &ReadContext<'_>, extent: &Extent) -> Named {
+        let (mut found, mut disputed) = (Named::new(), BTreeSet::new());
+        // An unread strand can link them to another customer.
+        let Some(spec) = context.workspace.namespaces.vendor_ids().filter(|_| !self.is_cut) else {
+            return found;
+        };
+        for named in self.strands.values() {
+            let mut others = named.clone();
+            others.retain(|id, _| !extent.marks.contains(id));
+            let is_proven = named.keys().any(|id| extent.proven.contains(id));
+            if is_proven && others.values().all(|one| one.namespace == spec.name) {
+                found.extend(others);
+            } else {
+                disputed.extend(others.into_keys());
+            }
+        }
+        found.retain(|id, _| !disputed.contains(id) && !self.linked_elsewhere.contains(id));
+        found
     }
 
     /// Adds the strands of the person to a plan, and returns the others.

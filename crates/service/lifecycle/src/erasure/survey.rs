@@ -40,6 +40,9 @@ pub(super) fn of_request(
 ) -> Result<(), Error> {
     let revoked = Revoked::read(context, &Extent::of(&person.plan).marks, PREVIEW_ROWS_MAX)?;
     person.lacks_revoked = revoked.is_cut;
+    for (rank, identifier) in revoked.add_vendor_ids(context, &mut person.plan)? {
+        person.names.insert(identifier.id(&context.workspace.secret), (rank, identifier));
+    }
     for (identifier, kept) in survey(context, &mut person.plan, person.time, &revoked)? {
         person.names.insert(identifier.id(&context.workspace.secret), (kept.rank, identifier));
     }
@@ -59,6 +62,7 @@ pub(super) fn complete(
     let revoked = Revoked::read(context, &marks, usize::MAX)?;
     let is_searchable = is_searchable(context, slots)?;
     for row in rows.iter_mut() {
+        revoked.add_vendor_ids(context, &mut row.plan)?;
         survey(context, &mut row.plan, row.time, &revoked)?;
         row.plan.survey.iter_mut().for_each(|survey| survey.is_search_cut = !is_searchable);
     }
