@@ -195,3 +195,27 @@ fn a_preset_is_tried_without_a_node() {
     let message: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(message["messageId"].as_str().unwrap().starts_with("twilio:SM1"), "{message}");
 }
+
+#[test]
+fn a_trial_names_the_option_that_is_missing_or_wrong() {
+    let dir = tempfile::tempdir().unwrap();
+    let order = json!({"test": true, "email": "ada@example.com", "total_price": "1"});
+    std::fs::write(dir.path().join("order.json"), order.to_string()).unwrap();
+    let trial = "connector try store order.json -H X-Shopify-Topic:orders/updated";
+    for (arguments, options, code, expected) in [
+        (trial, "imported_until = 2027-01-15T08:00:00Z", 0, "`options.test = true`"),
+        (trial, "tests = true", 5, "unknown `options.tests`"),
+        ("config check", "test = 'no'", 5, "invalid `options.test`"),
+    ] {
+        let config = format!(
+            "[[workspace]]\nname = 'shop'\n[[workspace.connector]]\nname = 'store'\n\
+             preset = 'shopify'\nsecret = 'the-secret-of-the-store'\noptions = {{ {options} }}"
+        );
+        std::fs::write(dir.path().join("node.toml"), config).unwrap();
+        let mut command = Command::new(binary());
+        command.current_dir(&dir).args(arguments.split(' ')).args(["--config", "node.toml"]);
+        let output = command.output().unwrap();
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(code) && said.contains(expected), "{said}");
+    }
+}

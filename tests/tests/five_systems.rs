@@ -164,6 +164,11 @@ fn webhooks() -> Vec<Value> {
 async fn receive(webhooks: &[Value]) -> Server {
     let options = ServerOptions { workspace: CONNECTORS, ..ServerOptions::default() };
     let server = Server::start(&options).await;
+    deliver(&server, webhooks).await;
+    server
+}
+
+async fn deliver(server: &Server, webhooks: &[Value]) {
     for webhook in webhooks {
         let (preset, body) = (webhook["preset"].as_str().unwrap(), webhook["body"].to_string());
         let url = server.url(&format!("/v1/connectors/tests/{preset}"));
@@ -176,7 +181,6 @@ async fn receive(webhooks: &[Value]) -> Server {
         let response = request.body(body).send().await.unwrap();
         assert!(response.status().is_success(), "{webhook}: {:?}", response.text().await);
     }
-    server
 }
 
 async fn read(server: &Server, path: &str) -> Value {
@@ -261,4 +265,48 @@ async fn an_imported_history_does_not_count_twice() {
         run_command(&server, &arguments).unwrap();
     }
     assert_right(&customer(&server).await);
+}
+
+#[tokio::test]
+async fn money_that_never_moved_is_in_no_total() {
+    let refund = |status: &str| {
+        let money = json!({"kind": "refund", "status": status, "amount": "30.00"});
+        json!({"id": 1, "created_at": time(2), "transactions": [money]})
+    };
+    let removal = json!({"id": 2, "created_at": time(2), "refund_line_items": [{"quantity": 1}]});
+    let states = [
+        (1, "authorized", json!({})),
+        (1, "expired", json!({})),
+        (2, "pending", json!({})),
+        (2, "paid", json!({"current_total_price": "40.00", "refunds": [removal]})),
+        (3, "paid", json!({"refunds": [refund("pending")]})),
+        (3, "paid", json!({"refunds": [refund("failure")]})),
+    ];
+    let mut webhooks = states.map(|(id, status, change)| {
+        let mut order = shopify().remove(0);
+        order.as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
+        (order["id"], order["name"]) = (json!(id), json!(format!("#{id}")));
+        order["financial_status"] = json!(status);
+        json!({"preset": "shopify", "body": order})
+    });
+    for _ in 0..2 {
+        let totals = &read(&receive(&webhooks).await, PROFILE).await["orders"]["USD"];
+        assert_eq!([&totals["revenue"], &totals["refunded"]], ["120.00", "0.00"], "{totals}");
+        webhooks.reverse();
+    }
+}
+
+#[tokio::test]
+async fn an_erasure_takes_revoked_tickets_unless_they_can_be_of_another() {
+    for (email, is_kept) in [(EMAIL, false), ("bob@example.com", true)] {
+        let mut user = zendesk().remove(0);
+        user["detail"]["email"] = json!(email);
+        let server = receive(&webhooks()).await;
+        deliver(&server, &[json!({"preset": "zendesk", "body": user})]).await;
+        run_command(&server, &["facts", "add", "revoke", "zendesk", "--reason", "leak"]).unwrap();
+        run_command(&server, &["erase", "email:ada@example.com", "--yes", "--wait"]).unwrap();
+        deliver(&server, &webhooks()).await;
+        let export = String::from_utf8(server.export().await).unwrap();
+        assert_eq!(export.contains("The lid leaks"), is_kept, "{export}");
+    }
 }

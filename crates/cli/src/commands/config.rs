@@ -4,7 +4,6 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 use acquaint_api::cluster::{SettingChange, TakesEffect};
-use acquaint_node::Connector;
 use acquaint_node::config::{ConfigSources, Settings, WorkspaceConfig, standard_rules};
 use clap::{Args, Subcommand};
 
@@ -89,7 +88,7 @@ async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
         eprintln!("warning: {warning}");
     }
     config.check_certificates()?;
-    let connectors = Connector::all(&config)?;
+    let connectors = super::connector::compile(&config)?;
     if let Some(path) = check.against {
         let (mut earlier, earlier_settings) =
             ConfigSources { path: Some(path), ..sources }.load()?;

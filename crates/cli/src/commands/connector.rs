@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use acquaint_api::tracking::Message;
 use acquaint_node::Connector;
+use acquaint_node::config::{Config, ConfigError};
 use acquaint_node::connector::{
     BODY_BYTES_MAX, Converter, Effort, Error, Mapping, Protocol, Request, presets,
 };
@@ -60,7 +61,7 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     if let Some(key) = &event.context_key {
         eprintln!("the reply has the context of {}", printable(key));
     } else if event.messages.is_empty() {
-        eprintln!("no message: the event is ignored; if a header has its type, add --header");
+        eprintln!("no message: {}", reason_to_ignore(converter, &request));
     }
     for (number, message) in (1..).zip(&event.messages) {
         if let Err(rejection) = Message::from_connector(message.as_bytes()) {
@@ -70,6 +71,25 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
+/// Compiles all connectors. A failure has the exit code of an invalid configuration.
+pub(super) fn compile(config: &Config) -> Result<Vec<Connector>, ConfigError> {
+    Connector::all(config).map_err(|error| ConfigError::Conflict {
+        key: "workspace.connector",
+        message: error.to_string(),
+    })
+}
+
+fn reason_to_ignore(converter: Converter, request: &Request) -> &'static str {
+    let as_test = converter.with_test_events().and_then(|one| one.convert(request, Effort::Full));
+    if as_test.is_ok_and(|event| !event.messages.is_empty()) {
+        "a test event needs a connector with `options.test = true` in --config"
+    } else if request.headers.is_empty() {
+        "the event is ignored, or names no customer; if a header has its type, add --header"
+    } else {
+        "the event is ignored, or names no customer"
+    }
+}
+
 fn header(text: &str) -> Result<(String, String), &'static str> {
     let (name, value) = text.split_once(':').ok_or("expected NAME: VALUE")?;
     Ok((name.trim().to_owned(), value.trim().to_owned()))
@@ -77,7 +97,7 @@ fn header(text: &str) -> Result<(String, String), &'static str> {
 
 fn converter(name: &str, source: &ConfigSource) -> anyhow::Result<Converter> {
     let (config, _) = source.layers(Vec::new()).load()?;
-    let mut named = Connector::all(&config)?.into_iter().filter(|one| {
+    let mut named = compile(&config)?.into_iter().filter(|one| {
         name == one.config.name || name == format!("{}/{}", one.workspace, one.config.name)
     });
     if let Some(connector) = named.next() {

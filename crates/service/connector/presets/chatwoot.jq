@@ -4,7 +4,7 @@
 
 # A visitor can type any name and address. One address alone joins no two customers.
 def person($system):
-  (if (.email // "") != "" then {email} else {phone: .phone_number} end) as $address
+  (if (.email // "") != "" then {email} else {phone: (.phone_number | dialled)} end) as $address
   | customer($system; .id; $address + {nickname: .name});
 
 def channel:

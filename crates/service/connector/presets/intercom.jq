@@ -19,7 +19,7 @@ def channel:
 def step($conversation; $id; $properties):
   {
     $id,
-    time: (.created_at | from_seconds),
+    time: (.created_at // $conversation.updated_at | from_seconds),
     customer: customer("intercom"; $conversation.contacts.contacts[0].id; {}),
     channel: ($conversation | channel),
     properties: ({conversation_id: "intercom-\($conversation.id)"} + $properties)
@@ -27,7 +27,7 @@ def step($conversation; $id; $properties):
 
 # A visitor can type any name and address. One address alone joins no two customers.
 def person:
-  (if (.email // "") != "" then {email} else {phone} end) as $address
+  (if (.email // "") != "" then {email} else {phone: (.phone | dialled)} end) as $address
   | customer("intercom"; .id, .merged_from.id; $address + {nickname: .name});
 
 def author:

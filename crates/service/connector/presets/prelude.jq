@@ -22,6 +22,14 @@ def customer($system; ids; $traits):
     traits: ($traits | compact)
   };
 
+# A mobile number of Mexico or Brazil as it is dialled today. WhatsApp has the previous forms.
+def dialled:
+  if type != "string" then .
+  elif test("^[+]521[0-9]{10}$") then "+52" + .[4:]
+  elif test("^[+]55[0-9]{2}[6-9][0-9]{7}$") then .[:5] + "9" + .[5:]
+  else .
+  end;
+
 def names_customer: .traits.email or .traits.phone or .externalIds[0];
 
 # An event, from {id, time, customer, channel, properties}. Without a customer there is none.

@@ -14,19 +14,22 @@ def buyer:
 
 def product: {sku, name: .title, variant: .variant_title, price, quantity} | compact;
 
+# An authorization can expire, and no later placement could take a payment back.
 def payment_status:
   if .financial_status == "voided" then "voided"
-  elif .financial_status | IN("pending", "partially_paid", "expired") then "awaiting_payment"
+  elif .financial_status | IN("pending", "authorized", "partially_paid", "expired") then
+    "awaiting_payment"
   else "paid"
   end;
+
+def line_count: "00\(.line_items | length)" | .[-3:];
 
 # A payment or an edit places the order again, at the same time. The payment and the highest total
 # then hold, and the products of the highest id: an edit only adds lines.
 def placement($buyer):
   payment_status as $status
-  | ("00\(.line_items | length)" | .[-3:]) as $lines
   | {
-      id: "order:\(.id):\($lines):\($status):\(.total_price)",
+      id: "order:\(.id):\(line_count):\($status):\(.total_price)",
       time: .created_at,
       customer: $buyer,
       channel: (if .source_name == "pos" then "pos" else "web" end),
@@ -75,22 +78,50 @@ def refunded($order):
   [.transactions[]? | select(.kind == "refund" and (.status | IN("success", "pending")))]
   | (map(in_shop_currency($order) * 1000 | round) | add // 0) / 1000;
 
-# A refund without money only puts goods back into stock.
+def has_money: any(.transactions[]?; .kind == "refund" and (.amount | tonumber) > 0);
+
+def remaining_products($removed):
+  .line_items[:products_max][]?
+  | .id as $line
+  | .quantity -= ([$removed[] | select(.line_item_id == $line) | .quantity] | add // 0)
+  | select(.quantity > 0)
+  | product;
+
+# Removed items are a refund without money, and stay in `total_price`. The current total lacks
+# refunded items too, which must not be subtracted twice.
+def removal($buyer):
+  . as $order
+  | [.refunds[]? | select(has_money | not) | .refund_line_items[]?] as $removed
+  | select($removed != [] and .current_total_price)
+  | ([(.current_total_price | tonumber), (.refunds[] | refunded($order))] | add) as $before_refunds
+  | ([($before_refunds * 1000 | round) / 1000, (.total_price | tonumber)] | min) as $revenue
+  | (.refunds | max_by(.id)) as $latest
+  | {
+      id: "removal:\($latest.id):\(line_count):\($revenue)",
+      time: $latest.created_at,
+      customer: $buyer,
+      properties: {order_id: .name, $revenue, currency, products: [remaining_products($removed)]}
+    }
+  | track("Order Updated");
+
+# A pending refund counts, since its success need not cause a webhook. A failure repeats it at the
+# same time, and the lowest amount then holds. Its id sorts last, so it is the latest step.
 def refunds($buyer; $options):
   . as $order
-  | [.refunds[]? | select(refunded($order) > 0)]
+  | [.refunds[]? | select(has_money)]
   | (map(.id) | min) as $first
   | .[]
+  | refunded($order) as $amount
   | {
-      id: "refund:\(.id)",
+      id: "refund:\(.id):\(if $amount == 0 then "failed" else $amount end)",
       time: .created_at,
       customer: $buyer,
       properties: {
         order_id: $order.name,
         refund_id: (if .id == $first then first_refund_id else "\(.id)" end),
-        refund_amount: refunded($order),
+        refund_amount: $amount,
         currency: $order.currency,
-        reason: (.note | clipped),
+        reason: (if $amount == 0 then "the refund has failed" else .note | clipped end),
         products: [.refund_line_items[:products_max][]? | .line_item + {quantity} | product]
       }
     }
@@ -106,18 +137,29 @@ def cancellation($buyer):
   }
   | track("Order Cancelled");
 
-# The states `not_subscribed` and `pending` are no decisions.
-def decision($purpose; customer_of_address):
+# The states `not_subscribed` and `pending` are no decisions. One without a time is at most as new
+# as its record.
+def decision($purpose; $recorded; customer_of_address):
   select(.state == "subscribed" or .state == "unsubscribed")
   | (.state == "subscribed") as $granted
-  | {time: .consent_updated_at, customer: customer_of_address}
+  | ($granted and .consent_updated_at == null) as $is_doubtful
+  | {time: (.consent_updated_at // $recorded), customer: customer_of_address}
+  | if $is_doubtful then .customer.undated = true else . end
   | .id = "consent:\([., $purpose, $granted] | hash)"
   | consent($purpose; $granted);
 
 def consents:
   {id: (.customer_id // .id), email: (.email_address // .email), phone} as {$id, $email, $phone}
-  | (.email_marketing_consent | decision("email_marketing"; customer("shopify"; $id; {$email}))),
-    (.sms_marketing_consent | decision("sms_marketing"; customer("shopify"; $id; {$phone})));
+  | .updated_at as $recorded
+  | ( .email_marketing_consent
+      | decision("email_marketing"; $recorded; customer("shopify"; $id; {$email}))
+    ),
+    ( .sms_marketing_consent
+      | decision("sms_marketing"; $recorded; customer("shopify"; $id; {$phone}))
+    );
+
+# A record without a time gets that of the order or the webhook around it.
+def dated($time): .updated_at = (.updated_at // $time);
 
 def contact:
   {email, phone, firstName: .first_name, lastName: .last_name} as $traits
@@ -128,9 +170,9 @@ def contact:
 def order($options):
   buyer as $buyer
   | placement($buyer),
-    if .cancelled_at then cancellation($buyer) else parcels($buyer) end,
+    if .cancelled_at then cancellation($buyer) else removal($buyer), parcels($buyer) end,
     refunds($buyer; $options),
-    (.customer | values | contact, consents);
+    (.updated_at as $time | .customer | values | dated($time) | contact, consents);
 
 # The fulfilments of the order #1001 have names such as #1001.1 or #1001-F1.
 def fulfilment:
@@ -146,7 +188,9 @@ def is_about_consent:
 .options as $options
 | (.headers["x-shopify-topic"] // error("the header X-Shopify-Topic is missing")) as $topic
 | select($options.test or (.body.test != true and .headers["x-shopify-test"] != "true"))
+| .headers["x-shopify-triggered-at"] as $triggered
 | .body
+| dated($triggered)
 | if $topic | is_about_order then order($options)
   elif $topic == "fulfillments/update" then fulfilment
   elif $topic | IN("customers/create", "customers/update") then contact, consents

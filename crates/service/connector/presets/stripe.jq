@@ -3,12 +3,6 @@
 # A shop reports the same purchase under another id, and so do a charge and its invoice. The option
 # `orders` therefore names the one kind of object that is an order.
 
-def orders_option:
-  .orders // "none"
-  | if IN("none", "charges", "invoices") then .
-    else error("unknown option `orders`: expected none, charges or invoices")
-    end;
-
 # Stripe writes ISK and UGX with two decimals, although they have none.
 def minor_units:
   if test("^(bif|clp|djf|gnf|jpy|kmf|krw|mga|pyg|rwf|vnd|vuv|xaf|xof|xpf)$") then 1
@@ -131,7 +125,7 @@ def contact($event; $orders):
   | identify;
 
 .options as $options
-| ($options | orders_option) as $orders
+| $options.orders as $orders
 | .body as $event
 | ($event.type // "") as $type
 | select($event.livemode != false or $options.test)

@@ -12,7 +12,7 @@ def is_withheld: IN("+266696687", "+7378742833", "+86282452253", "+2562533", "+8
 def party:
   . // "" | ltrimstr("whatsapp:") | ltrimstr("rcs:")
   | select(startswith("+") and (is_withheld | not))
-  | customer({phone: .});
+  | customer({phone: dialled});
 
 def channel: if . // "" | startswith("whatsapp:") then "whatsapp" else "sms" end;
 

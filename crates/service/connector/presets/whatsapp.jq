@@ -6,7 +6,7 @@
 def purpose: "whatsapp_marketing";
 def error_of_stopped_marketing: 131050;
 
-def phone: strings | select(test("^[0-9]+$")) | "+\(.)";
+def phone: strings | select(test("^[0-9]+$")) | "+\(.)" | dialled;
 
 # The user with this number or id, completed from the contacts of the same change.
 def person($contacts; $number; $user_id):

@@ -28,7 +28,7 @@ def opening:
       text: (if $ticket.is_public == false then null else $ticket.description | clipped end),
       from: (if $is_own then "customer" else "agent" end)
     })
-  | .time = $ticket.created_at
+  | .time = ($ticket.created_at // .time)
   | track("Ticket Opened");
 
 def solution: step({subject: .detail.subject}) | .id += ":solved" | track("Ticket Solved");
@@ -76,7 +76,7 @@ def rating($options):
 
 def user:
   select(.detail.role // "" | test("^end.?user$"; "i"))
-  | ((.event.identity | select(.type == "phone_number") | .value) // null) as $phone
+  | ((.event.identity | select(.type == "phone_number") | .value | dialled) // null) as $phone
   | {time, customer: customer("zendesk"; .detail.id; {email: .detail.email, $phone})}
   | identify;
 

@@ -12,7 +12,7 @@ use crate::mapping::{Budget, Value, short_digest};
 use crate::protocol::Format;
 use crate::request::{Field, fields};
 use crate::verifier::TOKEN_PARAMETER;
-use crate::{Effort, Error, Mapping, Protocol, Request};
+use crate::{Effort, Error, Mapping, Protocol, Request, options};
 
 /// The longest message id. A digest stands for a longer one.
 const MESSAGE_ID_BYTES_MAX: usize = 100;
@@ -47,6 +47,13 @@ impl Converter {
         mapping: Mapping,
         options: &toml::Table,
     ) -> Result<Self, Error> {
+        let options = &options::with_plain_times(options);
+        // An operator's own `answer` can have options of its own.
+        if let Some(preset) = mapping.preset
+            && protocol.answer == Protocol::new(Some(preset), &toml::Table::new())?.answer
+        {
+            options::check(preset, options)?;
+        }
         let json = serde_json::to_vec(options).unwrap_or_default();
         Ok(Self {
             name: name.to_owned(),
@@ -73,6 +80,12 @@ impl Converter {
             let outputs = self.mapping.outputs(self.input(request, body, &budget)?, &budget)?;
             self.event(&outputs, &request.body, &budget)
         })
+    }
+
+    /// The same converter with the option `test`.
+    pub fn with_test_events(self) -> Result<Self, Error> {
+        let members = [self.options.as_object()?, &[("test".into(), Value::Bool(true))]].concat();
+        Ok(Self { options: Value::object(members, &Budget::new(Effort::Full))?, ..self })
     }
 
     /// The body of a successful reply, given the context of the customer if there is one.

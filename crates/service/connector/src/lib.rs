@@ -13,6 +13,7 @@ mod error;
 #[cfg(test)]
 mod fuzz;
 mod mapping;
+mod options;
 mod preset;
 #[cfg(test)]
 mod preset_tests;

@@ -4,7 +4,7 @@ use crate::Error;
 
 /// The protocol and the mapping of one system.
 pub(crate) struct Preset {
-    name: &'static str,
+    pub(crate) name: &'static str,
     pub(crate) protocol: &'static str,
     pub(crate) mapping: &'static str,
 }

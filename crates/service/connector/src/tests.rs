@@ -79,3 +79,31 @@ fn a_mapping_gets_no_credential() {
     let seen = &messages("{seen: (.headers + .query)}", &request)[0]["seen"];
     assert_eq!(*seen, serde_json::json!({"x-topic": "paid", "shop": "1"}));
 }
+
+#[test]
+fn the_options_of_a_preset_are_checked_at_the_start() {
+    for (preset, name, right, wrong) in [
+        ("stripe", "orders", "'charges'", "'charge'"),
+        ("stripe", "test", "false", "'false'"),
+        ("shopify", "imported_until", "2027-01-15T08:00:00Z", "2027-01-15T08:00:00"),
+        ("zendesk", "imported_until", "'2027-01-15T08:00:00+01:00'", "'2027-01-15'"),
+        ("intercom", "bots", "[1, '2']", "'1'"),
+        ("chatwoot", "installation", "'eu'", "''"),
+        ("twilio", "agents_reply", "true", "1"),
+        ("sendgrid", "lists", "{17 = 'offers'}", "['offers']"),
+        ("typeform", "scales", "{ces = '1-5 effort'}", "{csat = '5-1'}"),
+        ("elevenlabs", "variables", "{shop = 'Acme'}", "'shop'"),
+        ("mail", "company", "['shop.example']", "'shop.example'"),
+    ] {
+        let error = |options: String| {
+            let (protocol, options) =
+                (protocol(Some(preset), "").unwrap(), options.parse().unwrap());
+            let converter =
+                Converter::new("x", &protocol, Mapping::preset(preset).unwrap(), &options);
+            converter.err().map(|error| error.to_string()).unwrap_or_default()
+        };
+        assert_eq!(error(format!("{name} = {right}")), "");
+        assert!(error(format!("{name} = {wrong}")).contains(&format!("invalid `options.{name}`")));
+        assert!(error(format!("other = {right}")).contains("unknown `options.other`"));
+    }
+}

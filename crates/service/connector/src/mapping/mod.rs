@@ -37,18 +37,23 @@ const OUTPUT_BYTES_MAX: usize = 16 << 20;
 
 /// A compiled mapping.
 #[derive(Debug)]
-pub struct Mapping(Program);
+pub struct Mapping {
+    program: Program,
+    /// The name of its preset, unless an operator wrote it.
+    pub(crate) preset: Option<&'static str>,
+}
 
 impl Mapping {
     /// Compiles a mapping. It can use the definitions that the presets share.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let invalid = |reason| Error::Definition(format!("invalid mapping: {reason}"));
-        compiler::compile(text).map(Self).map_err(invalid)
+        Ok(Self { program: compiler::compile(text).map_err(invalid)?, preset: None })
     }
 
     /// The mapping of a preset.
     pub fn preset(name: &str) -> Result<Self, Error> {
-        Self::parse(preset::find(name)?.mapping)
+        let preset = preset::find(name)?;
+        Ok(Self { preset: Some(preset.name), ..Self::parse(preset.mapping)? })
     }
 
     /// The values that the mapping emits for an input.
@@ -61,7 +66,7 @@ impl Mapping {
 
     pub(crate) fn outputs(&self, input: Value, budget: &Budget) -> Result<Vec<Value>, Error> {
         let (mut outputs, mut bytes) = (Vec::new(), 0);
-        machine::run(&self.0, input, budget, &mut |output| {
+        machine::run(&self.program, input, budget, &mut |output| {
             bytes += output.bytes();
             if outputs.len() == OUTPUTS_MAX {
                 return Err(Stop::Limit("number of messages", OUTPUTS_MAX));
