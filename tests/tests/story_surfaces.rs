@@ -122,7 +122,7 @@ async fn words_and_earlier_values_are_found_until_an_erasure() {
     assert!(day.contains("identify city: Kiel (before: Bonn)") && !day.contains("Order"), "{day}");
     let hits = read(json!({"q": "Where are the kettles?"})).await;
     assert!(hits.contains("\n  2025-03-02T10:00 Order Shipped") && !hits.contains("A-2"), "{hits}");
-    assert!(read(json!({"q": "kettle", "from": "2025-04-01"})).await.contains("Nothing has"));
+    assert!(read(json!({"q": "kettle", "from": "2025-04-01"})).await.contains("Nothing that"));
     let reads = [
         ("timeline user_id:ada -q leaking", 0, "customer on chat: \"It leaks\\u{1b}"),
         ("lookup user_id:ada --history city", 0, "city: Kiel (before: Bonn)"),

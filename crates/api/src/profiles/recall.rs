@@ -93,6 +93,9 @@ pub struct TraitChangeBody {
     pub before: Option<Value>,
     /// The time of the change, RFC 3339.
     pub time: String,
+    /// Whether it can have been earlier: of equal statements, retention keeps only the latest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reduced: bool,
     /// The write key or import.
     pub source: String,
     /// The id of the message, if the caller may see this message.

@@ -72,7 +72,7 @@ fn print_history(body: &TraitHistoryBody, as_json: bool) -> anyhow::Result<Exit>
     }
     terminal::print(&String::from_iter(body.history.iter().map(change_line)))?;
     if body.history.is_empty() {
-        eprintln!("no values of this trait");
+        eprintln!("no values of this trait; for a member of an object, name the whole trait");
     }
     if !body.truncated.is_empty() {
         eprintln!("older values can be missing: {}", body.truncated.join(", "));

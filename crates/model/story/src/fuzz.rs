@@ -4,12 +4,13 @@ use acquaint_fuzz::Target;
 
 use crate::readable;
 
-const TEXTS: [(&str, &str); 9] = [
+const TEXTS: [(&str, &str); 10] = [
     ("<p>It&#39;s <b>bro</b>ken</p><p>Ann&nbsp;Roe</p>", "It's broken Ann Roe"),
     ("<head><style>p {}</style></head>No<br/>lid<blockquote>Hello</blockquote>", "No lid"),
     ("Still broken\r\n\r\nOn 3 May, Lou <lou@example.com> wrote:\r\n> Try it", "Still broken"),
     ("> Which size?\nM\n> Colour?\nRed", "M Red"),
     ("Danke\nAm 3.5. schrieb Lou:\nGuten Tag", "Danke"),
+    ("Hi\nOn Monday you wrote:\nsoon", "Hi On Monday you wrote: soon"),
     ("> only a quote", "> only a quote"),
     ("size <m> if 3 < 4 & R&D; &amp;", "size <m> if 3 < 4 & R&D; &"),
     ("<p>ask <lou@example.com> if 1 < 2</p>", "ask <lou@example.com> if 1 < 2"),

@@ -52,7 +52,10 @@ pub(crate) fn clipped(mut text: String, chars_max: usize) -> String {
 
 fn introduces_quote(line: &str) -> bool {
     let begins = ["On ", "Am ", "Le ", "El ", "-----"].iter().any(|one| line.starts_with(one));
+    // "On Monday your courier wrote:" is a sentence of the sender.
+    let is_own = [" you ", " your ", " I ", " my "].iter().any(|word| line.contains(word));
     begins
+        && !is_own
         && (QUOTING.iter().any(|end| line.to_lowercase().ends_with(end))
             || line.contains(" schrieb ") && line.ends_with(':'))
 }

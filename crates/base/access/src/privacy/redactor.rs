@@ -12,6 +12,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use acquaint_profile::Value;
+use acquaint_story::readable;
 
 use super::known::{KnownIdentifiers, decoded_signs};
 use super::mask;
@@ -51,8 +52,18 @@ impl Redactor {
         Self { known: Rc::clone(&self.known), further, masks: self.masks }
     }
 
-    /// The text without its identifiers.
+    /// The text without its identifiers. If markup divides one, as in `ada&#64;example.com`, the
+    /// text loses its markup.
     pub(super) fn text(&self, text: &str) -> String {
+        let as_sent = self.plain_text(text);
+        if !text.contains(['<', '&']) {
+            return as_sent;
+        }
+        let as_read = self.plain_text(&readable(text));
+        if as_read == readable(&as_sent) { as_sent } else { as_read }
+    }
+
+    fn plain_text(&self, text: &str) -> String {
         let text = match text.contains('%') {
             true => Cow::Owned(decoded_signs(text)),
             false => Cow::Borrowed(text),
@@ -244,6 +255,9 @@ mod tests {
             ("?phone=%2B15550109999", "?phone=+1 *** 9999"),
             ("on 2026-01-31 12:00, 31.1.2026", "on 2026-01-31 12:00, 31.1.2026"),
             ("2026-01-31T12:00:00.123Z", "2026-01-31T12:00:00.123Z"),
+            ("<p>ada@example.com</p>", "<p>a***@example.com</p>"),
+            ("<b>ada</b>@example.com, bo&#64;example.com", "a***@example.com, b***@example.com"),
+            ("555&nbsp;010&nbsp;1234", "*** 1234"),
             ("3 + 4 = 7", "3 + 4 = 7"),
             ("", ""),
         ] {

@@ -93,7 +93,7 @@ fn rounded(input: &Value, round: fn(f64) -> f64) -> Result<Value, Stop> {
     }
 }
 
-/// The items in groups with equal keys, in order of the keys. The argument has the key of each item.
+/// The items in groups with equal keys, in order of the keys. The argument has their keys.
 fn group(input: &Value, given: &[Value], budget: &Budget) -> Result<Value, Stop> {
     let (items, keys) = (input.as_list()?, given[0].as_list()?);
     budget.sort(keys.len(), given[0].bytes())?;

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_api::profiles::{HitBody, PassageBody, ProfileBody, TimelinePage, TraitChangeBody};
 use acquaint_api::story::Side;
+use acquaint_profile::FactEvent;
 use acquaint_profile::reading::MatterKind;
+use acquaint_recall::asks_for_earlier;
 
 use super::line::Line;
 use super::{Fact, named_channel, trait_value, value_text, words_of};
@@ -15,10 +17,10 @@ use crate::topic::relevant;
 /// The score below which a hit is worth less than the usual facts.
 const SCORE_MIN: u32 = 25;
 /// The weight of what follows a hit in percent of its own, nearest first, and that of the rest.
-const FOLLOWING_SHARES: [u64; 3] = [75, 55, 45];
+const FOLLOWING_SHARES: [u64; 3] = [75, 65, 45];
 const OTHER_SHARE: u64 = 40;
-/// The weight of the latest change of a trait that the topic does not name.
-const UNNAMED_WEIGHT: u64 = 70;
+/// The share of a change of a trait that the topic does not name: less than that of two replies.
+const UNNAMED_SHARE: u64 = 64;
 
 /// The facts of the search for a topic.
 pub(crate) fn about(topic: &str, found: &TimelinePage, profile: &ProfileBody) -> Vec<Fact> {
@@ -60,6 +62,7 @@ pub(crate) fn passage_fact(passage: &PassageBody) -> Fact {
     line.add(" in ticket ", ticket);
     line.add(" on ", named_channel(&passage.channel).filter(|_| ticket.is_none()));
     line.add(" ", passage.internal.then_some("(internal)"));
+    line.add(" ", can_be_replaced(&passage.event).then_some("(at that time)"));
     let words = match passage.speaker {
         Some(_) => passage.text.as_ref().map(|words| format!("\"{}\"", words.replace('"', "'"))),
         None => passage.text.clone(),
@@ -72,30 +75,50 @@ pub(crate) fn passage_fact(passage: &PassageBody) -> Fact {
     line.fact(Section::Topic).of(&passage.time, &passage.source).saying(passage.text.as_ref())
 }
 
+fn can_be_replaced(event: &str) -> bool {
+    use FactEvent::{ConsentUpdated, PreferenceInferred, PreferenceStated};
+    matches!(FactEvent::of(event), Some(ConsentUpdated | PreferenceInferred | PreferenceStated))
+}
+
 /// Removes the detail that has this id of a ticket, and returns whether there was one.
 fn take_ticket(details: &mut BTreeMap<String, String>, id: &str) -> bool {
     let has_id = |name: &&&str| details.get(**name).is_some_and(|own| own == id);
     MatterKind::Ticket.ids().iter().find(has_id).and_then(|name| details.remove(*name)).is_some()
 }
 
+/// The changes of the traits that the topic names. If it asks for something earlier, also those of
+/// others, except for removed traits.
 fn changes(topic: &str, changes: &[TraitChangeBody], profile: &ProfileBody) -> Vec<Fact> {
-    let (mut facts, mut ranks) = (Vec::new(), BTreeMap::new());
+    let current = |name: &String| profile.traits.as_ref()?.get(name).map(trait_value);
+    let (mut facts, mut names) = (Vec::new(), Vec::new());
     for change in changes {
-        let Some(before) = change.before.as_ref().and_then(value_text) else { continue };
-        let rank: &mut u64 = ranks.entry(&change.name).or_default();
-        *rank += 1;
-        let current = profile.traits.as_ref().and_then(|traits| traits.get(&change.name));
-        let is_current = *rank == 1 && current.map(trait_value) == Some(&change.value);
-        let (name, day) = (words_of(&change.name), day(&change.time));
-        let text = match value_text(&change.value) {
-            Some(value) if is_current => format!("{name}: {value} (since {day}, before: {before})"),
-            Some(value) => format!("earlier {name}: {value} (from {day}, before: {before})"),
-            None => format!("earlier {name}: {before} (until {day})"),
-        };
-        facts.push(Fact::new(Section::Topic, text).weighing(UNNAMED_WEIGHT * 3 / (*rank + 2)));
+        let later = names.iter().filter(|name| **name == &change.name).count() as u64;
+        let is_current = later == 0 && current(&change.name) == Some(&change.value);
+        if let Some(text) = change_line(change, is_current) {
+            facts.push(Fact::new(Section::Topic, text).weighing(300 / (later + 3)));
+            names.push(&change.name);
+        }
     }
-    for named in relevant(topic, &facts) {
-        facts[named].weight += 100 - UNNAMED_WEIGHT;
-    }
-    facts
+    let named = BTreeSet::from_iter(relevant(topic, &facts).into_iter().map(|place| names[place]));
+    let wants_others = asks_for_earlier(topic);
+    let weighed = facts.into_iter().zip(names).filter_map(|(fact, name)| {
+        if named.contains(name) {
+            return Some(fact);
+        }
+        let weight = fact.weight * UNNAMED_SHARE / 100;
+        (wants_others && current(name).is_some()).then(|| fact.weighing(weight))
+    });
+    weighed.collect()
+}
+
+/// The text of a change that has an earlier value.
+fn change_line(change: &TraitChangeBody, is_current: bool) -> Option<String> {
+    let (name, before) = (words_of(&change.name), value_text(change.before.as_ref()?)?);
+    let day =
+        format!("{}{}", day(&change.time), if change.reduced { " at the latest" } else { "" });
+    Some(match value_text(&change.value) {
+        Some(value) if is_current => format!("{name}: {value} (since {day}, before: {before})"),
+        Some(value) => format!("{name} was {value} (from {day}, before: {before})"),
+        None => format!("{name} was {before} (until {day})"),
+    })
 }

@@ -85,7 +85,7 @@ impl Line {
         let mut sorted = Vec::from_iter(properties);
         sorted.sort_by_key(|(_, value)| value.len() > ESSENTIAL_CHARS_MAX / 4);
         let end = self.brief.len() + ESSENTIAL_CHARS_MAX;
-        for (name, value) in sorted {
+        for (name, value) in sorted.into_iter().filter(|(name, value)| !is_flag(name, value)) {
             let part = format!("{} {value}", name.replace('_', " "));
             if self.whole.split([',', ';']).any(|known| known.trim_start() == part) {
                 continue;
@@ -106,6 +106,14 @@ impl Line {
         let brief = (self.brief != self.whole).then(|| clean(&self.brief, FACT_CHARS_MAX) + " …");
         Fact { brief, ..Fact::new(section, clean(&self.whole, FACT_CHARS_MAX)) }
     }
+}
+
+/// Whether a property only steers the program: who may see a message, or which refunds are one.
+fn is_flag(name: &str, value: &str) -> bool {
+    matches!(
+        (name, value),
+        ("internal" | "private" | "public", "true" | "false") | ("refund_id", "part" | "whole")
+    )
 }
 
 fn is_technical(name: &str) -> bool {

@@ -44,8 +44,9 @@ pub fn passage_text(passage: &PassageBody) -> String {
 pub fn change_text(change: &TraitChangeBody) -> String {
     let name = clean(&change.name, NAME_CHARS_MAX);
     let value = value_text(&change.value).unwrap_or_else(|| "removed".to_owned());
+    let doubt = if change.reduced { ", at this time or earlier" } else { "" };
     match change.before.as_ref().and_then(value_text) {
-        Some(before) => format!("{name}: {value} (before: {before})"),
-        None => format!("{name}: {value}"),
+        Some(before) => format!("{name}: {value} (before: {before}){doubt}"),
+        None => format!("{name}: {value}{doubt}"),
     }
 }

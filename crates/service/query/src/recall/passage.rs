@@ -3,9 +3,9 @@
 use acquaint_access::Disclosed;
 use acquaint_api::profiles::PassageBody;
 use acquaint_profile::reading::{
-    Aliases, CONVERSATION_IDS, MatterKind, Reading, Role, Side, WORDS, plain_name,
+    Aliases, CONVERSATION_IDS, MatterKind, Reading, Role, SIDES, Side, WORDS, plain_name,
 };
-use acquaint_profile::{Interaction, Value};
+use acquaint_profile::{Interaction, Kind, Value};
 use acquaint_recall::Ranking;
 use acquaint_story::{AGENTS, NOTES, Report, channel_of};
 
@@ -43,7 +43,10 @@ pub(super) fn passage(
     let mut passage = PassageBody {
         message_id: disclosed.message_id(interaction.message_id.as_str()).into_owned(),
         time: interaction.time.to_string(),
-        event: report.event.unwrap_or_else(|| interaction.kind.as_str().to_owned()),
+        event: match (interaction.kind, report.event) {
+            (Kind::Group, Some(id)) => format!("group {id}"),
+            (kind, event) => event.unwrap_or_else(|| kind.as_str().to_owned()),
+        },
         channel: channel_of(report.role, &report.name, &report.channel).as_str().to_owned(),
         source: report.sender.source,
         claimed: report.sender.public,
@@ -54,12 +57,13 @@ pub(super) fn passage(
         text: words.map(|words| ranking.excerpt(&whole_text(words.value), TEXT_CHARS_MAX)),
         ..PassageBody::default()
     };
+    let is_side_known = passage.speaker.is_some() || passage.internal;
     let properties = shown.properties.iter().filter(|one| {
         let is_taken = words.iter().chain(&agent).any(|taken| taken.given == one.given);
         !(is_taken
             || CONVERSATION_IDS.contains(&&*one.name)
             || words.is_some() && one.name.contains("html")
-            || speaker.is_some() && names_side(&one.name, one.value))
+            || is_side_known && names_side(&one.name, one.value))
     });
     let properties = properties.map(|one| (plain_name(one.given).into(), whole_text(one.value)));
     let disclosed = disclosed.within(interaction);
@@ -89,7 +93,7 @@ fn add_details(
     }
 }
 
-/// A value in one line. An object begins with its name, as a product does.
+/// A value in one line. A product begins with its name, and a turn with its speaker.
 pub(super) fn whole_text(value: &Value) -> String {
     match value {
         Value::Null => String::new(),
@@ -98,6 +102,10 @@ pub(super) fn whole_text(value: &Value) -> String {
         Value::Decimal(text) | Value::String(text) => as_read(text).trim().to_owned(),
         Value::List(items) => Vec::from_iter(items.iter().map(|item| whole_text(&item))).join("; "),
         Value::Map(members) => {
+            let first = |names: &[&str]| names.iter().find_map(|name| members.get(name));
+            if let Some((side, words)) = first(SIDES).zip(first(WORDS)) {
+                return format!("{}: {}", whole_text(&side), whole_text(&words));
+            }
             let name = members.get("name").map(|name| whole_text(&name));
             let others =
                 members.iter().filter(|(name, one)| *name != "name" && *one != Value::Null);

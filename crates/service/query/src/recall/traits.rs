@@ -35,6 +35,7 @@ pub(super) struct Change {
     pub(super) entry: Entry<Value>,
     pub(super) before: Option<Value>,
     shows_message: bool,
+    is_reduced: bool,
 }
 
 /// The changes of a window, latest first.
@@ -86,6 +87,7 @@ impl Followed {
             entry: Entry { value, ..entry },
             before: Some(before).filter(|before| *before != Value::Null),
             shows_message: disclosed.shows(interaction),
+            is_reduced: interaction.flags.contains(Flags::REDUCED),
         })
     }
 }
@@ -158,12 +160,15 @@ pub(super) fn bodies(
 ) -> Vec<TraitChangeBody> {
     let weight = |value| page_weight(&serde_json::to_vec(&AsJson(value)).unwrap_or_default());
     let (mut bodies, mut bytes) = (Vec::new(), 0);
-    for Change { name, entry, before, shows_message } in changes.iter().take(CHANGES_MAX) {
+    for Change { name, entry, before, shows_message, is_reduced } in
+        changes.iter().take(CHANGES_MAX)
+    {
         bodies.push(TraitChangeBody {
             name: name.clone(),
             value: entry.value.to_json(),
             before: before.as_ref().map(Value::to_json),
             time: entry.time.to_string(),
+            reduced: *is_reduced,
             source: entry.source.clone(),
             message_id: shows_message
                 .then(|| disclosed.message_id(entry.message_id.as_str()).into()),
@@ -207,8 +212,13 @@ pub(super) fn history(
             // No statement in the window has had an effect.
             let value = disclosed.value(own, &entry.value).into_value().into_owned();
             let entry = Entry { value, ..entry.clone() };
-            replay.changes =
-                vec![Change { name: name.into(), entry, before: None, shows_message: false }];
+            replay.changes = vec![Change {
+                name: name.into(),
+                entry,
+                before: None,
+                shows_message: false,
+                is_reduced: false,
+            }];
         }
         body.history = bodies(context, &disclosed, &replay.changes);
         let is_cut = replay.truncated || body.history.len() < replay.changes.len();

@@ -146,7 +146,7 @@ pub(super) async fn timeline(
     let content = html! {
         (incomplete(&page.withheld, page.pending))
         form.controls action=(url) data-updates="results" {
-            label {
+            label.wide {
                 "Search"
                 input type="search" name="q" value=[&q] placeholder="Words or a question";
             }
@@ -184,12 +184,24 @@ fn results(page: &TimelinePage, is_search: bool) -> Markup {
         ol #items .card.rows.timeline {
             @for (place, one) in page.interactions.iter().enumerate() {
                 @match page.hits.get(place) {
+                    Some(_) if is_shown_earlier(page, place) => {}
                     Some(found) => (hit(one, found)),
                     None => (interaction(one)),
                 }
             }
         }
     }
+}
+
+/// Whether a hit stands below a better one that is shown itself.
+fn is_shown_earlier(page: &TimelinePage, place: usize) -> bool {
+    let mut shown = Vec::new();
+    for hit in &page.hits[..place] {
+        if !shown.contains(&&hit.passage) {
+            shown.extend(&hit.related);
+        }
+    }
+    shown.contains(&&page.hits[place].passage)
 }
 
 /// A selection of the names that occur in the profile.

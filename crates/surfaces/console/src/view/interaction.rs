@@ -5,6 +5,7 @@ use acquaint_context::{change_text, clean, passage_text};
 use maud::{Markup, html};
 use serde_json::Value;
 
+use super::parts::card;
 use super::text::{identifier, minute, plain, spaced, text, value};
 
 /// The properties that summarize an interaction, in the order in which they are read.
@@ -62,9 +63,14 @@ pub(crate) fn hit(one: &InteractionBody, hit: &HitBody) -> Markup {
 
 /// The traits that had other values.
 pub(crate) fn changes(changes: &[TraitChangeBody]) -> Markup {
+    let replaced = Vec::from_iter(changes.iter().filter(|change| change.before.is_some()));
     html! {
-        @for change in changes.iter().filter(|change| change.before.is_some()) {
-            p { (minute(&change.time)) " " bdi { (change_text(change)) } }
+        @if !replaced.is_empty() {
+            (card("Changed traits", html! {
+                @for change in replaced {
+                    p { small { (minute(&change.time)) } " " bdi { (change_text(change)) } }
+                }
+            }))
         }
     }
 }

@@ -106,7 +106,10 @@ async fn an_unknown_parameter_is_refused_with_all_known_ones() {
     let profile = "/v1/profiles/user_id:u-1";
     for (path, own) in [
         (profile.to_owned(), &["fields", "verbose", "interactions"][..]),
-        (format!("{profile}/timeline"), &["channel", "event", "from", "to", "limit", "page"]),
+        (
+            format!("{profile}/timeline"),
+            &["q", "changes", "channel", "event", "from", "to", "limit", "page"],
+        ),
         (format!("{profile}/identifiers"), &[]),
     ] {
         let refused = surface.get(&format!("{path}?colour=red")).await;

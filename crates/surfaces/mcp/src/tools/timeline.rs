@@ -97,7 +97,7 @@ fn answer(page: &TimelinePage, is_search: bool) -> Answer {
     }
     let (mut text, mut structured) = (fence(&list), json!({"id": page.id}));
     if is_search && list.is_empty() {
-        text.push_str("Nothing has these words. Try others, also in the customer's language.\n");
+        text.push_str("Nothing that you may see has these words. Try others, also in the customer's language.\n");
     }
     if !page.withheld.is_empty() {
         text.push_str("Some data is withheld from you, or masked.\n");

@@ -51,6 +51,11 @@ async fn a_history_has_the_changes_that_took_effect() {
         assert!(text.contains(&line) && !text.contains("Fake"), "{topic}: {text}");
     }
     assert!(!card(&surface, "topic=kettle").await.contains("Bonn"));
+
+    let removed = json!({"diet": null, "city": "Hof"});
+    surface.batch(BASIC, &[identify(3, json!({"diet": "halal"})), identify(2, removed)]).await;
+    assert!(!card(&surface, "topic=her+earlier+city").await.contains("halal"));
+    assert!(card(&surface, "topic=diet").await.contains("diet was halal (until"));
 }
 
 #[tokio::test]
@@ -125,4 +130,6 @@ async fn a_budget_and_retention_leave_a_mark() {
     surface.batch(BASIC, &[expired]).await;
     let older = cities(&surface, &format!("?to={}", days_ago(250))).await;
     assert_eq!(older, (json!(["Bonn", "Ulm"]), json!(["retention"])));
+    let first = surface.get(&format!("{ADA}/traits/city/history?to={}", days_ago(350))).await;
+    assert_eq!(first.json()["history"][0]["reduced"], true);
 }

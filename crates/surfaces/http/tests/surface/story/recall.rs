@@ -75,6 +75,21 @@ async fn a_question_finds_an_old_chat_with_its_reply() {
 }
 
 #[tokio::test]
+async fn a_hit_brings_the_reply_that_follows_many_reminders() {
+    let surface = with_kettle().await;
+    let turn = |hour: i64| {
+        let (from, text) = match hour {
+            0 => ("customer", "My toaster smokes"),
+            8 => ("agent", "Unplug it"),
+            _ => ("customer", "Anybody?"),
+        };
+        event(9_000 - hour, "Chat Message", json!({"chat_id": 1, "from": from, "text": text}))
+    };
+    surface.batch(BASIC, &Vec::from_iter((0..16).map(turn))).await;
+    assert!(card(&surface, "topic=toaster&budget=250").await.contains("Unplug it"));
+}
+
+#[tokio::test]
 async fn what_is_open_or_refused_precedes_the_hits() {
     let surface = with_kettle().await;
     let refusal = event(9_000, "Consent Updated", json!({"purpose": "calls", "granted": false}));
