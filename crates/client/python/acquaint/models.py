@@ -1606,6 +1606,7 @@ class TraitChangeBody(_TraitChangeBody, total=False):
 
     before: Any  # The value until then.
     messageId: Optional[str]  # The id of the message, if the caller may see this message.
+    reduced: bool
 
 
 class _TraitHistoryBody(TypedDict):

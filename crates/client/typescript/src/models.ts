@@ -2295,6 +2295,8 @@ export interface components {
             messageId?: string | null;
             /** @description The name of the trait. */
             name: string;
+            /** @description Whether it can have been earlier: of equal statements, retention keeps only the latest. */
+            reduced?: boolean;
             /** @description The write key or import. */
             source: string;
             /** @description The time of the change, RFC 3339. */
