@@ -162,7 +162,7 @@ class Oracle(unittest.TestCase):
                 HAVING count(*) < 64) USING (p) GROUP BY p ORDER BY r DESC LIMIT 3""")
         for key, (stage, risk) in rows.items():
             text = self.shop.ok(f"GET /v1/profiles/{key}/context?budget=4000")["text"]
-            self.assertIn(f"- stage {stage}; risk of leaving {risk} of 100: ", text)
+            self.assertIn(f"- journey stage {stage}; risk of leaving {risk} of 100: ", text)
 
     def check(self, now: datetime, by: list[str], far: int, near: int, segment: Json) -> None:
         self.load(now)
