@@ -114,7 +114,7 @@ fn excerpts(whole: &[Named], others: &[Named]) -> BTreeMap<String, String> {
     excerpts
 }
 
-/// What remains of each limit.
+/// The unused part of each limit.
 struct BytesLeft {
     words: usize,
     numbers: usize,
