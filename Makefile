@@ -171,6 +171,11 @@ experience: program #- Compare measures and segments with DuckDB, and the foreca
 	@sh deploy/install-tools.sh sdk
 	sh tests/experience/run.sh "$(BINARY)"
 
+.PHONY: annotation
+annotation: program #- Test annotation with llama.cpp and a small open model (installs both)
+	@sh deploy/install-tools.sh sdk
+	sh tests/annotation/run.sh "$(BINARY)"
+
 LONG_TEST = $(CARGO) test $(MEASURE) -p acquaint-features -p acquaint-tests --test all
 
 .PHONY: import-full

@@ -288,6 +288,35 @@ tests:
       - eval_time: 38m
         expr: 'count(ALERTS{alertname="AcquaintSegmentsBehind", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintAnnotationBehind
+    interval: 1m
+    input_series:
+      - {series: "acquaint_annotation_lag_seconds{instance=\"n1\",workspace=\"shop\"}", values: "0x9 600x15 0x20"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintAnnotationBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 22m
+        expr: 'count(ALERTS{alertname="AcquaintAnnotationBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 38m
+        expr: 'count(ALERTS{alertname="AcquaintAnnotationBehind", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintAnnotationsDropped
+    interval: 1m
+    input_series:
+      - {series: "acquaint_annotation_attempts_total{instance=\"n1\",outcome=\"dropped\"}", values: "0x9 50x40"}
+      - {series: "acquaint_annotation_attempts_total{instance=\"n1\",outcome=\"annotated\"}", values: "0+1x50"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintAnnotationsDropped", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 22m
+        expr: 'count(ALERTS{alertname="AcquaintAnnotationsDropped", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 38m
+        expr: 'count(ALERTS{alertname="AcquaintAnnotationsDropped", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintWebhooksGivenUp
     interval: 1m
     input_series:

@@ -142,6 +142,22 @@ groups:
         annotations:
           summary: "The segments of {{ $labels.instance }} are {{ $value | humanizeDuration }} behind."
           runbook: docs/runbooks/segments-behind.md
+      - alert: AcquaintAnnotationBehind
+        expr: "min by (workspace) (acquaint_annotation_lag_seconds) > 300"
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Texts of {{ $labels.workspace }} wait {{ $value | humanizeDuration }} for the language model."
+          runbook: docs/runbooks/annotation-behind.md
+      - alert: AcquaintAnnotationsDropped
+        expr: >-
+          increase(acquaint_annotation_attempts_total{outcome="dropped"}[15m]) > ignoring (outcome)
+          (increase(acquaint_annotation_attempts_total{outcome="annotated"}[15m]) + 5)
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "Most texts of {{ $labels.workspace }} get no valid answer from the language model."
+          runbook: docs/runbooks/annotations-dropped.md
       - alert: AcquaintWebhooksGivenUp
         expr: "increase(acquaint_webhook_messages_total{result=\"given_up\"}[15m]) > 0"
         for: 0m

@@ -32,7 +32,11 @@ const OPTIONS: ServerOptions = ServerOptions {
 const WITHIN: Duration = Duration::from_secs(60);
 
 /// Metrics that appear with their first event, which the load does not cause.
-const AFTER_AN_EVENT: [&str; 3] = [
+const AFTER_AN_EVENT: [&str; 7] = [
+    "acquaint_annotation_attempts_total",
+    "acquaint_annotation_lag_seconds",
+    "acquaint_annotation_tokens_total",
+    "acquaint_connector_events_total",
     "acquaint_facts_kept_apart_total",
     "acquaint_http_refused_total",
     "acquaint_ingest_rejections_total",

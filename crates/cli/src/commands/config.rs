@@ -89,11 +89,13 @@ async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
     }
     config.check_certificates()?;
     let connectors = super::connector::compile(&config)?;
+    super::annotation::check(&config)?;
     if let Some(path) = check.against {
         let (mut earlier, earlier_settings) =
             ConfigSources { path: Some(path), ..sources }.load()?;
         let mut changes = earlier_settings.changes_to(&settings);
         changes.extend(earlier.reload_connectors(&config));
+        changes.extend(earlier.reload_annotation(&config));
         changes.extend(earlier.change_of_workspaces(&config));
         return explain(&changes, "at a reload", check.json);
     }

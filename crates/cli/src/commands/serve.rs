@@ -63,6 +63,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let (config, settings) = sources.load()?;
     // A new member would otherwise report an invalid mapping only when it joins its cluster.
     super::connector::compile(&config)?;
+    super::annotation::check(&config)?;
     log::start(&config.log.level, config.log.format == LogFormat::Json)?;
     if !config.log.otlp_url.is_empty() {
         // The node has no id before it has joined a cluster.

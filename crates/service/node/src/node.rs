@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use acquaint_annotation::Annotations;
 use acquaint_api::cluster::WorkersBody;
 use acquaint_audit::Audit;
 use acquaint_backup::Backup;
@@ -63,6 +64,8 @@ pub struct Node {
     pub segments: Arc<Segments>,
     /// The webhooks.
     pub webhooks: Arc<Webhooks>,
+    /// The language models.
+    pub annotations: Arc<Annotations>,
     /// The continuous backup.
     pub backup: Arc<Backup>,
     /// Erasure and retention.
@@ -101,6 +104,7 @@ impl Node {
         let audit = Arc::new(Audit::new(&local)?);
         let usage = Arc::new(Usage::new(&local)?);
         let query = Arc::new(Query::new(&local, &audit, &usage)?);
+        let ingest = Arc::new(Ingest::new(&local, &audit, &usage, &query)?);
         let search = Arc::new(Search::open(&local, &audit, &usage, &query)?);
         let segments = Arc::new(Segments::new(&local, &audit, &usage, &query)?);
         let backup = Arc::new(Backup::open(&local)?);
@@ -110,7 +114,7 @@ impl Node {
             "1 if the last reload found an invalid configuration, else 0.",
         )?;
         Ok(Self {
-            ingest: Arc::new(Ingest::new(&local, &audit, &usage, &query)?),
+            annotations: Arc::new(Annotations::new(&local, &audit, &query, &ingest)?),
             duplicates: Arc::new(Duplicates::new(&local, &usage, &query, &search)?),
             webhooks: Arc::new(Webhooks::new(&local, &audit, &query, &segments)?),
             lifecycle: Arc::new(lifecycle),
@@ -119,6 +123,7 @@ impl Node {
             local,
             audit,
             usage,
+            ingest,
             query,
             search,
             segments,

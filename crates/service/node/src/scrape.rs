@@ -104,6 +104,7 @@ impl Node {
             metrics.feed_lag_entries.with_label_values(&[reader]).set(signed(entries));
         }
         self.usage.read_metrics()?;
+        self.annotations.read_metrics()?;
         let pending =
             identity_steps::pending_of_all(store, self.local.workspaces(), self.local.epochs())?;
         metrics.identity_pending.set(signed(pending));

@@ -1,9 +1,10 @@
 //! The visible data of a read: that of each customer, and the names of identifiers.
 
 use acquaint_access::Disclosed;
+use acquaint_api::ProfileKey;
 use acquaint_error::Error;
 use acquaint_identity::{
-    Fact, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowValue, Statement,
+    Fact, IdentifierId, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowValue, Statement,
 };
 
 use crate::context::ReadContext;
@@ -92,6 +93,20 @@ impl ReadContext<'_> {
         Ok(self.disclosure.of_customer(self.workspace, known, true))
     }
 
+    /// Whether a word identifies somebody, in any namespace.
+    pub fn is_identifier(&self, word: &str) -> Result<bool, Error> {
+        for spec in self.workspace.namespaces.iter() {
+            let (namespace, value) = (spec.name.as_str().to_owned(), word.to_owned());
+            let key = ProfileKey::Identifier { namespace, value };
+            if let Some(id) = self.workspace.identifier_id(&key)
+                && self.resolve(|resolver| resolver.resolve(IdentifierId(id.0)))?.is_some()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     fn disclosed_with(&self, profile: &ProfileView, has_consent: bool) -> Disclosed<'_> {
         self.disclosure.of_customer(self.workspace, identifiers(profile), has_consent)
     }
@@ -103,7 +118,7 @@ pub fn is_complete(profile: &ProfileView, folded: &Folded) -> bool {
 }
 
 /// The identifiers of a profile, with their matching keys.
-pub(crate) fn identifiers(profile: &ProfileView) -> impl Iterator<Item = &str> {
+pub fn identifiers(profile: &ProfileView) -> impl Iterator<Item = &str> {
     profile.members.iter().flat_map(|member| {
         let values = member.identifiers.iter().map(|one| one.canonical.as_str());
         values.chain([member.key.as_str()])

@@ -21,7 +21,7 @@ mod measurable;
 pub(crate) mod names;
 pub(crate) mod policy;
 pub(crate) mod purpose;
-mod redactor;
+pub(crate) mod redactor;
 pub(crate) mod third_parties;
 
 pub(crate) use disclosed::Disclosed;

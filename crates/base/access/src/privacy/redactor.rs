@@ -28,6 +28,11 @@ pub(super) const REMOVED: &str = "***";
 /// Punctuation around an address.
 pub(super) const PUNCTUATION: [char; 3] = ['.', '!', '\''];
 
+/// A text of an unknown customer, without email addresses and phone numbers.
+pub fn without_contacts(text: &str) -> String {
+    Redactor::new([], false).text(text)
+}
+
 /// Replaces identifiers in texts.
 #[derive(Debug)]
 pub(super) struct Redactor {

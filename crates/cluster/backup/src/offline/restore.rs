@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use acquaint_profile::Timestamp;
 use acquaint_replica::delivery_of;
+use acquaint_storage::command::AnnotatorRow;
 use acquaint_storage::command::COMMANDS;
 use acquaint_storage::row::{DeliveryRow, FeedCursor, WebhookFailure, WebhookRow};
 use acquaint_storage::{GroupId, Key, KeyRange, SlotMap, Store, codec};
@@ -121,6 +122,7 @@ fn build(
     }
     let reapplied = offline.reapply(decisions)?;
     offline.pause_retention()?;
+    reset_annotators(&offline)?;
     let webhooks = disable_webhooks(&offline.store, end.time)?;
     let cluster = offline.form_cluster(cluster, &handover)?;
     staging.finish()?;
@@ -222,6 +224,15 @@ async fn decisions(archive: &Archive, end: &Point, skipped: &[String]) -> Result
     let included = unless_lost(archive.ledger(end).await)?.map_or(0, |ledger| ledger.erasures());
     let found = archive.decisions(Dispensable::Only { names: skipped, included }).await;
     found.map_err(|error| error.advised(WITHOUT_LEDGER))
+}
+
+/// Makes all restored texts history, so that none is sent to a model or fires a trigger.
+fn reset_annotators(offline: &super::Offline) -> Result<(), Error> {
+    let mut batch = offline.store.batch(GroupId::Registry);
+    for workspace in offline.workspaces()?.into_keys() {
+        batch.delete(&AnnotatorRow::key(workspace));
+    }
+    Ok(batch.commit()?)
 }
 
 /// Disables every webhook, so that a drill does not reach the receivers. Returns their number.

@@ -3,12 +3,16 @@
 use std::collections::BTreeMap;
 
 use acquaint_api::limits::{ERASURE_MESSAGES_MAX, ERASURE_TEXTS_MAX};
-use acquaint_profile::Namespaces;
+use acquaint_error::Error;
+use acquaint_profile::{Namespaces, WorkspaceId};
 use acquaint_query::erased::SEARCHED_BYTES_MAX;
+use acquaint_storage::View;
+use acquaint_storage::command::AnnotatorRow;
 use acquaint_storage::row::{ErasurePlan, ErasureSurvey, KeptIdentifier};
 
 const HASHES: &str = "Keyed hashes of the identifiers and hashes of the message ids are kept, to reject replays. Audit records keep these hashes and their times.";
 const COPIES: &str = "Copies outside the cluster and its backup are not reached: exports, rejects of imports, receivers of webhooks, and copies or earlier versions of backups.";
+const MODEL: &str = "The workspace sends or has sent texts of customers to a language model. Copies that its endpoint has kept are not reached.";
 const BLOCKS: &str = "Disk blocks that the file system has freed are not overwritten.";
 const FORGOTTEN: &str = "Unless its identifier is suppressed, a later message begins a new profile. So does a repeated message that has neither an id nor a time.";
 const SHARED: &str = "Identifiers that other customers use too are kept, with the interactions that identity does not attribute to the person. So are those that only revoked evidence links to the person, unless the erasure has marked them.";
@@ -31,6 +35,11 @@ pub(super) fn of_plan(plan: &ErasurePlan, forgets: bool, namespaces: &Namespaces
         general.chain(forgets.then_some(FORGOTTEN)).chain((plan.shared > 0).then_some(SHARED));
     let surveyed = plan.survey.iter().flat_map(|survey| of_survey(survey, namespaces));
     general.map(str::to_owned).chain(surveyed).collect()
+}
+
+/// The exception of a workspace in which annotation has been on.
+pub(super) fn of_model(workspace: WorkspaceId, view: &View<'_>) -> Result<Option<String>, Error> {
+    Ok(AnnotatorRow::read(workspace, view)?.report.map(|_| MODEL.to_owned()))
 }
 
 /// The omissions in the counts of a preview.

@@ -62,6 +62,7 @@ impl Lifecycle {
             || plan.own.values().any(|own| !own.is_suppressible);
         let mut exceptions = exceptions::of_plan(&plan, forgets, &workspace.namespaces);
         exceptions.extend(exceptions::of_preview(&plan, lacks_revoked));
+        exceptions.extend(exceptions::of_model(workspace.id, &self.local.store().view())?);
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
         let safeguards = self.preview_safeguards(caller, (plan.clone(), time), may_read).await?;
         let mut names = Vec::from_iter(names.into_iter().filter(|_| may_read));

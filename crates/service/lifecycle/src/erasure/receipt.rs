@@ -12,7 +12,7 @@ use data_encoding::BASE64URL_NOPAD;
 use ring::hkdf;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 
-use super::exceptions::of_plan;
+use super::exceptions::{of_model, of_plan};
 use super::progress::Scrubs;
 
 const DAY_MS: i64 = 86_400_000;
@@ -61,6 +61,7 @@ pub(super) struct Receipts {
     namespaces: Namespaces,
     scrubs: Scrubs,
     backup: Option<BackupRow>,
+    model_exception: Option<String>,
     key: Ed25519KeyPair,
 }
 
@@ -78,6 +79,7 @@ impl Receipts {
             namespaces: context.workspace.namespaces.clone(),
             scrubs: Scrubs::read(&context.view)?,
             backup: BackupRow::read(&context.view)?,
+            model_exception: of_model(context.workspace.id, &context.view)?,
             key: Ed25519KeyPair::from_seed_unchecked(&seed).map_err(unsigned)?,
         })
     }
@@ -116,7 +118,7 @@ impl Receipts {
             id: row.id,
         };
         let of_backup = self.backup.iter().flat_map(|one| backup_exceptions(one, &row.progress));
-        body.exceptions.extend(of_backup);
+        body.exceptions.extend(of_backup.chain(self.model_exception.clone()));
         let encode = |bytes: &[u8]| BASE64URL_NOPAD.encode(bytes);
         let payload = serde_json::to_vec(&body).map_err(unsigned)?;
         let signed = format!("{}.{}", encode(br#"{"alg":"EdDSA"}"#), encode(&payload));

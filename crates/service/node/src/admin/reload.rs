@@ -3,6 +3,7 @@
 //! - An invalid file changes nothing.
 //! - A key that needs a restart keeps its value, and every reload reports it.
 
+use acquaint_annotation::Annotations;
 use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{ProcessBody, ReloadBody, SettingChange, TakesEffect};
 use acquaint_config::{Config, ConfigSources, Settings};
@@ -51,13 +52,16 @@ impl Node {
         let Some(sources) = &reloads.sources else { return Ok(Vec::new()) };
         let (read, settings) = sources.load()?;
         let mut connectors = Connector::all(&read)?;
+        Annotations::check(&read)?;
         log::set_level(&read.log.level)?;
 
         let earlier = self.local.config();
         let mut changes = reloads.in_force.changes_to(&settings);
         let mut config = Config::clone(&earlier);
         changes.extend(config.reload_connectors(&read));
+        changes.extend(config.reload_annotation(&read));
         changes.extend(config.change_of_workspaces(&read));
+        self.annotations.configure(&config)?;
         // A new workspace needs a restart.
         connectors.retain(|one| config.workspaces.iter().any(|known| known.name == one.workspace));
         self.connectors.replace(connectors);

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use acquaint_annotation::Annotator;
 use acquaint_audit::{AuditPruner, AuditWriter};
 use acquaint_backup::{Archiver, BaseWriter, Inspector};
 use acquaint_config::Config;
@@ -117,6 +118,7 @@ impl Node {
             node.start_worker(MeasureGauges::new(&node.segments));
         }
         node.start_worker(WebhookSender::new(&node.webhooks));
+        node.start_worker(Annotator::new(&node.annotations));
         node.start_worker(Eraser::new(&node.lifecycle));
         node.start_worker(ErasureTracker::new(&node.lifecycle));
         node.start_worker(RetentionSweeper::new(&node.lifecycle));

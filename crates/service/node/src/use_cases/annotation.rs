@@ -1,0 +1,37 @@
+//! The use cases of the language model that reads the words of customers.
+
+use acquaint_api::experience::{
+    AnnotationHistoryRequest, AnnotationPreviewBody, AnnotationStatusBody,
+};
+
+use super::Authorized;
+use super::authorized::Running;
+use super::scopes::Admin;
+
+impl Authorized<Admin> {
+    /// The state of annotation.
+    pub fn annotation(&self) -> Running<'_, AnnotationStatusBody> {
+        Box::pin(self.node.annotations.status(&self.caller))
+    }
+
+    /// The volume of the stored texts without an annotation.
+    pub fn preview_annotation_history(
+        &self,
+        request: AnnotationHistoryRequest,
+    ) -> Running<'_, AnnotationPreviewBody> {
+        Box::pin(self.node.annotations.preview_history(&self.caller, request))
+    }
+
+    /// Begins to send the stored texts to the model.
+    pub fn annotate_history(
+        &self,
+        request: AnnotationHistoryRequest,
+    ) -> Running<'_, AnnotationStatusBody> {
+        Box::pin(self.node.annotations.annotate_history(&self.caller, request))
+    }
+
+    /// Stops sending stored texts.
+    pub fn cancel_annotation_history(&self) -> Running<'_, AnnotationStatusBody> {
+        Box::pin(self.node.annotations.cancel_history(&self.caller))
+    }
+}
