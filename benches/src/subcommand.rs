@@ -160,6 +160,18 @@ const SUBCOMMANDS: &[Subcommand] = &[
         settings: "[PROFILES [MESSAGES_PER_SECOND]]",
     },
     Subcommand {
+        name: "accounts",
+        task: Task::Script("benches/accounts.py"),
+        summary: "a large account beside a small one: reads, and the delay of a change",
+        settings: "[MEMBERS]",
+    },
+    Subcommand {
+        name: "computed",
+        task: Task::Script("benches/computed.py"),
+        summary: "preferences with ten computed traits, beside those without",
+        settings: "[PROFILES [MESSAGES_OF_EACH]]",
+    },
+    Subcommand {
         name: "erasure",
         task: Task::Script("benches/erasure.py"),
         summary: "one erasure, many beside lookups, the scrub, the marks",

@@ -30,11 +30,14 @@ export const PAGES = [
   ["conversations", customer(EMAIL, "/conversations"), "arrived damaged"],
   ["identity", customer(EMAIL, "/identity"), "Seen in the same message"],
   ["membership", customer(EMAIL, "/segments?segment=promise_overdue"), "A member of"],
+  ["accounts", "/accounts?q=summit", "3 members"],
+  ["account", "/accounts/summit-guides", "Four helmets are missing"],
   ["experience", "/experience", "I had to chase the replacement"],
   ["measure", "/experience/measure?name=nps&class=detractor&within=7d", "Elena Young"],
   ["segments", "/segments", "Buy camping gear"],
   ["segment", "/segments/promise_overdue", "Elena Young"],
   ["segment-form", "/segments/win_back/edit", /\d+ customers/],
+  ["computed", "/computed", "New trait"],
   ["duplicates", "/review/duplicates", /% likely|There are none/],
   ["candidates", "/review", "Keep apart…"],
   ["hubs", "/review/hubs", "may link"],
@@ -95,6 +98,16 @@ export async function segmented() {
   const segments = Object.entries(JSON.parse(readFileSync(file, "utf8")));
   await Promise.all(segments.map(([name, body]) => api("PUT", `/v1/segments/${name}`, body)));
   await evaluated();
+}
+
+/** Sends the company and the household of the demo. */
+export async function grouped() {
+  const file = new URL("../../crates/cli/src/commands/demo/accounts.json", import.meta.url);
+  const { identifiers } = await api("GET", `/v1/profiles/${EMAIL}`);
+  const userId = identifiers.find(({ namespace }) => namespace === "user_id").value;
+  await send(...JSON.parse(readFileSync(file, "utf8")).map(({ daysAgo, ...message }) => (
+    { userId, channel: "web", timestamp: new Date(Date.now() - daysAgo * 86_400_000), ...message }
+  )));
 }
 
 export const profileId = async (key) =>

@@ -128,6 +128,25 @@ test("a form that is saved as it is changes nothing, without scripts", async () 
   }
 });
 
+test("a computed trait is defined, shown on a customer, and deleted", async () => {
+  await send({ type: "track", userId: "listener", event: "Song Played", properties: { genre: "<jazz>" } });
+  await open(page, "/computed", "New trait");
+  await page.getByLabel("Name").fill("top_genre");
+  await page.getByLabel("Event, such as").fill("Song Played");
+  await press(page, "Save");
+  await see(page, "the name of a property");
+  await page.getByLabel("Property").fill("genre");
+  await press(page, "Save");
+  await see(page, 'most frequent genre of "Song Played"');
+  await open(page, customer("user_id:listener"), "top genre");
+  await see(card(page, "Computed"), "<jazz>");
+  await open(page, "/computed?edit=top_genre", "Edit a trait");
+  await page.getByText("Delete…").click();
+  await press(page, "Delete the definition");
+  await see(page, "New trait");
+  assert.equal(await page.getByText("top_genre").count(), 0);
+});
+
 test("a reader changes no segment", async () => {
   const page = await signedIn({ token: (await createToken("Reader", ["profiles:read"])).secret });
   await open(page, "/segments/promise_overdue", "Elena Young");

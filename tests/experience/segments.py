@@ -1,5 +1,6 @@
 """Conditions of every kind, each with the same in SQL for a row `c` of `customers`."""
 
+from computed import COMPUTED_CONDITIONS
 from node import Json
 
 ORDER, ADDED = "Order Completed", "Product Added"
@@ -103,6 +104,7 @@ CONDITIONS: list[tuple[Json, str]] = [
         {"all": [{"in_segment": "s0"}, {"not": {"measure": "csat.last", "at_least": 4}}]},
         f"lower({TIER}) = 'gold' AND NOT coalesce(\"csat.last\" >= 4, false)",
     ),
+    *COMPUTED_CONDITIONS,
 ]
 
 # The body of each definition and its SQL, by name.

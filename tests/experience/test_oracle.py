@@ -9,14 +9,14 @@ import os
 import unittest
 from datetime import datetime, timedelta
 from decimal import Decimal
-from pathlib import Path
 
-import duckdb
+from computed import COMPUTED
 from node import Json
 from population import INTERVALS, MEASURES, OF_CUSTOMERS, PERCENTILES, UNITS, figures
 from segments import SEGMENTS, members
 from shop import Shop, new_shop
 from stream import Stream
+from tables import load_tables
 
 SEED = int(os.environ.get("SEED") or 1)
 START = datetime.fromisoformat("2024-02-29T12:30:00Z")
@@ -36,23 +36,9 @@ class Oracle(unittest.TestCase):
         self.zone = "UTC"
 
     def load(self, now: datetime) -> None:
-        self.shop.settle()
-        export = self.shop.folder / "export.ndjson"
-        export.write_text("\n".join(map(json.dumps, self.shop.ok("GET /v1/export"))))
-        self.now, self.sql = now, duckdb.connect(config={"threads": 1})
-        self.sql.execute(f"CREATE MACRO clock() AS {int(now.timestamp()) * 1_000}")
-        self.sql.execute(f"SET TimeZone = '{self.zone}'")
-        [(self.today,)] = self.sql.execute("SELECT to_timestamp(clock() / 1000)::DATE").fetchall()
-        self.sql.execute(f"CREATE MACRO today() AS DATE '{self.today}'")
-        self.sql.execute(
-            """CREATE TABLE touchpoints AS
-            SELECT one.name touchpoint, unnest(one.events) AS event FROM (SELECT unnest(from_json(
-                ?, '[{"name": "TEXT", "events": ["TEXT"]}]')) one)""",
-            [json.dumps(self.shop.ok("GET /v1/experience")["settings"]["touchpoint"])],
-        )
-        self.sql.execute("CREATE TABLE lines AS FROM read_ndjson_objects(?)", [str(export)])
-        for name in ["story.sql", "customers.sql"]:
-            self.sql.execute(Path(__file__).with_name(name).read_text())
+        self.now = now
+        self.sql = load_tables(self.shop, self.shop.export(), now, self.zone, "customers.sql")
+        [(self.today,)] = self.sql.execute("SELECT today()").fetchall()
 
     def rows(self, sql: str) -> dict[str, list[Json]]:
         """The other columns of a result by the first one."""
@@ -147,6 +133,14 @@ class Oracle(unittest.TestCase):
                 self.assertEqual([profile["stage"]["name"], profile["stage"]["since"]], stages[key])
                 self.assertEqual(profile["measures"].get("risk", {}).get("score"), found["risk"])
 
+    def check_computed(self) -> None:
+        columns = ", ".join(sql for _, sql in COMPUTED.values())
+        for key, values in self.rows(f"SELECT p, {columns} FROM customers c").items():
+            found = self.shop.ok(f"GET /v1/profiles/{key}/preferences?computed=true")["computed"]
+            self.tried.update(name for name, value in found.items() if value)
+            with self.subTest(key, now=self.now.isoformat()):
+                self.assert_same(found, dict(zip(COMPUTED, values, strict=True)))
+
     def check_trend(self) -> None:
         """Without a period, each of the last 400 days has the rate of all orders until it."""
         body = self.shop.built("/v1/measures/repeat_purchase_rate", by="day")
@@ -163,16 +157,21 @@ class Oracle(unittest.TestCase):
         for key, (stage, risk) in rows.items():
             text = self.shop.ok(f"GET /v1/profiles/{key}/context?budget=4000")["text"]
             self.assertIn(f"- journey stage {stage}; risk of leaving {risk} of 100: ", text)
+            self.assertRegex(text, r"- views: \d+ \(computed\)")
+            self.assertNotIn("sum revenue", text)
 
     def check(self, now: datetime, by: list[str], far: int, near: int, segment: Json) -> None:
         self.load(now)
         self.check_segments()
         self.check_population(by, far, near, segment)
         self.check_customers()
+        self.check_computed()
 
     def test_a_stream_with_late_messages_merges_and_a_moving_clock(self) -> None:
         shop, stream = self.shop, Stream(SEED, CUSTOMERS, BROWSERS, START)
         with shop.running(START.isoformat()):
+            for name, (definition, _) in COMPUTED.items():
+                shop.ok(f"PUT /v1/computed-traits/{name}", definition)
             for name, (definition, _) in SEGMENTS.items():
                 # The stock segments begin with stored history, and the others follow messages.
                 if name == "two_bad":
@@ -199,7 +198,7 @@ class Oracle(unittest.TestCase):
                 shop.ok(f"DELETE /v1/facts/{fact['id']}")
             self.check(now, ["channel", "month"], 69, 0, None)
             self.assertEqual(len(self.rows(members(None))), CUSTOMERS + BROWSERS - 2)
-        self.assertEqual(self.tried, names | SEGMENTS.keys())
+        self.assertEqual(self.tried, names | SEGMENTS.keys() | COMPUTED.keys())
 
     def test_the_surveys_and_orders_of_the_sample(self) -> None:
         with self.shop.running(START.isoformat()):

@@ -267,6 +267,7 @@ fn every_search_finds_what_is_shown() {
 fn measures_and_segments_are_as_shown() {
     compare("guides/experience.md", 3);
     compare("guides/segments.md", 2);
+    compare("reference/computed-traits.md", 1);
 }
 
 /// Compares at least this number of responses with those in a document.

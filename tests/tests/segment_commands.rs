@@ -45,6 +45,12 @@ async fn a_segment_is_defined_measured_and_deleted() {
         &[
             (r#"segment put sad --when {"measure":"nps.lst","is":1}"#, 1, "nps.last"),
             ("segment put sad --when {", 2, "--when"),
+            ("computed put worst --did survey_answered --op min", 1, "/property"),
+            ("computed put worst --op min", 2, "--did"),
+            ("computed put worst --did survey_answered --op min --property score", 0, "min score"),
+            ("computed list", 0, "worst"),
+            ("computed show worst --json", 0, "survey_answered"),
+            ("computed delete worst", 0, "deleted worst"),
             ("segment preview", 2, "--when"),
             ("segment show sad", 0, "sad: 1 member"),
             (r#"segment preview --when {"measure":"nps.last","at_least":9}"#, 0, "2 customers"),

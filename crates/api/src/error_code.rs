@@ -87,11 +87,15 @@ pub enum ErrorCode {
     ErasureNotFound,
     /// The id belongs to another erasure, or the erasure does not allow the change.
     ErasureConflict,
+    /// The definition of a computed trait is invalid, or a condition needs the trait.
+    InvalidComputedTrait,
+    /// The workspace has no computed trait with this name.
+    ComputedTraitNotFound,
 }
 
 impl ErrorCode {
     /// All codes, in the order of the documentation.
-    pub const ALL: [ErrorCode; 36] = [
+    pub const ALL: [ErrorCode; 38] = [
         Self::InvalidRequest,
         Self::InvalidJson,
         Self::InvalidEncoding,
@@ -103,6 +107,7 @@ impl ErrorCode {
         Self::InvalidRules,
         Self::InvalidQuery,
         Self::InvalidSegment,
+        Self::InvalidComputedTrait,
         Self::Unauthorized,
         Self::Forbidden,
         Self::NotFound,
@@ -111,6 +116,7 @@ impl ErrorCode {
         Self::KeyNotFound,
         Self::WebhookNotFound,
         Self::SegmentNotFound,
+        Self::ComputedTraitNotFound,
         Self::ErasureNotFound,
         Self::NodeNotFound,
         Self::MethodNotAllowed,
@@ -144,6 +150,7 @@ impl ErrorCode {
             Self::InvalidRules => "invalid_rules",
             Self::InvalidQuery => "invalid_query",
             Self::InvalidSegment => "invalid_segment",
+            Self::InvalidComputedTrait => "invalid_computed_trait",
             Self::Unauthorized => "unauthorized",
             Self::Forbidden => "forbidden",
             Self::NotFound => "not_found",
@@ -152,6 +159,7 @@ impl ErrorCode {
             Self::KeyNotFound => "key_not_found",
             Self::WebhookNotFound => "webhook_not_found",
             Self::SegmentNotFound => "segment_not_found",
+            Self::ComputedTraitNotFound => "computed_trait_not_found",
             Self::ErasureNotFound => "erasure_not_found",
             Self::ErasureConflict => "erasure_conflict",
             Self::NodeNotFound => "node_not_found",
@@ -183,6 +191,7 @@ impl ErrorCode {
             | Self::InvalidToken
             | Self::InvalidRules
             | Self::InvalidSegment
+            | Self::InvalidComputedTrait
             | Self::InvalidQuery => 400,
             Self::Unauthorized => 401,
             Self::Forbidden => 403,
@@ -192,6 +201,7 @@ impl ErrorCode {
             | Self::KeyNotFound
             | Self::WebhookNotFound
             | Self::SegmentNotFound
+            | Self::ComputedTraitNotFound
             | Self::ErasureNotFound
             | Self::NodeNotFound => 404,
             Self::MethodNotAllowed => 405,

@@ -5,6 +5,7 @@ use std::pin::Pin;
 use bytes::Bytes;
 use futures::Stream;
 
+use crate::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use crate::audit::AuditQuery;
 use crate::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
@@ -17,10 +18,10 @@ use crate::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
 };
 use crate::experience::{
-    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
-    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
-    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody, SubscriptionRequest,
-    TransitionsBody, TransitionsQuery,
+    CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody, ExperienceBody,
+    ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery, MeasuresBody,
+    MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery, SegmentBody,
+    SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use crate::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use crate::privacy::{PolicyBody, PolicyRequest};
@@ -183,6 +184,30 @@ pub trait Service: Send + Sync {
     /// Sends the dead letters of a webhook again.
     fn replay_webhook(&self, id: &str) -> impl Reply<()>;
 
+    /// Returns the definitions of the computed traits.
+    fn computed_traits(&self, _at: &ReadOptions) -> impl Reply<ComputedTraitsBody> {
+        unsupported("read computed traits")
+    }
+
+    /// Returns the definition of a computed trait.
+    fn computed_trait(&self, _name: &str, _at: &ReadOptions) -> impl Reply<ComputedTraitBody> {
+        unsupported("read a computed trait")
+    }
+
+    /// Creates or replaces a computed trait, which then covers the stored history.
+    fn put_computed_trait(
+        &self,
+        _name: &str,
+        _request: &ComputedTraitRequest,
+    ) -> impl Reply<ComputedTraitBody> {
+        unsupported("store a computed trait")
+    }
+
+    /// Deletes a computed trait that no condition uses.
+    fn delete_computed_trait(&self, _name: &str) -> impl Reply<()> {
+        unsupported("delete a computed trait")
+    }
+
     /// Returns the segments with the numbers of their members.
     fn segments(&self, _at: &ReadOptions) -> impl Reply<SegmentsBody> {
         unsupported("read segments")
@@ -225,6 +250,16 @@ pub trait Service: Send + Sync {
     /// Returns the measured facts about the members of a segment.
     fn persona(&self, _name: &str, _at: &ReadOptions) -> impl Reply<PersonaBody> {
         unsupported("read a persona")
+    }
+
+    /// Returns a page of the accounts.
+    fn accounts(&self, _query: &AccountsQuery, _at: &ReadOptions) -> impl Reply<AccountsBody> {
+        unsupported("list accounts")
+    }
+
+    /// Returns an account with a page of its members.
+    fn account(&self, _id: &str, _: &AccountQuery, _: &ReadOptions) -> impl Reply<AccountBody> {
+        unsupported("read an account")
     }
 
     /// Returns the conditions that decide whether a customer is in a segment.

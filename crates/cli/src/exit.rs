@@ -102,6 +102,7 @@ impl Exit {
                 | ErrorCode::FactNotFound
                 | ErrorCode::ErasureNotFound
                 | ErrorCode::SegmentNotFound
+                | ErrorCode::ComputedTraitNotFound
                 | ErrorCode::NodeNotFound,
             ) => Self::NotFound,
             _ => Self::Failure,

@@ -1,12 +1,13 @@
-//! The calls for segments, measures and journeys.
+//! The calls for accounts, computed traits, segments, measures and journeys.
 
 use acquaint_api::ReadOptions;
+use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_api::changes::WebhookSecretBody;
 use acquaint_api::experience::{
-    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
-    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
-    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody, SubscriptionRequest,
-    TransitionsBody, TransitionsQuery,
+    CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody, ExperienceBody,
+    ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery, MeasuresBody,
+    MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery, SegmentBody,
+    SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use reqwest::Method;
 
@@ -14,6 +15,62 @@ use crate::client::parameters;
 use crate::{Client, ClientError};
 
 impl Client {
+    /// Returns a page of the accounts.
+    pub async fn accounts(
+        &self,
+        query: &AccountsQuery,
+        at: &ReadOptions,
+    ) -> Result<AccountsBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "accounts"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns an account with a page of its members.
+    pub async fn account(
+        &self,
+        id: &str,
+        query: &AccountQuery,
+        at: &ReadOptions,
+    ) -> Result<AccountBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "accounts", id]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns the definitions of the computed traits.
+    pub async fn computed_traits(
+        &self,
+        at: &ReadOptions,
+    ) -> Result<ComputedTraitsBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "computed-traits"]);
+        self.read(call.query(&parameters(at))).await
+    }
+
+    /// Returns the definition of a computed trait.
+    pub async fn computed_trait(
+        &self,
+        name: &str,
+        at: &ReadOptions,
+    ) -> Result<ComputedTraitBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "computed-traits", name]);
+        self.read(call.query(&parameters(at))).await
+    }
+
+    /// Creates or replaces a computed trait, which then covers the stored history.
+    pub async fn put_computed_trait(
+        &self,
+        name: &str,
+        request: &ComputedTraitRequest,
+    ) -> Result<ComputedTraitBody, ClientError> {
+        let call = self.authorized(Method::PUT, &["v1", "computed-traits", name]);
+        self.read(call.json(request)).await
+    }
+
+    /// Deletes a computed trait that no condition uses.
+    pub async fn delete_computed_trait(&self, name: &str) -> Result<(), ClientError> {
+        let call = self.authorized(Method::DELETE, &["v1", "computed-traits", name]);
+        self.command(call).await
+    }
+
     /// Returns the segments with the numbers of their members.
     pub async fn segments(&self, at: &ReadOptions) -> Result<SegmentsBody, ClientError> {
         let call = self.authorized(Method::GET, &["v1", "segments"]);

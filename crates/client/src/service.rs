@@ -1,5 +1,6 @@
 //! The trait `Service` over HTTP.
 
+use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
@@ -12,10 +13,10 @@ use acquaint_api::erasure::{
     ErasureBody, ErasurePreviewBody, ErasureRequest, ErasuresBody, ErasuresQuery,
 };
 use acquaint_api::experience::{
-    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
-    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
-    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody, SubscriptionRequest,
-    TransitionsBody, TransitionsQuery,
+    CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody, ExperienceBody,
+    ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery, MeasuresBody,
+    MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery, SegmentBody,
+    SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
@@ -89,6 +90,8 @@ service! {
     fn orders(key: &str, query: &StoryQuery) -> OrdersPage;
     fn matters(key: &str, query: &StoryQuery) -> MattersPage;
     fn conversations(key: &str, query: &StoryQuery) -> ConversationsPage;
+    fn accounts(query: &AccountsQuery, at: &ReadOptions) -> AccountsBody;
+    fn account(id: &str, query: &AccountQuery, at: &ReadOptions) -> AccountBody;
     fn identifiers(key: &str, at: &ReadOptions) -> IdentifiersBody;
     fn graph(key: &str, at: &ReadOptions) -> GraphBody;
     fn explain(a: &str, b: &str, at: &ReadOptions) -> ExplanationBody;
@@ -108,6 +111,10 @@ service! {
     fn dead_letters(id: &str) -> DeadLettersBody;
     fn rotate_webhook(id: &str, rotation: &RotateKeyBody) -> WebhookSecretBody;
     fn replay_webhook(id: &str) -> ();
+    fn computed_traits(at: &ReadOptions) -> ComputedTraitsBody;
+    fn computed_trait(name: &str, at: &ReadOptions) -> ComputedTraitBody;
+    fn put_computed_trait(name: &str, request: &ComputedTraitRequest) -> ComputedTraitBody;
+    fn delete_computed_trait(name: &str) -> ();
     fn segments(at: &ReadOptions) -> SegmentsBody;
     fn segment(name: &str, at: &ReadOptions) -> SegmentBody;
     fn put_segment(name: &str, request: &SegmentRequest) -> SegmentBody;

@@ -14,9 +14,12 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod accounts;
 mod checks;
+mod computed;
 mod people;
 mod run;
+mod trait_rules;
 
 use acquaint_testing::number_from;
 use rand::SeedableRng;
@@ -85,6 +88,9 @@ async fn check_history(seed: u64, further: usize) {
         checks::the_data_decides_the_profiles(&mut run).await;
         checks::the_erased_stay_erased(&run).await;
         checks::the_figures_add_up(&run).await;
+        accounts::the_interactions_decide_the_accounts(&run.server).await;
+        computed::the_interactions_decide_the_values(&run.server).await;
+        trait_rules::the_rules_decide(&run).await;
         checks::doubt_grants_nothing(&run, &after);
         if step.is_maintenance() {
             checks::maintenance_is_no_news(step, &before, &after);

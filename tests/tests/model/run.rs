@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use super::Step;
 use super::checks::{is_in_audience, logins, profile};
 use super::people::{PURPOSE, People};
+use super::trait_rules;
 use crate::backup::{OPTIONS, Target, at, call, next_point, succeeds, until};
 
 /// Half of the history expires, and no order does.
@@ -44,11 +45,13 @@ pub(super) struct Run {
 
 impl Run {
     pub(super) async fn start(mut random: StdRng) -> Self {
-        let (target, receiver) = (Target::new(), RecordingProxy::start(None, &[]).await);
+        let (mut target, receiver) = (Target::new(), RecordingProxy::start(None, &[]).await);
+        target.workspace = trait_rules::RULES;
         let server = target.start().await;
         let segment = json!({"when": {"trait": "member", "is": true},
             "trigger": {"purpose": PURPOSE, "backfill": true}});
         call(&server, "PUT /v1/segments/members", segment).await;
+        super::computed::define(&server).await;
         let create = format!("webhook create {}/hooks --segment members", receiver.host());
         succeeds(at(&server, &create));
         let webhooks = server.get("/v1/webhooks").await.1;
@@ -68,6 +71,7 @@ impl Run {
             merges,
         };
         run.live(60).await;
+        trait_rules::state(&run).await;
         run.mark_point().await;
         run
     }
@@ -99,6 +103,7 @@ impl Run {
             let number = *present.choose(&mut self.random).unwrap();
             messages.extend(self.people.past_act(number, &mut self.random));
         }
+        messages.extend(super::accounts::beside(&messages));
         for number in present {
             messages.push(self.people.live_act(number, &mut self.random));
         }
@@ -228,6 +233,8 @@ impl Run {
     /// A node without data, with the settings of this one and another number of groups.
     pub(super) async fn empty_node(&mut self) -> Server {
         let anchors_groups = self.random.random_range(1..=3);
-        Server::start(&acquaint_testing::ServerOptions { anchors_groups, ..OPTIONS }).await
+        let workspace = self.target.workspace;
+        let options = acquaint_testing::ServerOptions { anchors_groups, workspace, ..OPTIONS };
+        Server::start(&options).await
     }
 }

@@ -1,5 +1,7 @@
 //! The experience of customers: measures, journeys, segments and their transitions.
 
+mod annotator;
+mod computed;
 mod csv;
 mod customer;
 mod measure;
@@ -7,6 +9,14 @@ mod segment;
 pub mod spreadsheet;
 mod transition;
 
+pub use annotator::{
+    AnnotationCounts, AnnotationHistoryBody, AnnotationHistoryRequest, AnnotationPreviewBody,
+    AnnotationStatusBody,
+};
+pub use computed::{
+    COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD, ComputedTraitBody, ComputedTraitRequest,
+    ComputedTraitsBody,
+};
 pub use csv::MEMBERS_CSV_HEADER;
 pub use customer::{
     BadExperienceBody, CustomerMeasuresBody, EmotionBody, LastScoreBody, LifetimeValueBody,

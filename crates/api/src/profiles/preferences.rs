@@ -28,6 +28,9 @@ pub struct PreferencesBody {
     /// The names of the segments, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub segments: Option<Vec<String>>,
+    /// The computed traits by name, if they were requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub computed: Option<BTreeMap<String, Value>>,
     /// The values of the workspace for topics without a preference.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub defaults: BTreeMap<String, Value>,

@@ -14,8 +14,9 @@ use utoipa::{PartialSchema, ToSchema};
 
 use super::{
     ActiveDaysBody, InteractionBody, MoneyBody, SeenBody, SentimentBody, SurveyBody, Thousandths,
-    WithheldBody,
+    TraitRuleBody, WithheldBody,
 };
+use crate::accounts::AccountBody;
 use crate::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
 use crate::story::StoryBody;
 
@@ -112,6 +113,10 @@ pub struct ProfileBody {
     /// The traits by name: the plain value, or with `verbose` also its source and time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub traits: Option<BTreeMap<String, TraitBody>>,
+    /// The rules that have chosen the values of these traits, by name. A trait without one has its
+    /// newest value. Only with `verbose`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub trait_rules: BTreeMap<String, TraitRuleBody>,
     /// The preferences by topic and scope.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preferences: Option<Vec<PreferenceBody>>,
@@ -160,6 +165,15 @@ pub struct ProfileBody {
     /// The emotion, if `fields` has `emotion`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub emotion: Option<EmotionBody>,
+    /// The computed traits by name, if `fields` has `computed`. One without a value is null.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub computed: Option<BTreeMap<String, Value>>,
+    /// The accounts of which the customer is a member, if `fields` has `accounts`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<AccountBody>>,
+    /// With `accounts`, the ids in `groups` that only public keys have sent.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub claimed_groups: Vec<String>,
     /// The latest interactions, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interactions: Option<Vec<InteractionBody>>,

@@ -47,10 +47,12 @@ actions! {
     ListMergeRuns = "list_merge_runs",
     ReadChanges = "read_changes",
     ReadSegments = "read_segments",
+    ReadComputedTraits = "read_computed_traits",
     ReadMembers = "read_members",
     ExplainMembership = "explain_membership",
     ReadTransitions = "read_transitions",
     ReadMeasures = "read_measures",
+    ReadAccounts = "read_accounts",
     ListFacts = "list_facts",
     ListSources = "list_sources",
     ReadRules = "read_rules",
@@ -86,8 +88,13 @@ actions! {
     RotateWebhook = "rotate_webhook",
     PutSegment = "put_segment",
     DeleteSegment = "delete_segment",
+    PutComputedTrait = "put_computed_trait",
+    DeleteComputedTrait = "delete_computed_trait",
     SetExperience = "set_experience",
     FitForecast = "fit_forecast",
+    ReadAnnotation = "read_annotation",
+    AnnotateHistory = "annotate_history",
+    CancelAnnotationHistory = "cancel_annotation_history",
     PreviewErasure = "preview_erasure",
     Erase = "erase",
     ReadErasures = "read_erasures",
@@ -137,10 +144,12 @@ impl Action {
             | Self::ListMergeRuns
             | Self::ReadChanges
             | Self::ReadSegments
+            | Self::ReadComputedTraits
             | Self::ReadMembers
             | Self::ExplainMembership
             | Self::ReadTransitions
             | Self::ReadMeasures
+            | Self::ReadAccounts
             | Self::ListFacts
             | Self::ListSources
             | Self::ReadRules
@@ -148,6 +157,7 @@ impl Action {
             | Self::ReadPrivacyPolicy
             | Self::ListWebhooks
             | Self::ReadDeadLetters
+            | Self::ReadAnnotation
             | Self::ReadErasures
             | Self::ReadRetention
             | Self::PreviewImportUndo
@@ -176,6 +186,7 @@ impl Action {
                 | Self::ListFacts
                 | Self::ExportCustomers
                 | Self::ExportEvidence
+                | Self::AnnotateHistory
                 | Self::RestoreMessages
                 | Self::UndoImport
                 | Self::ListKeptRefusals

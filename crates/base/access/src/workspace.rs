@@ -7,6 +7,7 @@ use std::sync::Arc;
 use acquaint_api::ProfileKey;
 use acquaint_identity::{EvidenceIdentifier, Rank};
 use acquaint_profile::reading::OptOuts;
+use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{
     Identifier, IdentifierId, IdentitySecret, Interaction, Namespaces, OrderRules, ProfileId,
     Region, WorkspaceId, WorkspaceSecret,
@@ -61,9 +62,11 @@ pub struct Workspace {
     pub story: StoryRules,
     /// The purposes that its opt-outs refuse.
     pub opt_outs: OptOuts,
+    /// The rules for traits.
+    pub trait_rules: TraitRules,
     /// The segments, and the settings of journeys and measures.
     pub experience: Arc<Experience>,
-    /// A hash of the three settings above, on which responses depend.
+    /// A hash of those settings above on which responses depend.
     pub settings_hash: u64,
     /// The quotas in the whole cluster.
     pub quotas: QuotasRow,
@@ -87,10 +90,11 @@ impl Workspace {
     ) -> Self {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         Self {
-            settings_hash: hasher.hash_one((&row.order_sources, &story, experience.row.evaluated)),
+            settings_hash: hasher.hash_one((&row.order_sources, &story, experience.row.revision)),
             experience,
             story,
             opt_outs: OptOuts::default(),
+            trait_rules: TraitRules::new(),
             id: row.id,
             name: row.name,
             secret: row.secret,
@@ -105,6 +109,13 @@ impl Workspace {
             retention: None,
             undo: None,
         }
+    }
+
+    /// Sets the rules for traits, which cached responses depend on.
+    pub fn set_trait_rules(&mut self, rules: TraitRules) {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        self.settings_hash = hasher.hash_one((self.settings_hash, &rules));
+        self.trait_rules = rules;
     }
 
     /// The pseudonym of an id, for callers who do not see identifiers.

@@ -21,10 +21,10 @@ pub(crate) struct Arguments {
     reading: ReadArguments,
     /// Sections to return, separated by commas: identifiers, traits, preferences, consents, seen,
     /// channels, events, kinds, groups, orders, surveys, sentiment, activeDays; all of these by
-    /// default. On request: story, measures, stage, emotion, segments
+    /// default. On request: story, accounts, measures, stage, emotion, segments, computed
     #[arg(long, value_delimiter = ',', value_name = "SECTIONS")]
     fields: Vec<String>,
-    /// Show the source and the time of each trait
+    /// Show the source, the time and the rule of each trait
     #[arg(long)]
     verbose: bool,
     /// Number of latest interactions to show, at most 100
@@ -71,6 +71,9 @@ fn print_history(body: &TraitHistoryBody, as_json: bool) -> anyhow::Result<Exit>
         return Ok(Exit::Success);
     }
     terminal::print(&String::from_iter(body.history.iter().map(change_line)))?;
+    if let Some(rule) = &body.rule {
+        eprintln!("rule: {}", terminal::printable(&rule.to_string()));
+    }
     if body.history.is_empty() {
         eprintln!("no values of this trait; for a member of an object, name the whole trait");
     }

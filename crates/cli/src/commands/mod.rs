@@ -1,5 +1,7 @@
 //! The subcommands, one file or folder each.
 
+mod account;
+mod annotation;
 mod audit;
 mod backup;
 mod bench;
@@ -60,14 +62,20 @@ pub(crate) enum Command {
     Matters(story::MatterArguments),
     /// List the conversations of a customer with their last words
     Conversations(story::Arguments),
+    /// List companies and households, or show one with its members
+    Account(account::Arguments),
     /// Show NPS, churn and other measures, and the customers behind them
     Measure(Box<experience::measure::Arguments>),
     /// Show the stages of customers, and the friction at each touchpoint
     Journey(experience::measure::Population),
     /// Define live segments, list their members, follow entries and exits
     Segment(experience::segment::Arguments),
+    /// Define traits that follow from events, such as a favorite category
+    Computed(experience::computed::Arguments),
     /// Read comments of detractors, configure journeys, fit the forecast
     Experience(experience::Arguments),
+    /// Let a language model read what customers write: status, history, accuracy
+    Annotation(annotation::Arguments),
     /// Explain why identifiers belong to one customer or to different ones
     Explain(explain::Arguments),
     /// Find the customers who may be a person, by name, birth date and address
@@ -142,10 +150,13 @@ impl Command {
             Self::Orders(arguments) => story::orders(arguments).await,
             Self::Matters(arguments) => story::matters(arguments).await,
             Self::Conversations(arguments) => story::conversations(arguments).await,
+            Self::Account(arguments) => account::run(arguments).await,
             Self::Measure(arguments) => experience::measure::run(*arguments).await,
             Self::Journey(arguments) => experience::measure::journey(arguments).await,
             Self::Segment(arguments) => experience::segment::run(arguments).await,
+            Self::Computed(arguments) => experience::computed::run(arguments).await,
             Self::Experience(arguments) => experience::run(arguments).await,
+            Self::Annotation(arguments) => annotation::run(arguments).await,
             Self::Explain(arguments) => explain::run(arguments).await,
             Self::Match(arguments) => duplicates::run_match(arguments).await,
             Self::Duplicates(arguments) => duplicates::run(*arguments).await,

@@ -2,16 +2,18 @@
 //!
 //! - Values are shown as the API returned them; only widths are computed here.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use acquaint_api::profiles::{
-    ConsentBody, IdentifierBody, PreferenceBody, ProfileBody, SeenBody, SentimentBody,
+    ConsentBody, IdentifierBody, MoneyBody, PreferenceBody, ProfileBody, SeenBody, SentimentBody,
     SentimentPoint, SurveyBody, Thousandths, TraitBody, WithheldBody,
 };
 use acquaint_api::story::StoryBody;
 use acquaint_context::{Outline, experience_rows};
 use serde_json::Value;
 
+use super::account_text::add_accounts;
 use super::interaction_text::interaction_text;
 use super::numbers::{counted, grouped};
 use super::text::{padded, printable, truncated};
@@ -28,7 +30,7 @@ const LOCAL_DIGITS_MIN: usize = 7;
 
 /// The whole profile.
 pub(crate) fn profile_text(profile: &ProfileBody) -> String {
-    let mut text = ProfileText(String::new());
+    let mut text = ProfileText::default();
     text.heading(profile);
     if let Some(time) = &profile.as_of {
         text.row("As of", &minute(time));
@@ -41,7 +43,7 @@ pub(crate) fn profile_text(profile: &ProfileBody) -> String {
         text.seen(seen, profile);
     }
     text.events(profile);
-    text.orders(profile);
+    text.orders("Orders", profile.orders.as_ref());
     for (name, survey) in profile.surveys.iter().flatten() {
         text.row("Survey", &survey_line(name, survey));
     }
@@ -49,6 +51,7 @@ pub(crate) fn profile_text(profile: &ProfileBody) -> String {
         text.sentiment(sentiment);
     }
     text.experience(profile);
+    add_accounts(&mut text, profile);
     if let Some(story) = &profile.story {
         text.story(story);
     }
@@ -66,7 +69,7 @@ pub(crate) fn profile_text(profile: &ProfileBody) -> String {
     if profile.pending {
         text.row("Note", "identity resolution is pending; the profile may change shortly");
     }
-    text.0
+    text.finish()
 }
 
 /// `not shown, or in part: orders (purpose), traits (consent)`
@@ -76,17 +79,22 @@ pub(crate) fn withheld_text(fields: &[WithheldBody]) -> String {
     format!("not shown, or in part: {}", fields.collect::<Vec<_>>().join(", "))
 }
 
-struct ProfileText(String);
+#[derive(Default)]
+pub(super) struct ProfileText(String);
 
 impl ProfileText {
-    fn row(&mut self, label: &str, text: &str) {
+    pub(super) fn finish(self) -> String {
+        self.0
+    }
+
+    pub(super) fn row(&mut self, label: &str, text: &str) {
         let line = format!("{} {text}", padded(label, LABEL_WIDTH));
         self.0.push_str(line.trim_end());
         self.0.push('\n');
     }
 
     /// A row of a section: only the first one has the label.
-    fn entry(&mut self, label: &str, index: usize, name: &str, text: &str) {
+    pub(super) fn entry(&mut self, label: &str, index: usize, name: &str, text: &str) {
         let label = if index == 0 { label } else { "" };
         self.row(label, &format!("{} {text}", padded(&printable(name), NAME_WIDTH)));
     }
@@ -126,6 +134,14 @@ impl ProfileText {
                 ),
             };
             self.entry("Traits", index, name, &text);
+            if let Some(rule) = profile.trait_rules.get(name) {
+                self.entry(
+                    "Traits",
+                    index + 1,
+                    "",
+                    &format!("rule: {}", printable(&rule.to_string())),
+                );
+            }
         }
     }
 
@@ -201,9 +217,9 @@ impl ProfileText {
         }
     }
 
-    fn orders(&mut self, profile: &ProfileBody) {
-        for (index, (currency, money)) in profile.orders.iter().flatten().enumerate() {
-            let label = if index == 0 { "Orders" } else { "" };
+    pub(super) fn orders(&mut self, label: &str, orders: Option<&BTreeMap<String, MoneyBody>>) {
+        for (index, (currency, money)) in orders.into_iter().flatten().enumerate() {
+            let label = if index == 0 { label } else { "" };
             let mut text = format!(
                 "{}, {} {}",
                 counted(money.orders, "order"),
@@ -228,6 +244,9 @@ impl ProfileText {
         for (index, (name, value, details)) in experience_rows(profile).into_iter().enumerate() {
             let parts = [vec![value], details].concat();
             self.entry("Experience", index, name, &printable(&parts.join(" · ")));
+        }
+        for (index, (name, value)) in acquaint_context::computed_rows(profile).iter().enumerate() {
+            self.entry("Computed", index, name, &printable(value));
         }
         if let Some(names) = profile.segments.as_ref().map(|names| names.join(", ")) {
             self.row("Segments", if names.is_empty() { "none" } else { &names });

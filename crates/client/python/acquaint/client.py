@@ -10,6 +10,8 @@ from http.client import HTTPException
 from typing import Any, Iterable, Literal, Optional, Union, cast
 from urllib.parse import urlencode
 
+from .accounts import AccountCalls
+from .annotation import AnnotationCalls
 from .batches import BatchCalls
 from .connections import Connections, Response
 from .duplicates import DuplicateCalls
@@ -44,7 +46,9 @@ CLOSING_EVENTS = {
 }
 
 
-class Client(BatchCalls, DuplicateCalls, ErasureCalls, ExperienceCalls):
+class Client(
+    AccountCalls, AnnotationCalls, BatchCalls, DuplicateCalls, ErasureCalls, ExperienceCalls
+):
     """A client of one node. It keeps its connections open, and several threads can share it.
 
     - `token` reads customers and states preferences. `write_key` sends messages; without one,
@@ -158,10 +162,12 @@ class Client(BatchCalls, DuplicateCalls, ErasureCalls, ExperienceCalls):
         *,
         purpose: Optional[str] = None,
         segments: bool = False,
+        computed: bool = False,
     ) -> PreferencesBody:
         """The preferences and consents; with scopes, narrowest first, those in force there."""
         query = {"topic": listed(topic), "scope": listed(scope), "after": after, "purpose": purpose}
         query["segments"] = "true" if segments else None
+        query["computed"] = "true" if computed else None
         return cast(PreferencesBody, self._request("GET", _profile(key, "preferences"), query))
 
     def set_preference(

@@ -1,4 +1,4 @@
-"""The calls of the client for segments, measures and journeys."""
+"""The calls of the client for computed traits, segments, measures and journeys."""
 
 from __future__ import annotations
 
@@ -21,6 +21,25 @@ class ExperienceCalls:
     """
 
     _request: Callable[..., Any]
+
+    def computed_traits(self, **query: Parameter) -> models.ComputedTraitsBody:
+        """The definitions of the computed traits."""
+        return cast(models.ComputedTraitsBody, self._get(query, "computed-traits"))
+
+    def computed_trait(self, name: str, **query: Parameter) -> models.ComputedTraitBody:
+        """The definition of a computed trait."""
+        return cast(models.ComputedTraitBody, self._get(query, "computed-traits", name))
+
+    def put_computed_trait(
+        self, name: str, definition: models.ComputedTraitRequest
+    ) -> models.ComputedTraitBody:
+        """Creates or replaces a computed trait, which then covers the stored history."""
+        stored = self._request("PUT", path_of("computed-traits", name), body=definition)
+        return cast(models.ComputedTraitBody, stored)
+
+    def delete_computed_trait(self, name: str) -> None:
+        """Deletes a computed trait that no condition uses."""
+        self._request("DELETE", path_of("computed-traits", name), once=True)
 
     def segments(self, **query: Parameter) -> models.SegmentsBody:
         """The segments with the numbers of their members."""

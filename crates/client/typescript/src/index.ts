@@ -1,9 +1,12 @@
 // The client of the HTTP API.
 
+import { ExperienceCalls } from "./experience.js";
 import type {
+  AnnotationHistoryRequest,
+  AnnotationPreviewBody,
+  AnnotationStatusBody,
   BulkMergeBody,
   BulkMergeRequest,
-  CommentsBody,
   ContextBody,
   ConversationsPage,
   DuplicatesBody,
@@ -11,39 +14,26 @@ import type {
   ErasureMode,
   ErasurePreviewBody,
   ErasuresBody,
-  ExperienceBody,
-  ForecastBody,
   ImportUndoBody,
   ImportUndoRequest,
-  JourneyBody,
   KeptRefusalsBody,
   LookupBody,
   MatchesBody,
   MatterKind,
   MattersPage,
-  MeasureBody,
-  MeasuresBody,
-  MembersBody,
-  MembershipBody,
   MergeRunBody,
   OrdersPage,
-  PersonaBody,
   PreferencesBody,
   ProfileBody,
   RetentionBody,
   RetentionPolicy,
   RetentionPreviewBody,
   SearchBody,
-  SegmentBody,
-  SegmentRequest,
-  SegmentsBody,
   StatedBody,
   SubjectBody,
   TimelinePage,
   TraitHistoryBody,
   TrackingAnswer,
-  TransitionsBody,
-  WebhookSecretBody,
 } from "./models.js";
 import type {
   AnyMessage,
@@ -51,19 +41,14 @@ import type {
   ContextOptions,
   EraseOptions,
   ErasuresOptions,
-  ForecastOptions,
   IdentifyMessage,
   LookupManyOptions,
   MatchOptions,
-  MeasureCustomersOptions,
-  MeasureOptions,
   MessageOptions,
   PageOptions,
-  PopulationOptions,
   PreferenceOptions,
   PreferencesOptions,
   ProfileOptions,
-  ReadOptions,
   RecordOptions,
   RemovalOptions,
   SearchOptions,
@@ -73,10 +58,9 @@ import type {
   TimelineOptions,
   TraitHistoryOptions,
   TrackMessage,
-  TransitionsOptions,
 } from "./options.js";
 import { AcquaintError, type Call, Transport } from "./transport.js";
-import { batches, day, inDays } from "./values.js";
+import { batches, pathOf } from "./values.js";
 
 export { AcquaintError };
 export type * from "./models.js";
@@ -98,11 +82,13 @@ const CLOSING_EVENTS = new Map<MatterKind, string>([
  * message has an id and counts once, and a preference or a consent replaces itself. `record` and
  * `closeMatter` are repeated only after the status 429, which stores nothing.
  */
-export class Client {
+export class Client extends ExperienceCalls {
   readonly #transport: Transport;
 
   constructor(url: string, options: ClientOptions = {}) {
-    this.#transport = new Transport(url, options);
+    const transport = new Transport(url, options);
+    super(transport);
+    this.#transport = transport;
   }
 
   /** The profile of the customer with an identifier such as `email:ada@example.com`. */
@@ -251,103 +237,6 @@ export class Client {
     return this.record(key, event, { id, text });
   }
 
-  /** The segments with the numbers of their members. */
-  segments(query: ReadOptions = {}): Promise<SegmentsBody> {
-    return this.#request("GET", pathOf("segments"), { query });
-  }
-
-  /** A segment with the number of its members. */
-  segment(name: string, query: ReadOptions = {}): Promise<SegmentBody> {
-    return this.#request("GET", pathOf("segments", name), { query });
-  }
-
-  /** A page of the members. It takes `limit` and `page`. */
-  members(name: string, query: PageOptions = {}): Promise<MembersBody> {
-    return this.#request("GET", pathOf("segments", name, "members"), { query });
-  }
-
-  /** The typical channels, categories, friction and answers of the members. */
-  persona(name: string, query: ReadOptions = {}): Promise<PersonaBody> {
-    return this.#request("GET", pathOf("segments", name, "persona"), { query });
-  }
-
-  /** The conditions that decide whether a customer is in a segment. */
-  explainMembership(key: string, name: string, query: ReadOptions = {}): Promise<MembershipBody> {
-    return this.#request("GET", pathOf("profiles", key, "segments", name, "explain"), { query });
-  }
-
-  /** Entries and exits after `cursor`. A `wait` must be shorter than the timeout. */
-  transitions(query: TransitionsOptions = {}): Promise<TransitionsBody> {
-    return this.#request("GET", pathOf("segments", "changes"), { query });
-  }
-
-  /** All measures of a population. */
-  measures(query: PopulationOptions = {}): Promise<MeasuresBody> {
-    return this.#request("GET", pathOf("measures"), { query: inDays(query) });
-  }
-
-  /** A measure such as `nps`, with its groups `by` day, channel or the like. */
-  measure(name: string, query: MeasureOptions = {}): Promise<MeasureBody> {
-    return this.#request("GET", pathOf("measures", name), { query: inDays(query) });
-  }
-
-  /** A page of the customers behind a measure, or behind a group or a class of it. */
-  measureCustomers(name: string, query: MeasureCustomersOptions = {}): Promise<MembersBody> {
-    return this.#request("GET", pathOf("measures", name, "customers"), { query: inDays(query) });
-  }
-
-  /** The stages of a population, the steps between them, and the touchpoints. */
-  journey(query: PopulationOptions = {}): Promise<JourneyBody> {
-    return this.#request("GET", pathOf("journey"), { query: inDays(query) });
-  }
-
-  /** The recent comments of dissatisfied customers. */
-  comments(query: PopulationOptions = {}): Promise<CommentsBody> {
-    return this.#request("GET", pathOf("comments"), { query: inDays(query) });
-  }
-
-  /** All members as CSV. */
-  membersCsv(name: string, options: ReadOptions = {}): Promise<string> {
-    const query = { ...options, format: "csv" };
-    return this.#request("GET", pathOf("segments", name, "members"), { query });
-  }
-
-  /** The number of customers for whom a condition holds, and up to 20 of them. */
-  previewSegment(when: object, query: ReadOptions = {}): Promise<MembersBody> {
-    return this.#request("POST", "/v1/segments/preview", { query, body: { when } });
-  }
-
-  /** Creates or replaces a segment. Without `when`, a known one keeps what is not given. */
-  putSegment(name: string, definition: SegmentRequest): Promise<SegmentBody> {
-    return this.#request("PUT", pathOf("segments", name), { body: definition });
-  }
-
-  /** Deletes a segment. */
-  deleteSegment(name: string): Promise<void> {
-    return this.#request("DELETE", pathOf("segments", name), { once: true });
-  }
-
-  /** Creates a webhook for the triggers of segments, or with `*` of all. */
-  subscribeWebhook(url: string, segments: string[]): Promise<WebhookSecretBody> {
-    return this.#request("POST", "/v1/webhooks", { body: { url, segments }, once: true });
-  }
-
-  /** The settings of journeys and measures, and the forecast. */
-  experience(): Promise<ExperienceBody> {
-    return this.#request("GET", "/v1/experience", {});
-  }
-
-  /** Replaces the settings. What they lack has its default. */
-  setExperience(settings: object): Promise<ExperienceBody> {
-    return this.#request("PUT", "/v1/experience/settings", { body: settings });
-  }
-
-  /** Fits the forecast of orders and lifetime values to the stored orders. */
-  fitForecast(options: ForecastOptions = {}): Promise<ForecastBody> {
-    const body = { ...options, until: day(options.until) };
-    return this.#request("POST", "/v1/experience/forecast", { body });
-  }
-
   /** All that is held on a person. */
   exportSubject(key: string, query: SubjectOptions = {}): Promise<SubjectBody> {
     return this.#request("GET", profile(key, "export"), { query });
@@ -393,6 +282,26 @@ export class Client {
   /** Accepts new messages of a suppressed person again. */
   liftSuppression(id: string): Promise<ErasureBody> {
     return this.#request("DELETE", pathOf("erasures", id, "suppression"), {});
+  }
+
+  /** The language model, its lag, the tokens of today, and the progress of the history. */
+  annotation(): Promise<AnnotationStatusBody> {
+    return this.#request("GET", "/v1/annotation", {});
+  }
+
+  /** The volume of the stored texts without an annotation. It sends nothing. */
+  previewAnnotationHistory(body: AnnotationHistoryRequest = {}): Promise<AnnotationPreviewBody> {
+    return this.#request("POST", "/v1/annotation/history/preview", { body });
+  }
+
+  /** Begins to send the stored texts to the model: all, or those of `{ days: 90 }`. */
+  annotateHistory(body: AnnotationHistoryRequest = {}): Promise<AnnotationStatusBody> {
+    return this.#request("POST", "/v1/annotation/history", { body });
+  }
+
+  /** Stops sending stored texts. */
+  cancelAnnotationHistory(): Promise<AnnotationStatusBody> {
+    return this.#request("DELETE", "/v1/annotation/history", {});
   }
 
   /** The periods after which interactions are removed, and the latest sweep. */
@@ -469,12 +378,4 @@ export class Client {
 
 function profile(...segments: string[]): string {
   return pathOf("profiles", ...segments);
-}
-
-/** A path below `/v1`. A segment of dots would lead to another route. */
-function pathOf(...segments: string[]): string {
-  if (segments.some((segment) => ["", ".", ".."].includes(segment))) {
-    throw new TypeError("a key, name, topic or purpose is empty or consists of dots");
-  }
-  return ["/v1", ...segments.map(encodeURIComponent)].join("/");
 }

@@ -69,6 +69,8 @@ export interface PreferencesOptions extends ReadOptions {
   scope?: string | string[];
   /** Whether the response has the segments of the customer, too. */
   segments?: boolean;
+  /** Whether the response has the computed traits of the customer, too. */
+  computed?: boolean;
 }
 
 export interface PreferenceOptions {
@@ -166,6 +168,18 @@ export interface ForecastOptions {
   until?: Time | null;
   /** The last days, on which a fit to the earlier ones is tested. */
   holdoutDays?: number | null;
+}
+
+export interface AccountsOptions extends PageOptions {
+  /** Words that the id or the texts among the traits contain. */
+  q?: string;
+  /** The only kind, such as `household`. */
+  kind?: string;
+}
+
+export interface AccountOptions extends PageOptions {
+  /** Whether to list only members with an open matter. */
+  open?: boolean;
 }
 
 export interface PageOptions extends ReadOptions {

@@ -172,6 +172,14 @@ await step("a segment, its members and its transitions", async () => {
   assert.ok((await client.preferences(email, { segments: true })).segments.includes(name));
 });
 
+await step("an account", async () => {
+  const groupId = `org/${name}`;
+  const { position: after } = await client.batch([{ type: "group", userId, groupId }]);
+  const { accounts } = await client.accounts({ q: name, kind: "company", after });
+  assert.deepEqual(accounts.map(({ id }) => id), [groupId]);
+  assert.equal((await client.account(groupId, { open: false })).members[0].id, profile.id);
+});
+
 await step("measures, the journey and comments", async () => {
   const options = { segment: name, within: "7d" };
   assert.equal((await client.measure("nps", options)).value, -100);
@@ -189,6 +197,15 @@ await step("settings, a forecast without orders, and a webhook without its segme
   await assert.rejects(client.subscribeWebhook(url, [name]), { code: "segment_not_found" });
 });
 
+await step("computed traits", async () => {
+  const stored = await client.putComputedTrait(name, { of: { did: "Survey Answered" }, op: "count" });
+  assert.deepEqual(await client.computedTrait(name), stored);
+  assert.ok((await client.computedTraits()).traits.some((one) => one.name === name));
+  assert.equal((await client.preferences(email, { computed: true })).computed[name], 1);
+  await client.deleteComputedTrait(name);
+  await assert.rejects(client.computedTrait(name), { code: "computed_trait_not_found" });
+});
+
 await step("subject access, erasure and retention", async () => {
   const held = await client.exportSubject(email);
   assert.match(await client.exportSubjectPage(email, { inferred: true }), /<bdi>Too slow</);
@@ -198,6 +215,9 @@ await step("subject access, erasure and retention", async () => {
   assert.equal((await client.erasures({ limit: 1 })).erasures[0].id, id);
   await client.liftSuppression(id);
   assert.ok((await client.erasure(id)).lifted);
+  assert.equal((await client.previewAnnotationHistory({ days: 30 })).withheld, 0);
+  assert.deepEqual(await client.cancelAnnotationHistory(), await client.annotation());
+  await assert.rejects(client.annotateHistory(), /annotation is off/);
   assert.equal((await client.previewRetention({ interactionsDays: 36_500 })).counts.removed, 0);
   assert.equal((await client.undoImport("5c1d0e7a92b4", { dryRun: true })).messages, 0);
   assert.deepEqual((await client.keptRefusals("5c1d0e7a92b4")).refusals, []);

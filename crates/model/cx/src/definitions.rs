@@ -3,21 +3,27 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::condition::{Path, Source};
-use crate::{Condition, Data, Invalid, Parameters, Settings};
+use crate::{ComputedTrait, Condition, Data, Invalid, Parameters, Settings};
 
 /// The maximum number of segments of a workspace.
 pub const SEGMENTS_MAX: usize = 200;
+/// The maximum number of its computed traits.
+const COMPUTED_MAX: usize = 100;
 /// The maximum number of properties of events that they compare.
 const PROPERTIES_MAX: usize = 256;
 /// The longest chain of `in_segment`.
 const REFERENCES_MAX: usize = 4;
 
-/// The settings, the parameters of the forecast, and the segments of a workspace.
+/// The settings, the parameters of the forecast, the segments and the computed traits of a workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Definitions {
     pub(crate) settings: Settings,
     pub(crate) forecast: Option<Parameters>,
     segments: BTreeMap<String, Condition>,
+    computed: BTreeMap<String, ComputedTrait>,
+    /// Whether a customer lacks what no computed trait reads: cases, signals, and the routine
+    /// events that are not watched.
+    pub(crate) is_narrow: bool,
     /// The properties that a history keeps, by the plain name of the event.
     pub(crate) watched: BTreeMap<String, BTreeSet<Path>>,
     /// The events of which it also keeps the names of all properties.
@@ -38,7 +44,78 @@ impl Definitions {
                 watched.entry(events.name.plain.clone()).or_default().extend(events.paths());
             }
         }
-        Self { settings, forecast, segments, watched, previewed: BTreeSet::new() }
+        let (computed, previewed) = (BTreeMap::new(), BTreeSet::new());
+        Self { settings, forecast, segments, computed, is_narrow: false, watched, previewed }
+    }
+
+    /// The same with these computed traits instead of its own. A missing one has no value.
+    #[must_use]
+    pub fn computing(self, computed: BTreeMap<String, ComputedTrait>) -> Self {
+        let mut own = Self::new(self.settings, self.forecast, self.segments);
+        for one in computed.values() {
+            own.watched.entry(one.events.name.plain.clone()).or_default().extend(one.paths());
+        }
+        Self { computed, ..own }
+    }
+
+    /// The definitions for a smaller history, which serves nothing but the computed traits.
+    #[must_use]
+    pub fn only_computed(&self) -> Self {
+        let mut settings = self.settings.clone();
+        settings.stages.clear();
+        let own = Self::new(settings, None, BTreeMap::new()).computing(self.computed.clone());
+        Self { is_narrow: true, ..own }
+    }
+
+    /// The computed traits by name.
+    pub fn computed(&self) -> &BTreeMap<String, ComputedTrait> {
+        &self.computed
+    }
+
+    /// The stages whose conditions name a computed trait.
+    pub fn stages_using(&self, name: &str) -> impl Iterator<Item = &str> {
+        let stages = self.settings.stages.iter();
+        let using = stages.filter(move |(_, when)| when.computed().any(|used| used == name));
+        using.map(|(stage, _)| stage.as_str())
+    }
+
+    /// Checks a new or changed computed trait against the limits.
+    pub fn check_computed(&self, name: &str, definition: &ComputedTrait) -> Result<(), Invalid> {
+        let mut computed = self.computed.clone();
+        computed.insert(name.to_owned(), definition.clone());
+        if computed.len() > COMPUTED_MAX {
+            let expected = format!("at most {COMPUTED_MAX} computed traits in a workspace");
+            return Err(Invalid::new("", expected));
+        }
+        self.clone().computing(computed).check_properties("/of")
+    }
+
+    /// Checks that the stages name only existing computed traits.
+    pub fn check_stages(&self) -> Result<(), Invalid> {
+        self.settings.stages.iter().try_for_each(|(_, when)| self.check_computed_names(when))
+    }
+
+    fn check_computed_names(&self, condition: &Condition) -> Result<(), Invalid> {
+        for leaf in &condition.leaves {
+            if let Source::Computed(name) = &leaf.source
+                && !self.computed.contains_key(name)
+            {
+                let known = Vec::from_iter(self.computed.keys().map(String::as_str));
+                let pointer = format!("{}/computed", leaf.pointer);
+                return Err(Invalid::unknown(&pointer, "an existing computed trait", name, &known));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_properties(&self, pointer: &str) -> Result<(), Invalid> {
+        if self.watched.values().map(BTreeSet::len).sum::<usize>() > PROPERTIES_MAX {
+            let expected = format!(
+                "at most {PROPERTIES_MAX} properties of events in all segments and computed traits"
+            );
+            return Err(Invalid::new(pointer, expected));
+        }
+        Ok(())
     }
 
     /// The settings.
@@ -56,7 +133,7 @@ impl Definitions {
     pub fn with(&self, name: &str, condition: Condition) -> Self {
         let mut segments = self.segments.clone();
         segments.insert(name.to_owned(), condition);
-        Self::new(self.settings.clone(), self.forecast, segments)
+        Self::new(self.settings.clone(), self.forecast, segments).computing(self.computed.clone())
     }
 
     /// The same for a preview, whose [coverage](crate::Coverage) proposes names of properties.
@@ -76,10 +153,8 @@ impl Definitions {
             let expected = format!("at most {SEGMENTS_MAX} segments in a workspace");
             return Err(Invalid::new("", expected));
         }
-        if all.watched.values().map(BTreeSet::len).sum::<usize>() > PROPERTIES_MAX {
-            let expected = format!("at most {PROPERTIES_MAX} properties of events in all segments");
-            return Err(Invalid::new("/when", expected));
-        }
+        all.check_properties("/when")?;
+        all.check_computed_names(condition)?;
         let stages = Vec::from_iter(self.settings.stages());
         for leaf in &condition.leaves {
             let place = |field| format!("{}/{field}", leaf.pointer);
@@ -136,12 +211,14 @@ impl Definitions {
         levels
     }
 
-    /// The data that decides a condition, also through segments and stages.
+    /// The data that decides a condition, also through segments, stages and computed traits.
     pub fn reads(&self, condition: &Condition) -> BTreeSet<Data> {
         let (mut data, mut seen, mut open) = (BTreeSet::new(), BTreeSet::new(), vec![condition]);
         while let Some(condition) = open.pop() {
             let unseen = condition.segments().filter(|name| seen.insert(*name));
             open.extend(unseen.filter_map(|name| self.segments.get(name)));
+            let computed = condition.computed().filter_map(|name| self.computed.get(name));
+            data.extend(computed.flat_map(ComputedTrait::reads));
             for leaf in &condition.leaves {
                 match leaf.source {
                     Source::Stage => data.extend(self.stage_reads()),

@@ -6,7 +6,7 @@ use acquaint_fuzz::Target;
 use acquaint_profile::Timestamp;
 use serde_json::{Value as Json, json};
 
-use crate::{Condition, Coverage, Customer, Definitions, History, Settings};
+use crate::{ComputedTrait, Condition, Coverage, Customer, Definitions, History, Settings};
 
 #[path = "../tests/support/messages.rs"]
 mod messages;
@@ -38,6 +38,25 @@ fn conditions() {
         });
         parsed.map(|when| evaluate(&base.with("tested", when))).is_ok()
     });
+}
+
+#[test]
+fn computed_traits() {
+    let corpus = [
+        json!({"of": {"did": "Order Completed", "within": "90d"}, "op": "mean", "property": "revenue"}),
+        json!({"of": {"did": "page", "where": {"a": 1}}, "op": "count", "context": true}),
+        json!({"of": {"did": "Order Completed"}, "op": "recent", "property": "category", "limit": 3}),
+    ];
+    let when = Condition::parse(&json!({"computed": "own", "exists": true})).expect("a condition");
+    let base = Definitions::default().with("tested", when);
+    Target::new("computed_traits", corpus.map(|one| one.to_string().into_bytes()), 3_000).test(
+        |input| {
+            let Ok(json) = serde_json::from_slice(input) else { return false };
+            let Ok(parsed) = ComputedTrait::parse(&json) else { return false };
+            evaluate(&base.clone().computing([("own".to_owned(), parsed)].into()));
+            true
+        },
+    );
 }
 
 #[test]

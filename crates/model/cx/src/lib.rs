@@ -1,4 +1,4 @@
-//! Customer experience: measures, journeys, and the conditions of segments.
+//! Customer experience: measures, journeys, computed traits, and the conditions of segments.
 //!
 //! ```text
 //! interactions ─► history ─┐                       ┌─► measures, stage
@@ -11,6 +11,7 @@
 //! - A [`Moment`] records the first instant at which time alone can change one of its results.
 //! - This crate is pure: no clock, no IO. Only the forecast and confidence intervals use floats.
 
+pub mod account;
 mod condition;
 mod customer;
 mod definitions;
@@ -30,10 +31,10 @@ mod stock;
 mod work;
 mod zone;
 
-pub use condition::{Condition, Data, customer_measures};
+pub use condition::{ComputedTrait, Condition, Data, customer_measures};
 pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
 pub use definitions::{Definitions, SEGMENTS_MAX};
-pub use evaluation::{Coverage, Explanation, FieldCoverage, Finding};
+pub use evaluation::{Computed, Coverage, Explanation, FieldCoverage, Finding};
 pub use forecast::{Buyers, Fit, Holdout, Parameters};
 pub use invalid::Invalid;
 pub use journey::Stage;

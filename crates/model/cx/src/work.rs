@@ -18,7 +18,7 @@ pub(crate) const SEGMENT_WORK: usize = 512 << 10;
 /// The units for a look at an event or a value.
 pub(crate) const ITEM_WORK: usize = 16;
 /// The units for the normal form of a byte outside ASCII.
-const UNICODE_WORK: usize = 32;
+pub(crate) const UNICODE_WORK: usize = 32;
 
 /// The normal forms of texts.
 type Forms = BTreeMap<String, Rc<Value>>;

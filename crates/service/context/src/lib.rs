@@ -36,10 +36,12 @@ pub use service::{candidates, context};
 pub use statement::{
     closing_statement, consent_statement, preference_statement, removal_statement, statement,
 };
+pub use text::inferred::{annotation_text, inferred_mark};
 pub use text::outline::{Outline, beside_thread, duration_text, product_text};
 pub use text::story_page::StoryPage;
-pub use text::timeline::{change_text, hits_text, passage_text};
+pub use text::timeline::{change_text, distinct_hits, hits_text, passage_text};
 pub use text::wording::{
-    condition_text, coverage_text, experience_rows, interval_text, measure_caveats, measure_text,
+    computed_rows, computed_trait_text, condition_text, coverage_text, experience_rows,
+    interval_text, measure_caveats, measure_text,
 };
 pub use tokens::count as count_tokens;

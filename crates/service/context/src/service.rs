@@ -1,6 +1,8 @@
 //! Reads a customer for a context.
 
+use acquaint_api::accounts::ACCOUNTS_FIELD;
 use acquaint_api::context::{CandidateBody, ContextBody, ContextFormat, ContextQuery};
+use acquaint_api::experience::COMPUTED_CONTEXT_FIELD;
 use acquaint_api::limits::{CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN};
 use acquaint_api::profiles::{LookupRequest, ProfileBody, Section};
 use acquaint_api::story::STORY_FIELD;
@@ -104,8 +106,13 @@ async fn read<S: Service>(
     key: &str,
     at: &ReadOptions,
 ) -> Result<ProfileBody, ServiceError> {
-    let fields =
-        Section::ALL.map(Section::as_str).into_iter().chain([STORY_FIELD, "measures", "stage"]);
+    let fields = Section::ALL.map(Section::as_str).into_iter().chain([
+        STORY_FIELD,
+        "measures",
+        "stage",
+        COMPUTED_CONTEXT_FIELD,
+        ACCOUNTS_FIELD,
+    ]);
     let fields = fields.map(str::to_owned).collect();
     service
         .profile(key, &ProfileQuery { fields, verbose: true, interactions: 0, at: at.clone() })

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use acquaint_access::Action;
+use acquaint_api::accounts::ACCOUNTS_FIELD;
 use acquaint_api::audit::AuditQuery;
+use acquaint_api::experience::{COMPUTED_CONTEXT_FIELD, COMPUTED_FIELD};
 use acquaint_api::limits::{
     LOOKUP_INTERACTIONS_MAX, LOOKUP_KEYS_MAX, LOOKUP_SCOPE_BYTES_MAX, PROFILE_INTERACTIONS_MAX,
     TIMELINE_PAGE_DEFAULT, TIMELINE_PAGE_MAX,
@@ -38,12 +40,29 @@ pub struct ExperienceFields {
     pub(crate) measures: bool,
     pub(crate) stage: bool,
     pub(crate) emotion: bool,
+    pub(crate) accounts: bool,
+    pub(crate) computed: ComputedFields,
+}
+
+/// The computed traits of a lookup.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum ComputedFields {
+    #[default]
+    None,
+    /// Those that are marked for the context.
+    Context,
+    All,
 }
 
 impl LookupOptions {
     /// Whether the response has the content of interactions.
     pub(crate) fn has_interactions(&self) -> bool {
         self.interactions > 0 || self.story
+    }
+
+    /// Whether the response can depend on an account.
+    pub fn reads_accounts(&self) -> bool {
+        self.experience.accounts || self.experience.segments || self.experience.stage
     }
 
     /// Whether a section is requested.
@@ -109,6 +128,11 @@ impl LookupOptions {
                 "measures" => experience.measures = true,
                 "stage" => experience.stage = true,
                 "emotion" => experience.emotion = true,
+                ACCOUNTS_FIELD => experience.accounts = true,
+                COMPUTED_FIELD => experience.computed = ComputedFields::All,
+                COMPUTED_CONTEXT_FIELD => {
+                    experience.computed = experience.computed.max(ComputedFields::Context);
+                }
                 _ => return true,
             }
             false
@@ -144,7 +168,7 @@ fn sections<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<BTreeSet<Sec
             let known = Section::ALL.map(Section::as_str).join(", ");
             let message = format!(
                 "unknown field `{name}`: expected one of {known}, {STORY_FIELD}, segments, \
-                 measures, stage, emotion"
+                 measures, stage, emotion, {COMPUTED_FIELD}, {ACCOUNTS_FIELD}"
             );
             Error::refused(ErrorCode::InvalidRequest, message)
         })

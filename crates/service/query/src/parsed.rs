@@ -18,7 +18,7 @@ use crate::Query;
 use crate::render::unwritten;
 
 /// The sections with values that senders have written.
-const SECTIONS: [&str; 4] = ["traits", "preferences", "groups", "interactions"];
+const SECTIONS: [&str; 5] = ["traits", "preferences", "groups", "computed", "interactions"];
 
 /// An object whose members are not parsed.
 type Object = BTreeMap<String, Box<RawValue>>;

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, Disclosure, Experience, Operation, Workspace, now};
+use acquaint_access::{
+    Action, Caller, Disclosure, Experience, Operation, StoredSettings, Workspace, now,
+};
 use acquaint_api::ErrorCode;
 use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
@@ -127,14 +129,17 @@ impl Segments {
         }
         let set = |known: &Experience, next: &mut ExperienceRow| {
             let segments = known.definitions.segments();
-            let after = Definitions::new(parsed.clone(), None, segments.clone());
+            let after = Definitions::new(parsed.clone(), None, segments.clone())
+                .computing(known.definitions.computed().clone());
+            after.check_stages().map_err(invalid)?;
             for (name, condition) in segments {
                 after.check(name, condition).map_err(|error| {
                     invalid(format!("the settings break the segment `{name}`: {error}"))
                 })?;
             }
             if parsed.to_json() != known.definitions.settings().to_json() {
-                next.settings = Some(settings.to_string());
+                let measures = settings.as_object().cloned().unwrap_or_default();
+                StoredSettings { measures, ..known.stored.clone() }.write(next);
                 reconfigure(known, next);
             }
             if parsed.zone() != known.definitions.settings().zone() {
@@ -243,10 +248,14 @@ fn put(
     Ok(())
 }
 
-fn check_name(name: &str, request: &SegmentRequest) -> Result<(), Error> {
+/// Whether a segment or a computed trait can have this name.
+pub(crate) fn is_name(name: &str) -> bool {
     let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
-    if !is_plain || !(1..=SEGMENT_NAME_BYTES_MAX).contains(&name.len()) || RESERVED.contains(&name)
-    {
+    is_plain && (1..=SEGMENT_NAME_BYTES_MAX).contains(&name.len())
+}
+
+fn check_name(name: &str, request: &SegmentRequest) -> Result<(), Error> {
+    if !is_name(name) || RESERVED.contains(&name) {
         return Err(invalid_segment(format!(
             "invalid name: expected 1 to {SEGMENT_NAME_BYTES_MAX} letters, digits, `_` and `-`, \
              and neither `changes` nor `preview`"
@@ -281,7 +290,7 @@ pub(crate) fn check_namespaces(
 }
 
 /// Marks a segment and its users as changed.
-fn redefine(known: &Experience, next: &mut ExperienceRow, name: &str) {
+pub(crate) fn redefine(known: &Experience, next: &mut ExperienceRow, name: &str) {
     next.evaluated = next.revision;
     for name in known.definitions.users_of(name).into_iter().chain([name]) {
         if let Some(row) = next.segments.get_mut(name) {

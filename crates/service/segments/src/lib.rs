@@ -8,6 +8,8 @@
 //!
 //! `docs/internals/segments.md` has the reasons.
 
+mod accounts;
+mod computed;
 mod definitions;
 mod evaluator;
 mod forecast;

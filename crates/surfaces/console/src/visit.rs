@@ -92,6 +92,15 @@ impl Visit {
                     ),
                 })
             }
+            (Route::SaveComputed, Ok(Session { service, viewer })) => {
+                Ok(match pages::computed::save(service, &self.fields).await {
+                    Ok(next) => response::redirect(next.as_str()),
+                    Err(error) => {
+                        let page = pages::computed::unsaved(viewer, &self.fields, &error);
+                        failed(&error, page, Some(viewer))
+                    }
+                })
+            }
             (Route::Screen(screen), Ok(session)) => {
                 let page = pages::show(screen, session, &self.fields).await;
                 page.map(|page| {

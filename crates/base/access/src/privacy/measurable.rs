@@ -3,6 +3,7 @@
 use acquaint_api::profiles::Section;
 use acquaint_cx::Data;
 use acquaint_profile::Kind;
+use acquaint_profile::reading::plain_name;
 
 use super::purpose::Purpose;
 use super::{Disclosure, Names};
@@ -47,7 +48,12 @@ impl Purpose {
                 has_interactions || all(&[Section::Seen, Section::ActiveDays, Section::Channels])
             }
             Data::Event(event) | Data::Property(event, _) => {
-                self.shows_interaction(Kind::Track, Some(event))
+                let kind = match &*plain_name(event) {
+                    "page" => Kind::Page,
+                    "screen" => Kind::Screen,
+                    _ => Kind::Track,
+                };
+                self.shows_interaction(kind, Some(event))
             }
             Data::Interactions => has_interactions,
         }

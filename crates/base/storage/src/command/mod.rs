@@ -7,6 +7,8 @@
 //! - Commands and outcomes are stored types: a newer program must read older logs.
 
 mod anchors;
+mod annotate;
+mod annotator;
 mod identity;
 mod lifecycle;
 mod registry;
@@ -16,14 +18,16 @@ pub use anchors::{
     REEMIT_STRANDS_MAX, REVOCATIONS_MAX, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, ReemitStrands,
     RevokeMessage, RevokeStatements, StrandPlace,
 };
+pub use annotate::{ANNOTATION_COMMANDS, Annotate, Original};
+pub use annotator::{AnnotatorChange, AnnotatorReport, AnnotatorRow, HistoryPass, TextCounts};
 pub use identity::{
     IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
 };
 pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
-    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, COMMANDS, CONNECTOR_COMMANDS, DeliveryChange,
-    EDITION_COMMANDS, LAYOUT_COMMANDS, NODES_MAX, RegistryCommand, RegistryOutcome, UNDO_COMMANDS,
-    WebhookReport,
+    AUDIENCE_COMMANDS, AuditLimits, AuditRecord, COMMANDS, COMPUTED_COMMANDS, CONNECTOR_COMMANDS,
+    DeliveryChange, EDITION_COMMANDS, LAYOUT_COMMANDS, NODES_MAX, RegistryCommand, RegistryOutcome,
+    TRAIT_RULE_COMMANDS, UNDO_COMMANDS, WebhookReport,
 };
 
 use crate::codec::Stored;

@@ -271,6 +271,20 @@ pub enum RegistryCommand {
         /// The new standings by profile id.
         standings: Vec<(IdentifierId, StandingsRow)>,
     },
+    /// Replaces a workspace's rules for traits.
+    SetTraitRules {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The rules.
+        rules: acquaint_profile::rollup::TraitRules,
+    },
+    /// Changes the state of a workspace's annotator.
+    ChangeAnnotator {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The change.
+        change: super::AnnotatorChange,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -336,7 +350,7 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 9;
+pub const COMMANDS: u16 = 10;
 /// The first command version with layouts.
 pub const LAYOUT_COMMANDS: u16 = 5;
 /// The first command version with the audiences of segments.
@@ -347,6 +361,10 @@ pub const EDITION_COMMANDS: u16 = 7;
 pub const UNDO_COMMANDS: u16 = 8;
 /// The first command version with connectors and vendor ids.
 pub const CONNECTOR_COMMANDS: u16 = 9;
+/// The first command version with computed traits.
+pub const COMPUTED_COMMANDS: u16 = 10;
+/// The first command version with rules for traits.
+pub const TRAIT_RULE_COMMANDS: u16 = 10;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -412,6 +430,8 @@ impl Command for RegistryCommand {
             Self::SetOptOuts { .. } => 6,
             Self::SetBackup(_) => crate::row::BackupRow::COMMANDS,
             Self::RecordAudiences { .. } => AUDIENCE_COMMANDS,
+            Self::ChangeAnnotator { .. } => super::AnnotatorRow::COMMANDS,
+            Self::SetTraitRules { .. } => TRAIT_RULE_COMMANDS,
         }
     }
 }

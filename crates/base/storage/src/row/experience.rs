@@ -20,7 +20,7 @@ pub struct ExperienceRow {
     pub configured: u32,
     /// The segments by name.
     pub segments: BTreeMap<String, SegmentRow>,
-    /// The settings as JSON.
+    /// The settings as JSON. Its member `computed_traits` has the definitions of those.
     pub settings: Option<String>,
     /// The fitted forecast as JSON.
     pub forecast: Option<String>,

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use acquaint_api::ReadOptions;
-use acquaint_api::experience::{ForecastRequest, PopulationQuery, SegmentRequest};
+use acquaint_api::experience::{
+    ComputedTraitRequest, ForecastRequest, PopulationQuery, SegmentRequest,
+};
 use acquaint_client::Client;
 
 use crate::commands::experience::text;
@@ -22,13 +24,19 @@ const MEASURES: [&str; 9] = [
     "fcr",
 ];
 /// The wait for the evaluation of all customers. After it, the tables have a note.
-const WAIT_MAX: Duration = Duration::from_secs(120);
-const PAUSE: Duration = Duration::from_millis(200);
+pub(super) const WAIT_MAX: Duration = Duration::from_secs(120);
+pub(super) const PAUSE: Duration = Duration::from_millis(200);
 
-/// Defines the segments, unless the store has some, which the user may have changed.
+/// Defines the computed traits and the segments, unless the store has segments. The user may then
+/// have changed both.
 pub(super) async fn define(client: &Client) -> anyhow::Result<()> {
     let known = client.segments(&ReadOptions::default()).await?.segments;
     if known.iter().all(|segment| segment.version == 0) {
+        let traits: BTreeMap<String, ComputedTraitRequest> =
+            serde_json::from_str(include_str!("computed.json"))?;
+        for (name, request) in traits {
+            client.put_computed_trait(&name, &request).await?;
+        }
         let all: BTreeMap<String, SegmentRequest> =
             serde_json::from_str(include_str!("segments.json"))?;
         for (name, request) in all {

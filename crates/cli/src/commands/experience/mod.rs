@@ -1,6 +1,7 @@
 //! The commands on the experience of customers. `acquaint experience` itself has the comments of
 //! detractors, the settings and the forecast.
 
+pub(super) mod computed;
 pub(super) mod measure;
 pub(super) mod segment;
 pub(super) mod text;

@@ -5,6 +5,7 @@
 //! - Every leaf compares the values of one source.
 
 mod comparison;
+mod computed;
 mod events;
 mod named;
 mod parse;
@@ -15,6 +16,8 @@ use acquaint_profile::Currency;
 use serde_json::Value as Json;
 
 pub(crate) use comparison::{Comparison, Test};
+pub use computed::ComputedTrait;
+pub(crate) use computed::Operator;
 pub(crate) use events::{Events, Name, Take};
 pub(crate) use named::Named;
 pub use named::customer_measures;
@@ -68,9 +71,18 @@ pub(crate) enum Source {
     Measure(Named, Option<Currency>, &'static [Data]),
     Stage,
     Segment(String),
+    Computed(String),
 }
 
 impl Condition {
+    /// The computed traits that it names.
+    pub fn computed(&self) -> impl Iterator<Item = &str> {
+        self.leaves.iter().filter_map(|leaf| match &leaf.source {
+            Source::Computed(name) => Some(name.as_str()),
+            _ => None,
+        })
+    }
+
     /// The segments that it names.
     pub fn segments(&self) -> impl Iterator<Item = &str> {
         self.leaves.iter().filter_map(|leaf| match &leaf.source {

@@ -33,6 +33,7 @@ const KINDS: &[&str] = &[
     "stage",
     "emotion",
     "in_segment",
+    "computed",
     "channel",
 ];
 /// The fields that are neither a kind nor an operator.
@@ -114,6 +115,7 @@ fn leaf(kind: &str, head: &Cursor<'_>, at: &Cursor<'_>) -> Result<(Source, Compa
             (Source::Preference { topic, scope }, compared(&["scope"], Type::Any)?)
         }
         "identifier" => (Source::Identifier(head.name()?), compared(&[], Type::Text)?),
+        "computed" => (Source::Computed(head.name()?), compared(&[], Type::Any)?),
         "consent" => (Source::Consent(head.name()?), flag()?),
         "in_segment" => (Source::Segment(head.name()?), flag()?),
         "stage" => (Source::Stage, flag().and(Comparison::parse(head, Type::Text))?),

@@ -53,7 +53,7 @@ impl Leaf {
             Source::Channel(..) => vec![Data::Activity, Data::Interactions],
             Source::Emotion(..) => vec![Data::Sentiment, Data::Interactions, Data::Texts],
             Source::Measure(.., data) => data.to_vec(),
-            Source::Stage | Source::Segment(_) => Vec::new(),
+            Source::Stage | Source::Segment(_) | Source::Computed(_) => Vec::new(),
             Source::Events(events) => {
                 let event = || events.name.written.clone();
                 let mut data = vec![Data::Event(event())];

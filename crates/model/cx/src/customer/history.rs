@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_profile::reading::{Reading, Role};
+use acquaint_profile::reading::{Reading, Role, plain_name};
 use acquaint_profile::{Flags, Kind};
 
 use super::Event;
+use super::questionnaire::Questionnaire;
 use crate::Definitions;
+use crate::account::Memberships;
 use crate::condition::Paths;
 
 /// The routine events that a history keeps of servers, and as many of public keys.
@@ -23,6 +25,8 @@ pub struct History {
     pub truncated: bool,
     /// Whether the customer has only ids of browsers and devices.
     pub is_anonymous: bool,
+    /// The accounts, if a condition reads them.
+    pub accounts: Memberships,
     /// The paths of the properties in the events that a preview is about.
     pub(crate) properties: Paths,
 }
@@ -36,6 +40,9 @@ impl History {
             return;
         }
         let is_routine = sent.role == Role::Routine;
+        if definitions.is_narrow && is_routine && !is_watched(sent, definitions) {
+            return;
+        }
         let shelf = self.shelves.entry((is_routine, sent.is_public())).or_default();
         let event = Event::of(sent, shown, definitions);
         if event
@@ -61,4 +68,13 @@ impl History {
     pub(super) fn events(&self) -> impl Iterator<Item = &Event> {
         self.shelves.values().flatten()
     }
+}
+
+/// Whether definitions read a routine event. A sent survey decides which answers count.
+fn is_watched(sent: &Reading<'_>, definitions: &Definitions) -> bool {
+    let has = |name: &str| definitions.watched.contains_key(name);
+    has(&sent.event)
+        || has(sent.interaction.kind.as_str())
+        || sent.interaction.tracked_event().is_some_and(|given| has(&plain_name(given)))
+        || Questionnaire::of(sent).is_some()
 }

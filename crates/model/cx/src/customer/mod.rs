@@ -49,6 +49,8 @@ pub struct Customer<'a> {
     /// The starts of the days with a visit.
     pub(crate) active_days: Vec<Timestamp>,
     pub(crate) cancellations: Vec<Timestamp>,
+    /// The times of the words from which a model has inferred that the customer means to leave.
+    pub(crate) leavings: Vec<Timestamp>,
     pub(crate) purchases: Vec<Purchase>,
     /// The totals of the profile, which also cover orders that the history lacks.
     pub(crate) totals: Totals,
@@ -115,6 +117,11 @@ impl<'a> Customer<'a> {
                 .filter(|one| one.is_cancellation)
                 .map(|one| one.time)
                 .collect(),
+            leavings: events
+                .iter()
+                .filter(|one| one.inferred.is_leaving)
+                .map(|one| one.time)
+                .collect(),
             events,
             active_days: events::active_days(profile, history, definitions.settings.zone()),
             purchases: Vec::new(),
@@ -126,6 +133,9 @@ impl<'a> Customer<'a> {
             history,
         };
         customer.purchases = customer.find_purchases();
+        if definitions.is_narrow {
+            return customer;
+        }
         customer.cases = customer.find_cases();
         customer.frictions = customer.find_frictions();
         customer.signals = customer.find_signals();

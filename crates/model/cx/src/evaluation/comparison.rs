@@ -82,7 +82,7 @@ pub(super) fn is_blank(value: &Value) -> bool {
 }
 
 /// A text, or the spelling of a number or a flag.
-fn spelled(value: &Value) -> Option<Cow<'_, str>> {
+pub(super) fn spelled(value: &Value) -> Option<Cow<'_, str>> {
     match value {
         Value::String(text) | Value::Decimal(text) => Some(text.into()),
         Value::Int(number) => Some(number.to_string().into()),

@@ -41,6 +41,7 @@ enum Field<'c> {
     Trait(&'c Leaf, &'c Path),
     Group(&'c Leaf, &'c Path),
     Preference(&'c Leaf, &'c str),
+    Computed(&'c Leaf, &'c str),
     Consent(&'c str),
     Channel(&'c str),
     Emotion(&'c str),
@@ -103,6 +104,7 @@ impl<'c> Field<'c> {
             Source::Trait(path) => vec![Self::Trait(leaf, path)],
             Source::Group(path) => vec![Self::Group(leaf, path)],
             Source::Preference { topic, .. } => vec![Self::Preference(leaf, topic)],
+            Source::Computed(name) => vec![Self::Computed(leaf, name)],
             Source::Consent(purpose) => vec![Self::Consent(purpose)],
             Source::Channel(name, _) => vec![Self::Channel(name)],
             Source::Emotion(label, _) => vec![Self::Emotion(label)],
@@ -128,6 +130,7 @@ impl<'c> Field<'c> {
             Self::Trait(_, path) => ("trait", &path.0),
             Self::Group(_, path) => ("group trait", &path.0),
             Self::Preference(_, topic) => ("preference", topic),
+            Self::Computed(_, name) => ("computed trait", name),
             Self::Consent(purpose) => ("consent", purpose),
             Self::Channel(name) => ("channel", name),
             Self::Emotion(label) => ("emotion", label),
@@ -146,9 +149,10 @@ impl<'c> Field<'c> {
             given().count()
         };
         match self {
-            Self::Trait(leaf, _) | Self::Group(leaf, _) | Self::Preference(leaf, _) => {
-                count(&moment.observe(leaf).values, &leaf.test) > 0
-            }
+            Self::Trait(leaf, _)
+            | Self::Group(leaf, _)
+            | Self::Preference(leaf, _)
+            | Self::Computed(leaf, _) => count(&moment.observe(leaf).values, &leaf.test) > 0,
             Self::Consent(purpose) => {
                 customer.profile.consents().any(|held| held.subject == purpose)
             }
@@ -171,13 +175,14 @@ impl<'c> Field<'c> {
         match self {
             Self::Trait(..) => profile.traits().for_each(|(name, one)| known.add(name, &one.value)),
             Self::Group(..) => {
-                let traits = profile.groups().flat_map(|(_, one)| one.value.iter());
-                traits.for_each(|(name, value)| known.add(name, &value));
+                customer.group_traits().for_each(|(name, value)| known.add(name, &value));
             }
             Self::Preference(..) => {
                 let held = profile.preferences(moment.at);
                 held.iter().for_each(|held| known.add_name(&held.subject.topic));
             }
+            // The check of the condition has refused an unknown name.
+            Self::Computed(..) => {}
             Self::Consent(_) => profile.consents().for_each(|held| known.add_name(held.subject)),
             Self::Channel(_) => events.for_each(|event| known.add_name(&event.place.channel)),
             Self::Emotion(_) => {

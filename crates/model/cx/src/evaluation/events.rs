@@ -13,10 +13,7 @@ use crate::{Moment, Number};
 
 impl Events {
     pub(super) fn observe(&self, moment: &Moment<'_>) -> Observed {
-        let mut events = moment.events(&self.name.plain, self.within);
-        if let Some(span) = self.not_within {
-            events = moment.split(events, span, |event| event.time).0;
-        }
+        let events = self.in_window(moment);
         let is_counted =
             self.takes_any() && self.take == Take::Count && self.before.or(self.after).is_none();
         if !is_counted && !moment.work.pay(events.len() * ITEM_WORK) {
@@ -49,6 +46,21 @@ impl Events {
         };
         let latest = || moment.events(&self.name.plain, None).last().copied();
         Observed::of(Some(value), last.or_else(latest).map(|event| event.time))
+    }
+
+    /// The selected events, oldest first, if the budget of work allows to find them.
+    pub(super) fn selected<'a>(&self, moment: &Moment<'a>) -> Vec<&'a Event> {
+        let events = self.in_window(moment);
+        if !moment.work.pay(events.len() * ITEM_WORK) {
+            return Vec::new();
+        }
+        let takes_all = self.takes_any() && self.before.or(self.after).is_none();
+        events.iter().copied().filter(|event| takes_all || self.selects(event, moment)).collect()
+    }
+
+    fn in_window<'a>(&self, moment: &Moment<'a>) -> &'a [&'a Event] {
+        let events = moment.events(&self.name.plain, self.within);
+        self.not_within.map_or(events, |span| moment.split(events, span, |event| event.time).0)
     }
 
     fn count(&self, events: &[&Event], moment: &Moment<'_>) -> u64 {

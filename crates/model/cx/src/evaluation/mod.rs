@@ -1,6 +1,7 @@
 //! Evaluates and explains conditions.
 
 mod comparison;
+mod computed;
 mod coverage;
 mod events;
 
@@ -8,6 +9,7 @@ use acquaint_profile::rollup::folded_name;
 use acquaint_profile::{Timestamp, Value};
 use serde_json::Value as Json;
 
+pub use computed::Computed;
 pub use coverage::{Coverage, FieldCoverage};
 
 use crate::Moment;
@@ -40,6 +42,8 @@ pub struct Finding {
     pub value: Json,
     /// The time of the latest message behind the value.
     pub since: Option<Timestamp>,
+    /// Whether the value rests on an inferred one.
+    pub is_inferred: bool,
 }
 
 /// The values of a source.
@@ -124,7 +128,8 @@ impl Moment<'_> {
                 several => several.iter().map(Value::to_json).collect(),
             };
             let (pointer, condition) = (leaf.pointer.clone(), leaf.json.clone());
-            Finding { pointer, condition, holds, decides: false, value, since }
+            let is_inferred = !values.is_empty() && self.is_inferred(&leaf.source);
+            Finding { pointer, condition, holds, decides: false, value, since, is_inferred }
         }));
         let holds = condition.root.holds(&|index| leaves[index].holds);
         condition.root.mark(holds, &mut leaves);
@@ -147,9 +152,7 @@ impl Moment<'_> {
                 let named = profile.traits().find(|(name, _)| *name == path.head());
                 named.map_or(0, |(_, entry)| entry.value.size_bytes())
             }
-            Source::Group(_) => {
-                profile.groups().map(|(_, one)| Value::Map(one.value.clone()).size_bytes()).sum()
-            }
+            Source::Group(path) => self.customer.group_bytes(path),
             Source::Measure(Named::Orders | Named::DaysSinceOrder | Named::Cancelled, ..) => 0,
             Source::Measure(Named::WaitingCases, ..) => self.customer.cases.len() * ITEM_WORK / 4,
             Source::Channel(..) | Source::Emotion(..) | Source::Measure(..) => {
@@ -168,12 +171,7 @@ impl Moment<'_> {
                 let named = profile.traits().find(|(name, _)| *name == path.head());
                 self.stated(named.map(|(_, entry)| (entry.time, path.below(&entry.value))))
             }
-            Source::Group(path) => {
-                self.stated(profile.groups().map(|(id, entry)| match &*path.0 {
-                    "id" => (entry.time, vec![text(id)]),
-                    _ => (entry.time, path.within(&Value::Map(entry.value.clone()))),
-                }))
-            }
+            Source::Group(path) => self.stated(customer.group_values(path)),
             Source::Preference { topic, scope } => self.preference(topic, scope.as_deref()),
             Source::Identifier(namespace) => {
                 let own = customer.identifiers.iter();
@@ -190,6 +188,11 @@ impl Moment<'_> {
                 flag(is_granted, entry.map(|entry| entry.time))
             }
             Source::Events(events) => events.observe(self),
+            Source::Computed(name) => {
+                let definition = customer.definitions.computed().get(name);
+                let computed = definition.map(|one| one.evaluate(self)).unwrap_or_default();
+                Observed::of(computed.value, computed.since)
+            }
             Source::Seen(None) => flag(self.first_seen().is_some(), self.first_seen()),
             Source::Seen(Some(span)) => {
                 let last = self.last_seen();

@@ -1,10 +1,14 @@
 //! The measures that no other fact has, in one line: stage, risk, friction and expected value.
+//! Each computed trait has a line of its own.
 
-use acquaint_api::experience::{CustomerMeasuresBody, PointsBody};
+use acquaint_api::experience::{
+    COMPUTED_FIELD, CustomerMeasuresBody, PointsBody, PointsReasonBody,
+};
 use acquaint_api::profiles::ProfileBody;
 
 use super::line::Line;
-use super::{Fact, counted, named_channel};
+use super::{Fact, counted, named_channel, value_text, words_of};
+use crate::inferred_mark;
 use crate::section::Section;
 use crate::text::wording::is_risk_unknown;
 
@@ -12,6 +16,8 @@ use crate::text::wording::is_risk_unknown;
 const TRUNCATED: &str = "experience";
 /// The categories in a card.
 const CATEGORIES_MAX: usize = 3;
+/// The weight of a computed trait. An operator has chosen it, so it comes before sent traits.
+const COMPUTED_WEIGHT: u64 = 400;
 
 pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
     let measures = profile.measures.as_ref()?;
@@ -34,11 +40,22 @@ pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
     Some(line.fact(Section::Measures).weighing(weight.into()))
 }
 
+/// The computed traits that have a value.
+pub(super) fn computed(profile: &ProfileBody) -> impl Iterator<Item = Fact> {
+    let is_partial = profile.truncated.iter().any(|part| part == COMPUTED_FIELD);
+    let origin = if is_partial { "computed from a part of the activity" } else { "computed" };
+    profile.computed.iter().flatten().filter_map(move |(name, value)| {
+        let text = format!("{}: {} ({origin})", words_of(name), value_text(value)?);
+        Some(Fact::new(Section::Traits, text).weighing(COMPUTED_WEIGHT))
+    })
+}
+
 fn add_details(measures: &CustomerMeasuresBody, line: &mut Line) {
     line.detail("; ", is_risk_unknown(measures).then_some("risk of leaving unknown"));
     line.detail("; trouble from ", measures.friction.as_ref().filter(|own| own.score > 0).map(why));
     let bad = measures.bad_experiences.as_ref().map_or(0, Vec::len) as u64;
-    line.detail("; ", (bad > 0).then(|| counted(bad, "bad experience") + " in 90 days"));
+    let mark = inferred_mark(measures.bad_experiences.iter().flatten().any(|one| one.inferred));
+    line.detail("; ", (bad > 0).then(|| counted(bad, "bad experience") + " in 90 days" + mark));
     line.detail("; mostly on ", measures.preferred_channel.as_deref().and_then(named_channel));
     let repeated = measures.categories.iter().filter(|category| category.count > 1);
     let names = Vec::from_iter(repeated.take(CATEGORIES_MAX).map(|one| one.name.as_str()));
@@ -46,14 +63,17 @@ fn add_details(measures: &CustomerMeasuresBody, line: &mut Line) {
 }
 
 fn why(points: &PointsBody) -> String {
-    Vec::from_iter(points.reasons.iter().map(|reason| plain_reason(&reason.says))).join(", ")
+    Vec::from_iter(points.reasons.iter().map(plain_reason)).join(", ")
 }
 
 /// A reason without the terms of an analyst.
-fn plain_reason(says: &str) -> String {
+fn plain_reason(reason: &PointsReasonBody) -> String {
+    let says = reason.says.as_str();
     match says {
         "NPS detractor" => "would not recommend".to_owned(),
-        _ if says.starts_with("friction ") => "recent trouble".to_owned(),
+        _ if says.starts_with("friction ") => {
+            "recent trouble".to_owned() + inferred_mark(reason.inferred)
+        }
         _ => says.replace("CSAT", "satisfaction").replace("csat", "satisfaction"),
     }
 }

@@ -1,5 +1,6 @@
 //! The facts of a profile, each a line of a card.
 
+mod accounts;
 mod contacts;
 mod customer;
 mod events;
@@ -94,9 +95,11 @@ impl Fact {
 pub(crate) fn facts(profile: &ProfileBody, now: Timestamp) -> Vec<Fact> {
     let mut facts = Vec::new();
     customer::add(profile, now, &mut facts);
+    accounts::add(profile, now, &mut facts);
     statements::add(profile, &mut facts);
     feelings::add(profile, now, &mut facts);
     facts.extend(measures::fact(profile));
+    facts.extend(measures::computed(profile));
     if let Some(story) = &profile.story {
         matters::add(&story.matters, now, &mut facts);
         orders::add(&story.orders, now, &mut facts);

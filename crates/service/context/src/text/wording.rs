@@ -1,16 +1,18 @@
 //! Measures and conditions in words, the same on a page and on a terminal.
 
 use acquaint_api::experience::{
-    CustomerMeasuresBody, EmotionBody, FieldCoverageBody, IntervalBody, MeasureBody, PointsBody,
+    ComputedTraitBody, CustomerMeasuresBody, EmotionBody, FieldCoverageBody, IntervalBody,
+    MeasureBody, PointsBody,
 };
 use acquaint_api::profiles::ProfileBody;
 use serde_json::{Map, Number, Value};
 
 use crate::duration_text;
-use crate::facts::counted;
+use crate::facts::{counted, value_text};
+use crate::inferred_mark;
 
 /// The fields that name the kind of a single condition.
-const KINDS: [&str; 15] = [
+const KINDS: [&str; 16] = [
     "measure",
     "trait",
     "preference",
@@ -26,6 +28,7 @@ const KINDS: [&str; 15] = [
     "stage",
     "emotion",
     "in_segment",
+    "computed",
 ];
 
 /// A value of a measure, or of one of its groups, with its unit.
@@ -96,6 +99,21 @@ pub fn condition_text(condition: &Value) -> String {
     }
 }
 
+/// A computed trait, such as `most frequent category of "Product Viewed" within 90d`.
+pub fn computed_trait_text(definition: &ComputedTraitBody) -> String {
+    let mut words = vec![definition.op.replace('_', " ")];
+    words.extend(definition.limit.map(|limit| limit.to_string()));
+    words.extend(definition.property.clone());
+    let events = condition_text(&definition.of);
+    format!("{} of {}", words.join(" "), events.trim_start_matches("did "))
+}
+
+/// The names and values of the computed traits of a customer, without those that have none.
+pub fn computed_rows(profile: &ProfileBody) -> Vec<(&str, String)> {
+    let all = profile.computed.iter().flatten();
+    all.filter_map(|(name, value)| Some((name.as_str(), value_text(value)?))).collect()
+}
+
 fn fields_text(fields: &Map<String, Value>) -> String {
     let mut fields = Vec::from_iter(fields);
     fields.sort_by_key(|(name, _)| (!KINDS.contains(&name.as_str()), *name != "channel"));
@@ -120,8 +138,16 @@ pub fn experience_rows(profile: &ProfileBody) -> Vec<(&'static str, String, Vec<
         rows.feelings(measures);
         rows.habits(measures);
     }
-    if let Some(EmotionBody { last, trend, peak_end, label, .. }) = &profile.emotion {
-        let details = [named("trend", trend), named("peak–end", peak_end), label.clone()];
+    if let Some(emotion) = &profile.emotion {
+        let EmotionBody { n, last, trend, peak_end, label, inferred, inferred_labels, .. } =
+            emotion;
+        let details = [
+            named("trend", trend),
+            named("peak–end", peak_end),
+            label.clone(),
+            inferred.map(|count| format!("inferred scores: {count} of {n}")),
+            inferred_labels.map(|count| format!("inferred labels: {count}")),
+        ];
         let value = last.as_ref().map(|last| format!("{last} (-1 to 1)"));
         rows.add("emotion", value.or(label.as_ref().map(|_| "no score".into())), details);
     }
@@ -151,8 +177,10 @@ impl Rows {
             self.add(label, Some(format!("{score} of 100")), reasons);
         }
         let bad = measures.bad_experiences.as_deref().unwrap_or_default();
-        let causes =
-            bad.iter().map(|one| format!("{} {}", day(&one.time), one.cause.replace('_', " ")));
+        let causes = bad.iter().map(|one| {
+            format!("{} {}", day(&one.time), one.cause.replace('_', " "))
+                + inferred_mark(one.inferred)
+        });
         self.add(
             "bad experiences",
             (!bad.is_empty()).then(|| format!("{} in 90 days", bad.len())),

@@ -1,9 +1,10 @@
-//! The use cases of segments and measures.
+//! The use cases of computed traits, segments and measures.
 
 use acquaint_api::experience::{
-    CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
-    MeasureQuery, MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody,
-    PopulationQuery, SegmentBody, SegmentRequest, SegmentsBody,
+    CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody, ExperienceBody,
+    ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery, MeasuresBody,
+    MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery, SegmentBody,
+    SegmentRequest, SegmentsBody,
 };
 use acquaint_replica::ReadGuarantee;
 use serde_json::Value;
@@ -13,6 +14,20 @@ use super::authorized::{Reading, Running};
 use super::scopes::{Admin, ProfilesRead};
 
 impl Authorized<ProfilesRead> {
+    /// All computed traits.
+    pub fn computed_traits<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, ComputedTraitsBody> {
+        self.read(at, self.node.segments.computed_traits(&self.caller))
+    }
+
+    /// One computed trait.
+    pub fn computed_trait<'a>(
+        &'a self,
+        name: &'a str,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, ComputedTraitBody> {
+        self.read(at, self.node.segments.computed_trait(&self.caller, name))
+    }
+
     /// All segments, with their sizes.
     pub fn segments<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, SegmentsBody> {
         self.read(at, self.node.segments.segments(&self.caller))
@@ -54,7 +69,8 @@ impl Authorized<ProfilesRead> {
         name: &'a str,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, MembershipBody> {
-        self.read(at, self.node.segments.explain_membership(&self.caller, key, name))
+        let keys = Vec::from_iter(key.parse().ok());
+        self.read_members(keys, at, self.node.segments.explain_membership(&self.caller, key, name))
     }
 
     /// All measures of a population.
@@ -111,6 +127,20 @@ impl Authorized<ProfilesRead> {
 }
 
 impl Authorized<Admin> {
+    /// Stores a computed trait.
+    pub fn put_computed_trait<'a>(
+        &'a self,
+        name: &'a str,
+        request: &'a ComputedTraitRequest,
+    ) -> Running<'a, ComputedTraitBody> {
+        Box::pin(self.node.segments.put_computed_trait(&self.caller, name, request))
+    }
+
+    /// Deletes a computed trait.
+    pub fn delete_computed_trait<'a>(&'a self, name: &'a str) -> Running<'a, ()> {
+        Box::pin(self.node.segments.delete_computed_trait(&self.caller, name))
+    }
+
     /// Stores a segment.
     pub fn put_segment<'a>(
         &'a self,

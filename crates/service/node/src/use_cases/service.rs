@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use acquaint_access::Caller;
+use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, NewWebhookBody, WebhookSecretBody, WebhooksBody,
@@ -118,6 +119,10 @@ impl Service for NodeService {
         Export transitions(query: &cx::TransitionsQuery) -> cx::TransitionsBody;
         FactsRead preview_fact(statement: &FactStatement) -> PreviewBody;
         FactsRead duplicates(query: &DuplicatesQuery) -> DuplicatesBody;
+        ProfilesRead computed_traits() -> cx::ComputedTraitsBody;
+        ProfilesRead computed_trait(name: &str) -> cx::ComputedTraitBody;
+        ProfilesRead accounts(query: &AccountsQuery) -> AccountsBody;
+        ProfilesRead account(id: &str, query: &AccountQuery) -> AccountBody;
         ProfilesRead segments() -> cx::SegmentsBody;
         ProfilesRead segment(name: &str) -> cx::SegmentBody;
         ProfilesRead preview_segment(request: &cx::SegmentRequest) -> cx::MembersBody;
@@ -132,6 +137,9 @@ impl Service for NodeService {
     }
 
     calls! {
+        Admin put_computed_trait(name: &str, request: &cx::ComputedTraitRequest)
+            -> cx::ComputedTraitBody;
+        Admin delete_computed_trait(name: &str) -> ();
         Admin put_segment(name: &str, request: &cx::SegmentRequest) -> cx::SegmentBody;
         Admin delete_segment(name: &str) -> ();
         Admin set_experience(request: &serde_json::Value) -> cx::ExperienceBody;

@@ -1,4 +1,4 @@
-//! The traits of a customer with its segments as audiences, and its groups as links.
+//! The traits of a customer with its computed traits and audiences.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,17 +7,14 @@ use acquaint_access::{Caller, Disclosure, now};
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::WithheldBody;
 use acquaint_error::Error;
-use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use serde_json::value::RawValue;
 
-use super::{Answer, PAGE_MAX, Parameters, invalid, names};
+use super::{Answer, Parameters, invalid, names};
 use crate::{LookupOptions, Query, parsed};
 
-const TRAITS_DEFAULT: usize = 10;
-const TRAITS_MAX: usize = 200;
-const LINKS_DEFAULT: usize = 20;
+pub(super) const TRAITS_DEFAULT: usize = 10;
+pub(super) const TRAITS_MAX: usize = 200;
 
 /// A verbose lookup, whose values stay text.
 #[derive(Default, Deserialize)]
@@ -25,7 +22,8 @@ const LINKS_DEFAULT: usize = 20;
 struct Profile<'a> {
     #[serde(borrow)]
     traits: BTreeMap<String, Trait<'a>>,
-    groups: BTreeMap<String, IgnoredAny>,
+    #[serde(borrow)]
+    computed: BTreeMap<String, Option<&'a RawValue>>,
     /// Absent if the customer has not given the consent that the caller needs.
     segments: Option<BTreeSet<String>>,
     withheld: Vec<WithheldBody>,
@@ -50,26 +48,34 @@ pub(super) async fn traits(
 ) -> Result<Answer, Error> {
     let included: BTreeSet<String> = names(&asked.include);
     let limit = asked.limit(TRAITS_DEFAULT.max(included.len()), TRAITS_MAX)?;
-    let is_verbose = match asked.verbose.to_lowercase().as_str() {
-        "true" | "1" => true,
-        "false" | "0" | "" => false,
-        _ => return Err(invalid("verbose", "true or false")),
-    };
-    let mut audiences = match asked.class.as_str() {
-        "" | "audience" => audiences(query, caller)?,
-        "computed_trait" => Vec::new(),
+    let is_verbose = asked.is_verbose()?;
+    let (mut audiences, mut defined) = match asked.class.as_str() {
+        "" => (audiences(query, caller)?, computed_names(query, caller)?),
+        "audience" => (audiences(query, caller)?, Vec::new()),
+        "computed_trait" => (Vec::new(), computed_names(query, caller)?),
         _ => return Err(invalid("class", "audience or computed_trait")),
     };
     audiences.retain(|(name, _)| included.is_empty() || included.contains(name));
-    let fields =
-        [asked.class.is_empty().then_some("traits"), audiences.first().map(|_| "segments")];
+    defined.retain(|name| included.is_empty() || included.contains(name));
+    let fields = [
+        asked.class.is_empty().then_some("traits"),
+        audiences.first().map(|_| "segments"),
+        defined.first().map(|_| "computed"),
+    ];
     let options = LookupOptions::new(Some(fields.into_iter().flatten()), true, 0)?;
     let json = query.lookup(caller, key, &options).await?;
-    let Profile { mut traits, segments, withheld, truncated, .. } = parsed::body(&json)?;
+    let Profile { mut traits, computed, segments, withheld, truncated } = parsed::body(&json)?;
     if !included.is_empty() {
         traits = select(&traits, included);
     }
     let time = now().to_string();
+    for name in defined {
+        // A sent trait never stands in for a computed one that is hidden or has no value.
+        traits.remove(&name);
+        if let Some(value) = computed.get(&name).copied().flatten() {
+            traits.insert(name, Trait { value, source: "computed".into(), time: time.clone() });
+        }
+    }
     for (name, is_visible) in audiences {
         // Anyone with a write key can send a trait with the name of an audience.
         traits.remove(&name);
@@ -86,6 +92,11 @@ pub(super) async fn traits(
         Answer::new("traits", &values, Some(cursor), withheld)?
     };
     Ok(Answer { truncated, ..answer })
+}
+
+fn computed_names(query: &Query, caller: &Caller) -> Result<Vec<String>, Error> {
+    let workspace = query.local.workspace(caller.workspace)?;
+    Ok(workspace.experience.definitions.computed().keys().cloned().collect())
 }
 
 /// The enabled segments, and whether the caller may see each.
@@ -108,7 +119,7 @@ fn select<'a>(
     names.into_iter().filter_map(with_trait).collect()
 }
 
-fn camel_case(name: &str) -> String {
+pub(super) fn camel_case(name: &str) -> String {
     let mut words = name.split('_');
     let mut joined = words.next().unwrap_or_default().to_owned();
     for mut letters in words.map(str::chars) {
@@ -116,23 +127,4 @@ fn camel_case(name: &str) -> String {
         joined.extend(letters);
     }
     joined
-}
-
-pub(super) async fn links(
-    query: &Arc<Query>,
-    caller: &Caller,
-    key: &ProfileKey,
-    asked: &Parameters,
-) -> Result<Answer, Error> {
-    let limit = asked.limit(LINKS_DEFAULT, PAGE_MAX)?;
-    let json = query.lookup(caller, key, &LookupOptions::new(Some(["groups"]), false, 0)?).await?;
-    let Profile { groups, withheld, truncated, .. } = parsed::body(&json)?;
-    let (page, cursor) = asked.page(groups, limit);
-    let link = |(id, _)| {
-        let id =
-            json!({"id": id, "type": "group_id", "collection": "accounts", "encoding": "none"});
-        json!({"to_collection": "accounts", "external_ids": [id]})
-    };
-    let links: Vec<_> = page.into_iter().map(link).collect();
-    Ok(Answer { truncated, ..Answer::new("data", &links, Some(cursor), withheld)? })
 }

@@ -14,8 +14,9 @@ use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
 
+use super::accounts::OwnAccounts;
+use super::computed::ComputedJson;
 use super::profile::ExperienceJson;
-use crate::options::ExperienceFields;
 use crate::{Depth, Folded, LookupOptions, ReadContext};
 
 /// The data that friction, bad experiences and risk read.
@@ -32,7 +33,16 @@ impl ExperienceJson {
         at: Timestamp,
     ) -> Result<Self, Error> {
         let (mut json, asked) = (Self::default(), options.experience);
-        if asked == ExperienceFields::default() {
+        let computed = ComputedJson::of(context, disclosed, view, folded, asked.computed, at)?;
+        json.computed = computed.values;
+        json.is_computed_truncated = computed.is_truncated;
+        json.withheld.extend(computed.withheld);
+        json.valid_until = computed.valid_until;
+        if asked.accounts {
+            json.accounts = OwnAccounts::of(context, disclosed, view, folded)?;
+            json.withheld.extend(json.accounts.withheld.take());
+        }
+        if !(asked.segments || asked.measures || asked.stage || asked.emotion) {
             return Ok(json);
         }
         let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
@@ -73,7 +83,7 @@ impl ExperienceJson {
             json.measures = asked.measures.then(|| measures(&all, disclosure, disclosed));
         }
         json.is_truncated = customer.is_truncated() || moment.is_over_budget();
-        json.valid_until = moment.next_change();
+        json.valid_until = json.valid_until.into_iter().chain(moment.next_change()).min();
         Ok(json)
     }
 }
@@ -128,10 +138,11 @@ fn measures(
         body.counts = counts.map(|(name, count)| (name.to_owned(), count)).into();
     }
     if disclosure.shows_data(&MEASURED_DATA) {
-        let bad = all
-            .bad_experiences
-            .iter()
-            .map(|bad| BadExperienceBody { time: bad.time.to_string(), cause: bad.cause.into() });
+        let bad = all.bad_experiences.iter().map(|bad| BadExperienceBody {
+            time: bad.time.to_string(),
+            cause: bad.cause.into(),
+            inferred: bad.is_inferred,
+        });
         body.bad_experiences = Some(bad.collect());
         (body.friction, body.risk) = (Some(points(&all.friction)), all.risk.as_ref().map(points));
     }
@@ -152,6 +163,7 @@ fn points(points: &Points) -> PointsBody {
         name: reason.name.into(),
         points: reason.points,
         says: reason.says.clone(),
+        inferred: reason.is_inferred,
     });
     PointsBody { score: points.score, reasons: reasons.collect() }
 }
@@ -167,6 +179,8 @@ fn emotion(emotion: &Emotion, disclosed: &Disclosed<'_>) -> EmotionBody {
         peak_end: emotion.peak_end.and_then(json_number),
         label: emotion.label.as_ref().map(|label| disclosed.text(label).into_owned()),
         labels: counts(&emotion.labels, disclosed),
+        inferred: Some(emotion.inferred).filter(|count| *count > 0),
+        inferred_labels: Some(emotion.inferred_labels).filter(|count| *count > 0),
     }
 }
 

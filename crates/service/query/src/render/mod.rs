@@ -4,20 +4,25 @@
 //! - A renderer needs to know what the caller may see: a
 //!   [`Disclosed`](acquaint_access::Disclosed) customer.
 
+pub(crate) mod accounts;
+mod computed;
 pub(crate) mod event_names;
 pub(crate) mod experience;
 mod identifiers;
 mod interaction;
+mod name;
 pub mod notes;
 mod profile;
 mod statements;
 pub(crate) mod story;
+pub(crate) mod trait_rules;
 
 use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 
 pub(crate) use identifiers::identifiers;
-pub(crate) use interaction::{exported, interaction, traits};
+pub(crate) use interaction::{exported, interaction, stored_interaction, traits};
+pub use name::customer_name;
 pub(crate) use profile::{ExperienceJson, ProfileJson, ProfileLine};
 
 /// The text of a profile id.

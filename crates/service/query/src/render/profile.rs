@@ -16,6 +16,7 @@ use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::value::RawValue;
 
+use super::accounts::OwnAccounts;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
 use crate::context::ReadContext;
@@ -50,6 +51,9 @@ pub(crate) struct ExperienceJson {
     pub(super) measures: Option<CustomerMeasuresBody>,
     pub(super) stage: Option<StageBody>,
     pub(super) emotion: Option<EmotionBody>,
+    pub(super) computed: Option<serde_json::Map<String, serde_json::Value>>,
+    pub(super) is_computed_truncated: bool,
+    pub(super) accounts: OwnAccounts,
     pub(crate) withheld: Vec<WithheldBody>,
     pub(crate) is_truncated: bool,
     pub(crate) valid_until: Option<Timestamp>,
@@ -60,7 +64,8 @@ impl ExperienceJson {
         self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
         self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
         self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
-        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))
+        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))?;
+        self.computed.iter().try_for_each(|value| map.serialize_entry("computed", value))
     }
 }
 
@@ -89,6 +94,8 @@ impl ProfileJson<'_> {
         if self.experience.is_truncated {
             parts.push("experience");
         }
+        parts.extend(self.experience.is_computed_truncated.then_some("computed"));
+        parts.extend(self.experience.accounts.is_truncated.then_some("accounts"));
         if self.interactions_truncated {
             parts.push("interactions");
         }
@@ -133,6 +140,13 @@ impl ProfileJson<'_> {
                 })
             };
             map.serialize_entry("traits", &Map(traits))?;
+            if verbose {
+                let shown = profile.traits().map(|(name, _)| name).filter(|one| names.include(one));
+                let rules = super::trait_rules::of_traits(self.context.workspace, disclosed, shown);
+                if !rules.is_empty() {
+                    map.serialize_entry("traitRules", &rules)?;
+                }
+            }
         }
         if let Some(names) = self.names(Section::Preferences) {
             let held = profile.preferences(self.at);
@@ -228,6 +242,7 @@ impl ProfileJson<'_> {
             map.serialize_entry("story", story)?;
         }
         self.experience.write(map)?;
+        self.experience.accounts.write(map)?;
         if let Some(interactions) = &self.interactions {
             map.serialize_entry("interactions", interactions)?;
         }

@@ -36,6 +36,7 @@ use self::others::Others;
 pub(crate) use self::others::unique_name;
 use self::person::{Person, for_each_interaction, for_each_row, named};
 use crate::export::chunks::{Chunks, Ended};
+use crate::options::ComputedFields;
 use crate::query::AUDIT_FLUSH_TIMEOUT;
 use crate::render::{self, ExperienceJson, ProfileJson};
 use crate::threads::names_sharers;
@@ -137,8 +138,17 @@ impl Export<'_, '_> {
     fn profile(&mut self, view: &ProfileView) -> Result<(), Ended> {
         let (context, at) = (self.context, now());
         let (folded, disclosed) = (&context.fold(view)?, &context.disclosed_apart());
-        let experience =
-            ExperienceFields { segments: true, measures: true, stage: true, emotion: true };
+        let is_defined = !context.workspace.experience.definitions.computed().is_empty();
+        let computed = if is_defined { ComputedFields::All } else { ComputedFields::None };
+        let experience = ExperienceFields {
+            segments: true,
+            measures: true,
+            stage: true,
+            emotion: true,
+            // They have the statements and the matters of others.
+            accounts: false,
+            computed,
+        };
         let options = &LookupOptions { story: true, experience, ..LookupOptions::default() };
         let told = context.story(view, folded, disclosed, Depth::Recent)?;
         self.document.section(Section::Profile)?;
@@ -168,7 +178,7 @@ impl Export<'_, '_> {
         let mut write = |next: Option<&Interaction>| {
             let mut item = |one: &Interaction| {
                 *sources.entry(one.source.clone()).or_insert(0) += 1;
-                self.document.item(&render::interaction(&disclosed, one)?)
+                self.document.item(&render::stored_interaction(&disclosed, one)?)
             };
             let after = next.map_or(Timestamp::MIN, |next| next.time);
             while let Some((_, key)) = as_guest.next_if(|(time, _)| *time > after) {

@@ -23,7 +23,7 @@ const STYLE: &str = "\
     li+li:has(dl){margin-top:.7rem}";
 
 /// The titles of the members of a profile, in the order of the page.
-const PROFILE: [(&str, &str); 17] = [
+const PROFILE: [(&str, &str); 18] = [
     ("traits", "Your details"),
     ("preferences", "Your preferences"),
     ("consents", "What you have agreed to or refused"),
@@ -34,6 +34,7 @@ const PROFILE: [(&str, &str); 17] = [
     ("segments", "Customer groups that we count you in"),
     ("stage", "Your stage as a customer, as we have computed it"),
     ("measures", "Scores that we have computed"),
+    ("computed", "Details that we have computed from your activity"),
     ("emotion", "Your mood, as we have estimated it"),
     ("sentiment", "The tone of your messages, from -1 to 1"),
     ("seen", "Your first and last activity"),

@@ -18,8 +18,8 @@ use acquaint_api::profiles::Section;
 use acquaint_cx::{Customer, Definitions, WORK_MAX};
 use acquaint_error::Error;
 use acquaint_identity::{IdentifierId, ProfileView};
-use acquaint_profile::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS, ProfileId};
-use acquaint_query::{Depth, MEASURED_DATA, ReadContext, page_size, profile_key};
+use acquaint_profile::ProfileId;
+use acquaint_query::{Depth, MEASURED_DATA, ReadContext, customer_name, page_size, profile_key};
 use serde_json::Value;
 
 use crate::Segments;
@@ -130,6 +130,7 @@ impl Segments {
                     pointer: leaf.pointer,
                     holds: leaf.holds,
                     decides: leaf.decides,
+                    inferred: leaf.is_inferred,
                     value: shown(&leaf.condition, leaf.value, context),
                     condition: leaf.condition,
                     since: leaf.since.map(|time| time.to_string()),
@@ -262,11 +263,7 @@ impl Population<'_> {
         {
             body.email = Some(stated.trim().to_owned());
         }
-        let parts = [text(&FIRST_NAME_TRAITS), text(&LAST_NAME_TRAITS)].join(" ");
-        let name =
-            [text(&FULL_NAME_TRAITS), parts.trim()].into_iter().find(|name| !name.is_empty());
-        body.name =
-            name.map(|name| disclosed.text(name).chars().take(NAME_CHARACTERS_MAX).collect());
+        body.name = customer_name(&folded.profile, &disclosed);
         Ok(disclosed.has_consent().then_some(body))
     }
 }
@@ -289,7 +286,9 @@ pub(crate) fn evaluated<T>(
 /// A compared value, unless it is the customer's own and the caller does not see identifiers: it
 /// can be one.
 fn shown(condition: &Value, value: Value, context: &ReadContext<'_>) -> Value {
-    let is_own = ["trait", "preference", "group"].iter().any(|leaf| condition.get(leaf).is_some());
+    let is_own = ["trait", "computed", "preference", "group"]
+        .iter()
+        .any(|leaf| condition.get(leaf).is_some());
     let is_computed = !is_own && (value.is_number() || value.is_boolean());
     if is_computed || !context.disclosure().hides_identifiers() { value } else { Value::Null }
 }

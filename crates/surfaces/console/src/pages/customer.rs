@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use acquaint_api::profiles::{InteractionBody, ProfileBody, RecallQuery, Section, TimelinePage};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
+use acquaint_context::distinct_hits;
 use jiff::civil::Date;
 use maud::{Markup, html};
 
 use super::statement::{self, Forms};
-use super::story;
+use super::{accounts, story};
 use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
@@ -68,15 +69,18 @@ pub(super) async fn profile(
     };
     let profile = service.profile(key, &query).await?;
     // Together with the story, these would rest on fewer interactions.
-    let names = ["measures", "stage", "emotion", "segments"];
+    let names = ["measures", "stage", "emotion", "segments", "computed"];
     let query = ProfileQuery { fields: names.map(str::to_owned).into(), ..query };
     let measured = service.profile(key, &query).await;
-    let measured = measured.as_ref().map_or_else(problem, cards::experience);
+    let measured = measured
+        .as_ref()
+        .map_or_else(problem, |own| html! { (cards::experience(own)) (cards::computed(own)) });
     let query =
         TimelineQuery { limit: Some(PLOTTED_MAX), at: query.at, ..TimelineQuery::default() };
     let latest = service.timeline(key, &query).await?.interactions;
+    let accounts = accounts::of_customer(service, &profile, query.at).await;
     let forms = Forms { viewer, id: &profile.id };
-    let overview = overview(&profile, &latest, &forms, measured);
+    let overview = overview(&profile, &latest, &forms, html! { (accounts) (measured) });
     let content = html! { (statement::outcome(fields)) (overview) };
     Ok(framed(&profile, "Profile", content))
 }
@@ -85,7 +89,7 @@ fn overview(
     profile: &ProfileBody,
     latest: &[InteractionBody],
     forms: &Forms<'_>,
-    measured: Markup,
+    derived: Markup,
 ) -> Markup {
     html! {
         (incomplete(&profile.withheld, profile.pending))
@@ -113,7 +117,7 @@ fn overview(
                 .actions {
                     (forms.note()) (forms.consent(profile.consents.as_deref().unwrap_or_default()))
                 }
-                (measured)
+                (derived)
                 (cards::traits(profile)) (cards::preferences(profile)) (cards::consents(profile))
                 (cards::surveys(profile)) (cards::groups(profile)) (cards::identifiers(profile))
             }
@@ -174,6 +178,7 @@ pub(super) async fn timeline(
 }
 
 fn results(page: &TimelinePage, is_search: bool) -> Markup {
+    let hits = distinct_hits(&page.hits);
     html! {
         (changes(&page.changes))
         p.quiet {
@@ -183,25 +188,14 @@ fn results(page: &TimelinePage, is_search: bool) -> Markup {
         }
         ol #items .card.rows.timeline {
             @for (place, one) in page.interactions.iter().enumerate() {
-                @match page.hits.get(place) {
-                    Some(_) if is_shown_earlier(page, place) => {}
+                @match hits.get(&place) {
                     Some(found) => (hit(one, found)),
+                    None if place < page.hits.len() => {}
                     None => (interaction(one)),
                 }
             }
         }
     }
-}
-
-/// Whether a hit stands below a better one that is shown itself.
-fn is_shown_earlier(page: &TimelinePage, place: usize) -> bool {
-    let mut shown = Vec::new();
-    for hit in &page.hits[..place] {
-        if !shown.contains(&&hit.passage) {
-            shown.extend(&hit.related);
-        }
-    }
-    shown.contains(&&page.hits[place].passage)
 }
 
 /// A selection of the names that occur in the profile.

@@ -1,5 +1,6 @@
 //! The pages. Each reads through the service first, and then renders the responses.
 
+mod accounts;
 mod cluster;
 mod customer;
 mod decision;
@@ -27,7 +28,7 @@ use crate::request::{Change, Fields, Screen};
 use crate::view::Url;
 pub(crate) use erasure::subject_file;
 pub(crate) use failure::{failure, sign_in};
-pub(crate) use segments::{members_file, save_segment, unsaved_segment};
+pub(crate) use segments::{computed, members_file, save_segment, unsaved_segment};
 
 /// Returns the page of a request.
 pub(crate) async fn show(
@@ -43,6 +44,8 @@ pub(crate) async fn show(
         Screen::Identity(key) => identity::page(service, viewer, key, fields).await,
         Screen::Membership(key) => segments::membership(service, key, fields).await,
         Screen::Privacy(key) => erasure::privacy(service, viewer, key).await,
+        Screen::Accounts => accounts::list(service, fields).await,
+        Screen::Account(id) => accounts::page(service, id, fields).await,
         Screen::Erasures => erasure::list(service, fields).await,
         Screen::Erasure(id) => erasure::receipt(service, id).await,
         Screen::Experience => experience::page(service, fields).await,
@@ -51,6 +54,7 @@ pub(crate) async fn show(
         Screen::Segment(name) => segments::page(service, viewer, name, fields).await,
         Screen::EditSegment(name) => segments::edit(service, viewer, name).await,
         Screen::SegmentForm => Ok(segments::form(service, viewer, fields).await),
+        Screen::Computed => computed::page(service, viewer, fields).await,
         Screen::Candidates => review::candidates(service, viewer, fields).await,
         Screen::Duplicates => duplicates::page(service, viewer, fields).await,
         Screen::Hubs => review::hubs(service, viewer, fields).await,

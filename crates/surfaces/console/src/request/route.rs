@@ -7,7 +7,7 @@ use percent_encoding::percent_decode_str;
 use crate::ROOT;
 use crate::assets::Asset;
 
-/// The meaning of a method and a path. A text in it names a customer, a segment or an erasure.
+/// The meaning of a method and a path. A text in it is the key, name or id of its subject.
 pub(crate) enum Route {
     Asset(Asset),
     SignIn,
@@ -17,6 +17,7 @@ pub(crate) enum Route {
     SubjectFile(String, SubjectFormat),
     ReceiptFile(String),
     SaveSegment,
+    SaveComputed,
     Screen(Screen),
     Change(Change),
 }
@@ -30,6 +31,8 @@ pub(crate) enum Screen {
     Identity(String),
     Membership(String),
     Privacy(String),
+    Accounts,
+    Account(String),
     Erasures,
     Erasure(String),
     Experience,
@@ -38,6 +41,7 @@ pub(crate) enum Screen {
     Segment(String),
     EditSegment(String),
     SegmentForm,
+    Computed,
     Candidates,
     Duplicates,
     Hubs,
@@ -102,6 +106,7 @@ impl Route {
             (true, ["cluster", "move"]) => Self::Change(Change::MoveLeader),
             (true, ["segment"]) => Self::SaveSegment,
             (true, ["segments", name]) => Self::Change(Change::Segment(decoded(name))),
+            (true, ["computed"]) => Self::SaveComputed,
             (true, ["try"]) => Self::Screen(Screen::Send),
             (true, _) => unknown,
             (false, ["assets", name]) => Asset::named(name).map_or(unknown, Self::Asset),
@@ -129,6 +134,7 @@ impl Route {
             Self::Drawing(_)
             | Self::ReceiptFile(_)
             | Self::SaveSegment
+            | Self::SaveComputed
             | Self::Screen(_)
             | Self::Change(_) => Cost::Request,
         }
@@ -147,6 +153,8 @@ impl Screen {
             ["customers", key, "identity"] => Self::Identity(decoded(key)),
             ["customers", key, "segments"] => Self::Membership(decoded(key)),
             ["customers", key, "privacy"] => Self::Privacy(decoded(key)),
+            ["accounts"] => Self::Accounts,
+            ["accounts", id] => Self::Account(decoded(id)),
             ["erasures"] => Self::Erasures,
             ["erasures", id] => Self::Erasure(decoded(id)),
             ["experience"] => Self::Experience,
@@ -155,6 +163,7 @@ impl Screen {
             ["segments", name] => Self::Segment(decoded(name)),
             ["segments", name, "edit"] => Self::EditSegment(decoded(name)),
             ["segment"] => Self::SegmentForm,
+            ["computed"] => Self::Computed,
             ["review"] => Self::Candidates,
             ["review", "duplicates"] => Self::Duplicates,
             ["review", "hubs"] => Self::Hubs,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_api::profiles::{ProfileBody, TraitBody};
+use acquaint_api::profiles::{MoneyBody, ProfileBody, TraitBody};
 use maud::{Markup, Render, html};
 
 use super::parts::{card, empty};
@@ -23,13 +23,7 @@ pub(crate) fn name(profile: &ProfileBody) -> Markup {
 pub(crate) fn figures(profile: &ProfileBody) -> Markup {
     html! {
         ul.figures {
-            @for (currency, money) in profile.orders.iter().flatten() {
-                (figure("Revenue", html! { (money.revenue) " " (text(currency)) }, html! {
-                    (counted(money.orders, "order"))
-                    @if money.refunds > 0 { ", " (money.refunded) " refunded" }
-                    @if money.cancelled > 0 { ", " (number(money.cancelled)) " cancelled" }
-                }))
-            }
+            @for (currency, money) in profile.orders.iter().flatten() { (revenue(currency, money)) }
             @if let Some(seen) = &profile.seen {
                 @let channels = profile.channels.as_ref().map(|all| all.len());
                 @let channels = counted(channels.unwrap_or(seen.by_channel.len()) as u64, "channel");
@@ -48,12 +42,21 @@ pub(crate) fn figures(profile: &ProfileBody) -> Markup {
     }
 }
 
-fn figure(label: &str, figure: impl Render, detail: Markup) -> Markup {
+pub(super) fn revenue(currency: &str, money: &MoneyBody) -> Markup {
+    let detail = html! {
+        (counted(money.orders, "order"))
+        @if money.refunds > 0 { ", " (money.refunded) " refunded" }
+        @if money.cancelled > 0 { ", " (number(money.cancelled)) " cancelled" }
+    };
+    figure("Revenue", html! { (money.revenue) " " (text(currency)) }, detail)
+}
+
+pub(super) fn figure(label: &str, figure: impl Render, detail: Markup) -> Markup {
     html! { li { small { (label) } strong { (figure) } small { (detail) } } }
 }
 
 /// A card with a term and a description for each entry of a section.
-fn section<I: IntoIterator>(
+pub(super) fn section<I: IntoIterator>(
     title: &str,
     entries: Option<I>,
     entry: impl Fn(I::Item) -> Markup,
@@ -93,6 +96,20 @@ pub(crate) fn experience(profile: &ProfileBody) -> Markup {
     }
 }
 
+/// The computed traits that have a value.
+pub(crate) fn computed(profile: &ProfileBody) -> Markup {
+    let rows = acquaint_context::computed_rows(profile);
+    let is_partial = profile.truncated.iter().any(|name| name == "computed");
+    html! {
+        @if !rows.is_empty() {
+            (card("Computed", html! {
+                dl { @for (name, shown) in &rows { dt { (spaced(name)) } dd { (text(shown)) } } }
+                @if is_partial { small { "Incomplete because of a limit." } }
+            }))
+        }
+    }
+}
+
 pub(crate) fn traits(profile: &ProfileBody) -> Markup {
     section("Traits", profile.traits.as_ref(), |(name, known)| {
         html! {
@@ -100,7 +117,13 @@ pub(crate) fn traits(profile: &ProfileBody) -> Markup {
             @match known {
                 TraitBody::Plain(plain) => dd { (value(plain)) },
                 TraitBody::Sourced(known) => {
-                    dd title={ "from " (known.source) ", " (known.time) } { (value(&known.value)) }
+                    dd title={ "from " (known.source) ", " (known.time) } {
+                        (value(&known.value))
+                        @if let Some(rule) = profile.trait_rules.get(name) {
+                            br;
+                            small { "from " (text(&known.source)) "; rule: " (rule) }
+                        }
+                    }
                 }
             }
         }
@@ -183,7 +206,7 @@ pub(crate) fn surveys(profile: &ProfileBody) -> Markup {
 /// The groups of a customer. Few customers have any, so there is no empty card.
 pub(crate) fn groups(profile: &ProfileBody) -> Markup {
     let groups = profile.groups.as_ref().filter(|groups| !groups.is_empty());
-    section("Groups", groups, |(name, traits)| {
+    section("Groups in own messages", groups, |(name, traits)| {
         html! { dt { (text(name)) } dd { (value(&traits.clone().into_iter().collect())) } }
     })
 }

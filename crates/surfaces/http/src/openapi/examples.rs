@@ -30,6 +30,7 @@ fn parameter(method: &str, path: &str, name: &str) -> Option<Value> {
         ("/v1/profiles/{key}/consents/{purpose}", "key") => STATED.into(),
         ("/v1/profiles/{key}/consents/{purpose}", "purpose") => "email_marketing".into(),
         ("/v1/profiles/{key}/statements", "key") => STATED.into(),
+        ("/v1/computed-traits/{name}", "name") => "top_category".into(),
         // The other examples need their segment.
         ("/v1/segments/{name}", "name") if method == "delete" => "anniversary".into(),
         (_, "name") if path.starts_with("/v1/measures/") => "nps".into(),
@@ -39,6 +40,7 @@ fn parameter(method: &str, path: &str, name: &str) -> Option<Value> {
         (_, "key") => EMAIL.into(),
         ("/v1/explain", "a") => EMAIL.into(),
         ("/v1/explain", "b") => PHONE.into(),
+        ("/v1/accounts/{id}", "id") => "summit-guides".into(),
         ("/v1/facts/{id}", "id") => FACT.into(),
         ("/v1/duplicates/runs/{id}", "id") => "0000019b76da7c00".into(),
         (_, "id") if path.starts_with("/v1/erasures/") => "ticket-4711".into(),
@@ -78,10 +80,17 @@ fn body(method: &str, path: &str) -> Option<Value> {
         ("post", "/v1/profiles/{key}/statements") => {
             json!({"event": "Promise Made", "properties": {"text": "a call"}, "create": true})
         }
+        ("put", "/v1/computed-traits/{name}") => {
+            let of = json!({"did": "Product Viewed", "within": "90d"});
+            json!({"of": of, "op": "most_frequent", "property": "category"})
+        }
         ("put", "/v1/segments/{name}") | ("post", "/v1/segments/preview") => {
             json!({"when": {"did": "Product Added", "then_not": "Order Completed", "within": "24h"}})
         }
         ("put", "/v1/experience/settings") | ("post", "/v1/experience/forecast") => json!({}),
+        ("post", "/v1/annotation/history" | "/v1/annotation/history/preview") => {
+            json!({"days": 90})
+        }
         ("post", "/v1/match") => {
             json!({"traits": {"name": "Elena Yuong", "phone": "201 555 0100"}})
         }

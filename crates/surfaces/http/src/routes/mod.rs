@@ -1,10 +1,13 @@
 //! The routes: one file per resource.
 
+mod accounts;
 mod agents;
+mod annotation;
 mod audit;
 mod backup;
 mod changes;
 mod cluster;
+mod computed;
 pub(crate) mod connectors;
 pub(crate) mod console;
 mod context;
@@ -68,7 +71,11 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(story::orders))
         .routes(routes!(story::matters))
         .routes(routes!(story::conversations))
+        .routes(routes!(accounts::accounts))
+        .routes(routes!(accounts::account))
         .routes(routes!(search::find, search::find_with_body))
+        .routes(routes!(computed::list))
+        .routes(routes!(computed::read, computed::put, computed::delete))
         .routes(routes!(segments::segments))
         .routes(routes!(segments::segment, segments::put_segment, segments::delete_segment))
         .routes(routes!(segments::preview_segment))
@@ -110,6 +117,9 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(erasures::preview_erasure))
         .routes(routes!(erasures::erase, erasures::erasure))
         .routes(routes!(erasures::lift_suppression))
+        .routes(routes!(annotation::annotation))
+        .routes(routes!(annotation::annotate_history, annotation::cancel_annotation_history))
+        .routes(routes!(annotation::preview_annotation_history))
         .routes(routes!(retention::retention, retention::set_retention))
         .routes(routes!(retention::preview_retention))
         .routes(routes!(imports::undo_import))

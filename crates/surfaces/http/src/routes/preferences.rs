@@ -63,6 +63,9 @@ pub(crate) struct PreferencesParameters {
     /// Whether to add the names of the segments of the customer.
     #[serde(default)]
     segments: bool,
+    /// Whether to add the computed traits of the customer.
+    #[serde(default)]
+    computed: bool,
 }
 
 /// Get the preferences and consents of a customer.
@@ -90,7 +93,9 @@ pub(crate) async fn read(
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
     let key = extract::key(&key)?;
-    let fields = FIELDS.into_iter().chain(parameters.segments.then_some("segments"));
+    let further =
+        [parameters.segments.then_some("segments"), parameters.computed.then_some("computed")];
+    let fields = FIELDS.into_iter().chain(further.into_iter().flatten());
     let options = LookupOptions::new(Some(fields), false, 0)?;
     let Read { reached, outcome } = caller.profile(&key, &options, &at).await?;
     let defaults = caller.default_preferences();
@@ -98,6 +103,7 @@ pub(crate) async fn read(
         Err(error) if error.code() == ErrorCode::ProfileNotFound && !defaults.is_empty() => {
             let unknown = PreferencesBody {
                 segments: parameters.segments.then(Vec::new),
+                computed: parameters.computed.then(Default::default),
                 ..Default::default()
             };
             Ok(serde_json::to_vec(&unknown).map(Bytes::from).unwrap_or_default())

@@ -86,6 +86,23 @@ async fn the_tag_of_a_profile_changes_with_its_body() {
 }
 
 #[tokio::test]
+async fn the_tag_of_preferences_follows_the_computed_traits() {
+    let (surface, mut tag) = (with_ada().await, String::new());
+    let line = format!("GET {ADA}/preferences?computed=true&topic=size");
+    for (op, expected) in [("sum", json!(0)), ("unique", json!([]))] {
+        let body = json!({"of": {"did": "Swam"}, "op": op, "property": "laps"}).to_string();
+        assert_eq!(
+            surface.ask("PUT /v1/computed-traits/own", crate::TOKEN, body).await.status,
+            200
+        );
+        let changed = send(&surface, &line, &[("if-none-match", &tag)]).await;
+        assert_eq!(changed.json()["computed"], json!({"own": expected}));
+        tag = header(&changed.headers, "etag").to_owned();
+        assert_eq!(send(&surface, &line, &[("if-none-match", &tag)]).await.status, 304);
+    }
+}
+
+#[tokio::test]
 async fn every_read_of_a_customer_has_a_tag() {
     let surface = with_ada().await;
     let segment = json!({"when": {"did": "Promise Made"}}).to_string();

@@ -44,7 +44,7 @@ const CALLERS: [(&str, &str); 6] = [
     ("ads", ""),
 ];
 
-fn track(user: &str, event: &str, properties: Value) -> Value {
+pub(crate) fn track(user: &str, event: &str, properties: Value) -> Value {
     json!({"type": "track", "userId": user, "event": event, "properties": properties})
 }
 
@@ -60,12 +60,13 @@ pub(crate) async fn sleep_until(time: Timestamp) {
     }
 }
 
-async fn with_customer() -> Surface {
+/// A node with a token for each caller: `masked`, or the name of a purpose.
+pub(crate) async fn with_callers(purposes: &str, callers: &[&str]) -> Surface {
     let directory = tempfile::tempdir().unwrap();
     let policy = directory.path().join("privacy.toml");
-    std::fs::write(&policy, POLICY).unwrap();
+    std::fs::write(&policy, purposes).unwrap();
     let mut config = KEYS.replace("\"shop\"", &format!("\"shop\"\nprivacy = {policy:?}"));
-    for (name, _) in CALLERS {
+    for &name in callers {
         let rights = match name {
             "masked" => "\"profiles:masked\"]".to_owned(),
             _ => format!("\"profiles:read\"]\npurposes = [{name:?}]"),
@@ -75,7 +76,11 @@ async fn with_customer() -> Surface {
              scopes = [\"export\", \"facts:read\", {rights}\n"
         );
     }
-    let surface = Surface::with(&config, Options::default()).await;
+    Surface::with(&config, Options::default()).await
+}
+
+async fn with_customer() -> Surface {
+    let surface = with_callers(POLICY, &CALLERS.map(|(name, _)| name)).await;
     let card = json!({"id": "my-kxcard", "type": "loyalty_id", "collection": "users"});
     let messages = [
         json!({"type": "identify", "userId": LOGIN, "context": {"externalIds": [card]}, "traits": {
@@ -102,7 +107,12 @@ async fn with_customer() -> Surface {
 }
 
 /// The response to a GET, or to a POST if there is a body. It is empty if the read is forbidden.
-async fn read(surface: &Surface, caller: &str, path: &str, body: Option<Value>) -> String {
+pub(crate) async fn read(
+    surface: &Surface,
+    caller: &str,
+    path: &str,
+    body: Option<Value>,
+) -> String {
     let token = format!("token-of-the-caller-{caller}");
     let request = if body.is_some() { Request::post(path) } else { Request::get(path) };
     let request = request
@@ -119,7 +129,7 @@ async fn read(surface: &Surface, caller: &str, path: &str, body: Option<Value>) 
     answer.text
 }
 
-fn tool(name: &str, arguments: Value) -> (String, Option<Value>) {
+pub(crate) fn tool(name: &str, arguments: Value) -> (String, Option<Value>) {
     let call = json!({"jsonrpc": "2.0", "id": 1, "method": "tools/call",
         "params": {"name": name, "arguments": arguments}});
     ("/mcp".to_owned(), Some(call))
@@ -150,7 +160,7 @@ async fn all_surfaces_show_the_same_to_one_caller() {
         get("/v1/profiles/ID/traits/link/history"),
         get("/v1/profiles/ID?as_of=2999-01-01T00:00:00Z"),
         get("/v1/profiles/ID?fields=story"),
-        get("/v1/profiles/ID?fields=segments,measures,stage,emotion"),
+        get("/v1/profiles/ID?fields=segments,measures,stage,emotion,computed"),
         get("/v1/journey"),
         get("/v1/profiles/ID/orders"),
         get("/v1/profiles/ID/matters"),

@@ -7,8 +7,10 @@ use crate::{Surface, TOKEN};
 /// Every route of the product. A route that is added is added here, in the docs, and in the
 /// document.
 const ROUTES: &[&str] = &[
+    "DELETE /v1/annotation/history",
     "DELETE /v1/cluster/backup",
     "DELETE /v1/cluster/nodes/{node}",
+    "DELETE /v1/computed-traits/{name}",
     "DELETE /v1/duplicates/runs/{id}",
     "DELETE /v1/erasures/{id}/suppression",
     "DELETE /v1/facts/{id}",
@@ -24,6 +26,9 @@ const ROUTES: &[&str] = &[
     "GET /health/startup",
     "GET /metrics",
     "GET /openapi.json",
+    "GET /v1/accounts",
+    "GET /v1/accounts/{id}",
+    "GET /v1/annotation",
     "GET /v1/audit",
     "GET /v1/changes",
     "GET /v1/cluster",
@@ -32,6 +37,8 @@ const ROUTES: &[&str] = &[
     "GET /v1/cluster/workers",
     "GET /v1/cluster/workspaces",
     "GET /v1/comments",
+    "GET /v1/computed-traits",
+    "GET /v1/computed-traits/{name}",
     "GET /v1/connectors/{workspace}/{name}",
     "GET /v1/duplicates",
     "GET /v1/duplicates/runs",
@@ -84,6 +91,8 @@ const ROUTES: &[&str] = &[
     "POST /beacon/v1/batch",
     "POST /v1/a",
     "POST /v1/alias",
+    "POST /v1/annotation/history",
+    "POST /v1/annotation/history/preview",
     "POST /v1/b",
     "POST /v1/batch",
     "POST /v1/cluster/backup",
@@ -136,6 +145,7 @@ const ROUTES: &[&str] = &[
     "POST /v1/webhooks/{id}",
     "POST /v1/webhooks/{id}/replay",
     "PUT /v1/cluster/workspaces/{workspace}/quotas",
+    "PUT /v1/computed-traits/{name}",
     "PUT /v1/erasures/{id}",
     "PUT /v1/experience/settings",
     "PUT /v1/facts/{id}",
@@ -158,6 +168,8 @@ async fn the_document_and_the_router_agree() {
     }
     documented.sort();
     assert_eq!(documented, ROUTES);
+    // An unknown account has the code of an unknown route.
+    surface.track("/v1/group", &serde_json::json!({"userId": "member", "groupId": "x"})).await;
     for route in ROUTES {
         let line = route.replace("{code}", "internal");
         let line = line

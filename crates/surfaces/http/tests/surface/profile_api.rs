@@ -39,6 +39,28 @@ async fn column(surface: &Surface, path: &str, member: &str) -> Vec<Value> {
 }
 
 #[tokio::test]
+async fn computed_traits_replace_sent_ones() {
+    let surface = with(json!([
+        {"type": "identify", "userId": "ada", "traits": {"top": "forged", "unset": "forged", "age": 3}},
+        {"type": "track", "userId": "ada", "event": "Viewed", "properties": {"category": "tents"}},
+    ])).await;
+    for (name, property) in [("top", "category"), ("unset", "brand")] {
+        let body = json!({"of": {"did": "Viewed"}, "op": "last", "property": property}).to_string();
+        let stored = surface.ask(&format!("PUT /v1/computed-traits/{name}"), TOKEN, body).await;
+        assert_eq!(stored.status, 200, "{stored:?}");
+    }
+    for (query, expected) in [
+        ("", json!({"age": 3, "top": "tents"})),
+        ("class=computed_trait", json!({"top": "tents"})),
+        ("class=audience", json!({})),
+        ("include=age,unset", json!({"age": 3})),
+    ] {
+        let found = pages(&surface, &format!("user_id:ada/traits?{query}")).await;
+        assert_eq!(found[0]["traits"], expected, "{query}");
+    }
+}
+
+#[tokio::test]
 async fn traits_have_pages_and_segments_are_audiences() {
     let mut traits: Value = (0..20).map(|number| (format!("ä &+{number}"), number)).collect();
     (traits["firstName"], traits["vip"]) = (json!("Ada"), json!(true));

@@ -1,7 +1,10 @@
 //! Segments, their transitions and the measures on a node.
 
+mod accounts;
+mod annotations;
 mod audiences;
 mod bounds;
+mod computed;
 mod deliveries;
 mod figures;
 mod laws;

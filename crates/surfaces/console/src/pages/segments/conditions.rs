@@ -9,11 +9,12 @@ use crate::request::Fields;
 use crate::view::options;
 
 const ROWS: usize = 4;
-const KINDS: [(&str, &str); 8] = [
+const KINDS: [(&str, &str); 9] = [
     ("measure", "Measure"),
     ("did", "Did event"),
     ("did_not", "Did not"),
     ("trait", "Trait"),
+    ("computed", "Computed"),
     ("preference", "Preference"),
     ("consent", "Consent to"),
     ("stage", "In stage"),

@@ -1,5 +1,6 @@
 //! Segments: their list, and one of them with its members.
 
+pub(crate) mod computed;
 mod conditions;
 mod editor;
 mod reason;
@@ -41,8 +42,11 @@ pub(super) async fn list(
     let content = html! {
         .outcome {
             (heading("Segments", "Customers enter and leave with each message, and as time passes."))
-            a.button.primary href=(Url::of("/segment")) {
-                @if viewer.may_define() { "New segment" } @else { "Try a condition" }
+            .actions {
+                a.button href=(Url::of("/computed")) { "Computed traits" }
+                a.button.primary href=(Url::of("/segment")) {
+                    @if viewer.may_define() { "New segment" } @else { "Try a condition" }
+                }
             }
         }
         @if segments.is_empty() { (empty("There is no segment that you may read.")) }

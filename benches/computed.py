@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""Compares preferences with ten computed traits and those without, on one node. Needs Linux.
+
+Usage: computed.py PROGRAM [PROFILES [MESSAGES_OF_EACH]]
+
+The cost is the processor time of the node for a request. The time is the median at one client.
+"""
+
+import http.client
+import json
+import os
+import random
+import statistics
+import sys
+import time
+from contextlib import closing, suppress
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from segments import BATCH, Json, call, caught_up, node
+
+VIEWS = {"did": "Product Viewed", "within": "90d"}
+ORDERS = {"did": "Order Completed", "within": "365d"}
+TRAITS = [
+    {"of": VIEWS, "op": "count"},
+    {"of": VIEWS, "op": "recent", "property": "product_id"},
+    *({"of": ORDERS, "op": op, "property": "revenue"} for op in ["sum", "mean", "max"]),
+    *(
+        {"of": VIEWS, "op": op, "property": "category"}
+        for op in ["first", "last", "most_frequent", "unique", "unique_count"]
+    ),
+]
+
+
+def message(user: int, turn: int) -> Json:
+    rng = random.Random(f"{user} {turn}")
+    product = rng.randrange(1_000)
+    viewed = ("Product Viewed", {"product_id": f"p{product}", "category": f"c{product % 12}"})
+    order = ("Order Completed", {"order_id": f"o{user}-{turn}", "total": rng.randrange(5, 200)})
+    event, properties = rng.choices([viewed, order, ("Email Opened", {})], [6, 1, 3])[0]
+    if turn < 2:
+        event, properties = "Preference Stated", {"topic": f"topic{turn}", "value": "some"}
+    return {"type": "track", "userId": f"user-{user}", "event": event, "properties": properties}
+
+
+def send(api: str, profiles: int, turns: range) -> None:
+    messages = [message(user, turn) for turn in turns for user in range(profiles)]
+    for first in range(0, len(messages), BATCH):
+        call(f"{api}/batch", {"batch": messages[first : first + BATCH]})
+    caught_up(api)
+    # The search index commits a moment later.
+    time.sleep(2)
+
+
+def node_threads() -> Path:
+    """The folder with the threads of the only child of this process."""
+    for status in Path("/proc").glob("[0-9]*/status"):
+        with suppress(OSError):
+            if f"\nPPid:\t{os.getpid()}\n" in status.read_text():
+                return status.with_name("task")
+    sys.exit("the node has ended")
+
+
+def thread_times_ns() -> dict[Path, int]:
+    times = {}
+    for file in node_threads().glob("*/schedstat"):
+        with suppress(OSError):
+            times[file] = int(file.read_text().split()[0])
+    return times
+
+
+def measure(api: str, users: range, computed: bool) -> tuple[float, float]:
+    """The cost and the time of a request, in microseconds."""
+    query, times, before = "?computed=true" if computed else "", [], thread_times_ns()
+    with closing(http.client.HTTPConnection(urlsplit(api).netloc)) as connection:
+        for user in users:
+            began = time.perf_counter()
+            connection.request("GET", f"/v1/profiles/user_id:user-{user}/preferences{query}")
+            text = connection.getresponse().read()
+            times.append(time.perf_counter() - began)
+            body = json.loads(text)
+            if "error" in body or len(body.get("computed", [])) != computed * len(TRAITS):
+                sys.exit(f"unexpected response: {body}")
+    cost_ns = sum(spent - before.get(thread, 0) for thread, spent in thread_times_ns().items())
+    return cost_ns / len(users) / 1e3, statistics.median(times) * 1e6
+
+
+def compare(api: str, profiles: int, case: str) -> None:
+    """Each side has its own half of the customers, so it fills no cache for the other."""
+    plain = measure(api, range(0, profiles, 2), computed=False)
+    computed = measure(api, range(1, profiles, 2), computed=True)
+    for name, without, own in zip(["cost", "time"], plain, computed, strict=True):
+        print(f"{case}, {name}: {own:.0f} µs, without {without:.0f} µs, ratio {own / without:.2f}")
+
+
+def main(program: str, profiles: int = 4_000, messages: int = 20) -> None:
+    with node(program, enabled=True) as (api, _):
+        for number, definition in enumerate(TRAITS):
+            call(f"{api}/computed-traits/trait{number}", definition, "PUT")
+        send(api, profiles, range(messages))
+        compare(api, profiles, "first read")
+        compare(api, profiles, "unchanged customer")
+        send(api, profiles, range(messages, messages + 1))
+        compare(api, profiles, "after a message")
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], *map(int, sys.argv[2:]))

@@ -1,0 +1,28 @@
+//! Computed traits in the history: their definitions, and the law that they keep.
+
+use acquaint_testing::Server;
+use serde_json::{Value, json};
+
+use crate::backup::call;
+
+pub(super) async fn define(server: &Server) {
+    let logins = json!({"of": {"did": "Signed In"}, "op": "count"});
+    call(server, "PUT /v1/computed-traits/logins", logins).await;
+    let spent = json!({"of": {"did": "Order Completed"}, "op": "sum", "property": "revenue"});
+    call(server, "PUT /v1/computed-traits/spent", spent).await;
+}
+
+/// Law: the values are a function of the interactions that a customer has now.
+pub(super) async fn the_interactions_decide_the_values(server: &Server) {
+    let export = String::from_utf8(server.export_settled().await).unwrap();
+    let lines = Vec::from_iter(export.lines().map(|line| line.parse::<Value>().unwrap()));
+    for id in lines.iter().filter_map(|line| line["profile"]["id"].as_str()) {
+        let count = |event: &str| {
+            let interactions = lines.iter().map(|line| &line["interaction"]);
+            interactions.filter(|one| one["profileId"] == id && one["event"] == event).count()
+        };
+        let expected = json!({"logins": count("Signed In"), "spent": 5 * count("Order Completed")});
+        let (_, found) = server.get(&format!("/v1/profiles/{id}/preferences?computed=true")).await;
+        assert_eq!(found["computed"], expected, "{found}");
+    }
+}
