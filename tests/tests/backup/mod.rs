@@ -36,11 +36,14 @@ pub(crate) const OPTIONS: ServerOptions = ServerOptions {
 pub(crate) struct Target {
     dir: TempDir,
     pub(crate) variables: Vec<(String, String)>,
+    /// More keys of the workspace of its nodes.
+    pub(crate) workspace: &'static str,
 }
 
 impl Target {
     pub(crate) fn new() -> Self {
-        let mut target = Self { dir: tempfile::tempdir().unwrap(), variables: Vec::new() };
+        let mut target =
+            Self { dir: tempfile::tempdir().unwrap(), variables: Vec::new(), workspace: "" };
         succeeds(target.command("backup key backup.key"));
         target.set("ACQUAINT_BACKUP__URL", format!("file://{}", target.path("backup").display()));
         target.set("ACQUAINT_BACKUP__KEY_FILE", target.path("backup.key").display());
@@ -64,7 +67,8 @@ impl Target {
 
     fn node(&self, host: Host, anchors_groups: u16) -> Server {
         let host = Host { environment: self.variables.clone(), ..host };
-        Server::prepare_at(host, &ServerOptions { anchors_groups, ..OPTIONS })
+        let options = ServerOptions { anchors_groups, workspace: self.workspace, ..OPTIONS };
+        Server::prepare_at(host, &options)
     }
 
     /// A single node whose first base is complete.

@@ -20,6 +20,7 @@ mod safeguard;
 mod score;
 mod subject;
 mod summary;
+mod trait_rule;
 mod withheld;
 
 pub use changes::{ProfileChangeBody, ProfileChangeCursor, ProfileChangesBody};
@@ -30,7 +31,7 @@ pub use export::{ExportLine, ExportedLine};
 pub use fact::{FactBody, FactRequest, FactStatement, FactsBody, RevocationBody};
 pub use graph::{GraphBody, GraphNodeBody, OmittedBody, Share};
 pub use health::{DiskBody, GroupBody, HealthBody};
-pub use interaction::{InteractionBody, TimelinePage};
+pub use interaction::{AnnotationBody, InteractionBody, TimelinePage};
 pub use lookup::{LookupAnswer, LookupBody, LookupRequest};
 pub use preferences::{
     ConsentRequest, PreferenceRequest, PreferencesBody, StatedBody, StatementRequest,
@@ -54,6 +55,7 @@ pub use subject::{
 pub use summary::{
     ActiveDaysBody, MoneyBody, SeenBody, SentimentBody, SentimentPoint, SpanBody, SurveyBody,
 };
+pub use trait_rule::TraitRuleBody;
 pub use withheld::{WithheldBody, WithheldReason};
 
 /// The earlier path of [`crate::changes::ChangeCause`].

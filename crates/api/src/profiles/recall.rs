@@ -111,6 +111,9 @@ pub struct TraitHistoryBody {
     pub id: String,
     /// The changes, latest first.
     pub history: Vec<TraitChangeBody>,
+    /// The rule for the trait, if it has one. A statement that it rejects is no change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<super::TraitRuleBody>,
     /// The causes for which older values can be missing: `budget` or `retention`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub truncated: Vec<String>,

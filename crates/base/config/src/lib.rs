@@ -22,6 +22,7 @@ mod sections;
 mod settings;
 #[cfg(test)]
 mod tests;
+mod trait_rules;
 
 pub use acquaint_access::Scope;
 pub use address::listen_address;
@@ -37,6 +38,7 @@ pub use sections::access::{
 };
 pub use sections::access_check::IDENTITY_SECRET_CHARACTERS_MIN;
 pub use sections::aliases::AliasesConfig;
+pub use sections::annotation::AnnotationConfig;
 pub use sections::backup::{BackupConfig, BackupUrl};
 pub use sections::changes::ChangesConfig;
 pub use sections::cluster::ClusterConfig;

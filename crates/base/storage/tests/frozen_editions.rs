@@ -32,7 +32,7 @@ fn rollup(edition: Edition) -> RollupRow {
 #[test]
 fn editions_are_frozen() {
     let (edition, opt_outs) = (Edition::Second, Some(OptOuts::default()));
-    check(&[("second", ReadingRow { aliases: Aliases::default(), opt_outs, edition })]);
+    check(&[("second", ReadingRow { opt_outs, edition, ..ReadingRow::default() })]);
     let command = AnchorsCommand::ReadByEdition { workspace: WORKSPACE, edition };
     check_file("AnchorsCommand.v1.editions.txt", &[("second", command)]);
     let rollups = [("first", rollup(Edition::First)), ("second", rollup(edition))];

@@ -5,12 +5,15 @@
 mod closing;
 mod failures;
 mod frozen;
+mod frozen_annotations;
+mod frozen_annotator;
 mod frozen_editions;
 mod frozen_layout;
 mod frozen_lifecycle;
 mod frozen_opt_outs;
 mod frozen_safeguards;
 mod frozen_segments;
+mod frozen_trait_rules;
 mod graph;
 mod inspect;
 mod interactions;

@@ -32,7 +32,7 @@ impl<R: Runtime> Replica<R> {
     }
 
     /// Whether a group of this node has yet to read the stored interactions of a workspace by new
-    /// aliases or a new edition.
+    /// aliases, new rules for traits or a new edition.
     pub fn is_rereading(&self, workspace: WorkspaceId) -> Result<bool, Error> {
         let has_editions = proposals::allowed(&self.store)? >= EDITION_COMMANDS;
         let is_own =
@@ -55,8 +55,8 @@ impl<R: Runtime> Replica<R> {
         Ok(false)
     }
 
-    /// Has a group read a workspace by its present aliases and opt-outs and by the newest edition,
-    /// as far as every node knows the commands.
+    /// Has a group read a workspace by its present aliases, opt-outs and rules for traits and by the
+    /// newest edition, as far as every node knows the commands.
     pub async fn index_stories(
         &self,
         group: GroupId,
@@ -64,7 +64,7 @@ impl<R: Runtime> Replica<R> {
         within: Duration,
     ) -> Result<(), Error> {
         let (aliases, opt_outs) = (&workspace.story.aliases, &workspace.opt_outs);
-        let workspace = workspace.id;
+        let (workspace, trait_rules) = (workspace.id, &workspace.trait_rules);
         let known: Option<ReadingRow> =
             self.store.view().get(&Key::Aliases { group, workspace })?;
         let mut commands = Vec::new();
@@ -74,8 +74,12 @@ impl<R: Runtime> Replica<R> {
         if known.as_ref().is_none_or(|known| known.opt_outs.as_ref() != Some(opt_outs)) {
             commands.push(AnchorsCommand::ReadOptOuts { workspace, opt_outs: opt_outs.clone() });
         }
-        if known.is_none_or(|known| known.edition == Edition::First) {
+        let known = known.unwrap_or_default();
+        if known.edition == Edition::First {
             commands.push(AnchorsCommand::ReadByEdition { workspace, edition: Edition::Second });
+        }
+        if known.trait_rules != *trait_rules {
+            commands.push(AnchorsCommand::RankTraits { workspace, rules: trait_rules.clone() });
         }
         for command in commands {
             if proposals::allowed(&self.store)? >= command.since() {
@@ -95,7 +99,10 @@ impl<R: Runtime> Replica<R> {
         change: Option<RevokeStatements>,
         within: Duration,
     ) -> Result<AnchorsOutcome, Error> {
-        let command = AnchorsCommand::Refold(change);
+        let command = match change {
+            Some(change) => AnchorsCommand::revoking(change, proposals::allowed(&self.store)?),
+            None => AnchorsCommand::Refold(None),
+        };
         let committed =
             proposals::propose_repeatable(&self.store, self.group(group)?, &command).await?;
         self.wait_applied(group, committed.index, within).await?;
@@ -113,13 +120,13 @@ impl<R: Runtime> Replica<R> {
         workspace: WorkspaceId,
         source: &str,
     ) -> Result<RevocationBody, Error> {
-        let (view, selection) = (self.store.view(), Selection::Source(source.to_owned()));
+        let view = self.store.view();
         let (mut body, mut revoked) = (RevocationBody::default(), 0);
         for group in self.anchors_groups() {
             let refolds: RefoldsRow = view.get(&Key::Refolds { group })?.unwrap_or_default();
             let mut sweeps = refolds.sweeps.iter();
-            body.pending |=
-                sweeps.any(|one| one.workspace == workspace && one.selection == selection);
+            body.pending |= sweeps
+                .any(|one| one.workspace == workspace && one.selection.source() == Some(source));
             if let Some(revocation) = refolds.revocation(workspace, source) {
                 body.interactions += revocation.interactions;
                 body.refusals_kept += revocation.refusals;

@@ -11,6 +11,7 @@ use std::sync::OnceLock;
 
 use acquaint_access::Workspace;
 use acquaint_profile::reading::{OptOuts, Reading, Shelf};
+use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{IdentifierId, Interaction, Rollup, Trust, WorkspaceId};
 use acquaint_storage::row::ReadingRow;
 use acquaint_storage::{Error, InteractionId, Key, Slot, Store};
@@ -44,16 +45,22 @@ pub fn indexed(
 ) -> Result<(Rollup, Option<Shelf>), Error> {
     let Some(rules) = rules else { return Ok((rollup_of(interaction)?, None)) };
     let reading = Reading::by(rules.edition, interaction, &rules.aliases);
-    Ok((rollup_by(&reading, rules.opt_outs.as_ref())?, reading.role.shelf()))
+    Ok((rollup_by(&reading, rules.opt_outs.as_ref(), &rules.trait_rules)?, reading.role.shelf()))
 }
 
 /// The rollup that the groups have for an interaction once they follow the rules of its workspace.
 pub fn rollup_in(workspace: &Workspace, interaction: &Interaction) -> Result<Rollup, Error> {
-    rollup_by(&Reading::of(interaction, &workspace.story.aliases), Some(&workspace.opt_outs))
+    let reading = Reading::of(interaction, &workspace.story.aliases);
+    rollup_by(&reading, Some(&workspace.opt_outs), &workspace.trait_rules)
 }
 
-fn rollup_by(reading: &Reading<'_>, opt_outs: Option<&OptOuts>) -> Result<Rollup, Error> {
-    let rollup = rollup_of(reading.interaction)?.with_story(reading);
+fn rollup_by(
+    reading: &Reading<'_>,
+    opt_outs: Option<&OptOuts>,
+    trait_rules: &TraitRules,
+) -> Result<Rollup, Error> {
+    let mut rollup = rollup_of(reading.interaction)?.with_story(reading);
+    rollup.apply_trait_rules(trait_rules);
     Ok(match opt_outs {
         Some(opt_outs) => rollup.with_opt_out(reading, opt_outs),
         None => rollup,

@@ -17,7 +17,7 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::CONNECTOR_COMMANDS;
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
-    SettingRow, StoryRules, UndoRow, WorkspaceRow, opt_outs_setting,
+    SettingRow, StoryRules, UndoRow, WorkspaceRow, opt_outs_setting, trait_rules_setting,
 };
 use acquaint_storage::{GroupId, Key, KeyDigest, KeyRange, Order, Read, Store};
 use arc_swap::ArcSwap;
@@ -29,8 +29,8 @@ use crate::machine::members::{allowed_commands, members};
 
 /// Workspaces of a cluster, at most.
 pub const WORKSPACES_MAX: usize = 10_000;
-/// Settings of a cluster, at most: seven for each workspace, two for each node, and a few others.
-const SETTINGS_MAX: usize = 8 * WORKSPACES_MAX;
+/// Settings of a cluster, at most: one of each kind for a workspace or a node, and a few others.
+const SETTINGS_MAX: usize = 16 * WORKSPACES_MAX;
 
 /// The precision of the time at which a key was used.
 const HOUR_MS: i64 = 3_600_000;
@@ -124,6 +124,7 @@ impl Workspaces {
         let (mut policies, mut stories) = (BTreeMap::new(), BTreeMap::new());
         let (mut experiences, mut retentions) = (BTreeMap::new(), BTreeMap::new());
         let (mut opt_outs, mut undos) = (BTreeMap::new(), BTreeMap::new());
+        let mut trait_rules = BTreeMap::new();
         for (key, row) in view.scan(&KeyRange::settings(), Order::Ascending, SETTINGS_MAX)? {
             let Key::Setting { name } = key else { continue };
             match row {
@@ -133,6 +134,7 @@ impl Workspaces {
                 SettingRow::Retention(row) => retentions.extend([(name, row)]),
                 SettingRow::Undo(row) => undos.extend([(name, row)]),
                 SettingRow::OptOuts(purposes) => opt_outs.extend([(name, purposes)]),
+                SettingRow::TraitRules(rules) => trait_rules.extend([(name, rules)]),
                 _ => {}
             }
         }
@@ -160,6 +162,9 @@ impl Workspaces {
             workspace.undo = undos.remove(&UndoRow::setting(workspace.id));
             workspace.opt_outs =
                 opt_outs.remove(&opt_outs_setting(workspace.id)).unwrap_or_default();
+            if let Some(rules) = trait_rules.remove(&trait_rules_setting(workspace.id)) {
+                workspace.set_trait_rules(rules);
+            }
             *table.counts.entry(workspace.identity_group).or_default() += 1;
             table.workspaces.insert(workspace.id, Arc::new(workspace));
         }

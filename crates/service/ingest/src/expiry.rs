@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_access::Workspace;
-use acquaint_profile::reading::{LIST_NAMES, Reading, Role};
+use acquaint_profile::reading::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, LIST_NAMES, Reading, Role};
 use acquaint_profile::{FactEvent, Flags, Interaction, Kind, Value};
 use acquaint_storage::row::RetentionRow;
 
@@ -42,28 +42,31 @@ pub fn is_about_order(workspace: &Workspace, interaction: &Interaction) -> bool 
 }
 
 /// Removes all but the identifiers and the statements: traits, preferences, consents, an opt-out, a
-/// group or an alias. Returns whether there are statements. A second call changes nothing.
+/// group, a removal from one, or an alias. Returns whether there are statements. A second call
+/// changes nothing.
 pub fn reduce(workspace: &Workspace, interaction: &mut Interaction) -> bool {
-    use FactEvent::{ConsentUpdated, PreferenceInferred, PreferenceStated};
-    let is_stated = matches!(
-        interaction.fact_event(),
-        Some(PreferenceStated | PreferenceInferred | ConsentUpdated)
-    );
+    let is_stated = interaction.fact_event().is_some_and(FactEvent::is_statement);
     let aliases = &workspace.story.aliases;
     let is_opt_out = interaction.tracked_event().is_some_and(|event| aliases.is_opt_out(event));
+    let is_removal = interaction.tracked_event().is_some_and(|event| aliases.is_removal(event));
     interaction.properties.retain(|name, _| {
         is_stated && STATED.contains(&name.as_str())
             || is_opt_out && LIST_NAMES.contains(&&*aliases.property(name))
+            || is_removal && ACCOUNT_IDS.contains(&&*aliases.property(name))
     });
-    if !is_stated && !is_opt_out && !matches!(interaction.kind, Kind::Group | Kind::Alias) {
+    let keeps_event = is_stated || is_opt_out || is_removal;
+    if !keeps_event && !matches!(interaction.kind, Kind::Group | Kind::Alias) {
         (interaction.kind, interaction.event) = (Kind::Identify, None);
     }
     let has_members =
         |value: &Value| matches!(value, Value::Map(map) if map.iter().next().is_some());
+    interaction.set_annotation(None);
     let import_run = interaction.import_run();
     let context = &mut interaction.context;
     let categories = context.get("consent").and_then(|consent| consent.get("categoryPreferences"));
-    context.retain(|name, value| name == "traits" && has_members(value));
+    context.retain(|name, value| {
+        name == "traits" && has_members(value) || is_removal && name == ACCOUNT_IN_CONTEXT
+    });
     if let Some(categories) = categories.filter(has_members) {
         let consent = BTreeMap::from([("categoryPreferences".to_owned(), categories)]);
         context.insert("consent".to_owned(), Value::Map(consent.into()));

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Scope;
 use acquaint_identity::{Rules, RulesError, STANDARD_RULES};
+use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{CustomNamespace, Form, NamespaceSpec, Namespaces, Strength};
 use acquaint_storage::KeyDigest;
 use acquaint_storage::row::StoryRules;
@@ -11,6 +12,7 @@ use data_encoding::HEXLOWER;
 use serde::Deserialize;
 
 use super::aliases::AliasesConfig;
+use super::annotation::AnnotationConfig;
 use super::connector::ConnectorConfig;
 use super::duplicates::DuplicatesConfig;
 use super::opt_outs::OptOutsConfig;
@@ -75,6 +77,12 @@ pub struct WorkspaceConfig {
     /// The purposes that opt-outs refuse.
     #[serde(default)]
     pub opt_outs: OptOutsConfig,
+    /// The rules for traits on which sources disagree.
+    #[serde(default)]
+    pub trait_rules: TraitRules,
+    /// The language model that reads the words of customers.
+    #[serde(default)]
+    pub annotation: Option<AnnotationConfig>,
     /// The search for duplicates.
     #[serde(default)]
     pub duplicates: DuplicatesConfig,

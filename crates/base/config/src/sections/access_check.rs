@@ -37,6 +37,10 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
         let invalid =
             |reason| ("opt_outs", format!("invalid opt-outs of workspace `{name}`: {reason}"));
         workspace.opt_outs.check().map_err(invalid)?;
+        let invalid = |reason| {
+            ("trait_rules", format!("invalid trait rules of workspace `{name}`: {reason}"))
+        };
+        crate::trait_rules::check(&workspace.trait_rules).map_err(invalid)?;
         for secret in credentials(workspace) {
             if !secrets.insert(secret.expose()) {
                 let message = format!(
@@ -77,7 +81,7 @@ fn check_secrets(workspace: &WorkspaceConfig) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Checks the privacy policy, and the purposes of tokens and connectors that it must have.
+/// Checks the privacy policy, and the configured purposes that it must have.
 fn check_privacy(workspace: &WorkspaceConfig, namespaces: &Namespaces) -> Result<(), Problem> {
     let Some(file) = &workspace.privacy else {
         return Ok(());
@@ -89,7 +93,9 @@ fn check_privacy(workspace: &WorkspaceConfig, namespaces: &Namespaces) -> Result
     let policy = file.policy(namespaces).map_err(invalid)?;
     let of_tokens = workspace.tokens.iter().flat_map(|token| &token.purposes);
     let of_connectors = workspace.connectors.iter().flat_map(|connector| &connector.purpose);
-    of_tokens.chain(of_connectors).try_for_each(|purpose| policy.check(purpose)).map_err(invalid)
+    let of_model = workspace.annotation.iter().flat_map(|annotation| &annotation.purpose);
+    let mut purposes = of_tokens.chain(of_connectors).chain(of_model);
+    purposes.try_for_each(|purpose| policy.check(purpose)).map_err(invalid)
 }
 
 /// Checks the namespaces, and the files that refer to them.

@@ -2,10 +2,10 @@
 
 use acquaint_identity::{Contribution, EvidenceIdentifier, FactId};
 use acquaint_profile::reading::{Aliases, Edition, OptOuts};
-use acquaint_profile::{IdentifierId, Interaction, StrandId, WorkspaceId};
+use acquaint_profile::{Annotation, Flags, IdentifierId, Interaction, StrandId, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::Command;
+use super::{ANNOTATION_COMMANDS, Annotate, Command};
 use crate::{
     MessageHash, Slot, SlotMap, codec,
     row::{FeedPosition, FenceRow, stored},
@@ -64,6 +64,18 @@ pub enum AnchorsCommand {
         /// The edition.
         edition: Edition,
     },
+    /// Ranks the traits of an indexed workspace by other rules: new statements at once, and stored
+    /// ones by a sweep. A repeated command changes nothing.
+    RankTraits {
+        /// The workspace.
+        workspace: WorkspaceId,
+        /// The rules.
+        rules: acquaint_profile::rollup::TraitRules,
+    },
+    /// Adds annotations to stored interactions. A repeated command changes nothing.
+    Annotate(Annotate),
+    /// Like `Refold` with this change, which also covers the annotations of the source.
+    RevokeAnnotations(RevokeStatements),
 }
 
 /// A change of the operator facts that revoke the statements of a source.
@@ -106,6 +118,15 @@ pub struct IngestMessage {
     pub identifiers: Vec<EvidenceIdentifier>,
     /// The message's contribution to the identity evidence.
     pub contribution: Contribution,
+}
+
+impl IngestMessage {
+    /// The command version with the function for its rollup, and with its annotation.
+    fn since(&self) -> u16 {
+        let flags = self.interaction.flags;
+        let of_annotation = if flags.contains(Flags::ANNOTATED) { ANNOTATION_COMMANDS } else { 1 };
+        flags.rollup_version().max(of_annotation)
+    }
 }
 
 /// A change of the operator facts that revoke a message.
@@ -187,6 +208,8 @@ pub enum AnchorsOutcome {
     TooManyRevocations,
     /// The group has the marks.
     Fenced,
+    /// The number of annotations that were stored.
+    Annotated(u64),
 }
 
 /// The reason why a message cannot be revoked.
@@ -228,6 +251,15 @@ pub struct MessageOutcome {
 stored!(AnchorsCommand, AnchorsOutcome);
 
 impl AnchorsCommand {
+    /// The command for a change of the revoked sources, in a cluster with this command version.
+    pub fn revoking(change: RevokeStatements, allowed: u16) -> Self {
+        match allowed >= ANNOTATION_COMMANDS && change.source.starts_with(Annotation::SOURCE_PREFIX)
+        {
+            true => Self::RevokeAnnotations(change),
+            false => Self::Refold(Some(change)),
+        }
+    }
+
     /// Whether an encoded command adds interactions. The cost of such a command grows with its
     /// size.
     pub fn is_ingest(bytes: &[u8]) -> bool {
@@ -240,11 +272,8 @@ impl Command for AnchorsCommand {
 
     fn since(&self) -> u16 {
         match self {
-            // Their rollups are computed by a function of this version.
             Self::Ingest(batch) => {
-                let messages = batch.messages.iter();
-                let versions = messages.map(|message| message.interaction.flags.rollup_version());
-                versions.max().unwrap_or(1)
+                batch.messages.iter().map(IngestMessage::since).max().unwrap_or(1)
             }
             Self::TrimOutbox { .. }
             | Self::TrimChanges { .. }
@@ -257,6 +286,8 @@ impl Command for AnchorsCommand {
             Self::Revise(revise) => revise.since(),
             Self::ReadOptOuts { .. } => 6,
             Self::ReadByEdition { .. } => super::EDITION_COMMANDS,
+            Self::Annotate(_) | Self::RevokeAnnotations(_) => ANNOTATION_COMMANDS,
+            Self::RankTraits { .. } => super::TRAIT_RULE_COMMANDS,
         }
     }
 }

@@ -76,15 +76,26 @@ impl RollupRow {
     pub fn new(rollup: Rollup, has_texts: bool) -> Self {
         Self { rollup, has_texts, has_overflow: false }
     }
+
+    /// The row with a body of version 4.
+    fn with_story(
+        (rollup, has_texts, has_overflow, story): (Rollup, bool, bool, StorySum),
+    ) -> Self {
+        Self { rollup: Rollup { story, ..rollup }, has_texts, has_overflow }
+    }
 }
 
-/// Version 1 was the rollup alone. Version 2 had no overflow row, and version 3 no story.
+/// Version 1 was the rollup alone. Version 2 had no overflow row, version 3 no story, and version 4
+/// no precedences.
 impl Stored for RollupRow {
     const NAME: &'static str = "RollupRow";
-    const VERSION: u8 = 4;
+    const VERSION: u8 = 5;
 
     fn version(&self) -> u8 {
-        if self.rollup.story == StorySum::default() { 3 } else { Self::VERSION }
+        if self.rollup.has_precedences() {
+            return Self::VERSION;
+        }
+        if self.rollup.story == StorySum::default() { 3 } else { 4 }
     }
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
@@ -92,7 +103,8 @@ impl Stored for RollupRow {
             1 => ((decode_body(Self::NAME, version, body)?, true), false),
             2 => (decode_body(Self::NAME, version, body)?, false),
             3 => decode_body(Self::NAME, version, body)?,
-            _ => return Err(broken::<Self>(version, "expected version 1 to 4".to_owned())),
+            4 => return decode_body(Self::NAME, version, body).map(Self::with_story),
+            _ => return Err(broken::<Self>(version, "expected version 1 to 5".to_owned())),
         };
         Ok(Self { rollup, has_texts, has_overflow })
     }
@@ -100,15 +112,24 @@ impl Stored for RollupRow {
 
 impl Serialize for RollupRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let story = (self.version() == Self::VERSION).then_some(&self.rollup.story);
-        extended((&self.rollup, self.has_texts, self.has_overflow), story, serializer)
+        let (first, story) =
+            ((&self.rollup, self.has_texts, self.has_overflow), &self.rollup.story);
+        match self.version() {
+            3 => first.serialize(serializer),
+            version => {
+                let precedences = (version == Self::VERSION).then(|| self.rollup.precedences());
+                extended((first, story), precedences, serializer)
+            }
+        }
     }
 }
 
 impl<'de> Deserialize<'de> for RollupRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (rollup, has_texts, has_overflow, story) = Deserialize::deserialize(deserializer)?;
-        Ok(Self { rollup: Rollup { story, ..rollup }, has_texts, has_overflow })
+        let (earlier, precedences) = Deserialize::deserialize(deserializer)?;
+        let mut row = Self::with_story(earlier);
+        row.rollup.set_precedences(precedences).map_err(serde::de::Error::custom)?;
+        Ok(row)
     }
 }
 

@@ -50,7 +50,7 @@ pub use registry::{
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
-pub use story::{NotableRow, ReadingRow, StoryRules, opt_outs_setting};
+pub use story::{NotableRow, ReadingRow, StoryRules, opt_outs_setting, trait_rules_setting};
 pub use webhook::{
     DeadLetterRow, DeliveryRow, PendingMessage, WebhookFailure, WebhookRow, WebhookSecret,
 };

@@ -8,7 +8,7 @@ use acquaint_profile::{IdentifierId, Rollup, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::stored;
-use crate::codec::{Stored, decode_first, extended};
+use crate::codec::{Stored, broken, decode_body, extended};
 use crate::{Error, InteractionId};
 
 /// The revoked sources of a group, and its remaining refolds. A group without this row ranks
@@ -69,7 +69,7 @@ pub enum Selection {
     DoubtfulGrants,
     /// Those with an interaction of this source.
     Source(String),
-    /// All of them, for the index of notable interactions.
+    /// All of them, for the index of notable interactions and the rules for traits.
     Stories,
     /// Only the anchor of the sweep, whose interactions were revised.
     RevisedAnchor,
@@ -77,6 +77,18 @@ pub enum Selection {
     RevisedStrand(StrandId, BTreeMap<String, Evidence>),
     /// Those that may have an opt-out.
     OptOuts,
+    /// All of them, for the annotations of this source. No rollup shows which have one.
+    Annotations(String),
+}
+
+impl Selection {
+    /// The source whose statements the sweep revokes or restores.
+    pub fn source(&self) -> Option<&str> {
+        match self {
+            Self::Source(source) | Self::Annotations(source) => Some(source),
+            _ => None,
+        }
+    }
 }
 
 /// The sums of an anchor between two pages of its refold.
@@ -90,34 +102,56 @@ pub struct RefoldSumsRow {
     pub day: (Rollup, bool),
 }
 
-/// Version 1 had no story.
+impl RefoldSumsRow {
+    fn with_stories(mut self, stories: (StorySum, StorySum)) -> Self {
+        (self.total.0.story, self.day.0.story) = stories;
+        self
+    }
+}
+
+/// Version 1 had no story, and version 2 no precedences.
 impl Stored for RefoldSumsRow {
     const NAME: &'static str = "RefoldSumsRow";
-    const VERSION: u8 = 2;
+    const VERSION: u8 = 3;
 
     fn version(&self) -> u8 {
-        if self.total.0.story == StorySum::default() { 1 } else { Self::VERSION }
+        if self.total.0.has_precedences() || self.day.0.has_precedences() {
+            return Self::VERSION;
+        }
+        if self.total.0.story == StorySum::default() { 1 } else { 2 }
     }
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        let (last, total, day) = decode_first::<Self, _>(version, body)?;
-        Ok(Self { last, total, day })
+        let ((last, total, day), stories) = match version {
+            1 => (decode_body(Self::NAME, version, body)?, Default::default()),
+            2 => decode_body(Self::NAME, version, body)?,
+            _ => return Err(broken::<Self>(version, "expected version 1 to 3".to_owned())),
+        };
+        Ok(Self { last, total, day }.with_stories(stories))
     }
 }
 
 impl Serialize for RefoldSumsRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let stories = (&self.total.0.story, &self.day.0.story);
-        let stories = (self.version() == Self::VERSION).then_some(stories);
-        extended((&self.last, &self.total, &self.day), stories, serializer)
+        let first = (&self.last, &self.total, &self.day);
+        let ((total, _), (day, _)) = (&self.total, &self.day);
+        match self.version() {
+            1 => first.serialize(serializer),
+            version => {
+                let precedences =
+                    (version == Self::VERSION).then(|| (total.precedences(), day.precedences()));
+                extended((first, &total.story, &day.story), precedences, serializer)
+            }
+        }
     }
 }
 
 impl<'de> Deserialize<'de> for RefoldSumsRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (last, total, day, stories) = Deserialize::deserialize(deserializer)?;
-        let mut sums = Self { last, total, day };
-        (sums.total.0.story, sums.day.0.story) = stories;
+        let (last, total, day, stories, of_total, of_day) = Deserialize::deserialize(deserializer)?;
+        let mut sums = Self { last, total, day }.with_stories(stories);
+        sums.total.0.set_precedences(of_total).map_err(serde::de::Error::custom)?;
+        sums.day.0.set_precedences(of_day).map_err(serde::de::Error::custom)?;
         Ok(sums)
     }
 }

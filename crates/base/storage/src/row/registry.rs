@@ -177,6 +177,10 @@ pub enum SettingRow {
     Backup(super::BackupRow),
     /// The latest undo of an import. The setting has the name [`super::UndoRow::setting`].
     Undo(super::UndoRow),
+    /// A workspace's rules for traits. The setting has the name [`super::trait_rules_setting`].
+    TraitRules(acquaint_profile::rollup::TraitRules),
+    /// The annotator of a workspace. The setting has the key [`crate::command::AnnotatorRow::key`].
+    Annotator(crate::command::AnnotatorRow),
 }
 
 /// The privacy policy of a workspace.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use acquaint_profile::WorkspaceId;
 use acquaint_profile::reading::{Aliases, Edition, OptOuts};
+use acquaint_profile::rollup::TraitRules;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::stored;
@@ -37,6 +38,12 @@ pub fn opt_outs_setting(workspace: WorkspaceId) -> String {
     format!("opt-outs-{workspace}")
 }
 
+/// The name of the setting with a workspace's rules for traits.
+#[must_use]
+pub fn trait_rules_setting(workspace: WorkspaceId) -> String {
+    format!("trait-rules-{workspace}")
+}
+
 /// The rules by which an anchors group reads the interactions of a workspace.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReadingRow {
@@ -46,18 +53,21 @@ pub struct ReadingRow {
     pub opt_outs: Option<OptOuts>,
     /// The newest edition that every replica knows.
     pub edition: Edition,
+    /// The rules for traits.
+    pub trait_rules: TraitRules,
 }
 
-/// Version 1 was the aliases alone, and version 2 had no edition.
+/// Version 1 was the aliases alone. Version 2 had no edition, and version 3 no rules for traits.
 impl Stored for ReadingRow {
     const NAME: &'static str = "ReadingRow";
-    const VERSION: u8 = 3;
+    const VERSION: u8 = 4;
 
     fn version(&self) -> u8 {
         match (self.edition, &self.opt_outs) {
+            _ if !self.trait_rules.is_empty() => Self::VERSION,
             (Edition::First, None) => 1,
             (Edition::First, Some(_)) => 2,
-            _ => Self::VERSION,
+            _ => 3,
         }
     }
 
@@ -66,26 +76,32 @@ impl Stored for ReadingRow {
             1 => Ok(Self { aliases: decode_body(Self::NAME, version, body)?, ..Self::default() }),
             2 => {
                 let (aliases, opt_outs) = decode_body(Self::NAME, version, body)?;
-                Ok(Self { aliases, opt_outs: Some(opt_outs), edition: Edition::First })
+                Ok(Self { aliases, opt_outs: Some(opt_outs), ..Self::default() })
             }
-            _ => Err(broken::<Self>(version, "expected version 1, 2 or 3".to_owned())),
+            3 => {
+                let (aliases, opt_outs, edition) = decode_body(Self::NAME, version, body)?;
+                Ok(Self { aliases, opt_outs, edition, ..Self::default() })
+            }
+            _ => Err(broken::<Self>(version, "expected version 1 to 4".to_owned())),
         }
     }
 }
 
 impl Serialize for ReadingRow {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self.edition {
-            Edition::First => extended(&self.aliases, self.opt_outs.as_ref(), serializer),
-            edition => (&self.aliases, &self.opt_outs, edition).serialize(serializer),
+        let Self { aliases, opt_outs, edition, trait_rules } = self;
+        match self.version() {
+            1 | 2 => extended(aliases, opt_outs.as_ref(), serializer),
+            3 => (aliases, opt_outs, edition).serialize(serializer),
+            _ => (aliases, opt_outs, edition, trait_rules).serialize(serializer),
         }
     }
 }
 
 impl<'de> Deserialize<'de> for ReadingRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (aliases, opt_outs, edition) = Deserialize::deserialize(deserializer)?;
-        Ok(Self { aliases, opt_outs, edition })
+        let (aliases, opt_outs, edition, trait_rules) = Deserialize::deserialize(deserializer)?;
+        Ok(Self { aliases, opt_outs, edition, trait_rules })
     }
 }
 

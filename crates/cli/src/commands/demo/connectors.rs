@@ -34,13 +34,15 @@ fn url(node: &str, preset: &str) -> String {
     format!("{node}/v1/connectors/default/{preset}")
 }
 
-/// The default workspace with the connectors.
+/// The default workspace with the connectors. The shop has the last word on an email address.
 pub(super) fn workspace(address: SocketAddr) -> anyhow::Result<WorkspaceConfig> {
     let node = format!("http://{address}");
     let connectors = PRESETS.map(|preset| {
         json!({"name": preset, "preset": preset, "secret": SECRET, "url": url(&node, preset)})
     });
-    Ok(serde_json::from_value(json!({"name": "default", "connector": connectors}))?)
+    let rules = json!({"email": {"sources": ["shopify"], "ignore_empty": true}});
+    let workspace = json!({"name": "default", "connector": connectors, "trait_rules": rules});
+    Ok(serde_json::from_value(workspace)?)
 }
 
 /// Sends the webhooks about a customer to the node at this URL. Returns their number.

@@ -5,6 +5,7 @@
 //! - It is safe to repeat: messages that the store already has count as duplicates.
 //! - The sample ends at the first run on a store.
 
+mod accounts;
 mod connectors;
 mod population;
 
@@ -24,6 +25,7 @@ use jiff::{SignedDuration, Timestamp};
 use tokio::net::TcpListener;
 use tokio::sync::oneshot;
 
+use self::accounts::COMPANY;
 use super::import::{self, Entry, Rejects};
 use super::serve;
 use crate::connect::url_flag;
@@ -201,11 +203,16 @@ async fn show(
             "   and {count} signed webhooks as from Shopify, Stripe, Zendesk and Twilio\n"
         ))?;
         keys.push(connectors::KEY.to_owned());
+        accounts::send(client, showcase, end).await?;
     }
     print(&format!("3. looking up {} by {} identifiers\n", showcase.name, keys.len()))?;
     let id = same_profile(client, &keys).await?;
     print(&format!("   all lead to one profile: {id}\n\n"))?;
     present(client, &id).await?;
+    if end.is_some() {
+        accounts::present(client).await?;
+    }
+    present_context(client, &id).await?;
     population::present(client).await?;
     Ok(sample.showcase.keys)
 }
@@ -267,6 +274,10 @@ async fn present(client: &Client, id: &str) -> anyhow::Result<()> {
     for interaction in &page.interactions {
         print(&fitted(&format!("  {}\n", interaction_text(interaction))))?;
     }
+    Ok(())
+}
+
+async fn present_context(client: &Client, id: &str) -> anyhow::Result<()> {
     let query = ContextQuery { budget: Some(CONTEXT_TOKENS), ..ContextQuery::default() };
     let context = acquaint_context::context(client, id, &query, Timestamp::now()).await?;
     let text = context.text.context("the customer has no context")?;
@@ -286,10 +297,12 @@ fn next_steps(address: &str, keys: &[String]) -> String {
          \x20 {address}/metrics              metrics of the node\n\
          \x20 {program} context {first} --topic delivery{url}\n\
          \x20 {program} lookup {first}{url}\n\
+         \x20 {program} lookup {first} --fields traits --verbose{url}\n\
          \x20 {program} orders {first}{url}\n\
          \x20 {program} matters {first} --state overdue{url}\n\
          \x20 {program} timeline {first} --channel chat{url}\n\
          \x20 {program} explain {first} {last}{url}\n\
+         \x20 {program} account show {COMPANY}{url}\n\
          \x20 {program} measure nps --within 90d --by week{url}\n\
          \x20 {program} segment explain promise_overdue {first}{url}\n\
          \x20 {program} export --output export.ndjson{url}\n\

@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use super::fence::Fence;
 use super::ingest::{Ingest, Ingested};
 use super::reemit::reemit;
-use super::refold;
+use super::refold::{self, Reach};
 use super::revoke::revoke;
 use super::slots::Slots;
 
@@ -113,8 +113,13 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::TrimChanges { .. } => AnchorsOutcome::Trimmed,
             AnchorsCommand::Revoke(message) => revoke(at, &message, &mut rows, batch)?,
             AnchorsCommand::Refold(change) => {
-                refold::apply(at, change, &mut rows, &self.feed, batch)?
+                refold::apply(at, change, Reach::Interactions, &mut rows, &self.feed, batch)?
             }
+            AnchorsCommand::RevokeAnnotations(change) => {
+                let reach = Reach::AlsoAnnotations;
+                refold::apply(at, Some(change), reach, &mut rows, &self.feed, batch)?
+            }
+            AnchorsCommand::Annotate(command) => refold::annotate(at, command, &self.feed, batch)?,
             AnchorsCommand::Fence(marks) => self.fence.add(marks, batch)?,
             AnchorsCommand::Revise(command) => {
                 refold::revise(at, command, &mut rows, &self.feed, batch)?
@@ -127,6 +132,9 @@ impl Machine for AnchorsMachine {
             }
             AnchorsCommand::ReadByEdition { workspace, edition } => {
                 refold::read_by_edition(workspace, edition, batch)?
+            }
+            AnchorsCommand::RankTraits { workspace, rules } => {
+                refold::rank_traits(workspace, rules, batch)?
             }
             AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
         };

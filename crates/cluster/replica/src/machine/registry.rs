@@ -8,10 +8,10 @@ use acquaint_consensus::{At, Machine};
 use acquaint_feed::FeedWriter;
 use acquaint_identity::Source;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{LifecycleCommand, RegistryCommand, RegistryOutcome};
+use acquaint_storage::command::{AnnotatorRow, LifecycleCommand, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{
     AllChanged, BackupRow, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow,
-    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting,
+    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting, trait_rules_setting,
 };
 use acquaint_storage::{Batch, Error, Key, NameHash, Read, SlotMap, codec};
 use bytes::Bytes;
@@ -71,6 +71,7 @@ impl Machine for RegistryMachine {
                 | RegistryCommand::DeleteWebhook { .. }
                 | RegistryCommand::ReplayWebhook { .. }
                 | RegistryCommand::ReportWebhook { .. }
+                | RegistryCommand::ChangeAnnotator { .. }
                 | RegistryCommand::ChangeDelivery { .. }
                 | RegistryCommand::RecordTransitions { .. }
                 | RegistryCommand::SubscribeWebhook { .. }
@@ -119,6 +120,16 @@ impl Machine for RegistryMachine {
             RegistryCommand::SetOptOuts { workspace, opt_outs } => {
                 let key = Key::Setting { name: opt_outs_setting(workspace) };
                 batch.put(&key, &SettingRow::OptOuts(opt_outs));
+                RegistryOutcome::Done
+            }
+            RegistryCommand::SetTraitRules { workspace, rules } => {
+                let key = Key::Setting { name: trait_rules_setting(workspace) };
+                batch.put(&key, &SettingRow::TraitRules(rules));
+                RegistryOutcome::Done
+            }
+            RegistryCommand::ChangeAnnotator { workspace, change } => {
+                let row = AnnotatorRow::read(workspace, batch)?.changed(change);
+                batch.put(&AnnotatorRow::key(workspace), &SettingRow::Annotator(row));
                 RegistryOutcome::Done
             }
             RegistryCommand::SeeServerOrder { workspace } => {

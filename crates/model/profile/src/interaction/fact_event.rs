@@ -27,6 +27,11 @@ impl FactEvent {
         (FactEvent::ConsentUpdated, "consent updated"),
     ];
 
+    /// Whether it states a preference or a consent, which holds until a later one replaces it.
+    pub fn is_statement(self) -> bool {
+        matches!(self, Self::PreferenceStated | Self::PreferenceInferred | Self::ConsentUpdated)
+    }
+
     /// The event with this name, in any of its spellings: `Order Completed`, `order_completed`,
     /// `order-completed`.
     pub fn of(event: &str) -> Option<Self> {

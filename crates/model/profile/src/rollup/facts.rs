@@ -293,12 +293,7 @@ impl<'a> Facts<'a> {
     }
 
     fn entry<V>(&self, value: V) -> Entry<V> {
-        Entry {
-            time: self.interaction.time,
-            message_id: self.interaction.message_id.clone(),
-            value,
-            source: self.interaction.source.clone(),
-        }
+        Entry::of(self.interaction, value)
     }
 
     fn key<K>(&self, subject: K) -> StatementKey<K> {

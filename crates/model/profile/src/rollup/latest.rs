@@ -6,7 +6,8 @@ use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Map, MessageId, Monoid, Semilattice, Timestamp, Value};
+use super::{Keep, Precedence};
+use crate::{Interaction, Map, MessageId, Monoid, Semilattice, Timestamp, Value};
 
 /// A value with its origin.
 ///
@@ -23,12 +24,33 @@ pub struct Entry<V> {
     pub value: V,
     /// The name of the write key or import that the message came through.
     pub source: String,
+    /// The standing under a rule. Only traits have rules.
+    #[serde(skip)]
+    pub precedence: Precedence,
 }
 
 impl<V> Entry<V> {
+    /// A value that an interaction states.
+    pub(super) fn of(interaction: &Interaction, value: V) -> Self {
+        Self {
+            time: interaction.time,
+            message_id: interaction.message_id.clone(),
+            value,
+            source: interaction.source.clone(),
+            precedence: Precedence::default(),
+        }
+    }
+
     /// The order by time, then by message id.
     pub(super) fn by_time(&self, other: &Self) -> Ordering {
         (self.time, &self.message_id).cmp(&(other.time, &other.message_id))
+    }
+}
+
+impl<V: Ranked> Entry<V> {
+    /// Whether it takes the place of another entry with the same key.
+    pub fn outranks(&self, other: &Self) -> bool {
+        V::rank(self, other).then_with(|| self.cmp(other)).is_gt()
     }
 }
 
@@ -40,7 +62,16 @@ pub trait Ranked: Ord + Clone {
     }
 }
 
-impl Ranked for Value {}
+/// One order over the entries of all traits, as the bound on their number needs it.
+impl Ranked for Value {
+    fn rank(entry: &Entry<Self>, other: &Entry<Self>) -> Ordering {
+        entry.precedence.cmp(&other.precedence).then_with(|| match entry.precedence.keep {
+            Keep::Newest => entry.by_time(other),
+            Keep::Oldest => other.by_time(entry),
+        })
+    }
+}
+
 impl Ranked for Map {}
 
 /// The key of an entry: its subject, and whether a public key sent it.

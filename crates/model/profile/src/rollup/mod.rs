@@ -18,6 +18,7 @@ mod facts;
 mod latest;
 mod ledger;
 mod not_taken;
+mod precedence;
 mod preference;
 mod purchases;
 mod sample;
@@ -25,6 +26,7 @@ mod scores;
 mod sender;
 mod story_sum;
 mod tally;
+mod trait_rules;
 
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +35,7 @@ pub use days::Days;
 pub use latest::{Entry, InForce, Latest, Ranked, StatementKey};
 pub use ledger::{Ledger, ORDER_ENTRIES_MAX, ORDER_SENDERS_MAX};
 pub use not_taken::{FactNotTaken, facts_not_taken};
+pub use precedence::{Keep, Precedence};
 pub use preference::{Origin, Preference, PreferenceKey, folded_name};
 pub use purchases::{Orders, Purchases};
 pub use sample::{Sample, SampleKey};
@@ -40,6 +43,7 @@ pub use scores::{Scores, Survey};
 pub use sender::Sender;
 pub use story_sum::StorySum;
 pub use tally::Tally;
+pub use trait_rules::{TraitRule, TraitRules};
 
 use crate::reading::{OptOuts, Reading};
 use crate::{Channel, Currency, Flags, Interaction, Kind, Map, Monoid, Trust, Value};
@@ -79,7 +83,7 @@ pub struct Rollup {
     pub kinds: Sample<Kind, Tally, KINDS_MAX>,
     /// Track messages by event name.
     pub events: Sample<String, Tally, EVENTS_MAX>,
-    /// The newest value of each trait. Null means that the trait was removed.
+    /// The newest value of each trait, or that which its rule chooses. Null means removed.
     pub traits: Latest<String, Value, TRAITS_MAX>,
     /// The newest value of each preference.
     pub preferences: Latest<PreferenceKey, Preference, PREFERENCES_MAX>,
@@ -118,11 +122,9 @@ impl Rollup {
     /// Adds the refusals of an opt-out to the rollup of its interaction, also to a revoked one.
     #[must_use]
     pub fn with_opt_out(mut self, reading: &Reading<'_>, opt_outs: &OptOuts) -> Self {
-        let Interaction { time, message_id, source, .. } = reading.interaction;
         let public = reading.interaction.trust == Trust::Public;
         for purpose in opt_outs.refused(reading) {
-            let (message_id, source) = (message_id.clone(), source.clone());
-            let entry = Entry { time: *time, message_id, value: Consent::Refused, source };
+            let entry = Entry::of(reading.interaction, Consent::Refused);
             self.consents.put(StatementKey { subject: purpose.to_owned(), public }, entry);
         }
         self

@@ -12,6 +12,7 @@ mod idempotent;
 mod identity;
 mod order;
 mod receipt;
+mod trait_rules;
 
 use acquaint_profile::{Interaction, Monoid, Rollup};
 use proptest::test_runner::{Config, RngSeed};

@@ -62,7 +62,8 @@ pub(crate) fn passage_fact(passage: &PassageBody) -> Fact {
     line.add(" in ticket ", ticket);
     line.add(" on ", named_channel(&passage.channel).filter(|_| ticket.is_none()));
     line.add(" ", passage.internal.then_some("(internal)"));
-    line.add(" ", can_be_replaced(&passage.event).then_some("(at that time)"));
+    let can_be_replaced = FactEvent::of(&passage.event).is_some_and(FactEvent::is_statement);
+    line.add(" ", can_be_replaced.then_some("(at that time)"));
     let words = match passage.speaker {
         Some(_) => passage.text.as_ref().map(|words| format!("\"{}\"", words.replace('"', "'"))),
         None => passage.text.clone(),
@@ -73,11 +74,6 @@ pub(crate) fn passage_fact(passage: &PassageBody) -> Fact {
     }
     line.properties(&details, true);
     line.fact(Section::Topic).of(&passage.time, &passage.source).saying(passage.text.as_ref())
-}
-
-fn can_be_replaced(event: &str) -> bool {
-    use FactEvent::{ConsentUpdated, PreferenceInferred, PreferenceStated};
-    matches!(FactEvent::of(event), Some(ConsentUpdated | PreferenceInferred | PreferenceStated))
 }
 
 /// Removes the detail that has this id of a ticket, and returns whether there was one.

@@ -32,6 +32,7 @@ fn workspace() -> Workspace {
         order_sources: OrderSources::default(),
         story: Default::default(),
         opt_outs: Default::default(),
+        trait_rules: Default::default(),
         experience: Arc::default(),
         settings_hash: 0,
         quotas: QuotasRow::default(),

@@ -1,7 +1,8 @@
 //! Decides on the expired interactions of one anchor, newest first.
 //!
 //! An expired interaction is removed, unless it has a statement that no later expired one repeats,
-//! or a link on which a refusal or a kept order can depend. It is then reduced.
+//! the oldest value that a rule keeps, or a link on which a refusal or a kept order can depend. It
+//! is then reduced.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +17,7 @@ use acquaint_storage::command::Edit;
 use acquaint_storage::row::{InteractionRow, RetentionRow, RollupRow, StrandRow};
 use acquaint_storage::{Key, KeyRange, NameHash, Order, Read, RollupId, Slot};
 
+use super::first_traits::FirstTraits;
 use super::orders::KeptOrders;
 use crate::erasure::plan::is_device;
 use crate::reviser::Revisions;
@@ -23,7 +25,7 @@ use crate::rows;
 use crate::safeguards::Expired;
 
 /// The entries in each map of an anchor. Beyond them, repetitions are kept and links not counted.
-const KNOWN_MAX: usize = 100_000;
+pub(super) const KNOWN_MAX: usize = 100_000;
 /// The days of evidence that keep a link as strong as it was: it then recurs.
 const LINK_DAYS: usize = 2;
 /// The time for which a link that arrived expired waits for the refusals of the same import.
@@ -41,6 +43,7 @@ pub(super) struct AnchorSweep {
     before: Option<Key>,
     /// The hashes of the kept statements and links.
     kept: BTreeSet<NameHash>,
+    first_traits: FirstTraits,
     /// The strands with several identifiers, and whether an interaction of each stays.
     links: BTreeMap<StrandId, bool>,
     /// The customer of the last link.
@@ -75,6 +78,7 @@ impl AnchorSweep {
             horizon,
             before: None,
             kept,
+            first_traits: FirstTraits::default(),
             links,
             customer: None,
         })
@@ -89,6 +93,9 @@ impl AnchorSweep {
     ) -> Result<bool, Error> {
         let (view, workspace, horizon) = (&context.view, context.workspace.id, Some(self.horizon));
         let range = KeyRange::interactions_between(workspace, &self.anchor, None, horizon);
+        if !self.first_traits.advance(context, &range)? {
+            return Ok(false);
+        }
         let range = self.before.iter().fold(range, KeyRange::before);
         let page = view.scan::<InteractionRow>(&range, Order::Descending, rows::PAGE_ROWS)?;
         for (key, row) in &page {
@@ -152,14 +159,14 @@ impl AnchorSweep {
             &row.interaction;
         let stated = Vec::from_iter(row.interaction.sent_context());
         let origin = (row.strand, source, &row.revoked_by);
-        // Without a login, two days can belong to two people.
-        let rank = context.workspace.namespaces.get(identifiers.anchor().namespace.as_str());
-        let is_login = rank
-            .is_some_and(|(rank, _)| context.serving_rules().rules.namespace(Rank(rank)).exclusive);
+        let is_login = has_login(context, &row.interaction);
         let day = (!is_login && !self.is_idle).then(|| row.interaction.time.day());
         let is_doubtful = flags.contains(Flags::TIME_DOUBTFUL);
         let mut stays = states
             && self.is_first((origin, day, is_doubtful, kind, event, traits, properties, stated));
+        if states && !stays {
+            stays = self.first_traits.need(context, &row)?;
+        }
         if identifiers.len() > 1 && self.is_first((origin, row.contribution.day)) && !stays {
             let is_importing =
                 is_reduced && self.retention.as_of.0 - row.interaction.received.0 < IMPORT_MS;
@@ -250,6 +257,13 @@ impl Customer {
         };
         Ok(Some(Self { id, refuses, orders }))
     }
+}
+
+/// Whether the anchor of an interaction is a login. Without one, two days can belong to two people.
+pub(super) fn has_login(context: &ReadContext<'_>, interaction: &Interaction) -> bool {
+    let rank =
+        context.workspace.namespaces.get(interaction.identifiers.anchor().namespace.as_str());
+    rank.is_some_and(|(rank, _)| context.serving_rules().rules.namespace(Rank(rank)).exclusive)
 }
 
 /// Whether an anchor belongs to a profile of devices alone, without an interaction since a time.

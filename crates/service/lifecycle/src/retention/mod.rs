@@ -1,6 +1,7 @@
 //! The requests about retention.
 
 mod anchor;
+mod first_traits;
 mod orders;
 mod sweep;
 pub(crate) mod sweeper;

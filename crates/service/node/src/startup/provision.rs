@@ -116,6 +116,8 @@ fn default_workspace() -> WorkspaceConfig {
         orders: OrdersConfig::default(),
         aliases: Default::default(),
         opt_outs: Default::default(),
+        trait_rules: Default::default(),
+        annotation: None,
         duplicates: Default::default(),
         quotas: QuotasConfig::default(),
         audit: AuditReadsConfig::default(),

@@ -1,5 +1,5 @@
-//! Brings the rules for stories and opt-outs from the configuration to the registry, and from there
-//! to the anchors groups. Both wait until every node knows their commands.
+//! Brings the rules for stories, opt-outs and traits from the configuration to the registry, and
+//! from there to the anchors groups. Both wait until every node knows their commands.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -66,6 +66,10 @@ pub(crate) async fn configure_stories(node: &Node) -> Result<bool, Error> {
             (known.story != rules).then_some(RegistryCommand::SetStoryRules { workspace, rules }),
             (known.opt_outs != opt_outs)
                 .then_some(RegistryCommand::SetOptOuts { workspace, opt_outs }),
+            (known.trait_rules != configured.trait_rules).then(|| RegistryCommand::SetTraitRules {
+                workspace,
+                rules: configured.trait_rules.clone(),
+            }),
         ];
         for command in commands.into_iter().flatten() {
             match proposals::allowed(node.local.store())? >= command.since() {

@@ -51,6 +51,7 @@ mod steps;
 mod stories;
 mod strands;
 mod support;
+mod trait_rules;
 mod trust;
 mod two_versions;
 mod vendor_ids;

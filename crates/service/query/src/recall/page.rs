@@ -101,8 +101,8 @@ impl Page<'_> {
         let Some((latest, _)) = self.with_traits.last() else { return Ok(()) };
         let period = TimelineOptions { to: Some(Timestamp(latest.0 + 1)), ..Default::default() };
         let window = Window::read(self.context, self.parts, &period)?;
-        let replay =
-            Statements::of(&window)?.replay(&window, self.disclosed, |one| self.has_made(one))?;
+        let (statements, rules) = (Statements::of(&window)?, &self.context.workspace.trait_rules);
+        let replay = statements.replay(&window, self.disclosed, rules, |one| self.has_made(one))?;
         self.json.truncated |= window.truncated || replay.truncated;
         self.set_changes(replay.changes);
         Ok(())

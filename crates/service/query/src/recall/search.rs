@@ -16,7 +16,7 @@ use acquaint_storage::InteractionId;
 use super::documents::Documents;
 use super::page::Page;
 use super::passage::{passage, whole_text};
-use super::traits::Change;
+use super::traits::{Change, Replay};
 use super::window::Window;
 use crate::fold::kept::TimelinePosition;
 use crate::options::check_page;
@@ -79,7 +79,10 @@ impl Search<'_> {
             return page.read_changes();
         }
         let is_wanted = |change: &Change| change.before.is_some() || page.has_made(change);
-        let changes = documents.statements.replay(&window, page.disclosed, is_wanted)?.changes;
+        let rules = &page.context.workspace.trait_rules;
+        let Replay { changes, truncated } =
+            documents.statements.replay(&window, page.disclosed, rules, is_wanted)?;
+        page.json.truncated |= truncated;
         let asked = if self.cursor.offset == 0 { self.asked(&changes) } else { BTreeSet::new() };
         let kept = changes.into_iter().enumerate();
         let kept = kept.filter(|(place, change)| asked.contains(place) || page.has_made(change));

@@ -2,6 +2,7 @@
 //!
 //! - A repeated value is no change.
 //! - A public key changes nothing that a server has stated before.
+//! - A statement that the rule for its trait rejects is no change.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -9,7 +10,7 @@ use acquaint_access::Disclosed;
 use acquaint_api::ProfileKey;
 use acquaint_api::profiles::{Section, TraitChangeBody, TraitHistoryBody};
 use acquaint_error::Error;
-use acquaint_profile::rollup::{Entry, StatementKey, TRAITS_MAX};
+use acquaint_profile::rollup::{Entry, StatementKey, TRAITS_MAX, TraitRules};
 use acquaint_profile::{AsJson, Flags, Interaction, Kind, MessageId, Timestamp, Value};
 use acquaint_replica::rollups::rollup_of;
 use bytes::Bytes;
@@ -56,7 +57,8 @@ pub(super) struct Statements {
 
 /// A trait during a replay.
 struct Followed {
-    sent: Value,
+    /// The statement in force, as it was sent.
+    held: Option<Entry<Value>>,
     shown: Value,
     is_trusted: bool,
     changes: VecDeque<Change>,
@@ -64,7 +66,16 @@ struct Followed {
 
 impl Followed {
     const UNKNOWN: Self =
-        Self { sent: Value::Null, shown: Value::Null, is_trusted: false, changes: VecDeque::new() };
+        Self { held: None, shown: Value::Null, is_trusted: false, changes: VecDeque::new() };
+
+    /// Whether a statement comes into force.
+    fn yields_to(&self, key: &StatementKey<String>, entry: &Entry<Value>) -> bool {
+        let is_trusted = !key.public;
+        if is_trusted != self.is_trusted {
+            return is_trusted;
+        }
+        self.held.as_ref().is_none_or(|held| entry.outranks(held))
+    }
 
     /// Takes the next statement, and returns its change.
     fn take(
@@ -74,17 +85,21 @@ impl Followed {
         disclosed: &Disclosed<'_>,
         interaction: &Interaction,
     ) -> Option<Change> {
-        self.is_trusted |= !key.public;
-        if key.public && self.is_trusted || entry.value == self.sent {
+        if !self.yields_to(key, &entry) {
+            return None;
+        }
+        self.is_trusted = !key.public;
+        let replaced = self.held.take().map_or(Value::Null, |held| held.value);
+        let entry = self.held.insert(entry);
+        if entry.value == replaced {
             return None;
         }
         let disclosed = disclosed.within(interaction);
         let value = disclosed.value(&key.subject, &entry.value).into_value().into_owned();
         let before = std::mem::replace(&mut self.shown, value.clone());
-        self.sent = entry.value;
         Some(Change {
             name: disclosed.text(&key.subject).into_owned(),
-            entry: Entry { value, ..entry },
+            entry: Entry { value, ..entry.clone() },
             before: Some(before).filter(|before| *before != Value::Null),
             shows_message: disclosed.shows(interaction),
             is_reduced: interaction.flags.contains(Flags::REDUCED),
@@ -113,6 +128,7 @@ impl Statements {
         mut self,
         window: &Window,
         disclosed: &Disclosed<'_>,
+        rules: &TraitRules,
         is_wanted: impl Fn(&Change) -> bool,
     ) -> Result<Replay, Error> {
         let Some(visible) = disclosed.names(Section::Traits) else { return Ok(Replay::default()) };
@@ -121,7 +137,9 @@ impl Statements {
         self.rows.sort_unstable();
         for (_, _, row) in self.rows {
             let interaction = window.interaction(row)?;
-            let stated = rollup_of(&interaction)?.traits.entries.into_iter();
+            let mut rollup = rollup_of(&interaction)?;
+            rollup.apply_trait_rules(rules);
+            let stated = rollup.traits.entries.into_iter();
             for (key, entry) in stated.filter(|(key, _)| visible.include(&key.subject)) {
                 let names_max = if key.public { NAMES_MAX / 2 } else { NAMES_MAX };
                 if traits.len() >= names_max && !traits.contains_key(&key.subject) {
@@ -204,7 +222,9 @@ pub(super) fn history(
         let window = Window::read(context, &parts, &period)?;
         let statements = Statements::of(&window)?;
         let has_reduced = is_expired || statements.has_reduced;
-        let mut replay = statements.replay(&window, &disclosed, |change| change.name == name)?;
+        let rules = &context.workspace.trait_rules;
+        let mut replay =
+            statements.replay(&window, &disclosed, rules, |change| change.name == name)?;
         let current = folded.profile.traits().find(|(own, _)| disclosed.text(own) == name);
         if let Some((own, entry)) = current.filter(|_| window.truncated)
             && entry.time < window.position(window.len() - 1).0
@@ -220,6 +240,7 @@ pub(super) fn history(
                 is_reduced: false,
             }];
         }
+        body.rule = render::trait_rules::of_trait(context.workspace, name);
         body.history = bodies(context, &disclosed, &replay.changes);
         let is_cut = replay.truncated || body.history.len() < replay.changes.len();
         body.truncated

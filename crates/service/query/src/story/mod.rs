@@ -162,7 +162,7 @@ impl Reader<'_> {
     /// Whether an interaction is visible, and says more than the profile.
     fn is_told(&self, interaction: &Interaction) -> bool {
         matches!(interaction.kind, Kind::Track | Kind::Page | Kind::Screen)
-            && !is_in_profile(interaction.fact_event())
+            && !interaction.fact_event().is_some_and(FactEvent::is_statement)
             && !interaction.is_taken_back()
             && self.disclosed.shows(interaction)
             && self.disclosed.shows_properties(interaction)
@@ -176,9 +176,9 @@ impl Reader<'_> {
             return Ok(());
         }
         let known: BTreeSet<_> = self.reports.iter().filter_map(|one| one.event.as_ref()).collect();
+        let is_statement = |name: &str| FactEvent::of(name).is_some_and(FactEvent::is_statement);
         let missing = rollup.events.entries.iter();
-        let missing = missing
-            .filter(|(name, _)| !known.contains(name) && !is_in_profile(FactEvent::of(name)));
+        let missing = missing.filter(|(name, _)| !known.contains(name) && !is_statement(name));
         let times: BTreeSet<_> = missing.filter_map(|(_, tally)| tally.last.map(Reverse)).collect();
         let names_max = NAMES_MAX.min(NAME_RANGES_MAX / parts.len().max(1));
         self.truncated |= times.len() > names_max;
@@ -209,9 +209,4 @@ impl Reader<'_> {
             &TimelineOptions { from: at, to, limit, ..Default::default() },
         )
     }
-}
-
-fn is_in_profile(event: Option<FactEvent>) -> bool {
-    use FactEvent::{ConsentUpdated, PreferenceInferred, PreferenceStated};
-    matches!(event, Some(ConsentUpdated | PreferenceInferred | PreferenceStated))
 }

@@ -4,6 +4,7 @@
 //! first command of the group ──┐
 //! first or other aliases ──────┤
 //! purposes of opt-outs ────────┤
+//! rules for traits ────────────┤
 //! edition of the rules ────────┤
 //! source revoked, or restored ─┴─► queue of sweeps ─► anchor by anchor ─► page by page
 //! ```
@@ -14,6 +15,7 @@
 //!   sets it for later ones.
 
 mod anchor;
+mod annotations;
 mod page;
 mod revise;
 mod revised;
@@ -22,6 +24,7 @@ mod sweep;
 use acquaint_consensus::At;
 use acquaint_feed::FeedWriter;
 use acquaint_profile::reading::{Aliases, Edition, OptOuts};
+use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatements};
 use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, StoredBytesRow, Sweep};
@@ -31,13 +34,22 @@ use crate::rollups::indexed;
 use page::Page;
 
 pub(super) use anchor::add_late;
+pub(super) use annotations::{annotate, mark_annotation};
 pub(super) use revise::revise;
 pub(super) use revised::add_late_evidence;
+
+/// The messages of a source that a revocation covers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reach {
+    Interactions,
+    AlsoAnnotations,
+}
 
 /// Applies the command.
 pub(super) fn apply(
     at: At,
     change: Option<RevokeStatements>,
+    reach: Reach,
     outbox: &mut revised::Outbox,
     feed: &FeedWriter,
     batch: &mut Batch<'_>,
@@ -49,7 +61,7 @@ pub(super) fn apply(
     let key = Key::Refolds { group: at.group };
     let mut refolds = refolds(batch)?;
     if let Some(change) = change
-        && !revoke(&mut refolds, change, batch)
+        && !revoke(&mut refolds, change, reach, batch)
     {
         return Ok(AnchorsOutcome::TooManyRevocations);
     }
@@ -109,6 +121,20 @@ pub(super) fn read_by_edition(
     Ok(AnchorsOutcome::Refolded)
 }
 
+/// Sets the rules for the traits of an indexed workspace, and begins a sweep of all its anchors: a
+/// rollup does not show the empty values that an earlier rule has ignored.
+pub(super) fn rank_traits(
+    workspace: WorkspaceId,
+    trait_rules: TraitRules,
+    batch: &mut Batch<'_>,
+) -> Result<AnchorsOutcome, Error> {
+    if let Some(known) = reading(workspace, batch)?.filter(|known| known.trait_rules != trait_rules)
+    {
+        read_again(workspace, &ReadingRow { trait_rules, ..known }, Selection::Stories, batch)?;
+    }
+    Ok(AnchorsOutcome::Refolded)
+}
+
 fn reading(workspace: WorkspaceId, batch: &Batch<'_>) -> Result<Option<ReadingRow>, Error> {
     batch.get(&Key::Aliases { group: batch.group(), workspace })
 }
@@ -160,7 +186,12 @@ fn new_sweep(workspace: WorkspaceId, selection: Selection) -> Sweep {
 }
 
 /// Adds a fact to a source, or removes it. Returns false if the workspace has too many.
-fn revoke(refolds: &mut RefoldsRow, change: RevokeStatements, batch: &mut Batch<'_>) -> bool {
+fn revoke(
+    refolds: &mut RefoldsRow,
+    change: RevokeStatements,
+    reach: Reach,
+    batch: &mut Batch<'_>,
+) -> bool {
     let RevokeStatements { workspace, source, fact, revoked } = change;
     let sources = refolds.revoked.entry(workspace).or_default();
     let was_revoked = sources.contains_key(&source);
@@ -174,6 +205,9 @@ fn revoke(refolds: &mut RefoldsRow, change: RevokeStatements, batch: &mut Batch<
         return false;
     }
     if was_revoked != sources.contains_key(&source) {
+        if reach == Reach::AlsoAnnotations {
+            enqueue(refolds, new_sweep(workspace, Selection::Annotations(source.clone())), batch);
+        }
         enqueue(refolds, new_sweep(workspace, Selection::Source(source)), batch);
     }
     refolds.revoked.retain(|_, sources| !sources.is_empty());
@@ -219,6 +253,9 @@ fn mark(
     rules: &ReadingRow,
     refolds: &mut RefoldsRow,
 ) -> Result<bool, Error> {
+    if let Selection::Annotations(source) = &sweep.selection {
+        return Ok(annotations::sweep(interaction, sweep.workspace, source, refolds));
+    }
     if !matches!(&sweep.selection, Selection::Source(source) if *source == interaction.source) {
         return Ok(false);
     }

@@ -1,11 +1,12 @@
 //! Earlier values: the history of a trait, and a profile at a time.
 
+use acquaint_http::Options;
 use serde_json::{Value, json};
 
-use super::recall::{bury, card, with_small_budget};
+use super::recall::{bury, card, search, with_small_budget};
 use super::{ADA, event};
 use crate::statements::{PUBLIC, ago};
-use crate::{BASIC, Surface, TOKEN};
+use crate::{BASIC, KEYS, Surface, TOKEN};
 
 fn days_ago(days: i64) -> String {
     ago(days * 86_400).to_string()
@@ -132,4 +133,51 @@ async fn a_budget_and_retention_leave_a_mark() {
     assert_eq!(older, (json!(["Bonn", "Ulm"]), json!(["retention"])));
     let first = surface.get(&format!("{ADA}/traits/city/history?to={}", days_ago(350))).await;
     assert_eq!(first.json()["history"][0]["reduced"], true);
+}
+
+#[tokio::test]
+async fn a_search_marks_the_changes_that_a_limit_has_left_out() {
+    let surface = Surface::open().await;
+    let names = |day| Value::from_iter((0..250).map(|name| (format!("n{day}-{name}"), 1)));
+    surface.batch(BASIC, &Vec::from_iter((1..=8).map(|day| identify(day, names(day))))).await;
+    assert_ne!(search(&surface, "kettle").await["truncated"], true);
+    surface.batch(BASIC, &[identify(9, names(9))]).await;
+    assert_eq!(search(&surface, "kettle").await["truncated"], true);
+}
+
+#[tokio::test]
+async fn every_read_follows_the_rule_for_a_trait() {
+    let rules = "trait_rules]\ncity = { sources = ['web', 'backend'], ignore_empty = true }";
+    let surface = Surface::with(&format!("{KEYS}[workspace.{rules}"), Options::default()).await;
+    for (key, days, city) in [
+        (PUBLIC, 70, "Hof"),
+        (TOKEN, 60, "Ulm"),
+        (BASIC, 50, "Ulm"),
+        (TOKEN, 40, "Jena"),
+        (BASIC, 30, "Kiel"),
+        (BASIC, 20, " "),
+        (PUBLIC, 15, "Jena"),
+        (TOKEN, 10, "Jena"),
+    ] {
+        surface.batch(key, &[identify(days, json!({"city": city, "age": days}))]).await;
+    }
+    assert_eq!(cities(&surface, "").await.0, json!(["Kiel", "Ulm", "Hof"]));
+    assert_eq!(as_of(&surface, 35).await["traits"], json!({"city": "Ulm", "age": 40}));
+    let text = card(&surface, "topic=city").await;
+    assert!(text.contains("city: Kiel (since") && !text.contains("Jena"), "{text}");
+    for (city, total) in [("kiel", 1), ("jena", 0)] {
+        let found = surface.get(&format!("/v1/search?consistency=strong&q={city}")).await;
+        assert_eq!(found.json()["total"], total, "{found:?}");
+    }
+
+    let read = async |rest: &str| surface.get(&format!("{ADA}{rest}")).await.json();
+    let rule = json!({"sources": ["web", "backend"], "keep": "newest", "ignoreEmpty": true});
+    assert_eq!(read("?verbose=true").await["traitRules"], json!({"city": rule}));
+    assert_eq!(read("/traits/city/history").await["rule"], rule);
+    let policy = json!({"policy": "[purpose.ads]\nfields = ['traits.age']"});
+    assert_eq!(surface.ask("PUT /v1/privacy", TOKEN, policy.to_string()).await.status, 200);
+    for rest in ["", "?verbose=true&purpose=ads", "/traits/city/history?purpose=ads"] {
+        let body = read(rest).await;
+        assert!(body["id"].is_string() && !body.to_string().contains("newest"), "{body}");
+    }
 }

@@ -1,0 +1,85 @@
+//! The rules that choose among the statements on a trait.
+//!
+//! - A rule gives each statement a [`Precedence`], which stays with it in every sum. A merge needs
+//!   no rules, so its laws also hold for rollups from before and after a change of them.
+//! - A rule ranks statements of the same trust only: those of public keys have their own entries.
+//! - Replicas store the results, so a change of these functions needs a new command version.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Keep, Precedence, Rollup};
+use crate::Value;
+
+/// The rules of a workspace by the names of their traits.
+pub type TraitRules = BTreeMap<String, TraitRule>;
+
+/// The rule for one trait. The default is the same as no rule.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct TraitRule {
+    /// The sources that outrank all others, best first.
+    pub sources: Vec<String>,
+    /// The statement that holds among those of equally ranked sources.
+    pub keep: Keep,
+    /// Whether null, blank text, an empty list and an empty map are no statement.
+    pub ignore_empty: bool,
+}
+
+impl TraitRule {
+    /// The maximum number of listed sources.
+    pub const SOURCES_MAX: u8 = 16;
+
+    fn precedence(&self, source: &str) -> Precedence {
+        let mut places = (1..=Self::SOURCES_MAX).zip(self.sources.iter().rev());
+        let listed = places.find(|(_, listed)| *listed == source);
+        Precedence { source: listed.map_or(0, |(place, _)| place), keep: self.keep }
+    }
+}
+
+impl Rollup {
+    /// Applies rules to the rollup of one interaction.
+    pub fn apply_trait_rules(&mut self, rules: &TraitRules) {
+        if rules.is_empty() {
+            return;
+        }
+        self.traits.entries.retain(|key, entry| {
+            let Some(rule) = rules.get(&key.subject) else { return true };
+            entry.precedence = rule.precedence(&entry.source);
+            !(rule.ignore_empty && is_empty(&entry.value))
+        });
+    }
+
+    /// Whether a rule has ranked one of its traits.
+    pub fn has_precedences(&self) -> bool {
+        self.traits.entries.values().any(|entry| entry.precedence != Precedence::default())
+    }
+
+    /// The precedences of its traits, in the order of their keys. Rows store them after the rest.
+    pub fn precedences(&self) -> Vec<Precedence> {
+        self.traits.entries.values().map(|entry| entry.precedence).collect()
+    }
+
+    /// Sets the stored [precedences](Self::precedences) of a decoded rollup.
+    pub fn set_precedences(&mut self, precedences: Vec<Precedence>) -> Result<(), &'static str> {
+        if precedences.len() != self.traits.entries.len() {
+            return Err("expected one precedence for each trait");
+        }
+        for (entry, precedence) in self.traits.entries.values_mut().zip(precedences) {
+            entry.precedence = precedence;
+        }
+        Ok(())
+    }
+}
+
+/// Only the white space of ASCII is blank, so the result does not depend on a version of Unicode.
+fn is_empty(value: &Value) -> bool {
+    match value {
+        Value::Null => true,
+        Value::String(text) => text.trim_ascii().is_empty(),
+        Value::List(list) => list.iter().next().is_none(),
+        Value::Map(map) => map.iter().next().is_none(),
+        Value::Bool(_) | Value::Int(_) | Value::Decimal(_) => false,
+    }
+}
