@@ -122,6 +122,9 @@ pub struct PointsReasonBody {
     pub points: u32,
     /// The reason in words.
     pub says: String,
+    /// Whether it rests on a value that a language model has inferred.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inferred: bool,
 }
 
 /// A bad experience.
@@ -132,6 +135,9 @@ pub struct BadExperienceBody {
     pub time: String,
     /// The cause.
     pub cause: String,
+    /// Whether only inferred values show it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inferred: bool,
 }
 
 /// The stage of a customer in the journey.
@@ -180,4 +186,10 @@ pub struct EmotionBody {
     /// The labels with their counts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<CountBody>,
+    /// The number of scores that a language model has inferred, if there are any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inferred: Option<u64>,
+    /// The same for the labels.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inferred_labels: Option<u64>,
 }

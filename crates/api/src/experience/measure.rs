@@ -39,7 +39,7 @@ pub struct MeasureQuery {
     /// start; that of `retention` and `churn` has 30 days.
     pub within: Option<String>,
     /// The groups: `day`, `week`, `month`, `channel`, `touchpoint`, `agent`, `nps_class`, `class`,
-    /// `stage`, `cause` or `survey`.
+    /// `stage`, `cause`, `survey` or `topic`.
     pub by: Option<String>,
     /// `responses` (the default), or `customers` for the newest answer of each.
     pub basis: Option<String>,
@@ -127,6 +127,9 @@ pub struct MeasureBody {
     /// The differences between the period and the requested one, in words.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// The number of its terms whose value or topic a language model has inferred, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inferred: Option<u64>,
 }
 
 /// A confidence interval, in the unit of its measure.
@@ -183,6 +186,9 @@ pub struct MeasureGroupBody {
     /// The 95 % confidence interval of a rate or a score.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<IntervalBody>,
+    /// The number of its terms whose value or topic a language model has inferred, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inferred: Option<u64>,
 }
 
 /// The journey of a population.

@@ -262,6 +262,9 @@ pub struct ConditionBody {
     /// The time of that value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
+    /// Whether it rests on a value that a language model has inferred.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inferred: bool,
 }
 
 /// The measured facts about the members of a segment.

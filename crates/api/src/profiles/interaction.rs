@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
-use super::{HitBody, TraitChangeBody, WithheldBody};
+use super::{HitBody, Thousandths, TraitChangeBody, WithheldBody};
 use crate::PageToken;
 use crate::tracking::Note;
 
@@ -63,6 +63,39 @@ pub struct InteractionBody {
     /// the page or the profile has the list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withheld: Vec<WithheldBody>,
+    /// The values that a language model has inferred from its words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub annotation: Option<AnnotationBody>,
+}
+
+/// The answer of a language model about an interaction. It has the time, the identifiers and the
+/// trust of that. A value counts only if the interaction has no property of its name.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AnnotationBody {
+    /// Its own message id, which is derived.
+    pub message_id: String,
+    /// The model, as `model:NAME`.
+    pub source: String,
+    /// The time of receipt, RFC 3339. Absent in exports.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub received: Option<String>,
+    /// The sentiment, from -1 to 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<f64>)]
+    pub sentiment: Option<Thousandths>,
+    /// The emotion.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emotion: Option<String>,
+    /// The topic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topic: Option<String>,
+    /// Whether the customer means to leave.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub leaving: bool,
+    /// Whether its source is revoked. Only exports and subject access have such annotations.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub revoked: bool,
 }
 
 /// A page of a timeline, latest first.

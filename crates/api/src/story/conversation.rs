@@ -78,6 +78,9 @@ pub struct ConversationBody {
     /// The time since which the customer waits for a first reply, RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting_since: Option<String>,
+    /// The topic that a language model has inferred, if no message names one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inferred_topic: Option<String>,
 }
 
 /// A text in a conversation.
@@ -118,4 +121,7 @@ pub struct PeakEndBody {
     /// The mean of both.
     #[schema(value_type = f64)]
     pub peak_end: Thousandths,
+    /// Whether a language model has inferred one of the scores.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inferred: bool,
 }

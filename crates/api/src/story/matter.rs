@@ -118,4 +118,7 @@ pub struct MatterBody {
     /// The time since which the customer waits for a first reply, RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting_since: Option<String>,
+    /// The topic that a language model has inferred, if no message names one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inferred_topic: Option<String>,
 }

@@ -23,6 +23,12 @@ pub struct Recorded {
     pub order_source: Option<bool>,
 }
 
+impl Recorded {
+    /// The member of the context in which such a message has its annotation. Any other message
+    /// loses a member of this name.
+    pub const ANNOTATION: &str = "\0ann";
+}
+
 impl Message {
     /// Reads a message of an export. `None` if the text has another form.
     pub fn from_export(text: &[u8]) -> Option<Result<Self, Rejection>> {
@@ -43,7 +49,7 @@ fn exported(text: &[u8]) -> Result<Message, Rejection> {
         return reject(None, RejectReason::TooLarge, detail);
     }
     // Numbers are read as they are: the first receipt has already made text of long ones.
-    let body: InteractionBody = match serde_json::from_slice(text) {
+    let mut body: InteractionBody = match serde_json::from_slice(text) {
         Ok(body) => body,
         Err(error) => {
             let detail = format!("invalid exported message: {error}");
@@ -59,6 +65,10 @@ fn exported(text: &[u8]) -> Result<Message, Rejection> {
     let Some(kind) = MessageKind::parse(&body.kind) else {
         let detail = format!("unknown `type` of an exported message: `{}`", body.kind);
         return reject(Some(body.message_id), RejectReason::UnknownType, detail);
+    };
+    match body.annotation.take().and_then(|one| serde_json::to_value(one).ok()) {
+        Some(annotation) => body.context.insert(Recorded::ANNOTATION.to_owned(), annotation),
+        None => body.context.remove(Recorded::ANNOTATION),
     };
     let named = |kinds: &[MessageKind]| body.event.clone().filter(|_| kinds.contains(&kind));
     Ok(Message {

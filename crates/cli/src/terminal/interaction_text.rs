@@ -1,7 +1,7 @@
 //! An interaction, or a change of a trait, as one line.
 
 use acquaint_api::profiles::{InteractionBody, TraitChangeBody};
-use acquaint_context::change_text;
+use acquaint_context::{annotation_text, change_text};
 use serde_json::Value;
 
 use super::text::{padded, printable, truncated};
@@ -70,5 +70,6 @@ fn details(interaction: &InteractionBody) -> String {
     {
         parts.push(printable(name));
     }
+    parts.extend(annotation_text(interaction).map(|text| format!("({})", printable(&text))));
     parts.join("  ")
 }

@@ -49,7 +49,9 @@ pub use identifier::{
     Namespaces, ProfileId, Strength,
 };
 pub use identity_secret::IdentitySecret;
-pub use interaction::{Channel, FactEvent, Flags, Interaction, Kind, MessageId, Trust};
+pub use interaction::{
+    Annotation, Channel, FactEvent, Flags, Inference, Interaction, Kind, MessageId, Trust,
+};
 pub use monoid::{Monoid, Semilattice};
 pub use name_traits::{FIRST_NAME_TRAITS, FULL_NAME_TRAITS, LAST_NAME_TRAITS};
 pub use profile::{Profile, fold};

@@ -2,13 +2,14 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use acquaint_profile::reading::{ContactStep, Role, Side};
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Interaction, MessageId, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
-use crate::{Details, Mood, Report, Thread};
+use crate::{Details, Mood, Report, Thread, Topic};
 
 const HOUR_MS: i64 = 3_600_000;
 /// The longest pause within a conversation without an id, and the same for mails.
@@ -48,6 +49,8 @@ pub struct Conversation {
     pub thread: Thread,
     /// The sentiment.
     pub mood: Mood,
+    /// The topic.
+    pub topic: Option<Arc<Topic>>,
     /// The other properties.
     pub details: Details,
     /// The time of the customer's first message.
@@ -133,6 +136,7 @@ impl Conversation {
             handovers: 0,
             thread: Thread::default(),
             mood: Mood::default(),
+            topic: None,
             details: Details::new(),
             asked: None,
             responded: None,
@@ -169,7 +173,8 @@ impl Conversation {
             (self.asked, self.expects_reply) = (self.asked.or(Some(report.time)), true);
         }
         report.add_links(&mut self.keys);
-        report.sentiment.into_iter().for_each(|score| self.mood.add(score));
+        self.mood.add_report(&report);
+        Topic::add(&mut self.topic, report.topic.as_ref());
         self.follow_handler(step, &report);
         self.add_words(step, &report);
         self.subject = self.subject.take().or(report.subject);

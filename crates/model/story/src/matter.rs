@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use acquaint_profile::reading::{MatterKind, MatterStep, Reading, Role, Side};
 use acquaint_profile::rollup::Sender;
@@ -10,7 +11,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
 use crate::report::id_names;
-use crate::{Details, Due, Mood, Report, Thread};
+use crate::{Details, Due, Mood, Report, Thread, Topic};
 
 /// The letters of a made id. Without digits, no mask takes it for a phone number.
 const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
@@ -64,6 +65,8 @@ pub struct Matter {
     pub keys: Vec<String>,
     /// The sentiment of its steps.
     pub mood: Mood,
+    /// The topic.
+    pub topic: Option<Arc<Topic>>,
     /// The other properties.
     pub details: Details,
     link: Option<String>,
@@ -173,6 +176,7 @@ impl Matter {
             waiting: None,
             thread: Thread::default(),
             mood: Mood::default(),
+            topic: None,
             channel: first.channel.clone(),
             details: Details::new(),
             link: first.link.clone(),
@@ -205,7 +209,8 @@ impl Matter {
             report.add_links(&mut self.keys);
             self.add_words(step, &report);
         }
-        report.sentiment.into_iter().for_each(|score| self.mood.add(score));
+        self.mood.add_report(&report);
+        Topic::add(&mut self.topic, report.topic.as_ref());
         let words: Vec<String> = report.reason.into_iter().chain(report.text).collect();
         let words = (!words.is_empty()).then(|| words.join("; "));
         match step {

@@ -2,6 +2,8 @@
 
 use acquaint_profile::Thousandths;
 
+use crate::Report;
+
 /// The peak and the end of a sequence of scores.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Mood {
@@ -9,6 +11,8 @@ pub struct Mood {
     pub peak: Option<Thousandths>,
     /// The last sentiment.
     pub end: Option<Thousandths>,
+    /// Whether a model has inferred one of the scores.
+    pub is_inferred: bool,
 }
 
 impl Mood {
@@ -16,6 +20,12 @@ impl Mood {
     pub fn add(&mut self, score: Thousandths) {
         self.peak = self.peak.into_iter().chain([score]).max_by_key(|peak| (peak.0.abs(), -peak.0));
         self.end = Some(score);
+    }
+
+    /// Adds the score of a later report, if it has one.
+    pub(crate) fn add_report(&mut self, report: &Report) {
+        report.sentiment.into_iter().for_each(|score| self.add(score));
+        self.is_inferred |= report.is_sentiment_inferred;
     }
 
     /// The mean of peak and end, rounded half away from zero.

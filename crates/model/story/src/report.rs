@@ -1,6 +1,7 @@
 //! Reports: what one interaction adds to a story.
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
 use acquaint_profile::reading::{
     AMOUNTS, CONVERSATION_IDS, MatterKind, MatterStep, ORDER_IDS, OrderEntry, Reading, Role, Side,
@@ -11,7 +12,7 @@ use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp};
 
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, short};
-use crate::{Details, Due, Parcel, Product, made_matter_id, waiting};
+use crate::{Details, Due, Parcel, Product, Topic, made_matter_id, waiting};
 
 const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
 /// Properties with the name or the id of an agent, best first.
@@ -55,6 +56,10 @@ pub struct Report {
     pub side: Option<Side>,
     /// The sentiment.
     pub sentiment: Option<Thousandths>,
+    /// Whether a model has inferred it.
+    pub is_sentiment_inferred: bool,
+    /// The topic.
+    pub topic: Option<Arc<Topic>>,
     /// The products of an order.
     pub products: Vec<Product>,
     /// The parcels of an order.
@@ -88,6 +93,7 @@ impl Report {
         let has_people = matches!(role, Role::Matter(..) | Role::Contact(_) | Role::Note);
         let (side, is_matter) = (sent.side(), matches!(role, Role::Matter(..)));
         let range = -Thousandths::ONE.0..=Thousandths::ONE.0;
+        let inferred = shown.inferred().unwrap_or_default();
         let mut report = Self {
             time: interaction.time,
             role,
@@ -105,7 +111,10 @@ impl Report {
             agent: has_people.then(|| fields.text(AGENTS)).flatten(),
             side,
             sentiment: (fields.take(&["sentiment"]).and_then(Thousandths::parse))
-                .filter(|score| range.contains(&score.0)),
+                .filter(|score| range.contains(&score.0))
+                .or(inferred.sentiment),
+            is_sentiment_inferred: inferred.sentiment.is_some(),
+            topic: Topic::of(role, shown, inferred.topic.as_deref()),
             products: Vec::new(),
             parcels: Vec::new(),
             details: Details::new(),

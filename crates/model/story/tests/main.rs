@@ -6,6 +6,7 @@ mod conversations;
 mod laws;
 mod matters;
 mod orders;
+mod own_words;
 mod roles;
 
 use std::collections::BTreeSet;

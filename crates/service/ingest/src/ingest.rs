@@ -185,6 +185,7 @@ impl Ingest {
         }
         let refusals = std::mem::take(&mut request.refusals);
         let mut report = if normalizer.may_restore && request.has_recorded {
+            self.check_restored(&request.entries)?;
             // It is boxed to keep the future of other requests small.
             let restored =
                 Box::pin(self.commit(caller, &normalizer, request, &mut permit, options));

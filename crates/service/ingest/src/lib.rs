@@ -17,6 +17,7 @@
 //! - A large request is normalized in steps, and other tasks run between them.
 
 mod admission;
+mod annotations;
 mod batcher;
 mod error;
 pub mod expiry;
@@ -30,6 +31,7 @@ mod returns;
 mod server_orders;
 mod statements;
 
+pub use annotations::Occasion;
 pub use batcher::gather::ingest;
 pub use ingest::{Ingest, Messages, stored_source};
 pub use legacy::SourceTrust;

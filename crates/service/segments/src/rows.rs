@@ -8,6 +8,8 @@
 //! | `t` workspace, time, profile id | nothing: a timer |
 //! | `d` workspace, profile id | a customer who waits for the next turn of the workspace |
 //! | `q` workspace, time, profile id | nothing: the place of such a customer in the backlog |
+//!
+//! The store also has the [rows of accounts](acquaint_query::accounts::rows).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -18,17 +20,16 @@ use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::{IdentifierId, KeyId};
 use acquaint_profile::{Timestamp, WorkspaceId};
+pub(crate) use acquaint_query::accounts::rows::{FOLDER, damaged, decode, encode};
 use acquaint_storage::DerivedView;
 use acquaint_storage::row::{MembershipCause, SegmentRow};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use crate::accounts::AccountProgress;
 use crate::postponed::Postponed;
 
 /// The version of these rows and of their meaning. With another one, they are built again.
-pub(crate) const FORMAT: u32 = 3;
-/// The folder in the data directory.
-pub(crate) const FOLDER: &str = "experience";
+pub(crate) const FORMAT: u32 = 4;
 pub(crate) const HEAD: &[u8] = b"h";
 
 /// A key with its new value, or with none to delete it.
@@ -81,6 +82,7 @@ pub(crate) struct WorkspaceProgress {
     /// No customer of the backlog has waited longer. None if it is empty.
     pub(crate) backlog: Option<Timestamp>,
     pub(crate) postponed: Postponed,
+    pub(crate) accounts: AccountProgress,
 }
 
 /// The place of a scan of all customers.
@@ -105,7 +107,8 @@ impl WorkspaceProgress {
     }
 
     pub(crate) fn is_due(&self, at: Timestamp) -> bool {
-        self.timer.into_iter().chain(self.backlog).any(|time| time <= at)
+        self.accounts.updates > 0
+            || self.timer.into_iter().chain(self.backlog).any(|time| time <= at)
     }
 
     /// The bounds that the results of a segment, or of all customers, have reached.
@@ -270,23 +273,4 @@ impl Rows<'_> {
 
 fn flow(continues: bool) -> ControlFlow<()> {
     if continues { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-}
-
-pub(crate) fn encode(value: &impl Serialize) -> Result<Vec<u8>, Error> {
-    bincode::serde::encode_to_vec(value, bincode::config::standard())
-        .map_err(|error| Error::Inconsistent(format!("cannot write a derived row: {error}")))
-}
-
-pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
-    let config = bincode::config::standard().with_limit::<{ 64 << 20 }>();
-    Ok(bincode::serde::decode_from_slice(bytes, config).map_err(damaged)?.0)
-}
-
-pub(crate) fn damaged(error: impl ToString) -> Error {
-    let (path, message) = (FOLDER.into(), error.to_string());
-    acquaint_storage::Error::Derived { path, is_damaged: true, message }.into()
-}
-
-pub(crate) fn is_damage(error: &Error) -> bool {
-    matches!(error, Error::Storage(acquaint_storage::Error::Derived { is_damaged: true, .. }))
 }

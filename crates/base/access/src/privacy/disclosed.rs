@@ -3,7 +3,9 @@
 use std::borrow::Cow;
 
 use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
-use acquaint_profile::{AsJson, Form, Interaction, Kind, Profile, Timestamp, Value};
+use acquaint_profile::{
+    Annotation, AsJson, Form, Inference, Interaction, Kind, Profile, Timestamp, Value,
+};
 use serde::{Serialize, Serializer};
 
 use super::purpose::Purpose;
@@ -51,6 +53,12 @@ impl<'a> Disclosed<'a> {
             new.redactor = Some(Redactor::new(identifiers, is_masked));
         }
         new
+    }
+
+    /// The same for a receiver outside the cluster. Its texts keep no part of these identifiers, of
+    /// an address or of a phone number.
+    pub fn without_identifiers<'i>(self, identifiers: impl IntoIterator<Item = &'i str>) -> Self {
+        Self { redactor: Some(Redactor::new(identifiers, false)), ..self }
     }
 
     /// The same within an interaction, which can have identifiers that the profile does not list.
@@ -155,7 +163,23 @@ impl<'a> Disclosed<'a> {
             (own.text(name).into_owned(), own.value(name, value).0.into_owned())
         });
         let event = own.event(interaction).map(|event| own.text(event).into_owned());
-        Some(Interaction { event, properties: properties.collect(), ..interaction.clone() })
+        let mut shown =
+            Interaction { event, properties: properties.collect(), ..interaction.clone() };
+        shown.set_annotation(own.annotation(interaction));
+        Some(shown)
+    }
+
+    /// The visible part of the stored annotation of a visible interaction. The topic is visible
+    /// with the properties. The other values also need the sentiment.
+    pub fn annotation(&self, original: &Interaction) -> Option<Annotation> {
+        let stored = original.stored_annotation().filter(|_| self.shows_properties(original))?;
+        let label = |label: Option<String>| Some(self.text(&label?).into_owned());
+        let Inference { sentiment, emotion, topic, leaving } = stored.inference;
+        let inference = match self.shows_all(Section::Sentiment) {
+            true => Inference { sentiment, emotion: label(emotion), topic: label(topic), leaving },
+            false => Inference { topic: label(topic), ..Inference::default() },
+        };
+        Some(Annotation { inference, ..stored })
     }
 
     /// Whether the context of interactions is visible. It can have every identifier, trait and

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use acquaint_profile::StrandId;
+use acquaint_profile::{Interaction, StrandId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -32,6 +32,12 @@ impl MessageHash {
     /// Hashes a message id.
     pub fn of(message_id: &str) -> Self {
         Self(first_half(hash("message", &[message_id.as_bytes()])))
+    }
+
+    /// Hashes the stored form of the properties of a message.
+    pub(crate) fn of_properties(message: &Interaction) -> Option<Self> {
+        let bytes = bincode::serde::encode_to_vec(&message.properties, bincode::config::standard());
+        Some(Self(first_half(hash("properties", &[&bytes.ok()?]))))
     }
 }
 

@@ -38,8 +38,8 @@ impl Population {
 pub(crate) struct Arguments {
     /// Measure, such as nps, revenue or churn; without one, all are listed
     name: Option<String>,
-    /// Groups: day, week, month, channel, touchpoint, agent, nps_class, class, stage, cause or
-    /// survey
+    /// Groups: day, week, month, channel, touchpoint, agent, nps_class, class, stage, cause,
+    /// survey or topic
     #[arg(long, value_name = "GROUPING", requires = "name")]
     by: Option<String>,
     /// Answers that count: responses (all), or customers (the newest of each)

@@ -6,7 +6,7 @@ use acquaint_api::experience::{
     SegmentsBody, TransitionsBody,
 };
 use acquaint_context::{
-    condition_text, coverage_text, interval_text, measure_caveats, measure_text,
+    condition_text, coverage_text, inferred_mark, interval_text, measure_caveats, measure_text,
 };
 
 use crate::terminal::{counted, grouped, minute, printable, table};
@@ -29,6 +29,11 @@ fn cell(value: Option<impl ToString>) -> String {
     value.map_or_else(|| "-".to_owned(), |value| printable(&value.to_string()))
 }
 
+/// The n of a measure, with its inferred part.
+fn sample(n: u64, inferred: Option<u64>) -> String {
+    grouped(n) + &inferred.map(|count| format!(", {} inferred", grouped(count))).unwrap_or_default()
+}
+
 fn counts<'a>(counts: impl IntoIterator<Item = (&'a String, &'a u64)>) -> String {
     let counts = counts.into_iter().map(|(name, count)| format!("{name} {}", grouped(*count)));
     printable(&Vec::from_iter(counts).join(", "))
@@ -41,7 +46,7 @@ pub(crate) fn measures(body: &MeasuresBody) -> String {
             one.name.clone(),
             measure_text(one, one.value.as_ref()),
             cell(one.previous.as_ref().map(|before| measure_text(one, before.value.as_ref()))),
-            grouped(one.n),
+            sample(one.n, one.inferred),
             one.says.clone() + mark,
         ]
     });
@@ -55,7 +60,7 @@ pub(super) fn measure(one: &MeasureBody) -> String {
         "{}: {} (n = {}, {})\n{}, {}until {}{}\n",
         one.name,
         measure_text(one, one.value.as_ref()),
-        grouped(one.n),
+        sample(one.n, one.inferred),
         counted(one.customers, "customer"),
         one.says,
         one.from.as_ref().map(|day| format!("from {day} ")).unwrap_or_default(),
@@ -75,7 +80,7 @@ pub(super) fn measure(one: &MeasureBody) -> String {
             [
                 printable(&group.key),
                 measure_text(one, group.value.as_ref()),
-                grouped(group.n),
+                sample(group.n, group.inferred),
                 counts(&group.classes),
                 interval(one, group.interval.as_ref()),
             ]
@@ -102,8 +107,14 @@ pub(crate) fn journey(journey: &JourneyBody) -> String {
             ("touchpoint", _) => printable(&one.name),
             (_, None) => "-".to_owned(),
             ("touches" | "drop_offs", Some(group)) => grouped(group.n),
-            ("friction", Some(group)) => cell(group.value.as_ref().map(|rate| format!("{rate} ‰"))),
-            (_, Some(group)) => format!("{} (n = {})", cell(group.value.as_ref()), group.n),
+            ("friction", Some(group)) => {
+                cell(group.value.as_ref().map(|rate| format!("{rate} ‰")))
+                    + inferred_mark(group.inferred.is_some())
+            }
+            (_, Some(group)) => {
+                format!("{} (n = {})", cell(group.value.as_ref()), group.n)
+                    + inferred_mark(group.inferred.is_some())
+            }
         })
     });
     let stages = table(["stage", "customers", "steps to"], stages);
@@ -221,7 +232,7 @@ pub(super) fn membership(body: &MembershipBody) -> String {
         [
             printable(&condition_text(&one.condition)),
             format!("{result}{}", if one.decides { ", decides" } else { "" }),
-            cell(Some(&one.value).filter(|value| !value.is_null())),
+            cell(Some(&one.value).filter(|value| !value.is_null())) + inferred_mark(one.inferred),
             cell(one.since.as_deref().map(minute)),
         ]
     });

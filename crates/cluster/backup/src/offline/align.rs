@@ -9,7 +9,8 @@ use acquaint_identity::{Evidence, FactId, RowPrefix, RowValue, Statement};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 use acquaint_replica::FIRST_EPOCH;
 use acquaint_storage::command::{
-    AnchorsCommand, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage, RevokeStatements,
+    AnchorsCommand, COMMANDS, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage,
+    RevokeStatements,
 };
 use acquaint_storage::row::{
     FeedPosition, IdentityRow, OutboxRow, RefoldsRow, StrandRow, WatermarkRow,
@@ -99,7 +100,7 @@ impl Offline {
             for pair in known.difference(wanted).chain(wanted.difference(&known)) {
                 let ((source, fact), revoked) = (pair.clone(), wanted.contains(pair));
                 let change = RevokeStatements { workspace, source, fact, revoked };
-                self.apply(group, &AnchorsCommand::Refold(Some(change)))?;
+                self.apply(group, &AnchorsCommand::revoking(change, COMMANDS))?;
             }
         }
         Ok(())

@@ -211,6 +211,7 @@ impl Ingest {
         };
         let is_revoked = refolds.revocation(self.workspace, &interaction.source).is_some();
         interaction.flags.set(Flags::REVOKED, is_revoked);
+        refold::mark_annotation(interaction, self.workspace, refolds);
         let refolding = refolds.sweeps.front().map(|sweep| (sweep.workspace, sweep.anchor));
         if refolding == Some((self.workspace, Some(location.anchor))) {
             refold::add_late(interaction, location.row, self.rules.as_ref(), batch)?;

@@ -52,6 +52,8 @@ pub(crate) enum Named {
     Friction,
     BadExperiences,
     Risk,
+    Leaving,
+    Topics,
 }
 
 /// The name of each measure, the data that it reads, and the type of its value.
@@ -101,6 +103,8 @@ pub(super) static NAMED: &[(&str, &[Data], Type, Named)] = &[
     ("friction", Data::EXPERIENCE, Number, Named::Friction),
     ("bad_experiences", Data::EXPERIENCE, Number, Named::BadExperiences),
     ("risk", Data::EXPERIENCE, Number, Named::Risk),
+    ("leaving", Data::EXPERIENCE, Flag, Named::Leaving),
+    ("topics", &[Data::Surveys, Data::Interactions, Data::Texts], Text, Named::Topics),
 ];
 
 /// The names of the measures that a condition can compare.

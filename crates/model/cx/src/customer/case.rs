@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::reading::{MatterKind, Role, Side, id_in, is_reference};
 use acquaint_profile::{Thousandths, Timestamp};
-use acquaint_story::{Conversation, Details, Matter, Mood};
+use acquaint_story::{Conversation, Details, Matter, Mood, Topic};
 
 use super::event::shortened;
 use super::{Customer, Event, Place};
@@ -50,6 +50,15 @@ pub(crate) struct Case {
     pub(crate) is_repeat: bool,
     /// Whether a later one repeats it.
     pub(crate) is_repeated: bool,
+    pub(crate) inferred: InferredOfCase,
+}
+
+/// The findings about a case that rest on inferred values.
+#[derive(Default)]
+pub(crate) struct InferredOfCase {
+    pub(crate) peak_end: bool,
+    pub(crate) repeat: bool,
+    pub(crate) repeated: bool,
 }
 
 impl Case {
@@ -73,11 +82,16 @@ impl Case {
             peak_end: None,
             is_repeat: false,
             is_repeated: false,
+            inferred: InferredOfCase::default(),
         }
     }
 
     fn of_ticket(ticket: &Matter, place: Place) -> Self {
-        let place = Place { agent: ticket.agent.as_deref().map(shortened), ..place };
+        let place = Place {
+            agent: ticket.agent.as_deref().map(shortened),
+            topic: ticket.topic.clone(),
+            ..place
+        };
         let opened = ticket.opened.unwrap_or(ticket.origin.0);
         Self {
             ids: ticket.keys.clone(),
@@ -89,6 +103,7 @@ impl Case {
             responded: ticket.responded,
             reopened: ticket.reopened.clone(),
             peak_end: ticket.mood.peak_end().map(|score| (ticket.updated, score)),
+            inferred: InferredOfCase { peak_end: ticket.mood.is_inferred, ..Default::default() },
             ..Self::new(place, opened, ticket.opened.is_some(), ticket.closed)
         }
     }
@@ -102,7 +117,10 @@ impl Case {
         self.updated = self.updated.max(conversation.updated);
         self.handovers += conversation.handovers;
         let peak_end = conversation.mood.peak_end().map(|score| (conversation.updated, score));
-        self.peak_end = self.peak_end.max(peak_end);
+        if peak_end > self.peak_end {
+            (self.peak_end, self.inferred.peak_end) = (peak_end, conversation.mood.is_inferred);
+        }
+        Topic::add(&mut self.place.topic, conversation.topic.as_ref());
         for (name, value) in subjects(&conversation.details, conversation.subject.as_ref()) {
             self.subjects.entry(name).or_insert(value);
         }
@@ -193,20 +211,47 @@ fn mark_repeats(cases: &mut [Case]) {
             by_subject.entry(subject).or_default().push(index);
         }
     }
-    let end = |case: &Case| case.closed.unwrap_or(case.opened).0 + REPEAT_MS;
-    for indexes in by_subject.into_values() {
-        let (mut latest_end, mut unrepeated) = (i64::MIN, Vec::<usize>::new());
-        for index in indexes {
-            let opened = cases[index].opened.0;
-            if cases[index].is_friendly != Some(true) {
-                cases[index].is_repeat |= opened <= latest_end;
-                for earlier in unrepeated.drain(..) {
-                    cases[earlier].is_repeated |= opened <= end(&cases[earlier]);
-                }
-            }
-            latest_end = latest_end.max(end(&cases[index]));
-            unrepeated.push(index);
+    by_subject.values().for_each(|indexes| mark_repeats_among(cases, indexes));
+    let mut by_topic = BTreeMap::<_, Vec<usize>>::new();
+    for (index, case) in cases.iter().enumerate() {
+        if let Some(topic) = case.place.topic.as_ref().filter(|topic| topic.is_inferred) {
+            by_topic.entry(("topic".to_owned(), topic.name.clone())).or_default().push(index);
         }
+    }
+    for (topic, mut indexes) in by_topic {
+        indexes.extend(by_subject.remove(&topic).unwrap_or_default());
+        indexes.sort_unstable();
+        indexes.dedup();
+        mark_inferred_repeats(cases, &indexes);
+    }
+}
+
+/// Marks the further repeats that an inferred topic shows.
+fn mark_inferred_repeats(cases: &mut [Case], indexes: &[usize]) {
+    let marks = |index: &usize| (*index, cases[*index].is_repeat, cases[*index].is_repeated);
+    let before = Vec::from_iter(indexes.iter().map(marks));
+    mark_repeats_among(cases, indexes);
+    for (index, was_repeat, was_repeated) in before {
+        let case = &mut cases[index];
+        case.inferred.repeat |= case.is_repeat && !was_repeat;
+        case.inferred.repeated |= case.is_repeated && !was_repeated;
+    }
+}
+
+/// Marks the repeats among cases with one subject.
+fn mark_repeats_among(cases: &mut [Case], indexes: &[usize]) {
+    let end = |case: &Case| case.closed.unwrap_or(case.opened).0 + REPEAT_MS;
+    let (mut latest_end, mut unrepeated) = (i64::MIN, Vec::<usize>::new());
+    for &index in indexes {
+        let opened = cases[index].opened.0;
+        if cases[index].is_friendly != Some(true) {
+            cases[index].is_repeat |= opened <= latest_end;
+            for earlier in unrepeated.drain(..) {
+                cases[earlier].is_repeated |= opened <= end(&cases[earlier]);
+            }
+        }
+        latest_end = latest_end.max(end(&cases[index]));
+        unrepeated.push(index);
     }
 }
 

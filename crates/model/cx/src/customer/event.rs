@@ -1,8 +1,10 @@
 //! Events: the part of an interaction that measures and conditions read.
 
+use std::sync::Arc;
+
 use acquaint_profile::reading::{MatterStep, OrderStep, Reading, Role, Side, plain_name};
 use acquaint_profile::{Kind, MessageId, Money, Thousandths, Timestamp, Value};
-use acquaint_story::{AGENTS, Report};
+use acquaint_story::{AGENTS, Report, Topic};
 
 use super::Answer;
 use super::questionnaire::Questionnaire;
@@ -39,12 +41,23 @@ const LABEL_CHARS_MAX: usize = 64;
 /// The longest loading time of a page that is no friction.
 const LOAD_MS_MAX: i32 = 3_000;
 
-/// The channel and the touchpoint of something, and the agent who had a part in it.
+/// The channel, the touchpoint and the topic of something, and the agent who had a part in it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Place {
     pub(crate) channel: String,
     pub(crate) touchpoint: String,
     pub(crate) agent: Option<String>,
+    pub(crate) topic: Option<Arc<Topic>>,
+}
+
+/// The values of an event that a model has inferred.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Inferred {
+    pub(crate) sentiment: bool,
+    pub(crate) emotion: bool,
+    /// Whether this emotion is a bad experience. Beside a score of the sender it is none.
+    pub(crate) is_negative: bool,
+    pub(crate) is_leaving: bool,
 }
 
 /// An event, or the view of a page or a screen. Events are sorted by time.
@@ -61,7 +74,9 @@ pub(crate) struct Event {
     pub(crate) is_visit: bool,
     pub(crate) sentiment: Option<Thousandths>,
     pub(crate) emotion: Option<String>,
+    /// Whether a label of the sender is a bad experience.
     pub(crate) has_negative_label: bool,
+    pub(crate) inferred: Inferred,
     pub(crate) is_complaint: bool,
     pub(crate) is_cancellation: bool,
     /// The survey that it sends or answers.
@@ -70,7 +85,7 @@ pub(crate) struct Event {
     pub(crate) answer: Option<Box<Answer>>,
     /// The properties that definitions compare.
     properties: Vec<(Path, Vec<Value>)>,
-    pub(super) report: Option<Box<Report>>,
+    pub(crate) report: Option<Box<Report>>,
 }
 
 impl Event {
@@ -95,7 +110,7 @@ impl Event {
         let report = (sent.role != Role::Routine).then(|| Box::new(Report::of(sent, shown)));
         let answer = report.as_ref().filter(|_| sent.role == Role::Answer);
         let channel = acquaint_story::channel_of(sent.role, name, &interaction.channel).to_string();
-        Self {
+        let mut event = Self {
             time: interaction.time,
             message_id: interaction.message_id.clone(),
             name: name.to_owned(),
@@ -104,12 +119,14 @@ impl Event {
                 touchpoint: touchpoint.unwrap_or_else(|| channel.clone()),
                 channel,
                 agent: label(shown, AGENTS),
+                topic: report.as_ref().and_then(|report| report.topic.clone()),
             },
             is_visit: sent.is_visit(),
             sentiment: (shown.value(&["sentiment"]).and_then(Thousandths::parse))
                 .filter(|score| (-1_000..=1_000).contains(&score.0)),
             emotion: label(shown, &["emotion"]).map(|label| label.to_lowercase()),
             has_negative_label: has_negative_label(shown),
+            inferred: Inferred::default(),
             is_complaint: is_complaint(sent),
             is_cancellation: sent.is_cancellation(),
             questionnaire: Questionnaire::of(shown).map(Box::new),
@@ -118,6 +135,41 @@ impl Event {
             properties: watched.map(|path| (path.clone(), path.in_event(shown))).collect(),
             report,
             other_names,
+        };
+        event.add_inferred(shown);
+        event
+    }
+
+    /// Adds the values of its annotation that the sender has not given.
+    fn add_inferred(&mut self, shown: &Reading<'_>) {
+        let Some(inference) = shown.inferred() else { return };
+        let emotion = inference.emotion.map(|label| label.to_lowercase());
+        let is_negative = |label: &str| NEGATIVE_LABELS.contains(&&*plain_name(label));
+        self.inferred = Inferred {
+            sentiment: inference.sentiment.is_some(),
+            emotion: emotion.is_some(),
+            is_negative: emotion.as_deref().is_some_and(is_negative)
+                && shown.value(&["sentiment"]).is_none(),
+            is_leaving: inference.leaving,
+        };
+        self.sentiment = self.sentiment.or(inference.sentiment);
+        self.emotion = self.emotion.take().or(emotion);
+        // A purpose without the sentiment may compare the property `emotion`, so it stays as sent.
+        for (path, values) in &mut self.properties {
+            values.extend(match &*path.0 {
+                "sentiment" => inference.sentiment.map(Thousandths::to_value),
+                "topic" => inference.topic.clone().map(Value::String),
+                _ => None,
+            });
+        }
+    }
+
+    /// Whether a model has inferred the property at this path.
+    pub(crate) fn is_inferred(&self, path: &str) -> bool {
+        match path {
+            "sentiment" => self.inferred.sentiment,
+            "topic" => self.place.topic.as_ref().is_some_and(|topic| topic.is_inferred),
+            _ => false,
         }
     }
 

@@ -21,6 +21,7 @@ pub(crate) struct Friction {
     pub(crate) case: Option<usize>,
     /// The time that has to pass without a message, so that it arises.
     pub(crate) due: Option<Timestamp>,
+    pub(crate) is_inferred: bool,
 }
 
 impl Customer<'_> {
@@ -37,14 +38,23 @@ impl Customer<'_> {
 
     fn friction(&self, time: Timestamp, cause: Cause, place: &Place) -> Friction {
         let points = self.definitions.settings.points[cause as usize];
-        Friction { time, cause, points, place: place.clone(), case: None, due: None }
+        Friction {
+            time,
+            cause,
+            points,
+            place: place.clone(),
+            case: None,
+            due: None,
+            is_inferred: false,
+        }
     }
 
     fn add_friction_of_events(&self, found: &mut Vec<Friction>) {
         let mut refunds = self.refund_times();
         for event in &self.events {
-            let is_negative =
-                event.has_negative_label || event.sentiment.is_some_and(|score| score <= NEGATIVE);
+            let has_low_score = event.sentiment.is_some_and(|score| score <= NEGATIVE);
+            let is_stated = event.has_negative_label || has_low_score && !event.inferred.sentiment;
+            let is_negative = is_stated || has_low_score || event.inferred.is_negative;
             let is_low = event.answer.as_ref().is_some_and(|answer| answer.is_low_csat());
             let is_refund = event.role == Role::Order(OrderStep::Refunded)
                 && refunds.binary_search(&event.time).map(|at| refunds.remove(at)).is_ok();
@@ -57,6 +67,7 @@ impl Customer<'_> {
             ];
             found.extend(causes.into_iter().flatten().map(|cause| Friction {
                 case: self.case_of(event),
+                is_inferred: cause == Cause::NegativeSentiment && !is_stated,
                 ..self.friction(event.time, cause, &event.place)
             }));
         }
@@ -70,7 +81,8 @@ impl Customer<'_> {
             };
             let due = case.is_waiting.then(|| case.late());
             if case.is_repeat {
-                found.push(own(case.opened, Cause::RepeatedContact));
+                let is_inferred = case.inferred.repeat;
+                found.push(Friction { is_inferred, ..own(case.opened, Cause::RepeatedContact) });
             }
             if case.is_waiting || case.response_ms() > Some(RESPONSE_MS_MAX) {
                 found.push(Friction { due, ..own(case.late(), Cause::SlowResponse) });

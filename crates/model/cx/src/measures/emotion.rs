@@ -1,4 +1,4 @@
-//! The sentiment and the emotions of a customer, as senders have scored them.
+//! The sentiment and the emotions of a customer, as senders or a model have scored them.
 
 use acquaint_profile::{Thousandths, Timestamp};
 use acquaint_story::Mood;
@@ -31,6 +31,10 @@ pub struct Emotion {
     pub label: Option<String>,
     /// The counts of emotions, the most frequent one first.
     pub labels: Vec<(String, u64)>,
+    /// The number of inferred scores.
+    pub inferred: u64,
+    /// The number of inferred emotions.
+    pub inferred_labels: u64,
 }
 
 impl Moment<'_> {
@@ -39,6 +43,7 @@ impl Moment<'_> {
         self.sentiments(Some(Span::QUARTER)).iter().for_each(|(_, score)| mood.add(*score));
         let labels = || self.all_events(None).iter().filter_map(|event| event.emotion.as_ref());
         let (sum, n) = sum(all);
+        let inferred = || self.all_events(None).iter().map(|event| event.inferred);
         Emotion {
             n,
             last: all.last().map(|(_, score)| (*score).into()),
@@ -49,6 +54,8 @@ impl Moment<'_> {
             peak_end: mood.peak_end().map(Number::from),
             label: labels().next_back().cloned(),
             labels: by_use(labels()),
+            inferred: inferred().filter(|one| one.sentiment).count() as u64,
+            inferred_labels: inferred().filter(|one| one.emotion).count() as u64,
         }
     }
 
@@ -58,6 +65,18 @@ impl Moment<'_> {
         let ((before, m), (recent, n)) = (sum(before), sum(recent));
         let difference = Number(recent * i128::from(m) - before * i128::from(n));
         difference.over(m * n, 3).filter(|_| m.min(n) >= TREND_SCORES_MIN)
+    }
+
+    /// Whether a model has inferred one of the scores in a window.
+    pub(crate) fn has_inferred_score(&self, span: Option<Span>) -> bool {
+        self.all_events(span).iter().any(|event| event.inferred.sentiment)
+    }
+
+    /// The topics of 30 days, the most frequent one first.
+    pub(super) fn topics(&self) -> impl Iterator<Item = String> {
+        let events = self.all_events(Some(Span::MONTH)).iter();
+        let names = events.filter_map(|event| Some(&event.place.topic.as_ref()?.name));
+        by_use(names).into_iter().map(|(name, _)| name)
     }
 
     fn sentiments(&self, span: Option<Span>) -> &[(Timestamp, Thousandths)] {

@@ -3,7 +3,7 @@
 use acquaint_profile::reading::MatterKind;
 use acquaint_profile::{Currency, Money, Timestamp, Value};
 
-use crate::condition::{Comparison, Named};
+use crate::condition::{Comparison, Named, Source};
 use crate::number::ONE;
 use crate::span::Span;
 use crate::{Moment, Number};
@@ -67,7 +67,50 @@ impl Moment<'_> {
             Named::Friction => number(Number::whole(self.friction().score)),
             Named::BadExperiences => count(self.bad_experiences(Span::QUARTER).len()),
             Named::Risk => number(Number::whole(self.risk()?.score)),
+            Named::Leaving => since(self.leaving()),
+            Named::Topics => (Value::List(self.topics().map(Value::String).collect()), None),
         })
+    }
+
+    /// Whether a model has inferred one of the values that a leaf reads.
+    pub(crate) fn is_inferred(&self, source: &Source) -> bool {
+        match source {
+            Source::Measure(measure, ..) => self.is_measure_inferred(*measure),
+            Source::Emotion(label, span) => {
+                let mut events = self.all_events(*span).iter();
+                events.any(|one| one.inferred.emotion && one.emotion.as_ref() == Some(label))
+            }
+            Source::Events(wanted) => wanted.paths().any(|path| {
+                let mut events = self.events(&wanted.name.plain, wanted.within).iter();
+                events.any(|one| one.is_inferred(&path.0))
+            }),
+            _ => false,
+        }
+    }
+
+    fn is_measure_inferred(&self, measure: Named) -> bool {
+        let events = |span| self.all_events(span).iter();
+        match measure {
+            Named::EmotionLast => events(None)
+                .rfind(|one| one.sentiment.is_some())
+                .is_some_and(|one| one.inferred.sentiment),
+            Named::EmotionLabel => events(None)
+                .rfind(|one| one.emotion.is_some())
+                .is_some_and(|one| one.inferred.emotion),
+            Named::EmotionMean => self.has_inferred_score(None),
+            Named::EmotionTrend => self.has_inferred_score(Some(Span::COMPARED)),
+            Named::EmotionPeak | Named::EmotionPeakEnd => {
+                self.has_inferred_score(Some(Span::QUARTER))
+            }
+            Named::Friction => self.friction().is_inferred(),
+            Named::BadExperiences => {
+                self.bad_experiences(Span::QUARTER).iter().any(|bad| bad.is_inferred)
+            }
+            Named::Risk => self.risk().is_some_and(|risk| risk.is_inferred()),
+            Named::Leaving => self.leaving().is_some(),
+            Named::Topics => events(Some(Span::MONTH)).any(|one| one.is_inferred("topic")),
+            _ => false,
+        }
     }
 
     /// The days since a time. The comparison changes only around its operands, so that not every

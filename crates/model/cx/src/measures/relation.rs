@@ -1,4 +1,4 @@
-//! The state of the relation with a customer: waiting, recommending, or cancelled.
+//! The state of the relation with a customer: waiting, recommending, leaving, or cancelled.
 
 use acquaint_profile::Timestamp;
 
@@ -31,8 +31,19 @@ impl Moment<'_> {
     /// The time of the cancellation that holds.
     pub(super) fn cancelled(&self) -> Option<Timestamp> {
         let cancelled = *self.window(&self.customer.cancellations, None, |time| *time).last()?;
+        (!self.has_returned_since(cancelled)).then_some(cancelled)
+    }
+
+    /// The time of the words about leaving that hold. They do so for 90 days.
+    pub(super) fn leaving(&self) -> Option<Timestamp> {
+        let said =
+            *self.window(&self.customer.leavings, Some(Span::QUARTER), |time| *time).last()?;
+        (!self.has_returned_since(said)).then_some(said)
+    }
+
+    fn has_returned_since(&self, since: Timestamp) -> bool {
         let returns = RETURNS.iter().filter_map(|name| Some(self.events(name, None).last()?.time));
-        returns.chain(self.last_order()).all(|time| time <= cancelled).then_some(cancelled)
+        returns.chain(self.last_order()).any(|time| time > since)
     }
 
     /// The time of the recommendation that holds.

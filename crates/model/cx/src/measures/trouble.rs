@@ -21,6 +21,8 @@ pub struct BadExperience {
     pub time: Timestamp,
     /// `conversation`, `complaint`, `answer`, `emotion` or `friction`.
     pub cause: &'static str,
+    /// Whether only inferred values show it.
+    pub is_inferred: bool,
 }
 
 impl<'a> Moment<'a> {
@@ -42,8 +44,14 @@ impl<'a> Moment<'a> {
         for friction in self.frictions(Some(span)) {
             let trouble = days.entry(day(friction.time, friction.case)).or_default();
             trouble.points += friction.points;
+            trouble.stated_points += if friction.is_inferred { 0 } else { friction.points };
             if trouble.points >= BAD_POINTS {
-                trouble.add(Signal { time: friction.time, sign: Sign::Friction, case: None });
+                trouble.add(Signal {
+                    time: friction.time,
+                    sign: Sign::Friction,
+                    case: None,
+                    is_inferred: trouble.stated_points < BAD_POINTS,
+                });
             }
         }
         let mut found = Vec::from_iter(days.into_values().flat_map(Trouble::experiences));
@@ -61,6 +69,8 @@ struct Trouble {
     /// The other labels, and the friction.
     rest: Option<Signal>,
     points: u32,
+    /// Those of them that rest on no inferred value.
+    stated_points: u32,
 }
 
 impl Trouble {
@@ -71,11 +81,16 @@ impl Trouble {
             (None, _) => return self.single.push(signal),
         };
         (known.time, known.sign) = (known.time.max(signal.time), known.sign.min(signal.sign));
+        known.is_inferred &= signal.is_inferred;
     }
 
     fn experiences(self) -> impl Iterator<Item = BadExperience> {
         let rest = self.rest.filter(|_| self.cases.is_empty() && self.single.is_empty());
         let signals = self.cases.into_values().chain(self.single).chain(rest);
-        signals.map(|signal| BadExperience { time: signal.time, cause: signal.sign.name() })
+        signals.map(|signal| BadExperience {
+            time: signal.time,
+            cause: signal.sign.name(),
+            is_inferred: signal.is_inferred,
+        })
     }
 }

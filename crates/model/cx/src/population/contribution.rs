@@ -38,6 +38,16 @@ pub(super) struct Mark {
     pub(super) channel: Label,
     pub(super) touchpoint: Label,
     pub(super) agent: Label,
+    /// Most facts have none, which takes one byte.
+    pub(super) gloss: Option<Gloss>,
+}
+
+/// The topic of a fact, and the part of a model in it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Gloss {
+    pub(super) topic: Label,
+    pub(super) is_topic_inferred: bool,
+    pub(super) is_fact_inferred: bool,
 }
 
 /// A fact. Scores are in thousandths, amounts in millionths, and durations in milliseconds.
@@ -168,15 +178,26 @@ impl Writer<'_, '_> {
     }
 
     fn add(&mut self, time: Timestamp, place: &Place, fact: Fact) {
+        self.add_marked(time, place, fact, false);
+    }
+
+    fn add_marked(&mut self, time: Timestamp, place: &Place, fact: Fact, is_inferred: bool) {
         if self.moment.knows(time) {
             let names = [Some(&*place.channel), Some(&*place.touchpoint), place.agent.as_deref()];
             let [channel, touchpoint, agent] = names.map(|name| self.label(name));
+            let topic = place.topic.as_deref();
+            let gloss = Gloss {
+                topic: self.label(topic.map(|topic| &*topic.name)),
+                is_topic_inferred: topic.is_some_and(|topic| topic.is_inferred),
+                is_fact_inferred: is_inferred,
+            };
             self.own.marks.push(Mark {
                 day: self.moment.zone().day(time),
                 fact,
                 channel,
                 touchpoint,
                 agent,
+                gloss: (gloss != Gloss::default()).then_some(gloss),
             });
         }
     }
@@ -190,7 +211,8 @@ impl Writer<'_, '_> {
             *own = (own.0 + 1, own.1 || event.is_visit);
             visited.extend(event.is_visit.then_some(day));
             if let Some(score) = event.sentiment {
-                self.add(event.time, &event.place, Fact::Sentiment(score.0));
+                let fact = Fact::Sentiment(score.0);
+                self.add_marked(event.time, &event.place, fact, event.inferred.sentiment);
             }
             if event.is_cancellation || event.name == "trial_ended" {
                 self.add(event.time, &event.place, Fact::Cancelled);
@@ -208,9 +230,9 @@ impl Writer<'_, '_> {
         let customer = self.moment.customer;
         for (event, answer) in self.moment.window(&customer.answers, None, |one| one.0.time) {
             let mut place = event.place.clone();
-            if place.agent.is_none() {
-                let case = customer.case_of(event).map(|index| &customer.cases[index]);
-                place.agent = case.and_then(|case| case.place.agent.clone());
+            if let Some(case) = customer.case_of(event).map(|index| &customer.cases[index]) {
+                place.agent = place.agent.or_else(|| case.place.agent.clone());
+                place.topic = place.topic.or_else(|| case.place.topic.clone());
             }
             let fact =
                 answer.score.map(|(score, scale)| Fact::Answer(answer.survey, scale, score.0));
@@ -281,7 +303,7 @@ impl Writer<'_, '_> {
 
     fn end(&mut self, case: &Case) {
         if let Some((time, score)) = case.peak_end {
-            self.add(time, &case.place, Fact::PeakEnd(score.0));
+            self.add_marked(time, &case.place, Fact::PeakEnd(score.0), case.inferred.peak_end);
         }
         // A ticket that is open again was closed before.
         let ended = case.closed.or(case.reopened.last().copied());
@@ -295,14 +317,16 @@ impl Writer<'_, '_> {
         let settled = Timestamp(ended.unwrap_or(case.opened).0 + REPEAT_MS);
         if !is_in_progress && self.moment.has_passed(settled) {
             let is_first_contact = !case.is_waiting && !case.is_repeated && !was_reopened;
-            self.add(settled, &case.place, Fact::Settled { is_first_contact });
+            let fact = Fact::Settled { is_first_contact };
+            self.add_marked(settled, &case.place, fact, case.inferred.repeated);
         }
     }
 
     fn journey(&mut self) {
         let moment = self.moment;
         for friction in moment.frictions(None) {
-            self.add(friction.time, &friction.place, Fact::Friction(friction.cause));
+            let fact = Fact::Friction(friction.cause);
+            self.add_marked(friction.time, &friction.place, fact, friction.is_inferred);
         }
         let mut visits = moment.all_events(None).iter().filter(|event| event.is_visit).peekable();
         while let Some(visit) = visits.next() {

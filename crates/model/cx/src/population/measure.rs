@@ -44,11 +44,12 @@ pub(super) struct Term {
     pub(super) num: i128,
     pub(super) den: u64,
     pub(super) class: Option<&'static str>,
+    pub(super) is_inferred: bool,
 }
 
 impl Term {
     pub(super) fn one(num: i128) -> Self {
-        Self { num, den: 1, class: None }
+        Self { num, den: 1, class: None, is_inferred: false }
     }
 
     pub(super) fn flag(is_set: bool) -> Self {
@@ -227,11 +228,8 @@ fn thousandths(number: impl Into<i128>) -> i128 {
 fn answer(fact: Fact, wanted: Survey, num: fn(Tone, i32) -> i128) -> Option<Term> {
     let Fact::Answer(survey, scale, score) = fact else { return None };
     let tone = survey.tone(scale, score.into());
-    (survey == wanted).then(|| Term {
-        num: num(tone, score),
-        den: 1,
-        class: Some(survey.class(tone)),
-    })
+    (survey == wanted)
+        .then(|| Term { class: Some(survey.class(tone)), ..Term::one(num(tone, score)) })
 }
 
 pub(super) fn promotion(fact: Fact) -> Option<Term> {
@@ -253,8 +251,8 @@ fn ease(fact: Fact) -> Option<Term> {
 
 fn response(fact: Fact) -> Option<Term> {
     match fact {
-        Fact::Asked(_) => Some(Term { num: 0, den: 1, class: Some("sent") }),
-        Fact::Answered(_) => Some(Term { num: ONE, den: 0, class: Some("answered") }),
+        Fact::Asked(_) => Some(Term { class: Some("sent"), ..Term::one(0) }),
+        Fact::Answered(_) => Some(Term { den: 0, class: Some("answered"), ..Term::one(ONE) }),
         _ => None,
     }
 }
@@ -346,7 +344,7 @@ fn transition(fact: Fact) -> Option<Term> {
 
 fn touches(fact: Fact) -> Option<Term> {
     let Fact::Touches { count: count @ 1.., .. } = fact else { return None };
-    Some(Term { num: 0, den: count.into(), class: None })
+    Some(Term { den: count.into(), ..Term::one(0) })
 }
 
 fn friction(fact: Fact) -> Option<Term> {

@@ -41,10 +41,12 @@ pub enum By {
     Cause,
     /// The name of the survey.
     Survey,
+    /// The topic of the message or the case.
+    Topic,
 }
 
 impl By {
-    const NAMES: [(&'static str, Self); 11] = [
+    const NAMES: [(&'static str, Self); 12] = [
         ("day", Self::Day),
         ("week", Self::Week),
         ("month", Self::Month),
@@ -56,6 +58,7 @@ impl By {
         ("stage", Self::Stage),
         ("cause", Self::Cause),
         ("survey", Self::Survey),
+        ("topic", Self::Topic),
     ];
 
     /// The group of a day, if this is a grouping by time.
@@ -133,6 +136,9 @@ impl Question {
         let mut data = self.measure.reads();
         if self.by == Some(By::Stage) || matches!(self.measure.name(), "stages" | "transitions") {
             data.extend(definitions.stage_reads());
+        }
+        if self.by == Some(By::Topic) {
+            data.extend([Data::Surveys, Data::Interactions]);
         }
         data.extend(match self.by {
             Some(By::NpsClass) => Some(Data::Surveys),
@@ -248,9 +254,10 @@ impl<'a> Part<'_, 'a> {
         // A customer with nothing but a refund is no buyer.
         let mut sums = BTreeMap::<_, Term>::new();
         self.each(counted, &mut |unit, group, term| {
-            let sum = sums.entry((unit, group)).or_insert(Term { num: 0, den: 0, class: None });
+            let sum = sums.entry((unit, group)).or_insert(Term { den: 0, ..Term::one(0) });
             sum.num += term.num;
             sum.den = sum.den.max(term.den);
+            sum.is_inferred |= term.is_inferred;
         });
         let is_back = || marks.iter().any(|mark| self.question.measure.term(mark.fact).is_some());
         for ((unit, group), sum) in sums {
@@ -261,14 +268,17 @@ impl<'a> Part<'_, 'a> {
                 Basis::Lost => Term::flag(!is_back()),
                 _ => sum,
             };
-            emit(unit, group, term);
+            emit(unit, group, Term { is_inferred: sum.is_inferred, ..term });
         }
     }
 
     fn each(&self, marks: &[Mark], emit: Emit<'_, 'a>) {
         let (measure, of_customer) = (self.question.measure, self.group_of_customer());
         for mark in marks.iter().rev() {
-            let Some(term) = measure.term(mark.fact.at(self.question.now)) else { continue };
+            let Some(mut term) = measure.term(mark.fact.at(self.question.now)) else { continue };
+            term.is_inferred = mark.gloss.is_some_and(|gloss| {
+                gloss.is_fact_inferred || gloss.is_topic_inferred && self.by == Some(By::Topic)
+            });
             let unit = match mark.fact {
                 Fact::Answer(_, scale, _) => Some(Unit::Scale(scale)),
                 Fact::Order { currency, .. } | Fact::Refund { currency, .. } => {
@@ -298,6 +308,7 @@ impl<'a> Part<'_, 'a> {
             (By::Channel, _) => name(mark.channel)?.into(),
             (By::Touchpoint, _) => name(mark.touchpoint)?.into(),
             (By::Agent, _) => name(mark.agent)?.into(),
+            (By::Topic, _) => name(mark.gloss?.topic)?.into(),
             (By::Survey, Fact::Asked(survey) | Fact::Answered(survey)) => name(survey)?.into(),
             (By::Stage, Fact::Stage { from, to }) => {
                 format!("{}>{}", name(from)?, name(to)?).into()

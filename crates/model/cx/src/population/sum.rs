@@ -34,6 +34,8 @@ pub struct Figure {
     pub classes: Vec<(String, u64)>,
     /// The 95 % confidence interval of a rate or a score.
     pub interval: Option<Interval>,
+    /// The number of terms whose value or topic is inferred.
+    pub inferred: u64,
 }
 
 /// The answer to a question.
@@ -79,6 +81,7 @@ struct Cell {
     classes: BTreeMap<&'static str, u64>,
     customers: u64,
     last_customer: u64,
+    inferred: u64,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -166,6 +169,7 @@ impl Cell {
     fn add(&mut self, customer: u64, term: Term, shape: Shape) {
         self.num += term.num;
         self.den += term.den;
+        self.inferred += if term.is_inferred { term.den.max(1) } else { 0 };
         match shape {
             Shape::Score | POINTS | FEELING => self.squares += term.num * term.num,
             Shape::Quantile(_) => {
@@ -208,6 +212,7 @@ impl Cell {
             den,
             classes,
             interval: self.interval(shape, unit),
+            inferred: self.inferred,
         }
     }
 

@@ -51,8 +51,10 @@ impl Flags {
     pub const REVOKED: Flags = Flags(4096);
     /// Retention has reduced the message to its statements and identifiers.
     pub const REDUCED: Flags = Flags(8192);
+    /// The context has an [`Annotation`](crate::Annotation).
+    pub const ANNOTATED: Flags = Flags(16384);
 
-    const NAMES: [(Flags, &str); 14] = [
+    const NAMES: [(Flags, &str); 15] = [
         (Flags::TIME_CLAMPED, "time_clamped"),
         (Flags::ID_DERIVED, "id_derived"),
         (Flags::ID_REUSED, "id_reused"),
@@ -67,6 +69,7 @@ impl Flags {
         (Flags::TIME_DOUBTFUL, "time_doubtful"),
         (Flags::REVOKED, "revoked"),
         (Flags::REDUCED, "reduced"),
+        (Flags::ANNOTATED, "annotated"),
     ];
 
     /// The version of the function from the interaction to its rollup, from 1.

@@ -3,7 +3,7 @@
 //! It is a member of the context, so rows and commands keep their format, and other interactions
 //! pay nothing. No sender can set the member, and no answer shows it.
 
-use super::Interaction;
+use super::{Interaction, annotation};
 use crate::Value;
 
 /// The name of the member. It is frozen.
@@ -26,8 +26,8 @@ impl Interaction {
         }
     }
 
-    /// The members of the context without the mark.
+    /// The members of the context without the mark and the annotation.
     pub fn sent_context(&self) -> impl Iterator<Item = (&String, &Value)> {
-        self.context.iter().filter(|(name, _)| *name != MARK)
+        self.context.iter().filter(|(name, _)| *name != MARK && *name != annotation::MEMBER)
     }
 }

@@ -1,5 +1,6 @@
 //! Interactions: normalized messages.
 
+mod annotation;
 mod channel;
 mod fact_event;
 mod flags;
@@ -13,6 +14,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+pub use annotation::{Annotation, Inference};
 pub use channel::Channel;
 pub use fact_event::FactEvent;
 pub use flags::Flags;

@@ -13,6 +13,7 @@ mod aliases;
 mod opt_outs;
 mod order_entry;
 mod payment;
+mod removal;
 mod role;
 mod side;
 mod visit;
@@ -24,12 +25,13 @@ use serde::{Deserialize, Serialize};
 pub use aliases::{Aliases, plain_name};
 pub use opt_outs::{LIST_NAMES, OptOut, OptOuts};
 pub use order_entry::{AMOUNTS, ORDER_IDS, OrderEntry};
+pub use removal::{ACCOUNT_IDS, ACCOUNT_IN_CONTEXT};
 pub use role::{
     CONVERSATION_IDS, ContactStep, MatterKind, MatterStep, OrderStep, Role, WORDS, is_reference,
 };
 pub use side::{SIDES, Side};
 
-use crate::{Interaction, MessageId, Trust, Value};
+use crate::{Inference, Interaction, MessageId, Trust, Value};
 
 /// A version of the rules by which interactions are read.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -136,6 +138,19 @@ impl<'a> Reading<'a> {
     /// The last word of the name of the event.
     pub fn verb(&self) -> &str {
         self.event.rsplit('_').next().unwrap_or_default()
+    }
+
+    /// The values of its annotation that count: those that the sender has not given.
+    pub fn inferred(&self) -> Option<Inference> {
+        let Inference { sentiment, emotion, topic, leaving } =
+            self.interaction.annotation()?.inference;
+        let lacks = |name| self.value(&[name]).is_none();
+        Some(Inference {
+            sentiment: sentiment.filter(|_| lacks("sentiment")),
+            emotion: emotion.filter(|_| lacks("emotion")),
+            topic: topic.filter(|_| lacks("topic")),
+            leaving: leaving && self.value(&["leaving"]) != Some(&Value::Bool(false)),
+        })
     }
 
     /// Whether a key other than a server's has sent it.

@@ -90,6 +90,7 @@ fn course(one: &ConversationBody) -> Option<Line> {
     };
     let mut line = Line::new(start.as_str());
     line.text(" about ", one.subject.as_ref());
+    line.text(", inferred topic ", one.inferred_topic.as_ref());
     line.add(", unanswered since ", one.waiting_since.as_deref().map(day));
     let has_spoken = |agent| one.words.iter().any(|words| words.agent.as_ref() == Some(agent));
     line.add(", ", (one.handovers > 0).then(|| counted(one.handovers, "hand-over")));
@@ -100,6 +101,11 @@ fn course(one: &ConversationBody) -> Option<Line> {
     let sentiment = one.sentiment.as_ref().filter(|scores| scores.peak != scores.end);
     line.add(", sentiment peak ", sentiment.map(|scores| number(scores.peak)));
     line.add(", end ", sentiment.map(|scores| number(scores.end)));
+    if let Some(scores) = one.sentiment.as_ref().filter(|scores| scores.inferred) {
+        // The fact about the sentiment has only the scores of senders.
+        line.add(", sentiment ", sentiment.is_none().then(|| number(scores.end)));
+        line.add(" ", Some("(inferred)"));
+    }
     let left_out = (one.words_left_out > 0).then(|| counted(one.words_left_out, "more message"));
     line.add(", ", left_out);
     line.properties(&one.details, true);

@@ -1,5 +1,6 @@
 //! The wording that tools, the console and the command line share.
 
+pub(crate) mod inferred;
 pub(crate) mod outline;
 pub(crate) mod story_page;
 pub(crate) mod timeline;

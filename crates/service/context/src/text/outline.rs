@@ -7,6 +7,7 @@ use acquaint_api::story::{
 };
 
 use crate::clean;
+use crate::inferred_mark;
 
 /// The characters of one line, at most.
 const LINE_CHARS_MAX: usize = 1_200;
@@ -101,6 +102,7 @@ impl Outline for MatterBody {
             ],
         );
         lines.add("subject", [self.subject.clone()]);
+        lines.add("topic (inferred)", [self.inferred_topic.clone()]);
         lines.add("text", [beside_thread(self.text.as_deref(), &self.words)]);
         if let Some(opened) = self.opened_at.as_ref().filter(|time| **time != self.updated_at) {
             lines.add(&minute(opened), [Some("opened".to_owned())]);
@@ -126,12 +128,14 @@ impl Outline for ConversationBody {
             ],
         );
         lines.add("subject", [self.subject.clone()]);
+        lines.add("topic (inferred)", [self.inferred_topic.clone()]);
         lines.add("agents", self.agents.iter().cloned().map(Some));
         lines.add("first response", [self.first_response_seconds.map(duration_text)]);
         lines.add("hand-overs", [(self.handovers > 0).then(|| self.handovers.to_string())]);
         if let Some(sentiment) = &self.sentiment {
             let [peak, end] = [sentiment.peak, sentiment.end].map(|one| one.0 as f64 / 1_000.0);
-            lines.add("sentiment (-1 to 1)", [Some(format!("peak {peak}, end {end}"))]);
+            let mark = inferred_mark(sentiment.inferred);
+            lines.add("sentiment (-1 to 1)", [Some(format!("peak {peak}, end {end}{mark}"))]);
         }
         lines.thread(&self.words, self.words_left_out);
         lines.add("details", named(&self.details));

@@ -4,6 +4,7 @@
 //! - A rejection is permanent: the same bytes are always rejected with the same reason.
 //! - Every omission or change is reported, as a note in the verdict and a flag of the interaction.
 
+pub(crate) mod annotation;
 mod candidates;
 pub(crate) mod consents;
 pub(crate) mod contribution;
@@ -23,7 +24,7 @@ use std::collections::BTreeMap;
 
 use acquaint_access::Workspace;
 use acquaint_api::imports::ImportRun;
-use acquaint_api::tracking::{Message, MessageKind, Note, RejectReason, Rejection};
+use acquaint_api::tracking::{Message, MessageKind, Note, Recorded, RejectReason, Rejection};
 use acquaint_identity::Trust;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::rollup::{self, FactNotTaken};
@@ -88,7 +89,7 @@ impl Normalizer<'_> {
 
     pub(crate) fn interaction(
         &self,
-        message: Message,
+        mut message: Message,
         index: usize,
     ) -> Result<(Interaction, Trust), Refused> {
         let mut flags = notes::flags(&message.notes);
@@ -111,6 +112,7 @@ impl Normalizer<'_> {
             properties.entry("category".to_owned()).or_insert(Value::String(category));
         }
         let is_recorded = message.recorded.is_some();
+        let annotation = message.context.remove(Recorded::ANNOTATION);
         let mut interaction = Interaction {
             message_id,
             kind: kind(message.kind),
@@ -136,8 +138,11 @@ impl Normalizer<'_> {
         }
         let had_reserved_member =
             interaction.set_import_run(self.import_run.map(ImportRun::number));
-        if had_reserved_member {
+        if had_reserved_member || annotation.is_some() && !is_recorded {
             interaction.flags |= Flags::VALUE_DROPPED;
+        }
+        if let Some(annotation) = annotation.filter(|_| is_recorded) {
+            interaction.set_annotation(Some(annotation::restored(annotation, self.received)?));
         }
         if !is_recorded {
             interaction.flags |= order_sources::flags(&self.workspace.order_sources, &interaction);
@@ -276,7 +281,8 @@ fn event(message: &Message) -> Result<Option<String>, Refused> {
     match named {
         Some(name) if name.len() > Interaction::EVENT_BYTES_MAX => {
             let max = Interaction::EVENT_BYTES_MAX;
-            let detail = format!("event name exceeds the limit of {max} bytes");
+            let what = if message.kind == MessageKind::Group { "groupId" } else { "event name" };
+            let detail = format!("{what} exceeds the limit of {max} bytes");
             Err((RejectReason::ValueOverBound, detail))
         }
         Some(name) => Ok(Some(name.clone())),

@@ -7,14 +7,14 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use acquaint_access::{Disclosed, DisclosedValue};
-use acquaint_api::profiles::{Section, WithheldBody};
+use acquaint_api::profiles::{AnnotationBody, Section, WithheldBody};
 use acquaint_api::tracking::Note;
 use acquaint_error::Error;
 use acquaint_profile::{Day, Flags, Identifier, Interaction, Kind, Timestamp, Trust, Value};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
-use super::profile::Text;
+use super::profile::{Text, number};
 use super::unwritten;
 use crate::render::notes::notes;
 
@@ -52,6 +52,8 @@ struct InteractionJson<'a> {
     notes: Vec<Note>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     withheld: Vec<WithheldBody>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    annotation: Option<AnnotationBody>,
 }
 
 /// A line of an export.
@@ -68,18 +70,31 @@ pub(crate) fn exported<'a>(
     interaction: &'a Interaction,
 ) -> InteractionLine<'a> {
     let is_evidence = interaction.trust != Trust::Server;
-    let interaction = InteractionJson {
+    let mut interaction = InteractionJson {
         profile_id,
         received: None,
         received_on: is_evidence.then(|| Text(interaction.received.day())),
         withheld: disclosed.withheld(|_| false, true),
         ..json(disclosed, interaction)
     };
+    if let Some(annotation) = &mut interaction.annotation {
+        annotation.received = None;
+    }
     InteractionLine { interaction }
 }
 
 /// The JSON of an interaction that is visible. Without the consent of the customer, none is.
 pub(crate) fn interaction(
+    disclosed: &Disclosed<'_>,
+    interaction: &Interaction,
+) -> Result<Box<RawValue>, Error> {
+    let mut json = json(disclosed, interaction);
+    json.annotation.take_if(|annotation| annotation.revoked);
+    to_raw_value(&json).map_err(unwritten)
+}
+
+/// The same with all that is stored: also with a revoked annotation.
+pub(crate) fn stored_interaction(
     disclosed: &Disclosed<'_>,
     interaction: &Interaction,
 ) -> Result<Box<RawValue>, Error> {
@@ -109,7 +124,23 @@ fn json<'a>(disclosed: &Disclosed<'a>, interaction: &'a Interaction) -> Interact
             .then(|| has(Flags::ORDER_SOURCE)),
         notes: notes(interaction.flags),
         withheld: Vec::new(),
+        annotation: annotation(disclosed, interaction),
     }
+}
+
+fn annotation(disclosed: &Disclosed<'_>, original: &Interaction) -> Option<AnnotationBody> {
+    let shown = disclosed.annotation(original)?;
+    let id = shown.message_id(&original.message_id);
+    Some(AnnotationBody {
+        message_id: disclosed.message_id(id.as_str()).into_owned(),
+        source: shown.source,
+        received: Some(shown.received.to_string()),
+        sentiment: shown.inference.sentiment.map(number),
+        emotion: shown.inference.emotion,
+        topic: shown.inference.topic,
+        leaving: shown.inference.leaving,
+        revoked: shown.is_revoked,
+    })
 }
 
 fn identifiers_of(disclosed: &Disclosed<'_>, interaction: &Interaction) -> Vec<String> {

@@ -10,7 +10,7 @@ use acquaint_api::story::{
 use acquaint_profile::reading::{MatterKind, OrderStep, Role, Side};
 use acquaint_profile::{Doubt, Kind, Timestamp};
 use acquaint_story::{
-    Conversation, Matter, Order, OrderState, Parcel, Product, Report, Step, Words,
+    Conversation, Matter, Order, OrderState, Parcel, Product, Report, Step, Topic, Words,
 };
 
 use super::profile::number;
@@ -148,13 +148,19 @@ pub(crate) fn matter(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -
         words: matter.thread.words.into_iter().map(words).collect(),
         words_left_out: matter.thread.left_out,
         waiting_since: text(matter.waiting),
+        inferred_topic: inferred(matter.topic.as_deref()),
     }
 }
 
 pub(crate) fn conversation(one: Conversation) -> ConversationBody {
     let sentiment =
         one.mood.peak.zip(one.mood.end).zip(one.mood.peak_end()).map(|((peak, end), mean)| {
-            PeakEndBody { peak: number(peak), end: number(end), peak_end: number(mean) }
+            PeakEndBody {
+                peak: number(peak),
+                end: number(end),
+                peak_end: number(mean),
+                inferred: one.mood.is_inferred,
+            }
         });
     let messages = one.messages.into_iter();
     ConversationBody {
@@ -173,9 +179,14 @@ pub(crate) fn conversation(one: Conversation) -> ConversationBody {
         words: one.thread.words.into_iter().map(words).collect(),
         words_left_out: one.thread.left_out,
         waiting_since: text(one.waiting),
+        inferred_topic: inferred(one.topic.as_deref()),
         sentiment,
         details: one.details,
     }
+}
+
+fn inferred(topic: Option<&Topic>) -> Option<String> {
+    topic.filter(|topic| topic.is_inferred).map(|topic| topic.name.clone())
 }
 
 fn words(words: Words) -> WordsBody {

@@ -14,11 +14,14 @@ use acquaint_error::Error;
 use acquaint_follower::{ChangedProfile, Customer, WorkspaceChanges};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{Interaction, MessageId, Timestamp};
+use acquaint_query::accounts::rows::{AccountRows, Affiliation, MemberRow, Table};
 use acquaint_query::{Depth, ReadContext, is_complete};
 use acquaint_replica::STOPPING;
 use acquaint_storage::DerivedStore;
+use acquaint_storage::row::MembershipCause;
 
 use crate::Segments;
+use crate::accounts::{AccountChanges, Recency};
 use crate::evaluator::backlog::Waiting;
 use crate::evaluator::cause::{Ancestry, Before, Lineage};
 use crate::evaluator::maintenance::{Maintenance, News};
@@ -30,6 +33,16 @@ const CUSTOMERS_MAX: usize = 256;
 const ROWS_MAX: usize = 8_192;
 /// The time after which a step lets the other workspaces go on.
 const TURN: Duration = Duration::from_millis(200);
+/// The longest time for which the end of a new build waits for the members of changed accounts.
+const UPDATES_MS_MAX: i64 = 600_000;
+
+/// The results for a customer.
+struct NewRow {
+    row: CustomerRow,
+    /// The stored form of the row, with the contribution.
+    bytes: Vec<u8>,
+    affiliation: Option<Affiliation>,
+}
 
 struct Evaluation<'a> {
     segments: &'a Segments,
@@ -37,6 +50,7 @@ struct Evaluation<'a> {
     /// The rows before the step.
     rows: Rows<'a>,
     progress: WorkspaceProgress,
+    accounts: AccountChanges<'a>,
     lineage: Lineage,
     at: Timestamp,
     history_ms: i64,
@@ -73,6 +87,7 @@ pub(crate) fn step(
     if progress.began_ms == 0 {
         progress.began_ms = began.0;
     }
+    let was_built = progress.edition > 0 && !progress.is_stale;
     let is_stale = std::mem::take(&mut changes.all) || progress.edition == 0;
     if is_stale || progress.revision != revision {
         progress.is_stale |= is_stale;
@@ -85,10 +100,13 @@ pub(crate) fn step(
         let erased = news.is_maintained.then(|| segments.erased(workspace.id, id)).flatten();
         erased.is_some_and(|erased| erased.is_pending)
     };
+    let first_ms = if progress.built.is_none() { progress.began_ms } else { 0 };
+    let account_rows = AccountRows { view: &store.view(), workspace: workspace.id };
     let mut step = Evaluation {
         segments,
         context,
         rows,
+        accounts: AccountChanges::new(account_rows, progress.accounts.clone()),
         lineage: Lineage::read(context, &mut progress.lineage, is_being_erased)?,
         has_backlog: progress.backlog.is_some(),
         progress,
@@ -105,7 +123,15 @@ pub(crate) fn step(
     step.deadline = end_of_turn(segments);
     step.scan_profiles()?;
     step.scan_rows()?;
-    let Evaluation { rows, mut progress, evaluated, mut writes, .. } = step;
+    let Evaluation { rows, mut progress, accounts, evaluated, mut writes, .. } = step;
+    let recency = Recency { since_ms: news.since_ms.max(first_ms), history_ms: step.history_ms };
+    let accounts = accounts.settle(workspace, recency, step.at)?;
+    progress.accounts = accounts.progress;
+    writes.extend(accounts.writes);
+    let is_built = !progress.is_stale;
+    if is_built != was_built {
+        writes.push((account_rows.key(Table::Built, &[]), is_built.then(Vec::new)));
+    }
     progress.members.retain(|_, members| *members > 0);
     progress.undecided.retain(|_, customers| *customers > 0);
     if is_end_of_feed && !progress.is_stale && progress.backlog.is_none() {
@@ -114,6 +140,11 @@ pub(crate) fn step(
     }
     writes.push((rows.progress_key(), Some(encode(&progress)?)));
     store.write(writes)?;
+    let derived = segments.local.derived();
+    accounts.ids.iter().for_each(|id| derived.change((workspace.id, id.as_str())));
+    if is_built != was_built {
+        derived.change_all();
+    }
     Ok((progress, evaluated))
 }
 
@@ -134,6 +165,8 @@ impl Evaluation<'_> {
         // First, because evaluations set new timers.
         let mut due = self.take_timers()?;
         due.append(&mut self.lineage.ids);
+        let members = BTreeSet::from_iter(self.accounts.take_members(CUSTOMERS_MAX)?);
+        let has_accounts = changes.has_groups || self.accounts.progress.customers > 0;
         let may_postpone = self.may_postpone(&changes);
         if !may_postpone {
             due.extend(std::mem::take(&mut self.progress.postponed).ids);
@@ -143,7 +176,9 @@ impl Evaluation<'_> {
         changes.for_each_profile(context, |profile| {
             match &profile {
                 ChangedProfile::Customer(one)
-                    if may_postpone && !due.contains(&one.view.canonical) =>
+                    if may_postpone
+                        && !due.contains(&one.view.canonical)
+                        && !(has_accounts && one.folded(context)?.has_groups()) =>
                 {
                     self.follow_or_postpone(one)?;
                 }
@@ -153,6 +188,9 @@ impl Evaluation<'_> {
             pass_on(context, &profile);
             Ok(())
         })?;
+        for id in &members - &self.evaluated {
+            self.evaluate(id, self.customer(id)?.as_ref())?;
+        }
         for id in &due - &self.evaluated {
             self.follow(id, self.customer(id)?.as_ref())?;
         }
@@ -227,7 +265,10 @@ impl Evaluation<'_> {
 
     /// Evaluates a changed id, or adds it to the backlog. The row of an ended one goes at once.
     fn follow(&mut self, id: IdentifierId, customer: Option<&Customer>) -> Result<(), Error> {
-        if customer.is_none() || !self.is_late() {
+        // An account must not lose the statements of a merged member in the meantime.
+        let is_heir =
+            self.progress.accounts.customers > 0 && self.lineage.origins.contains_key(&id);
+        if customer.is_none() || is_heir || !self.is_late() {
             return self.evaluate(id, customer);
         }
         if self.evaluated.insert(id) {
@@ -277,6 +318,13 @@ impl Evaluation<'_> {
 
     fn scan_rows(&mut self) -> Result<(), Error> {
         let Some(Scan::Rows(after)) = self.progress.scan else { return Ok(()) };
+        // The first members of an account were evaluated without the statements of later ones.
+        let since = self.accounts.progress.updating_since.filter(|_| self.progress.is_stale);
+        if self.accounts.progress.updates > 0
+            && since.is_some_and(|since| self.at.0 - since.0 < UPDATES_MS_MAX)
+        {
+            return Ok(());
+        }
         let (mut missed, mut read, mut next) = (BTreeSet::new(), 0, None);
         self.rows.customers(after, |id, encoded| {
             missed.extend((encoded.row()?.edition != self.progress.edition).then_some(id));
@@ -322,8 +370,9 @@ impl Evaluation<'_> {
         let waiting = self.waiting(id)?;
         self.writes.extend(waiting.iter().flat_map(|waiting| waiting.delete(&self.rows, id)));
         let new = customer.map(|one| self.row_of(one, old.as_ref(), &self.ancestry(id, waiting)?));
-        let new = new.transpose()?;
-        let (new, bytes) = new.unzip();
+        let mut new = new.transpose()?;
+        self.accounts.replace(id, new.as_mut().and_then(|new| new.affiliation.take()))?;
+        let (new, bytes) = new.map(|new| (new.row, new.bytes)).unzip();
         let timer = |row: &Option<CustomerRow>| row.as_ref().and_then(|row| row.timer);
         for (row, sign, value) in [(&old, -1, None), (&new, 1, Some(Vec::new()))] {
             let Some(row) = row else { continue };
@@ -339,22 +388,30 @@ impl Evaluation<'_> {
         Ok(())
     }
 
-    /// The new row of a customer, also in its stored form.
     fn row_of(
         &self,
         changed: &Customer,
         own: Option<&CustomerRow>,
         ancestry: &Ancestry,
-    ) -> Result<(CustomerRow, Vec<u8>), Error> {
+    ) -> Result<NewRow, Error> {
         self.segments.gauges.evaluations.inc();
         let (view, folded) = (&changed.view, changed.folded(self.context)?);
         let experience = &self.context.workspace.experience;
         let (mut live, mut received_ms) = ((0, 0), 0);
+        // A live annotation is news like a message. One of history is in no count, so it is none.
+        let mut annotations = 0;
         let note = |one: &Interaction| {
             received_ms = one.received.0.max(received_ms);
             if one.received.0 - one.time.0 <= self.history_ms && !one.message_id.is(MessageId::LINE)
             {
                 live = (live.0 + 1, one.received.0.max(live.1));
+                if let Some(annotation) = one.stored_annotation()
+                    && !annotation.is_history
+                    && annotation.received.0 - one.time.0 <= self.history_ms
+                {
+                    annotations += 1;
+                    live = (live.0 + 1, annotation.received.0.max(live.1));
+                }
             }
         };
         let past =
@@ -373,7 +430,7 @@ impl Evaluation<'_> {
             consents: granted
                 .map(|held| (held.subject.clone(), held.entry.value.expires()))
                 .collect(),
-            interactions: folded.profile.rollup.seen.count,
+            interactions: folded.profile.rollup.seen.count + annotations,
             live,
             known_ms: self.known_ms(view.canonical, received_ms),
             ..CustomerRow::default()
@@ -389,9 +446,19 @@ impl Evaluation<'_> {
         row.timer = ends.chain(moment.next_change()).min();
         let before = Before { own, ancestry, progress: &self.progress, news: self.news };
         let cause = before.cause(&row, received_ms, self.at, self.history_ms);
+        let ties = self.context.ties(view, folded)?;
+        let cause = match cause {
+            MembershipCause::Rebuild => self.accounts.news_of(&ties.all)?.unwrap_or(cause),
+            own => own,
+        };
         before.explain(&mut row, &experience.row, cause);
         let bytes = Encoded::write(&row, &contribution)?;
-        Ok((row, bytes))
+        let affiliation = folded.has_groups().then(|| {
+            let share = customer.share(self.context.workspace.order_rules());
+            let consents = row.consents.iter().map(|(purpose, _)| purpose.clone()).collect();
+            Affiliation { ties: ties.clone(), member: MemberRow { share, consents } }
+        });
+        Ok(NewRow { row, bytes, affiliation })
     }
 
     /// The time of the last erasure that a new row is free of, or a later one.

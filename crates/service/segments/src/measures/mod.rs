@@ -197,7 +197,10 @@ impl Population<'_> {
     fn finish(&self, question: &Question, sum: Sum) -> Outcome {
         let mut outcome = sum.finish();
         if self.context.disclosure().hides_identifiers()
-            && matches!(question.by, Some(By::Channel | By::Touchpoint | By::Survey | By::Agent))
+            && matches!(
+                question.by,
+                Some(By::Channel | By::Touchpoint | By::Survey | By::Agent | By::Topic)
+            )
         {
             self.hide_identifiers(&mut outcome);
         }
@@ -220,7 +223,7 @@ impl Population<'_> {
     }
 
     fn body(&self, question: &Question, outcome: Outcome) -> MeasureBody {
-        let MeasureGroupBody { value, n, customers, num, den, classes, interval, .. } =
+        let MeasureGroupBody { value, n, customers, num, den, classes, interval, inferred, .. } =
             group((String::new(), outcome.total));
         MeasureBody {
             name: question.measure.name().to_owned(),
@@ -242,6 +245,7 @@ impl Population<'_> {
             truncated: outcome.truncated,
             building: self.building(),
             interval,
+            inferred,
             time_zone: Some(self.zone().name().to_owned()),
             ..MeasureBody::default()
         }
@@ -258,6 +262,7 @@ pub(crate) fn group((key, figure): (String, Figure)) -> MeasureGroupBody {
         den: figure.den,
         classes: figure.classes.into_iter().collect(),
         interval: figure.interval.and_then(interval),
+        inferred: Some(figure.inferred).filter(|count| *count > 0),
     }
 }
 

@@ -31,8 +31,8 @@ pub(super) const TITLES: [(&str, &str); 15] = [
     ("resolution", "Resolution, median"),
     ("fcr", "Resolved at first contact"),
 ];
-const GROUPINGS: [&str; 8] =
-    ["month", "week", "day", "channel", "touchpoint", "stage", "nps_class", "agent"];
+const GROUPINGS: [&str; 9] =
+    ["month", "week", "day", "channel", "touchpoint", "topic", "stage", "nps_class", "agent"];
 
 pub(super) fn query(fields: &Fields) -> MeasureQuery {
     let PopulationQuery { segment, from, to, within } = period::population(fields);
@@ -52,6 +52,15 @@ pub(super) fn n(count: u64) -> Markup {
     html! { span.n { "n = " (number(count)) } }
 }
 
+/// The mark of a number that rests on inferred values.
+pub(super) fn inferred(count: Option<u64>) -> Markup {
+    html! {
+        @if let Some(count) = count {
+            " " span.badge title={ "Values from a language model: " (number(count)) } { "inferred" }
+        }
+    }
+}
+
 /// The value with its n. That of a share of customers leads to those who make it up.
 pub(super) fn figure(measure: &MeasureBody, url: &Url) -> Markup {
     let class = measure.classes.contains_key("yes").then_some("yes");
@@ -60,7 +69,7 @@ pub(super) fn figure(measure: &MeasureBody, url: &Url) -> Markup {
             a.number href=(url.clone().with("class", class)) {
                 strong { (text(&measure_text(measure, measure.value.as_ref()))) }
             }
-            a.number href=(url) { (n(measure.n)) }
+            a.number href=(url) { (n(measure.n)) } (inferred(measure.inferred))
             @if !measure_caveats(measure).is_empty() {
                 span.badge title=(measure_caveats(measure).join("; ")) { "in part" }
             }
@@ -179,7 +188,7 @@ fn groups(measure: &MeasureBody, by: &str, url: &Url, viewer: &Viewer) -> Markup
         ul.rows {
             @for group in &measure.groups {
                 li {
-                    .what { (text(&group.key)) }
+                    .what { (text(&group.key)) (inferred(group.inferred)) }
                     @if let Some(interval) = &group.interval {
                         small title="95 % interval" { (text(&interval_text(measure, interval))) }
                     }

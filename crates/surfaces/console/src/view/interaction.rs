@@ -1,7 +1,7 @@
 //! An interaction as an entry of a timeline.
 
 use acquaint_api::profiles::{HitBody, InteractionBody, TraitChangeBody};
-use acquaint_context::{change_text, clean, passage_text};
+use acquaint_context::{annotation_text, change_text, clean, passage_text};
 use maud::{Markup, html};
 use serde_json::Value;
 
@@ -82,7 +82,12 @@ fn entry(one: &InteractionBody, what: Markup) -> Markup {
             summary {
                 (minute(&one.time))
                 span.badge { (text(&one.channel)) }
-                span.what { (what) }
+                span.what {
+                    (what)
+                    @if let Some(inferred) = annotation_text(one) {
+                        small.line { (text(&inferred)) }
+                    }
+                }
             }
             dl {
                 @for (name, member) in members {
@@ -94,6 +99,9 @@ fn entry(one: &InteractionBody, what: Markup) -> Markup {
                 dt { "Identifiers" } dd { @for key in &one.identifiers { (identifier(key)) " " } }
                 dt { "Source" } dd { (text(&one.source)) " (" (one.trust) ")" }
                 dt { "Message id" } dd { (text(&one.message_id)) }
+                @if let Some(annotation) = &one.annotation {
+                    dt { "Annotated by" } dd { (text(&annotation.source)) }
+                }
                 @for note in &one.notes { dt { "Note" } dd { (spaced(note.as_str())) } }
             }
         } }

@@ -6,7 +6,7 @@ use acquaint_api::story::{
     ConversationBody, MatterBody, MatterState, OrderBody, OrderState, ProductBody, Side,
     StoryEventBody, WordsBody,
 };
-use acquaint_context::{beside_thread, duration_text, product_text};
+use acquaint_context::{beside_thread, duration_text, inferred_mark, product_text};
 use maud::{Markup, html};
 
 use super::text::{counted, day, minute, score, sentence, spaced, text};
@@ -45,6 +45,7 @@ pub(crate) fn matter(one: &MatterBody, control: Markup) -> Markup {
                     @if let Some(time) = &one.opened_at { span { "opened " (day(time)) } }
                     @if let Some(agent) = &one.agent { span { (text(agent)) } }
                     @if one.reopened > 0 { span { "reopened " (counted(one.reopened, "time")) } }
+                    (topic(one.inferred_topic.as_deref()))
                     (details(&one.details))
                 }
             }
@@ -112,8 +113,12 @@ pub(crate) fn conversation(one: &ConversationBody) -> Markup {
                 }
                 @if one.handovers > 0 { span { (counted(one.handovers, "hand-over")) } }
                 @if let Some(mood) = &one.sentiment {
-                    span { "sentiment: peak " (score(mood.peak)) ", end " (score(mood.end)) }
+                    span {
+                        "sentiment: peak " (score(mood.peak)) ", end " (score(mood.end))
+                        (inferred_mark(mood.inferred))
+                    }
                 }
+                (topic(one.inferred_topic.as_deref()))
                 (details(&one.details))
             }
             (thread(&one.words, one.words_left_out))
@@ -161,6 +166,10 @@ pub(crate) fn remark(one: &StoryEventBody) -> Markup {
 
 fn products(products: &[ProductBody]) -> Markup {
     text(&Vec::from_iter(products.iter().map(product_text)).join(", "))
+}
+
+fn topic(inferred: Option<&str>) -> Markup {
+    html! { @if let Some(name) = inferred { span { "topic: " (text(name)) " (inferred)" } } }
 }
 
 fn details(details: &BTreeMap<String, String>) -> Markup {

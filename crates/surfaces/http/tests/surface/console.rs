@@ -3,6 +3,7 @@
 use acquaint_http::Options;
 use axum::body::Body;
 use axum::http::Request;
+use serde_json::json;
 
 use crate::{Answer, KEYS, Surface};
 
@@ -68,4 +69,26 @@ async fn waits_for_changes_are_bounded_and_hold_up_no_page() {
     assert!(futures::poll!(&mut waiting).is_pending());
     assert_eq!(ask(&surface, &follow, &cookie, "").await.status, 503);
     assert_eq!(ask(&surface, "GET /console/review", &cookie, "").await.status, 200);
+}
+
+#[tokio::test]
+async fn the_topics_of_detractors_have_their_trend_and_their_mark() {
+    let surface = Surface::with("", Options::default()).await;
+    let answers = ["01-20", "02-10", "02-11"].map(|day| {
+        json!({"interaction": {"messageId": day, "type": "track", "event": "Survey Answered",
+            "channel": "web", "time": format!("2026-{day}T10:00:00Z"), "source": "surveys",
+            "identifiers": [format!("user_id:u-{day}")], "trust": "server",
+            "properties": {"survey": "nps", "score": 2, "comment": "Late"},
+            "annotation": {"messageId": "a", "source": "model:small", "topic": "<parcels>"}}})
+    });
+    let headers = [("host", "localhost:8080"), ("content-type", "application/json")];
+    let sent =
+        ask(&surface, "POST /v1/batch", &headers, &json!({"batch": answers}).to_string()).await;
+    assert_eq!(sent.status, 200, "{sent:?}");
+    while surface.get("/v1/measures/nps").await.json()["building"].is_number() {}
+    let line = "GET /console/experience?from=2026-02-01&to=2026-02-28";
+    let page = ask(&surface, line, &headers, "").await;
+    for part in ["Topics of detractors", "&lt;parcels&gt;", ">inferred<", "up from 1", "2 of 2"] {
+        assert!(page.text.contains(part), "{part}: {page:?}");
+    }
 }

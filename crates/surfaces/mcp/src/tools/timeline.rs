@@ -121,6 +121,7 @@ fn line(one: &InteractionBody, page: &TimelinePage) -> String {
     let parts = [
         Some(one.event.as_ref().unwrap_or(&one.kind).clone()),
         (!one.properties.is_empty()).then(|| json!(one.properties).to_string()),
+        acquaint_context::annotation_text(one),
         (!own.is_empty()).then(|| Vec::from_iter(own.into_iter().map(change_text)).join("; ")),
     ];
     let parts = parts.iter().flatten().map(|part| clean(part, PROPERTIES_CHARS_MAX));

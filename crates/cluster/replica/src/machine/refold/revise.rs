@@ -24,7 +24,7 @@ use acquaint_storage::{
 
 use super::page::Page;
 use super::revised::{self, Outbox};
-use super::{new_sweep, refolds};
+use super::{annotations, new_sweep, refolds};
 use crate::machine::seen::MessageAt;
 use crate::rollups::notable_key;
 
@@ -95,12 +95,12 @@ fn edit(
 ) -> Result<Option<InteractionRow>, Error> {
     let slot = Slot::of(&anchor);
     let key = Key::Interaction { slot, workspace, anchor, time, row };
-    let sized = |bytes: &[u8]| Ok((codec::decode::<InteractionRow>(bytes)?, bytes.len()));
-    let Some((old, old_bytes)) = batch.get_bytes(&key, sized)? else { return Ok(None) };
+    let Some((old, old_bytes)) = sized_row(&key, batch)? else { return Ok(None) };
     let mut new_bytes = 0;
     if let Edit::Replace(mut new) = edit {
         // A revocation can have come after the sender has read the row.
         new.interaction.flags.set(Flags::REVOKED, old.interaction.flags.contains(Flags::REVOKED));
+        annotations::carry_over(&old.interaction, &mut new.interaction);
         new.revoked_by.extend(&old.revoked_by);
         new_bytes = batch.put_measured(&key, &*new);
     } else {
@@ -126,11 +126,30 @@ fn edit(
             _ => revise_seen(at, &old, edit == Edit::Erase, batch)?,
         }
     }
+    count_bytes(workspace, old_bytes, new_bytes, batch)?;
+    Ok(Some(old))
+}
+
+/// An interaction, with the size of its key and its row.
+pub(super) fn sized_row(
+    key: &Key,
+    batch: &Batch<'_>,
+) -> Result<Option<(InteractionRow, usize)>, Error> {
+    batch.get_bytes(key, |bytes| Ok((codec::decode(bytes)?, key.encode().len() + bytes.len())))
+}
+
+/// Notes the new size of an interaction in that of its workspace.
+pub(super) fn count_bytes(
+    workspace: WorkspaceId,
+    old_bytes: usize,
+    new_bytes: usize,
+    batch: &mut Batch<'_>,
+) -> Result<(), Error> {
     let size = Key::StoredBytes { group: batch.group(), workspace };
     let bytes = batch.get::<StoredBytesRow>(&size)?.unwrap_or_default().bytes + new_bytes as u64;
-    let bytes = bytes.saturating_sub((key.encode().len() + old_bytes) as u64);
+    let bytes = bytes.saturating_sub(old_bytes as u64);
     batch.put(&size, &StoredBytesRow { bytes });
-    Ok(Some(old))
+    Ok(())
 }
 
 /// Removes the dedup mark of an interaction, or only its time.

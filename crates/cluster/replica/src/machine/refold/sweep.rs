@@ -56,7 +56,7 @@ pub(super) fn search(
             (&Key::Rollup { anchor, .. }, selection) => {
                 let last = RollupId { workspace, anchor, day: Some(Day(u32::MAX - 1)) }.key();
                 let is_selected = match selection {
-                    Selection::Stories => true,
+                    Selection::Stories | Selection::Annotations(_) => true,
                     Selection::OptOuts => known.may_have_opt_out(&codec::decode(&row)?),
                     _ => has_doubtful_grant(workspace, anchor, &codec::decode(&row)?, page, batch)?,
                 };

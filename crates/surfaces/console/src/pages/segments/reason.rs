@@ -54,7 +54,10 @@ fn conditions(explained: &MembershipBody) -> Markup {
                     @else { span.badge.bad { "fails" } }
                     @if one.decides { " " strong { "decides" } }
                 }
-                td { @if one.value.is_null() { "none" } @else { (text(&one.value.to_string())) } }
+                td {
+                    @if one.value.is_null() { "none" } @else { (text(&one.value.to_string())) }
+                    @if one.inferred { " (inferred)" }
+                }
                 td { @if let Some(time) = &one.since { (minute(time)) } }
             }
         }

@@ -2,6 +2,8 @@
 //!
 //! Every number is a link to the page of its measure, which lists its customers.
 
+mod topics;
+
 use std::cmp::Reverse;
 
 use acquaint_api::experience::{
@@ -9,7 +11,7 @@ use acquaint_api::experience::{
 };
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use futures::FutureExt;
-use futures::future::{join_all, join5};
+use futures::future::{join, join_all, join5};
 use maud::{Markup, html};
 
 use super::measure::{self, TITLES};
@@ -41,12 +43,15 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
     let by = period::grouping(fields);
     let query = MeasureQuery { by: Some(by.into()), ..measure::query(fields) };
     // Each read waits a moment for a node that is behind, so they wait together.
-    let (segments, all, trends, journey, said) = join5(
+    let (segments, all, trends, journey, (said, topics)) = join5(
         service.segments(&at).boxed(),
         service.measures(&population, &at).boxed(),
         join_all(TRENDS.map(|name| service.measure(name, &query, &at).boxed())),
         service.journey(&population, &at).boxed(),
-        service.comments(&population, &at).boxed(),
+        join(
+            service.comments(&population, &at).boxed(),
+            topics::of_detractors(service, fields).boxed(),
+        ),
     )
     .boxed()
     .await;
@@ -80,6 +85,7 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
                 }
             }
             (headlines(&all, fields))
+            (topics.unwrap_or_default())
             (journey.as_ref().map_or_else(problem, |journey| map(journey, fields)))
             .columns {
                 @if let Ok(journey) = &journey { .wider { (touchpoints(journey, fields)) } }
@@ -187,6 +193,7 @@ fn touchpoints(journey: &JourneyBody, fields: &Fields) -> Markup {
                                     (_, None) => "no touches",
                                 }
                             }
+                            (measure::inferred(group.inferred))
                         }
                     }
                 }
