@@ -61,6 +61,7 @@ test("hostile text is only text, even without the content security policy", asyn
   };
   for (const path of [
     "?q=mallory", `?q=${encoded}`, "/sources", "/review/decisions", `/review?stated=${encoded}`,
+    "/accounts?q=evil", `/accounts/${encoded}`,
     whatIf("split", other), customer(`${key}?`), customer(key, "/timeline"),
     customer(key, "/identity"), customer(key, "/orders"), customer(key, "/matters"), customer(key),
   ]) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import {
-  EMAIL, NODES, PAGES, PHONE, api, assertUsable, browser, indexed, open, press, profileId, see,
+  EMAIL, NODES, PAGES, PHONE, api, assertUsable, browser, grouped, indexed, open, press, profileId, see,
   segmented, send, signedIn, whatIf,
 } from "./browser.mjs";
 
@@ -12,6 +12,7 @@ after(() => browser.close());
 await send(...Array.from({ length: 30 }, (_, number) => (
   { type: "identify", userId: `guest-${number}`, anonymousId: "kiosk" }
 )));
+await grouped();
 await indexed();
 await segmented();
 const page = await signedIn();

@@ -4,11 +4,12 @@ import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 
 import {
-  CONSOLE, EMAIL, PAGES, PHONE, api, assertUsable, browser, card, customer, follow, indexed, open,
+  CONSOLE, EMAIL, PAGES, PHONE, api, assertUsable, browser, card, customer, follow, grouped, indexed, open,
   press, profileId, see, segmented, send, signedIn,
 } from "./browser.mjs";
 
 after(() => browser.close());
+await grouped();
 await indexed();
 await segmented();
 const page = await signedIn();
@@ -19,6 +20,16 @@ for (const [name, path, text] of PAGES) {
     await assertUsable(page);
   });
 }
+
+test("a customer leads to the account, and on to the matter of a colleague", async () => {
+  await open(page, customer(EMAIL), "Four helmets are missing");
+  await follow(card(page, "Accounts"), "Summit Guides");
+  await see(card(page, "Traits"), "wholesale");
+  await follow(page, "With open matters");
+  await page.getByText("Ines Okafor").waitFor({ state: "detached" });
+  await follow(page, "Four helmets");
+  await see(page, "eight of twelve");
+});
 
 // The three tasks of docs/guides/console.md, by visible words only.
 for (const javaScriptEnabled of [true, false]) {

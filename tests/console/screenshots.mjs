@@ -1,6 +1,6 @@
 // Takes the pictures of docs/guides/console.md, into the working directory.
 import {
-  CONSOLE, EMAIL, PAGES, api, browser, createToken, customer, evaluated, indexed, open, press, see,
+  CONSOLE, EMAIL, PAGES, api, browser, createToken, customer, evaluated, grouped, indexed, open, press, see,
   segmented, send, signIn, visitor,
 } from "./browser.mjs";
 
@@ -9,6 +9,10 @@ const HEIGHTS = {
   "sign-in": 680, profile: 1070, identity: 1500, candidates: 720, "what-if": 860, decisions: 320,
   cluster: 960, experience: 1900, segments: 840, "segment-form": 730, try: 800,
 };
+const WITHOUT_PICTURE = [
+  "recall", "orders", "matters", "conversations", "membership", "accounts", "account", "measure",
+  "segment",
+];
 const [WIDTH, HEIGHT] = [1240, 600];
 
 const page = await visitor();
@@ -23,6 +27,7 @@ const { candidates: [{ refusal }] } = await api("GET", "/v1/identity/candidates"
 const reason = "two members of one household, ticket 4711";
 await api("POST", "/v1/facts", { kind: "never_link", a: refusal.a, b: refusal.b, author: "supervisor", reason });
 await send({ type: "track", messageId: "till-2041", event: "Order Completed" });
+await grouped();
 await indexed();
 await segmented();
 await api("POST", "/v1/experience/forecast", {});
@@ -33,7 +38,7 @@ await take("sign-in");
 await signIn(page, { token: secret });
 await see(page, "Sign out");
 for (const [name, path, text] of PAGES) {
-  if (["recall", "orders", "matters", "conversations", "membership", "measure", "segment"].includes(name)) continue;
+  if (WITHOUT_PICTURE.includes(name)) continue;
   await open(page, path, text);
   if (name === "identity") {
     await press(page, "Explain");

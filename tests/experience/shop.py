@@ -34,6 +34,10 @@ class Shop(Node):
             self.ok("POST /v1/batch", {"batch": messages[start : start + 400]}, key)
         self.settle()
 
+    def export(self) -> list[Json]:
+        self.settle()
+        return self.ok("GET /v1/export")
+
     def built(self, path: str, **query: object) -> Json:
         """The response to a read, once the node has evaluated all customers."""
         route = f"GET {path}?{urlencode({name: one for name, one in query.items() if one})}"
@@ -41,7 +45,7 @@ class Shop(Node):
 
         def is_built() -> bool:
             bodies.append(self.ok(route))
-            return bodies[-1].get("building") is None
+            return bodies[-1].get("building") is None and not bodies[-1].get("pending")
 
         until(route, is_built)
         return bodies[-1]

@@ -42,6 +42,8 @@ fn the_demo_runs_to_its_end() {
     assert!(of_connectors.iter().all(|words| text.contains(words)), "{text}");
     let row = |name| text.lines().find(|line| line.starts_with(name)).unwrap_or_default();
     assert!(row("nps ").contains(" +") && row("promise_overdue ").contains(" members"), "{text}");
+    assert!(row("summit-guides ").contains(" company ") && text.contains("wholesale"), "{text}");
+    assert!(row("alder-street ").contains(" household "), "{text}");
     assert!(!text.contains("no predicted lifetime value"), "{text}");
     let identifiers = text.lines().take_while(|line| !line.starts_with("Traits"));
     let phones = identifiers.filter(|line| line.contains(" phone  "));

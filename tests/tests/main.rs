@@ -1,6 +1,8 @@
 //! The tests of the built program, from outside.
 
+mod account_commands;
 mod agents;
+mod annotator;
 mod api_examples;
 mod attack;
 mod backup;

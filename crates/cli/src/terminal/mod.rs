@@ -1,5 +1,6 @@
 //! Output for people: texts, tables, profiles, numbers and progress.
 
+mod account_text;
 mod browser;
 mod interaction_text;
 mod numbers;
@@ -12,6 +13,7 @@ mod text;
 mod values;
 mod width;
 
+pub(crate) use account_text::{account_text, accounts_text};
 pub(crate) use browser::open_in_browser;
 pub(crate) use interaction_text::{change_line, interaction_text};
 pub(crate) use numbers::{ago, counted, grouped};

@@ -5,6 +5,83 @@ from __future__ import annotations
 from typing import Any, Literal, Optional, TypedDict, Union
 
 
+class _AccountBody(TypedDict):
+    id: str  # The `groupId`.
+    kind: str  # The trait `kind` in lower case, such as `household`.
+    memberCount: int  # The number of members.
+    members: list[AccountMemberBody]  # A page of the members.
+    origins: dict[str, AccountTraitOriginBody]  # The origin of each of these values.
+    pending: bool  # Whether this node has not derived the account from all its messages yet.
+    traits: dict[str, Any]  # The newest value of each trait.
+
+
+class AccountBody(_AccountBody, total=False):
+    """An account."""
+
+    name: Optional[str]  # The trait `name`.
+    next: Optional[str]  # The token of the next page of members.
+    nps: Optional[AccountNpsBody]
+    openMatters: Optional[int]  # The number of their open matters.
+    orders: Optional[dict[str, MoneyBody]]  # Their orders by currency.
+    truncated: list[str]  # The parts that have reached a limit: `traits`, `totals` or `members`.
+    withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
+
+
+class _AccountMatterBody(TypedDict):
+    id: str  # The id among the member's matters.
+    kind: MatterKind  # The kind.
+    overdue: bool  # Whether it is past its due time.
+    updatedAt: str  # The time of the latest step, RFC 3339.
+
+
+class AccountMatterBody(_AccountMatterBody, total=False):
+    """An open matter of a member, without the words of its messages."""
+
+    priority: Optional[str]  # The property `priority`.
+    subject: Optional[str]  # The subject of a ticket, or the promise.
+
+
+class _AccountMemberBody(TypedDict):
+    id: str  # The profile id.
+    mattersLeftOut: int  # The number of further open matters.
+    openMatters: list[AccountMatterBody]  # The ten latest open matters.
+    since: str  # The start of the membership, RFC 3339.
+
+
+class AccountMemberBody(_AccountMemberBody, total=False):
+    """A member of an account."""
+
+    identifiers: list[IdentifierBody]  # The three strongest identifiers.
+    name: Optional[str]  # The name.
+
+
+class AccountNpsBody(TypedDict):
+    """The net promoter score of an account."""
+
+    detractors: int  # Those with 0 to 6.
+    passives: int  # Those with 7 or 8.
+    promoters: int  # The members whose last answer is 9 or 10.
+    score: float  # The score from -100 to 100, rounded to a tenth.
+
+
+class AccountTraitOriginBody(TypedDict):
+    """The message that has given a trait of an account its value."""
+
+    source: str  # Its write key or import.
+    time: str  # Its time, RFC 3339.
+
+
+class _AccountsBody(TypedDict):
+    accounts: list[AccountBody]  # The accounts, with empty lists of members.
+    pending: bool  # Whether this node has not derived the accounts from all its messages yet.
+
+
+class AccountsBody(_AccountsBody, total=False):
+    """A page of accounts, in the order of their ids."""
+
+    next: Optional[str]  # The token of the next page.
+
+
 class _ActiveDaysBody(TypedDict):
     count: int  # The number of days.
 
@@ -16,11 +93,79 @@ class ActiveDaysBody(_ActiveDaysBody, total=False):
     last: Optional[str]  # The last day.
 
 
-class BadExperienceBody(TypedDict):
-    """A bad experience."""
+class _AnnotationBody(TypedDict):
+    messageId: str  # Its own message id, which is derived.
+    source: str  # The model, as `model:NAME`.
 
+
+class AnnotationBody(_AnnotationBody, total=False):
+    """The answer of a language model about an interaction."""
+
+    emotion: Optional[str]  # The emotion.
+    leaving: bool  # Whether the customer means to leave.
+    received: Optional[str]  # The time of receipt, RFC 3339.
+    revoked: bool  # Whether its source is revoked.
+    sentiment: Optional[float]  # The sentiment, from -1 to 1.
+    topic: Optional[str]  # The topic.
+
+
+class AnnotationCounts(TypedDict):
+    """The numbers of texts by their outcome."""
+
+    annotated: int  # The answer is stored.
+    dropped: int  # The answer was invalid, or the endpoint refuses the text.
+    withheld: int  # The purpose or its consent forbids the request.
+
+
+class AnnotationHistoryBody(TypedDict):
+    """A pass through the stored texts."""
+
+    counts: AnnotationCounts  # The outcomes so far.
+    percent: int  # The share of the customers that are done, from 0 to 100.
+    requested: str  # The time of the request.
+    running: bool  # Whether it is neither complete nor cancelled.
+
+
+class AnnotationHistoryRequest(TypedDict, total=False):
+    """A selection of the stored texts that have no annotation."""
+
+    days: Optional[int]  # The greatest age of a text in days, at least 1.
+
+
+class AnnotationPreviewBody(TypedDict):
+    """The volume of a pass through the stored texts."""
+
+    estimated: bool
+    seconds: int
+    texts: int  # The texts that would be sent, each in one request.
+    tokens: int  # The approximate tokens of all requests and answers.
+    withheld: int  # The texts that the purpose or its consent keeps in the cluster.
+
+
+class _AnnotationStatusBody(TypedDict):
+    counts: AnnotationCounts  # The outcomes of new texts.
+    lagSeconds: int  # The time for which the next new text has waited.
+    tokensPerDay: int  # Their limit.
+    tokensToday: int  # The tokens since midnight UTC.
+
+
+class AnnotationStatusBody(_AnnotationStatusBody, total=False):
+    """The state of annotation in a workspace."""
+
+    history: Optional[AnnotationHistoryBody]
+    model: Optional[str]  # The model.
+    problem: Optional[str]  # The reason why texts wait.
+
+
+class _BadExperienceBody(TypedDict):
     cause: str  # The cause.
     time: str  # The time.
+
+
+class BadExperienceBody(_BadExperienceBody, total=False):
+    """A bad experience."""
+
+    inferred: bool  # Whether only inferred values show it.
 
 
 class _BatchMessage(TypedDict):
@@ -125,6 +270,42 @@ class ComparedProfileBody(TypedDict):
     values: dict[str, str]
 
 
+class _ComputedTraitBody(TypedDict):
+    context: bool  # Whether the context of a customer has the value.
+    name: str  # The name.
+    of: Any  # The selection of events.
+    op: str  # The operator.
+    segments: list[str]  # The segments whose conditions name it.
+
+
+class ComputedTraitBody(_ComputedTraitBody, total=False):
+    """A computed trait of a workspace."""
+
+    limit: Optional[int]  # The most items of a list, if the definition states it.
+    property: Optional[str]  # The property of the events.
+    says: Optional[str]  # The description.
+
+
+class _ComputedTraitRequest(TypedDict):
+    of: Any
+    op: str
+
+
+class ComputedTraitRequest(_ComputedTraitRequest, total=False):
+    """The definition of a computed trait."""
+
+    context: bool  # Whether the context of a customer has the value.
+    limit: Optional[int]
+    property: Optional[str]  # The property of the events.
+    says: Optional[str]  # The description.
+
+
+class ComputedTraitsBody(TypedDict):
+    """The computed traits that the caller may read."""
+
+    traits: list[ComputedTraitBody]  # The traits, sorted by name.
+
+
 class _ConditionBody(TypedDict):
     condition: Any  # The condition.
     decides: bool  # Whether it decides the membership.
@@ -136,6 +317,7 @@ class _ConditionBody(TypedDict):
 class ConditionBody(_ConditionBody, total=False):
     """The result of a single condition."""
 
+    inferred: bool  # Whether it rests on a value that a language model has inferred.
     since: Optional[str]  # The time of that value.
 
 
@@ -213,6 +395,7 @@ class ConversationBody(_ConversationBody, total=False):
     endedAt: Optional[str]  # The time of its end, RFC 3339, if a message reports it.
     firstResponseSeconds: Optional[int]
     id: Optional[str]  # The conversation id.
+    inferredTopic: Optional[str]
     sentiment: Optional[PeakEndBody]
     subject: Optional[str]  # The subject or topic.
     waitingSince: Optional[str]
@@ -313,6 +496,8 @@ class EmotionBody(_EmotionBody, total=False):
     """The emotion of a customer."""
 
     end: Optional[float]  # The last score of the same period.
+    inferred: Optional[int]
+    inferredLabels: Optional[int]  # The same for the labels.
     label: Optional[str]  # The newest label.
     labels: list[CountBody]  # The labels with their counts.
     last: Optional[float]  # The last score.
@@ -624,6 +809,7 @@ class _InteractionBody(TypedDict):
 class InteractionBody(_InteractionBody, total=False):
     """An interaction."""
 
+    annotation: Optional[AnnotationBody]
     context: dict[str, Any]  # The context.
     event: Optional[str]  # The name of the event.
     notes: list[Note]  # Corrections that the node made to the message.
@@ -834,6 +1020,7 @@ class MatterBody(_MatterBody, total=False):
     closedAt: Optional[str]  # The time of its end, RFC 3339.
     details: dict[str, str]  # The other properties as texts, by their names in snake_case.
     dueAt: Optional[str]  # The due time, RFC 3339, or a UTC day such as `2026-01-31`.
+    inferredTopic: Optional[str]
     openedAt: Optional[str]  # The time of the opening, RFC 3339.
     subject: Optional[str]  # The promise, or the subject.
     text: Optional[str]  # The words of the opening.
@@ -878,6 +1065,7 @@ _MeasureBodyRest = TypedDict(
         "classes": "dict[str, int]",
         "from": "Optional[str]",
         "groups": "list[MeasureGroupBody]",
+        "inferred": "Optional[int]",
         "interval": "Optional[IntervalBody]",
         "measuredIn": "Optional[str]",
         "num": "Optional[float]",
@@ -906,6 +1094,7 @@ class MeasureGroupBody(_MeasureGroupBody, total=False):
     """A measure of one group."""
 
     classes: dict[str, int]  # The parts of `n` by class, such as `detractor`.
+    inferred: Optional[int]
     interval: Optional[IntervalBody]
     num: Optional[float]  # The exact numerator.
     value: Optional[float]  # The value.
@@ -1086,12 +1275,16 @@ class PassageBody(_PassageBody, total=False):
     text: Optional[str]  # The text, without markup and quoted mails.
 
 
-class PeakEndBody(TypedDict):
-    """The sentiment of a conversation, from -1 to 1."""
-
+class _PeakEndBody(TypedDict):
     end: float  # The last score.
     peak: float  # The score of the greatest strength.
     peakEnd: float  # The mean of both.
+
+
+class PeakEndBody(_PeakEndBody, total=False):
+    """The sentiment of a conversation, from -1 to 1."""
+
+    inferred: bool  # Whether a language model has inferred one of the scores.
 
 
 class _PersonaBody(TypedDict):
@@ -1118,12 +1311,16 @@ class PointsBody(TypedDict):
     score: int  # The sum of the points, at most 100.
 
 
-class PointsReasonBody(TypedDict):
-    """A reason of a score."""
-
+class _PointsReasonBody(TypedDict):
     name: str  # The stable name.
     points: int  # Its points.
     says: str  # The reason in words.
+
+
+class PointsReasonBody(_PointsReasonBody, total=False):
+    """A reason of a score."""
+
+    inferred: bool  # Whether it rests on a value that a language model has inferred.
 
 
 class _PreferenceBody(TypedDict):
@@ -1167,6 +1364,7 @@ class _PreferencesBody(TypedDict):
 class PreferencesBody(_PreferencesBody, total=False):
     """The preferences and consents in force."""
 
+    computed: Optional[dict[str, Any]]  # The computed traits by name, if they were requested.
     defaults: dict[str, Any]  # The values of the workspace for topics without a preference.
     id: Optional[str]  # The profile id.
     segments: Optional[list[str]]  # The names of the segments, if they were requested.
@@ -1211,10 +1409,13 @@ class _ProfileBody(TypedDict):
 class ProfileBody(_ProfileBody, total=False):
     """The profile of a customer."""
 
+    accounts: Optional[list[AccountBody]]
     activeDays: Optional[ActiveDaysBody]
     aliases: list[str]
     asOf: Optional[str]  # The time of the traits, preferences and consents, RFC 3339.
     channels: Optional[dict[str, int]]  # The number of interactions by channel.
+    claimedGroups: list[str]
+    computed: Optional[dict[str, Any]]  # The computed traits by name, if `fields` has `computed`.
     consents: Optional[list[ConsentBody]]  # The granted and refused purposes.
     emotion: Optional[EmotionBody]
     events: Optional[dict[str, int]]  # The number of interactions by event.
@@ -1232,6 +1433,7 @@ class ProfileBody(_ProfileBody, total=False):
     stage: Optional[StageBody]
     story: Optional[StoryBody]
     surveys: Optional[dict[str, SurveyBody]]  # The survey answers by survey: `nps`, `csat`, `ces`.
+    traitRules: dict[str, TraitRuleBody]
     traits: Optional[dict[str, TraitBody]]
     truncated: list[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
@@ -1618,8 +1820,20 @@ class _TraitHistoryBody(TypedDict):
 class TraitHistoryBody(_TraitHistoryBody, total=False):
     """The values that a trait has had."""
 
+    rule: Optional[TraitRuleBody]
     truncated: list[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
+
+
+class _TraitRuleBody(TypedDict):
+    ignoreEmpty: bool  # Whether an empty value changes nothing.
+    keep: str
+
+
+class TraitRuleBody(_TraitRuleBody, total=False):
+    """The rule that chooses among the statements on a trait."""
+
+    sources: list[str]  # The sources that outrank all others, best first.
 
 
 class _TransitionBody(TypedDict):
@@ -1741,7 +1955,7 @@ ErrorCode = Literal[
     "method_not_allowed", "timeout", "identifier_shared", "identifier_blocked", "rules_conflict",
     "cluster_conflict", "cursor_expired", "rate_limited", "storage_quota", "overloaded",
     "unavailable", "audit_unavailable", "disk_low", "internal", "erasure_not_found",
-    "erasure_conflict",
+    "erasure_conflict", "invalid_computed_trait", "computed_trait_not_found",
 ]
 # A bound of the evaluation of customers.
 EvaluationBound = Literal["customer_interactions", "customer_work", "workspace_turn", "sample"]

@@ -4,6 +4,120 @@ export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description An account. */
+        AccountBody: {
+            /** @description The `groupId`. In place of a masked id stands a pseudonym, which a request accepts too. */
+            id: string;
+            /** @description The trait `kind` in lower case, such as `household`. Without one, it is `company`. */
+            kind: string;
+            /**
+             * Format: int64
+             * @description The number of members.
+             */
+            memberCount: number;
+            /** @description A page of the members. In a profile: a few of the others, those with open matters first. */
+            members: components["schemas"]["AccountMemberBody"][];
+            /** @description The trait `name`. */
+            name?: string | null;
+            /** @description The token of the next page of members. */
+            next?: string | null;
+            nps?: components["schemas"]["AccountNpsBody"] | null;
+            /**
+             * Format: int64
+             * @description The number of their open matters.
+             */
+            openMatters?: number | null;
+            /** @description Their orders by currency. */
+            orders?: {
+                [key: string]: components["schemas"]["MoneyBody"];
+            } | null;
+            /** @description The origin of each of these values. */
+            origins: {
+                [key: string]: components["schemas"]["AccountTraitOriginBody"];
+            };
+            /** @description Whether this node has not derived the account from all its messages yet. */
+            pending: boolean;
+            /** @description The newest value of each trait. */
+            traits: {
+                [key: string]: unknown;
+            };
+            /** @description The parts that have reached a limit: `traits`, `totals` or `members`. */
+            truncated?: string[];
+            /** @description The fields that the caller may not see, or sees in part. */
+            withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /** @description An open matter of a member, without the words of its messages. */
+        AccountMatterBody: {
+            /** @description The id among the member's matters. */
+            id: string;
+            /** @description The kind. */
+            kind: components["schemas"]["MatterKind"];
+            /** @description Whether it is past its due time. */
+            overdue: boolean;
+            /** @description The property `priority`. */
+            priority?: string | null;
+            /** @description The subject of a ticket, or the promise. */
+            subject?: string | null;
+            /** @description The time of the latest step, RFC 3339. */
+            updatedAt: string;
+        };
+        /** @description A member of an account. */
+        AccountMemberBody: {
+            /** @description The profile id. */
+            id: string;
+            /** @description The three strongest identifiers. The profile of another member has none of them. */
+            identifiers?: components["schemas"]["IdentifierBody"][];
+            /**
+             * Format: int64
+             * @description The number of further open matters.
+             */
+            mattersLeftOut: number;
+            /** @description The name. */
+            name?: string | null;
+            /** @description The ten latest open matters. */
+            openMatters: components["schemas"]["AccountMatterBody"][];
+            /** @description The start of the membership, RFC 3339. */
+            since: string;
+        };
+        /** @description The net promoter score of an account. */
+        AccountNpsBody: {
+            /**
+             * Format: int64
+             * @description Those with 0 to 6.
+             */
+            detractors: number;
+            /**
+             * Format: int64
+             * @description Those with 7 or 8.
+             */
+            passives: number;
+            /**
+             * Format: int64
+             * @description The members whose last answer is 9 or 10.
+             */
+            promoters: number;
+            /**
+             * Format: double
+             * @description The score from -100 to 100, rounded to a tenth.
+             */
+            score: number;
+        };
+        /** @description A page of accounts, in the order of their ids. */
+        AccountsBody: {
+            /** @description The accounts, with empty lists of members. */
+            accounts: components["schemas"]["AccountBody"][];
+            /** @description The token of the next page. A filtered page can be short or empty, and still have one. */
+            next?: string | null;
+            /** @description Whether this node has not derived the accounts from all its messages yet. */
+            pending: boolean;
+        };
+        /** @description The message that has given a trait of an account its value. */
+        AccountTraitOriginBody: {
+            /** @description Its write key or import. */
+            source: string;
+            /** @description Its time, RFC 3339. */
+            time: string;
+        };
         /** @description The days with interactions, in UTC. */
         ActiveDaysBody: {
             /**
@@ -16,10 +130,127 @@ export interface components {
             /** @description The last day. */
             last?: string | null;
         };
+        /**
+         * @description The answer of a language model about an interaction. It has the time, the identifiers and the
+         *     trust of that. A value counts only if the interaction has no property of its name.
+         */
+        AnnotationBody: {
+            /** @description The emotion. */
+            emotion?: string | null;
+            /** @description Whether the customer means to leave. */
+            leaving?: boolean;
+            /** @description Its own message id, which is derived. */
+            messageId: string;
+            /** @description The time of receipt, RFC 3339. Absent in exports. */
+            received?: string | null;
+            /** @description Whether its source is revoked. Only exports and subject access have such annotations. */
+            revoked?: boolean;
+            /**
+             * Format: double
+             * @description The sentiment, from -1 to 1.
+             */
+            sentiment?: number | null;
+            /** @description The model, as `model:NAME`. */
+            source: string;
+            /** @description The topic. */
+            topic?: string | null;
+        };
+        /** @description The numbers of texts by their outcome. */
+        AnnotationCounts: {
+            /**
+             * Format: int64
+             * @description The answer is stored.
+             */
+            annotated: number;
+            /**
+             * Format: int64
+             * @description The answer was invalid, or the endpoint refuses the text.
+             */
+            dropped: number;
+            /**
+             * Format: int64
+             * @description The purpose or its consent forbids the request.
+             */
+            withheld: number;
+        };
+        /** @description A pass through the stored texts. */
+        AnnotationHistoryBody: {
+            /** @description The outcomes so far. */
+            counts: components["schemas"]["AnnotationCounts"];
+            /**
+             * Format: int32
+             * @description The share of the customers that are done, from 0 to 100.
+             */
+            percent: number;
+            /** @description The time of the request. */
+            requested: string;
+            /** @description Whether it is neither complete nor cancelled. */
+            running: boolean;
+        };
+        /** @description A selection of the stored texts that have no annotation. */
+        AnnotationHistoryRequest: {
+            /**
+             * Format: int32
+             * @description The greatest age of a text in days, at least 1. By default, any age.
+             */
+            days?: number | null;
+        };
+        /** @description The volume of a pass through the stored texts. */
+        AnnotationPreviewBody: {
+            /** @description Whether the numbers are extrapolated from a sample, because the workspace is large. */
+            estimated: boolean;
+            /**
+             * Format: int64
+             * @description The approximate duration under the configured limits, without the time of the model.
+             */
+            seconds: number;
+            /**
+             * Format: int64
+             * @description The texts that would be sent, each in one request.
+             */
+            texts: number;
+            /**
+             * Format: int64
+             * @description The approximate tokens of all requests and answers.
+             */
+            tokens: number;
+            /**
+             * Format: int64
+             * @description The texts that the purpose or its consent keeps in the cluster.
+             */
+            withheld: number;
+        };
+        /** @description The state of annotation in a workspace. */
+        AnnotationStatusBody: {
+            /** @description The outcomes of new texts. */
+            counts: components["schemas"]["AnnotationCounts"];
+            history?: components["schemas"]["AnnotationHistoryBody"] | null;
+            /**
+             * Format: int64
+             * @description The time for which the next new text has waited.
+             */
+            lagSeconds: number;
+            /** @description The model. Absent if annotation is off. */
+            model?: string | null;
+            /** @description The reason why texts wait. */
+            problem?: string | null;
+            /**
+             * Format: int64
+             * @description Their limit.
+             */
+            tokensPerDay: number;
+            /**
+             * Format: int64
+             * @description The tokens since midnight UTC.
+             */
+            tokensToday: number;
+        };
         /** @description A bad experience. */
         BadExperienceBody: {
             /** @description The cause. */
             cause: string;
+            /** @description Whether only inferred values show it. */
+            inferred?: boolean;
             /** @description The time. */
             time: string;
         };
@@ -164,6 +395,57 @@ export interface components {
                 [key: string]: string;
             };
         };
+        /** @description A computed trait of a workspace. */
+        ComputedTraitBody: {
+            /** @description Whether the context of a customer has the value. */
+            context: boolean;
+            /**
+             * Format: int32
+             * @description The most items of a list, if the definition states it.
+             */
+            limit?: number | null;
+            /** @description The name. */
+            name: string;
+            /** @description The selection of events. */
+            of: unknown;
+            /** @description The operator. */
+            op: string;
+            /** @description The property of the events. */
+            property?: string | null;
+            /** @description The description. */
+            says?: string | null;
+            /** @description The segments whose conditions name it. */
+            segments: string[];
+        };
+        /** @description The definition of a computed trait. */
+        ComputedTraitRequest: {
+            /** @description Whether the context of a customer has the value. */
+            context?: boolean;
+            /**
+             * Format: int32
+             * @description The most items of a list, 1 to 100; by default 5 for `recent`, and 100 for `unique`.
+             */
+            limit?: number | null;
+            /**
+             * @description The events, selected as in a condition: `did`, with `where`, `channel`, `within`, `between`,
+             *     `before` and `after`.
+             */
+            of: unknown;
+            /**
+             * @description The operator: `count`, `sum`, `mean`, `min`, `max`, `first`, `last`, `most_frequent`,
+             *     `unique`, `unique_count` or `recent`.
+             */
+            op: string;
+            /** @description The property of the events. Without one, `first` and `last` give the time of the event. */
+            property?: string | null;
+            /** @description The description. */
+            says?: string | null;
+        };
+        /** @description The computed traits that the caller may read. */
+        ComputedTraitsBody: {
+            /** @description The traits, sorted by name. */
+            traits: components["schemas"]["ComputedTraitBody"][];
+        };
         /** @description The result of a single condition. */
         ConditionBody: {
             /** @description The condition. */
@@ -172,6 +454,8 @@ export interface components {
             decides: boolean;
             /** @description Whether it holds. */
             holds: boolean;
+            /** @description Whether it rests on a value that a language model has inferred. */
+            inferred?: boolean;
             /** @description The place in the definition, as a JSON pointer. */
             pointer: string;
             /** @description The time of that value. */
@@ -270,6 +554,8 @@ export interface components {
             handovers: number;
             /** @description The conversation id. */
             id?: string | null;
+            /** @description The topic that a language model has inferred, if no message names one. */
+            inferredTopic?: string | null;
             /** @description The number of messages by side: `customer`, `agent`, `bot` or `unknown`. */
             messages: {
                 [key: string]: number;
@@ -432,6 +718,16 @@ export interface components {
              * @description The last score of the same period.
              */
             end?: number | null;
+            /**
+             * Format: int64
+             * @description The number of scores that a language model has inferred, if there are any.
+             */
+            inferred?: number | null;
+            /**
+             * Format: int64
+             * @description The same for the labels.
+             */
+            inferredLabels?: number | null;
             /** @description The newest label. */
             label?: string | null;
             /** @description The labels with their counts. */
@@ -596,7 +892,7 @@ export interface components {
          * @description The stable code of an error.
          * @enum {string}
          */
-        ErrorCode: "invalid_request" | "invalid_json" | "invalid_encoding" | "invalid_message" | "too_large" | "invalid_key" | "invalid_token" | "token_mismatch" | "invalid_rules" | "invalid_query" | "invalid_segment" | "unauthorized" | "forbidden" | "not_found" | "profile_not_found" | "fact_not_found" | "key_not_found" | "webhook_not_found" | "segment_not_found" | "node_not_found" | "method_not_allowed" | "timeout" | "identifier_shared" | "identifier_blocked" | "rules_conflict" | "cluster_conflict" | "cursor_expired" | "rate_limited" | "storage_quota" | "overloaded" | "unavailable" | "audit_unavailable" | "disk_low" | "internal" | "erasure_not_found" | "erasure_conflict";
+        ErrorCode: "invalid_request" | "invalid_json" | "invalid_encoding" | "invalid_message" | "too_large" | "invalid_key" | "invalid_token" | "token_mismatch" | "invalid_rules" | "invalid_query" | "invalid_segment" | "unauthorized" | "forbidden" | "not_found" | "profile_not_found" | "fact_not_found" | "key_not_found" | "webhook_not_found" | "segment_not_found" | "node_not_found" | "method_not_allowed" | "timeout" | "identifier_shared" | "identifier_blocked" | "rules_conflict" | "cluster_conflict" | "cursor_expired" | "rate_limited" | "storage_quota" | "overloaded" | "unavailable" | "audit_unavailable" | "disk_low" | "internal" | "erasure_not_found" | "erasure_conflict" | "invalid_computed_trait" | "computed_trait_not_found";
         /** @description The error of a request, or of one key of a batch lookup. */
         ErrorDetail: {
             /** @description The stable code. */
@@ -823,6 +1119,7 @@ export interface components {
         };
         /** @description An interaction. */
         InteractionBody: {
+            annotation?: components["schemas"]["AnnotationBody"] | null;
             /** @description The channel, such as `web`, `store` or `call`. */
             channel: string;
             /** @description The context. */
@@ -1099,6 +1396,8 @@ export interface components {
              *     too.
              */
             id: string;
+            /** @description The topic that a language model has inferred, if no message names one. */
+            inferredTopic?: string | null;
             /** @description The kind. */
             kind: components["schemas"]["MatterKind"];
             /** @description The latest step in one word, such as `escalated` or `solved`. */
@@ -1194,6 +1493,11 @@ export interface components {
              * @description The groups that are left out: agents with an `n` below 5, and names that a mask hides.
              */
             hiddenGroups: number;
+            /**
+             * Format: int64
+             * @description The number of its terms whose value or topic a language model has inferred, if any.
+             */
+            inferred?: number | null;
             interval?: components["schemas"]["IntervalBody"] | null;
             /**
              * Format: int64
@@ -1249,6 +1553,11 @@ export interface components {
              * @description The denominator.
              */
             den: number;
+            /**
+             * Format: int64
+             * @description The number of its terms whose value or topic a language model has inferred, if any.
+             */
+            inferred?: number | null;
             interval?: components["schemas"]["IntervalBody"] | null;
             /** @description The day, channel, touchpoint or other value that the group shares. */
             key: string;
@@ -1520,6 +1829,8 @@ export interface components {
              * @description The last score.
              */
             end: number;
+            /** @description Whether a language model has inferred one of the scores. */
+            inferred?: boolean;
             /**
              * Format: double
              * @description The score of the greatest strength. Of two, the negative one.
@@ -1574,6 +1885,8 @@ export interface components {
         };
         /** @description A reason of a score. */
         PointsReasonBody: {
+            /** @description Whether it rests on a value that a language model has inferred. */
+            inferred?: boolean;
             /** @description The stable name. */
             name: string;
             /**
@@ -1631,6 +1944,10 @@ export interface components {
         };
         /** @description The preferences and consents in force. */
         PreferencesBody: {
+            /** @description The computed traits by name, if they were requested. */
+            computed?: {
+                [key: string]: unknown;
+            } | null;
             /** @description The granted and refused purposes. */
             consents: components["schemas"]["ConsentBody"][];
             /** @description The values of the workspace for topics without a preference. */
@@ -1685,6 +2002,8 @@ export interface components {
         };
         /** @description The profile of a customer. */
         ProfileBody: {
+            /** @description The accounts of which the customer is a member, if `fields` has `accounts`. */
+            accounts?: components["schemas"]["AccountBody"][] | null;
             activeDays?: components["schemas"]["ActiveDaysBody"] | null;
             /**
              * @description The profile ids of the other identifiers, which always resolve to this profile. Only with
@@ -1696,6 +2015,12 @@ export interface components {
             /** @description The number of interactions by channel. */
             channels?: {
                 [key: string]: number;
+            } | null;
+            /** @description With `accounts`, the ids in `groups` that only public keys have sent. */
+            claimedGroups?: string[];
+            /** @description The computed traits by name, if `fields` has `computed`. One without a value is null. */
+            computed?: {
+                [key: string]: unknown;
             } | null;
             /** @description The granted and refused purposes. */
             consents?: components["schemas"]["ConsentBody"][] | null;
@@ -1744,6 +2069,13 @@ export interface components {
             surveys?: {
                 [key: string]: components["schemas"]["SurveyBody"];
             } | null;
+            /**
+             * @description The rules that have chosen the values of these traits, by name. A trait without one has its
+             *     newest value. Only with `verbose`.
+             */
+            traitRules?: {
+                [key: string]: components["schemas"]["TraitRuleBody"];
+            };
             /** @description The traits by name: the plain value, or with `verbose` also its source and time. */
             traits?: {
                 [key: string]: components["schemas"]["TraitBody"];
@@ -2312,10 +2644,20 @@ export interface components {
             id: string;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            rule?: components["schemas"]["TraitRuleBody"] | null;
             /** @description The causes for which older values can be missing: `budget` or `retention`. */
             truncated?: string[];
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
+        };
+        /** @description The rule that chooses among the statements on a trait. Servers always outrank public keys. */
+        TraitRuleBody: {
+            /** @description Whether an empty value changes nothing. */
+            ignoreEmpty: boolean;
+            /** @description The statement that holds among those of equally ranked sources: `newest` or `oldest`. */
+            keep: string;
+            /** @description The sources that outrank all others, best first. */
+            sources?: string[];
         };
         /** @description A change of the members of a segment. */
         TransitionBody: {
@@ -2484,7 +2826,19 @@ export interface components {
     headers: never;
     pathItems: never;
 }
+export type AccountBody = components['schemas']['AccountBody'];
+export type AccountMatterBody = components['schemas']['AccountMatterBody'];
+export type AccountMemberBody = components['schemas']['AccountMemberBody'];
+export type AccountNpsBody = components['schemas']['AccountNpsBody'];
+export type AccountsBody = components['schemas']['AccountsBody'];
+export type AccountTraitOriginBody = components['schemas']['AccountTraitOriginBody'];
 export type ActiveDaysBody = components['schemas']['ActiveDaysBody'];
+export type AnnotationBody = components['schemas']['AnnotationBody'];
+export type AnnotationCounts = components['schemas']['AnnotationCounts'];
+export type AnnotationHistoryBody = components['schemas']['AnnotationHistoryBody'];
+export type AnnotationHistoryRequest = components['schemas']['AnnotationHistoryRequest'];
+export type AnnotationPreviewBody = components['schemas']['AnnotationPreviewBody'];
+export type AnnotationStatusBody = components['schemas']['AnnotationStatusBody'];
 export type BadExperienceBody = components['schemas']['BadExperienceBody'];
 export type BatchMessage = components['schemas']['BatchMessage'];
 export type BulkMergeBody = components['schemas']['BulkMergeBody'];
@@ -2495,6 +2849,9 @@ export type ClaimedPreference = components['schemas']['ClaimedPreference'];
 export type CommentBody = components['schemas']['CommentBody'];
 export type CommentsBody = components['schemas']['CommentsBody'];
 export type ComparedProfileBody = components['schemas']['ComparedProfileBody'];
+export type ComputedTraitBody = components['schemas']['ComputedTraitBody'];
+export type ComputedTraitRequest = components['schemas']['ComputedTraitRequest'];
+export type ComputedTraitsBody = components['schemas']['ComputedTraitsBody'];
 export type ConditionBody = components['schemas']['ConditionBody'];
 export type ConsentBody = components['schemas']['ConsentBody'];
 export type ConsentRequest = components['schemas']['ConsentRequest'];
@@ -2625,6 +2982,7 @@ export type TrackingAnswer = components['schemas']['TrackingAnswer'];
 export type TraitBody = components['schemas']['TraitBody'];
 export type TraitChangeBody = components['schemas']['TraitChangeBody'];
 export type TraitHistoryBody = components['schemas']['TraitHistoryBody'];
+export type TraitRuleBody = components['schemas']['TraitRuleBody'];
 export type TransitionBody = components['schemas']['TransitionBody'];
 export type TransitionCause = components['schemas']['TransitionCause'];
 export type TransitionKind = components['schemas']['TransitionKind'];

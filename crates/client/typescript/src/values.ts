@@ -48,3 +48,11 @@ export function batches<T>(messages: T[]): T[][] {
   }
   return all;
 }
+
+/** A path below `/v1`. A segment of dots would lead to another route. */
+export function pathOf(...segments: string[]): string {
+  if (segments.some((segment) => ["", ".", ".."].includes(segment))) {
+    throw new TypeError("a key, name, topic or purpose is empty or consists of dots");
+  }
+  return ["/v1", ...segments.map(encodeURIComponent)].join("/");
+}

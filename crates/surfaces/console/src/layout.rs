@@ -18,6 +18,7 @@ pub(crate) struct Page {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Area {
     Customers,
+    Accounts,
     Experience,
     Segments,
     Review,
@@ -28,8 +29,9 @@ pub(crate) enum Area {
 }
 
 /// The label and the path of each area, and the scopes without which it shows nothing.
-const AREAS: [(Area, &str, &str, &[&str]); 8] = [
+const AREAS: [(Area, &str, &str, &[&str]); 9] = [
     (Area::Customers, "Customers", "", &["profiles:read"]),
+    (Area::Accounts, "Accounts", "/accounts", &["profiles:read"]),
     (Area::Experience, "Experience", "/experience", &["profiles:read"]),
     (Area::Segments, "Segments", "/segments", &["profiles:read"]),
     (Area::Review, "Merge review", "/review/duplicates", &["profiles:read", "facts:read"]),

@@ -1,5 +1,6 @@
 //! The pieces that pages are made of. Each is a pure function from responses to markup.
 
+pub(crate) mod account;
 pub(crate) mod cards;
 mod interaction;
 pub(crate) mod members;

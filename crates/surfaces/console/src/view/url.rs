@@ -22,6 +22,11 @@ impl Url {
         Self(format!("{ROOT}/customers/{}{path}", utf8_percent_encode(key, ENCODED)))
     }
 
+    /// The page of an account.
+    pub(crate) fn account(id: &str) -> Self {
+        Self(format!("{ROOT}/accounts/{}", utf8_percent_encode(id, ENCODED)))
+    }
+
     /// A page of a segment.
     pub(crate) fn segment(name: &str, path: &'static str) -> Self {
         Self(format!("{ROOT}/segments/{}{path}", utf8_percent_encode(name, ENCODED)))

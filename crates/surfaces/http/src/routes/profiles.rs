@@ -18,7 +18,8 @@ use crate::request::{NoParameters, ReadParameters, ReadQuery, Segment, extract, 
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ProfileParameters {
-    /// The sections to return, separated by commas; by default all of them, except `story`.
+    /// The sections to return, separated by commas; by default all of them. Only on request:
+    /// `story`, `accounts`, `computed`, `measures`, `stage`, `emotion` and `segments`.
     fields: Option<String>,
     /// Whether to return the source and time of each trait.
     #[serde(default, deserialize_with = "extract::boolean")]

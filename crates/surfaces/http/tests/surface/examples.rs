@@ -13,7 +13,7 @@ use crate::Surface;
 
 /// The operations that change the members of a cluster. The demo is a single node, so it rejects
 /// them, with these codes.
-pub(crate) const REJECTED: [(&str, &str); 21] = [
+pub(crate) const REJECTED: [(&str, &str); 22] = [
     ("delete /v1/cluster/nodes/{node}", "node_not_found"),
     ("post /v1/cluster/backup", "cluster_conflict"),
     ("post /v1/cluster/groups/{group}/transfer-leader", "node_not_found"),
@@ -31,6 +31,8 @@ pub(crate) const REJECTED: [(&str, &str); 21] = [
     ("post /v1/connectors/{workspace}/{name}", "unauthorized"),
     // The example has the mode `forget`.
     ("delete /v1/erasures/{id}/suppression", "erasure_conflict"),
+    // The demo has no model.
+    ("post /v1/annotation/history", "cluster_conflict"),
     // One customer is too few.
     ("post /v1/experience/forecast", "invalid_request"),
     // Nothing was merged.
@@ -50,17 +52,19 @@ pub(crate) async fn load_demo_customer(surface: &Surface, authorization: &str) {
     let sample =
         generate_until(&SampleOptions::default(), std::time::SystemTime::now().try_into().unwrap());
     let user_id = sample.showcase.keys[0].strip_prefix("user_id:").unwrap();
-    let messages: Vec<Value> = sample
+    let mut messages: Vec<Value> = sample
         .lines()
         .filter(|line| line.contains(user_id))
         .map(|line| serde_json::from_str(line).unwrap())
         .collect();
+    messages.push(json!({"type": "group", "userId": user_id, "groupId": "summit-guides"}));
     let batch = json!({"batch": messages}).to_string();
     let sent = surface.ask("POST /v1/import", authorization, batch).await;
     assert_eq!(sent.status, 200, "{sent:?}");
     // A new node answers searches a moment later.
     let at = ReadGuarantee { consistency: Consistency::Strong, ..ReadGuarantee::default() };
     surface.node.search.ensure_indexed(&at).await.unwrap();
+    surface.ask("GET /v1/accounts?consistency=strong", authorization, "").await;
 }
 
 /// The request line and the body of an operation as the document describes it: with the examples of

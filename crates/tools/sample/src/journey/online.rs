@@ -108,7 +108,11 @@ impl Journey<'_> {
         self.emit(on_device(login));
         if self.rng.percent(8) {
             let household = format!("household-{}", self.customer.household);
-            let group = Draft::group(at + 500, household, json!({ "plan": "family" }));
+            let traits = match self.stories {
+                Some(_) => json!({ "kind": "household", "plan": "family" }),
+                None => json!({ "plan": "family" }),
+            };
+            let group = Draft::group(at + 500, household, traits);
             self.emit(on_device(group.anonymous(cookie).user(self.customer.user_id.as_ref())));
         }
         if self.rng.percent(50) {
