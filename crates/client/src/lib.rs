@@ -15,6 +15,7 @@
 //! # }
 //! ```
 
+mod annotation;
 mod backup;
 mod calls;
 mod certificates;

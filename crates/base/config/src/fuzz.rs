@@ -12,6 +12,7 @@ secret = "5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e5e"
 identity_secrets = ["0123456789abcdef0123456789abcdef"]
 orders = { sources = ["backend"] }
 quotas = { messages_per_second = 1000 }
+annotation = { url = "https://model.example.com/v1", model = "m", topics = ["billing"] }
 [[workspace.namespace]]
 name = "customer_no"
 strength = "strong"

@@ -104,6 +104,18 @@ impl Config {
         has_changed.then(|| hidden_change("workspace.connector", TakesEffect::Reload))
     }
 
+    /// Takes the models of the workspaces from another configuration, and returns their change.
+    pub fn reload_annotation(&mut self, other: &Self) -> Option<SettingChange> {
+        let mut has_changed = false;
+        for workspace in &mut self.workspaces {
+            let new = other.workspaces.iter().find(|new| new.name == workspace.name);
+            let annotation = new.and_then(|new| new.annotation.clone());
+            has_changed |= workspace.annotation != annotation;
+            workspace.annotation = annotation;
+        }
+        has_changed.then(|| hidden_change("workspace.annotation", TakesEffect::Reload))
+    }
+
     /// The change of the workspaces, if there is one.
     pub fn change_of_workspaces(&self, new: &Self) -> Option<SettingChange> {
         let has_changed = self.workspaces != new.workspaces;

@@ -7,7 +7,7 @@
 //! | `audit`, `usage` | the audit log; quotas, and the counts of sources |
 //! | `ingest` | the write path |
 //! | `query` | the reads |
-//! | `search`, `duplicates`, `segments`, `webhooks` | the readers of the local feed |
+//! | `search`, `duplicates`, `segments`, `webhooks`, `annotations` | the readers of the local feed |
 //! | `backup` | the continuous backup |
 //! | `lifecycle` | erasure and retention |
 //!
@@ -33,6 +33,7 @@ mod use_cases;
 mod worker;
 
 pub use acquaint_access::{Caller, Error as AccessError};
+pub use acquaint_annotation as annotation;
 pub use acquaint_config as config;
 pub use acquaint_config::Config;
 pub use acquaint_connector as connector;

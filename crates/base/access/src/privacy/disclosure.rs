@@ -28,6 +28,13 @@ impl Disclosure {
         Self::default()
     }
 
+    /// The disclosure for a purpose of the configuration. Fails if the policy lacks it.
+    pub fn for_purpose(name: Option<&str>, workspace: &Workspace) -> Result<Self, Error> {
+        let found = name.map(|name| workspace.privacy.purpose(name).cloned()).transpose();
+        let purpose = found.map_err(|text| Error::refused(ErrorCode::InvalidRequest, text))?;
+        Ok(Self { purpose, is_masked: false })
+    }
+
     /// The disclosure to a caller. Fails if its purpose is unclear or unknown.
     pub fn to(caller: &Caller, workspace: &Workspace) -> Result<Self, Error> {
         let refused = |message| Error::refused(ErrorCode::InvalidRequest, message);

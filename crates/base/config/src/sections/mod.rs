@@ -3,6 +3,7 @@
 pub(crate) mod access;
 pub(crate) mod access_check;
 pub(crate) mod aliases;
+pub(crate) mod annotation;
 pub(crate) mod backup;
 pub(crate) mod changes;
 pub(crate) mod cluster;
