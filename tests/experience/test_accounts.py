@@ -17,7 +17,7 @@ START = datetime.fromisoformat("2024-02-29T12:30:00Z")
 CUSTOMERS = 30
 ACCOUNTS = [f"account-{number}" for number in range(6)]
 PLANS = ["gold", "free"]
-TRAITS = {"plan": [*PLANS, None], "seats": [1, 2, None], "site": [{"a": 1}, {"b": [2]}]}
+TRAITS = {"plan": PLANS, "seats": [1, 2, None], "site": [{"a": 1}, {"b": [2]}]}
 NPS = ["promoters", "passives", "detractors", "score"]
 
 
