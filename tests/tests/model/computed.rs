@@ -23,6 +23,10 @@ pub(super) async fn the_interactions_decide_the_values(server: &Server) {
         };
         let expected = json!({"logins": count("Signed In"), "spent": 5 * count("Order Completed")});
         let (_, found) = server.get(&format!("/v1/profiles/{id}/preferences?computed=true")).await;
+        // An export also has the profile of a shared tablet, which no lookup returns.
+        if found["error"]["code"] == "identifier_shared" {
+            continue;
+        }
         assert_eq!(found["computed"], expected, "{found}");
     }
 }
