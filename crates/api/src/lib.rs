@@ -6,6 +6,7 @@
 //! - [`tracking`] has messages and their verdicts. A [`tracking::Message`] accepts the variations
 //!   between the SDKs.
 //! - [`profiles`] has profiles, timelines, explanations and facts.
+//! - [`accounts`] has companies and households.
 //! - [`story`] has orders, matters and conversations.
 //! - [`experience`] has measures, journeys, segments and their transitions.
 //! - [`review`] has the open cases of identity, recent merges, and the preview of a fact.
@@ -28,6 +29,7 @@
 //! - Amounts of money are decimal strings. Scores are fixed-point integers, written as JSON
 //!   numbers. This crate does no floating-point arithmetic on them.
 
+pub mod accounts;
 pub mod audit;
 pub mod changes;
 pub mod cluster;

@@ -35,6 +35,7 @@ mod workspaces;
 pub use any_value::AnyValue;
 pub use erasures::{ErasurePlace, Erasures, WorkspaceErasures};
 pub use fair_queue::FairQueue;
+pub use local::derived::{DerivedRows, Stamp};
 pub use local::disk::{low, stalled_disk};
 pub use local::freshness::{Freshness, ReadGuarantee};
 pub use local::{LocalReplica, STOPPING};

@@ -12,6 +12,7 @@ pub(crate) enum Section {
     LastContact,
     Orders,
     Problems,
+    Account,
     Notes,
     Preferences,
     Consents,
@@ -26,7 +27,7 @@ pub(crate) enum Section {
 
 impl Section {
     /// The sections of a position, in the order of its digests. New ones go to the end.
-    pub(crate) const ALL: [Self; 16] = [
+    pub(crate) const ALL: [Self; 17] = [
         Self::Customer,
         Self::Avoid,
         Self::Open,
@@ -43,6 +44,7 @@ impl Section {
         Self::Notes,
         Self::Closed,
         Self::Measures,
+        Self::Account,
     ];
 
     /// The index of its digest in a position.
@@ -60,6 +62,7 @@ impl Section {
             Self::LastContact => "last contact",
             Self::Orders => "orders",
             Self::Problems => "problems",
+            Self::Account => "others in the account",
             Self::Notes => "internal notes",
             Self::Preferences => "preferences",
             Self::Consents => "consents",
@@ -81,7 +84,7 @@ impl Section {
             Self::Open | Self::Topic => 600,
             Self::LastContact => 600,
             Self::Orders | Self::Problems => 600,
-            Self::Notes => 400,
+            Self::Notes | Self::Account => 400,
             Self::Preferences => 200,
             Self::Consents => 160,
             Self::Feelings => 200,

@@ -86,6 +86,8 @@ pub struct WorkspaceChanges {
     pub all: bool,
     /// Whether stored interactions may have changed, as by a revocation.
     pub revised: bool,
+    /// Whether a `group` message is among the new interactions.
+    pub has_groups: bool,
     /// The profile ids that identity has reported.
     ids: BTreeSet<acquaint_identity::IdentifierId>,
     /// The strands and days of the new interactions, by anchor.
@@ -234,6 +236,7 @@ impl WorkspaceChanges {
             FeedChange::Interactions(added) => {
                 for &AddedInteractions { anchor, strand, day, facts } in &added {
                     self.revised |= facts == FactSections::ALL;
+                    self.has_groups |= facts.contains(FactSections::GROUPS);
                     self.added.entry(anchor).or_default().insert((strand, day));
                 }
                 added.len()

@@ -22,11 +22,12 @@ use acquaint_consensus::Runtime;
 use acquaint_error::Error;
 use acquaint_identity::{HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Resolver};
 use acquaint_profile::{Identifier, NamespaceSpec, ProfileId};
-use acquaint_replica::{LocalReplica, Replica, ServingRules, ServingState};
+use acquaint_replica::{DerivedRows, LocalReplica, Replica, ServingRules, ServingState};
 use acquaint_storage::{Error as StorageError, Graph, Key, ReadBudget, View};
 use acquaint_telemetry::Trace;
 use serde::Serialize;
 
+use crate::accounts::dependencies::Dependencies;
 use crate::fold::extent::{Part, extent};
 use crate::fold::{Fold, Folded, lags, rollups_at_once};
 use crate::identity_rows::{IdentityRows, RecentRows};
@@ -67,6 +68,10 @@ pub struct ReadContext<'a> {
     pub(crate) disclosure: Disclosure,
     /// The vertices that have the same mask in this response.
     pub(crate) masks: RefCell<BTreeMap<String, Vec<KeyId>>>,
+    /// The rows of accounts.
+    pub(crate) derived: Option<&'a DerivedRows>,
+    /// The accounts that were read for an answer, while one is computed for the cache.
+    pub(crate) dependencies: RefCell<Option<Dependencies>>,
     /// The serving rules, and the number of pending rows.
     serving: Arc<ServingState>,
     /// The last identity rows, if they are kept.
@@ -90,7 +95,9 @@ impl<'a> ReadContext<'a> {
     ) -> Result<Self, Error> {
         let part_bytes_max = local.config().read.bytes_max / PART_OF_BUDGET;
         let part_bytes_max = usize::try_from(part_bytes_max).unwrap_or(usize::MAX);
-        Self::of_replica(local.replica(), workspace, disclosure, budget, part_bytes_max)
+        let context =
+            Self::of_replica(local.replica(), workspace, disclosure, budget, part_bytes_max)?;
+        Ok(Self { derived: Some(local.derived()), ..context })
     }
 
     /// A context for a thread of a runtime. Its reads fail if they are large.
@@ -131,6 +138,8 @@ impl<'a> ReadContext<'a> {
             workspace,
             disclosure,
             masks: RefCell::default(),
+            derived: None,
+            dependencies: RefCell::default(),
             serving,
             recent: None,
             names_sharers: false,
@@ -171,6 +180,7 @@ impl<'a> ReadContext<'a> {
     /// Begins the footprint of a response with the rows of the serving rules, which every response
     /// depends on.
     pub(crate) fn begin_footprint(&self) {
+        self.dependencies.replace(Some(Dependencies::default()));
         if let Some(footprint) = self.serving.footprint() {
             self.view.begin_footprint(footprint);
         }

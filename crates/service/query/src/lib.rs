@@ -15,6 +15,7 @@
 //! - Every query names its action in the audit log.
 //! - Every query has a `Disclosure`: what its caller may see.
 
+pub mod accounts;
 mod addressee;
 mod audit;
 pub mod changes;
@@ -46,7 +47,7 @@ pub mod timeline;
 pub use addressee::Addressee;
 pub use changes::ChangesPage;
 pub use context::ReadContext;
-pub use disclosed::is_complete;
+pub use disclosed::{identifiers, is_complete};
 pub use export::chunks::ExportTimes;
 pub use fold::attribution::Attribution;
 pub use fold::shelves::Depth;
@@ -57,6 +58,7 @@ pub use options::{
 };
 pub use query::Query;
 pub use recall::RecallOptions;
+pub use render::customer_name;
 pub use render::event_names::EventNames;
 pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};

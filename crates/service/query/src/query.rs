@@ -158,6 +158,7 @@ impl Query {
         {
             if let Some(trail) = trail {
                 trail.note(workspace, key, answer.id);
+                answer.other_members().iter().for_each(|member| trail.note_profile(*member));
             }
             self.metrics.answer_cache_hits.inc();
             return Ok(json);

@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
-use acquaint_api::ProfileKey;
 use acquaint_error::Error;
-use acquaint_identity::IdentifierId;
 use acquaint_query::ReadContext;
 use serde_json::Value;
 
@@ -30,7 +28,8 @@ pub(crate) fn description(context: &ReadContext<'_>, text: &str) -> Result<Strin
     });
     let mut known = Vec::new();
     for word in BTreeSet::from_iter(words) {
-        known.extend(is_identifier(context, word)?.then_some(word));
+        context.view.refund(context.view.spent());
+        known.extend(context.is_identifier(word)?.then_some(word));
     }
     let disclosed = context.disclosure().of_customer(context.workspace, known, true);
     Ok(disclosed.text(&text[..kept]).into_owned() + if kept < text.len() { "…" } else { "" })
@@ -44,18 +43,4 @@ pub(crate) fn redact(json: &mut Value, disclosed: &Disclosed<'_>) {
         Value::Object(members) => members.values_mut().for_each(|one| redact(one, disclosed)),
         _ => {}
     }
-}
-
-fn is_identifier(context: &ReadContext<'_>, word: &str) -> Result<bool, Error> {
-    context.view.refund(context.view.spent());
-    for spec in context.workspace.namespaces.iter() {
-        let (namespace, value) = (spec.name.as_str().to_owned(), word.to_owned());
-        if let Some(id) =
-            context.workspace.identifier_id(&ProfileKey::Identifier { namespace, value })
-            && context.resolve(|resolver| resolver.resolve(IdentifierId(id.0)))?.is_some()
-        {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }

@@ -21,11 +21,11 @@ use acquaint_storage::row::SegmentRow;
 
 use crate::Segments;
 use crate::definitions::readable;
-use crate::rows::{Encoded, Rows, WorkspaceProgress, is_damage};
+use crate::rows::{Encoded, Rows, WorkspaceProgress};
 use crate::segments::{Evaluated, invalid};
 
 /// The longest wait for the evaluator.
-const WAIT_MAX: Duration = Duration::from_secs(2);
+pub(crate) const WAIT_MAX: Duration = Duration::from_secs(2);
 /// The progress of complete results that lack the latest changes.
 const BEHIND: u16 = 999;
 
@@ -160,16 +160,15 @@ impl Segments {
                 ..Population::new(&store, context, segment.as_deref(), at)?
             })
         });
-        read.await.inspect_err(|error| {
-            self.results.is_damaged.fetch_or(is_damage(error), Ordering::Relaxed);
-        })
+        read.await
     }
 
     pub(crate) fn require_evaluator(&self) -> Result<(), Error> {
         if self.local.config().experience.enabled {
             return Ok(());
         }
-        let message = "this node evaluates no segments and measures (`experience.enabled`)";
+        let message =
+            "this node evaluates no accounts, segments and measures (`experience.enabled`)";
         Err(Error::refused(ErrorCode::Unavailable, message))
     }
 
@@ -186,9 +185,7 @@ impl Segments {
         workspace: WorkspaceId,
         revision: Option<u32>,
     ) -> Result<Option<Position>, Error> {
-        self.require_evaluator()?;
-        self.local.replica().wait_feed(self.local.wait_max()).await?;
-        let end = self.position_of(&self.local.replica().feed.end(&self.local.store().view())?);
+        let end = self.end_of_feed().await?;
         let at = self.now();
         let has = |done: &Evaluated, revision: Option<u32>| {
             done.cursor.covers(&end.groups)
@@ -206,6 +203,13 @@ impl Segments {
             tokio::time::timeout(WAIT_MAX, evaluated.wait_for(|done| has(done, revision))).await;
         let is_current = has(&evaluated.borrow(), None);
         Ok(is_current.then_some(end))
+    }
+
+    /// The position that the evaluator must reach to include the present.
+    pub(crate) async fn end_of_feed(&self) -> Result<Position, Error> {
+        self.require_evaluator()?;
+        self.local.replica().wait_feed(self.local.wait_max()).await?;
+        Ok(self.position_of(&self.local.replica().feed.end(&self.local.store().view())?))
     }
 
     pub(crate) fn position_of(&self, cursor: &FeedCursor) -> Position {

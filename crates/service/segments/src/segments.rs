@@ -55,8 +55,6 @@ impl Segments {
 pub(crate) struct Results {
     /// None until the evaluator has opened it.
     pub(crate) store: Mutex<Option<Arc<DerivedStore>>>,
-    /// Whether the store must be deleted and built again.
-    pub(crate) is_damaged: AtomicBool,
     pub(crate) evaluated: watch::Sender<Evaluated>,
     /// The time of a simulated clock.
     pub(crate) simulated: Mutex<Option<Timestamp>>,

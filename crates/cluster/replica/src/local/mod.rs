@@ -2,6 +2,7 @@
 //!
 //! Every change of state goes through the log of a group. No code here writes rows.
 
+pub(crate) mod derived;
 pub(crate) mod disk;
 pub(crate) mod freshness;
 mod positions;
@@ -23,6 +24,7 @@ use arc_swap::ArcSwap;
 use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
 
+use self::derived::DerivedRows;
 use crate::any_value::AnyValue;
 use crate::metrics::Metrics;
 use crate::remote::views::Views;
@@ -42,6 +44,7 @@ pub struct LocalReplica {
     stopping: AtomicBool,
     /// The background work that a shutdown waits for.
     background: TaskTracker,
+    derived: DerivedRows,
 }
 
 impl LocalReplica {
@@ -55,6 +58,7 @@ impl LocalReplica {
             replica,
             stopping: AtomicBool::new(false),
             background: TaskTracker::new(),
+            derived: DerivedRows::default(),
         }
     }
 
@@ -112,6 +116,11 @@ impl LocalReplica {
     /// The store and the groups.
     pub fn replica(&self) -> &Arc<Replica<TokioRuntime>> {
         &self.replica
+    }
+
+    /// The rows of accounts, which this node derives.
+    pub fn derived(&self) -> &DerivedRows {
+        &self.derived
     }
 
     /// The replicas of all groups on this node.

@@ -1,11 +1,8 @@
 //! The identity, the value and the traits of a customer.
 
-use std::collections::BTreeMap;
-
 use acquaint_api::profiles::{ProfileBody, TraitBody};
 use jiff::Timestamp;
 
-use super::line::Line;
 use super::{Fact, counted, named_channel, trait_value, value_text, words_of};
 use crate::ages::{age, day};
 use crate::section::Section;
@@ -35,7 +32,6 @@ pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) 
     facts.extend(identity(profile));
     facts.extend(seen(profile, now));
     facts.extend(incomplete(profile));
-    add_groups(profile, facts);
     add_value(profile, facts);
     for (name, value) in profile.traits.iter().flatten() {
         if KNOWN.contains(&name.as_str()) {
@@ -112,7 +108,9 @@ fn incomplete(profile: &ProfileBody) -> Option<Fact> {
     // A card shows nothing of the other parts, or marks them in their own line.
     let in_words = |part: &String| match part.as_str() {
         "fold" | "identifiers" => Some("a part of the customer's records".to_owned()),
-        "traits" | "preferences" | "consents" | "groups" | "orders" => Some(format!("some {part}")),
+        "traits" | "preferences" | "consents" | "groups" | "accounts" | "orders" => {
+            Some(format!("some {part}"))
+        }
         _ => None,
     };
     let mut parts = Vec::from_iter(profile.truncated.iter().filter_map(in_words));
@@ -123,18 +121,6 @@ fn incomplete(profile: &ProfileBody) -> Option<Fact> {
     }
     let text = format!("not included: {}", parts.join(", "));
     (!parts.is_empty()).then(|| Fact::new(Section::Customer, text))
-}
-
-fn add_groups(profile: &ProfileBody, facts: &mut Vec<Fact>) {
-    for (rank, (id, traits)) in (1..).zip(profile.groups.iter().flatten()) {
-        let traits = traits.iter().filter_map(|(name, one)| Some((name.clone(), value_text(one)?)));
-        let mut traits: BTreeMap<String, String> = traits.collect();
-        let name = traits.remove("name");
-        let mut line = Line::new(format!("company or group: {}", name.as_ref().unwrap_or(id)));
-        line.properties(&traits, true);
-        line.detail(", id ", name.map(|_| id));
-        facts.push(line.fact(Section::Customer).weighing(50 / rank));
-    }
 }
 
 fn add_value(profile: &ProfileBody, facts: &mut Vec<Fact>) {

@@ -32,6 +32,10 @@ impl Authorized<ProfilesRead> {
         options: &LookupOptions,
         at: &ReadGuarantee,
     ) -> Result<Read<Bytes>, Error> {
+        if options.reads_accounts() && *at != ReadGuarantee::default() {
+            let lookup = self.node.query.lookup(&self.caller, key, options);
+            return self.read_members(vec![key.clone()], at, lookup).await;
+        }
         let freshness = self.node.local.ensure_fresh(at).await?;
         Ok(self.finish(freshness, self.node.query.lookup(&self.caller, key, options).await))
     }
@@ -43,7 +47,7 @@ impl Authorized<ProfilesRead> {
         query: &'a ContextQuery,
         at: &'a ReadGuarantee,
     ) -> Running<'a, Read<ContextBody, ServiceError>> {
-        self.read(at, async move {
+        self.read_members(Vec::from_iter(key.parse().ok()), at, async move {
             acquaint_context::context(&self.service(), key, query, jiff::Timestamp::now()).await
         })
     }
@@ -68,7 +72,9 @@ impl Authorized<ProfilesRead> {
         options: LookupOptions,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, Bytes> {
-        self.read(at, self.node.query.lookup_many(&self.caller, keys, options))
+        let members = keys.iter().take_while(|_| options.reads_accounts());
+        let members = members.filter_map(|key| key.parse().ok()).collect();
+        self.read_members(members, at, self.node.query.lookup_many(&self.caller, keys, options))
     }
 
     /// A page of a customer's interactions.
@@ -166,7 +172,8 @@ impl Authorized<ProfilesRead> {
         asked: profile_api::Parameters,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, profile_api::Answer> {
-        self.read(at, self.node.query.profile_api(&self.caller, id, resource, asked))
+        let keys = Vec::from_iter(self.node.query.key_of_external_id(&self.caller, id).ok());
+        self.read_members(keys, at, self.node.query.profile_api(&self.caller, id, resource, asked))
     }
 
     /// The customers who match a person.

@@ -11,7 +11,9 @@
 //! - Futures are boxed, because the compiler copies the body of an `async fn` into each crate that
 //!   awaits it. The lookup of one key is the exception: a cached response needs no allocation.
 
+mod accounts;
 mod administration;
+mod annotation;
 mod authorized;
 mod cluster;
 mod connectors;

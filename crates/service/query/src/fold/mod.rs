@@ -17,7 +17,7 @@ pub(crate) mod extent;
 pub(crate) mod kept;
 pub(crate) mod shelves;
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::ops::{ControlFlow, RangeInclusive};
 use std::sync::Arc;
 
@@ -31,6 +31,7 @@ use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 use self::extent::Part;
 use self::kept::KeptRows;
 use self::shelves::{Depth, Shelves};
+use crate::accounts::rows::SignedTies;
 
 /// The size of a large rollup, with as many traits as an anchor can have.
 const ROLLUP_BYTES: usize = 1 << 20;
@@ -57,6 +58,8 @@ pub struct Folded {
     pub(crate) rows: RefCell<KeptRows>,
     /// The same for the index of its notable interactions.
     pub(crate) shelves: RefCell<Option<(Depth, Arc<Shelves>)>>,
+    /// The same for its ties to accounts.
+    pub(crate) ties: OnceCell<SignedTies>,
 }
 
 impl Folded {
@@ -76,6 +79,7 @@ impl From<Fold<'_>> for Folded {
             profile,
             rows: RefCell::default(),
             shelves: RefCell::default(),
+            ties: OnceCell::new(),
         }
     }
 }

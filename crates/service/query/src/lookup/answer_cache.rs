@@ -21,12 +21,14 @@ use acquaint_access::{Disclosure, Workspace, now};
 use acquaint_api::ProfileKey;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
+use acquaint_replica::Stamp;
 use acquaint_storage::{Footprint, Store};
 use bytes::Bytes;
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
 
 use super::packed_json::PackedJson;
+use crate::accounts::dependencies::Dependencies;
 use crate::options::LookupOptions;
 
 /// The size of an entry without its content: key, footprint, and a share of the cache's tables.
@@ -59,6 +61,8 @@ pub struct Answer {
     pub(crate) id: IdentifierId,
     /// The rows that it depends on.
     pub(super) footprint: Footprint,
+    /// The accounts that it depends on.
+    pub(super) accounts: Option<Box<Dependencies>>,
     /// The time from which on the response changes without any write.
     pub(super) valid_until: Option<Timestamp>,
 }
@@ -97,9 +101,15 @@ impl Answer {
         }
     }
 
-    /// Whether no preference or consent has expired since.
+    /// Whether no preference or consent has expired since, and no account has changed.
     pub(crate) fn is_valid(&self) -> bool {
         self.valid_until.is_none_or(|until| now() < until)
+            && self.accounts.as_ref().is_none_or(|read| read.stamps.iter().all(Stamp::holds))
+    }
+
+    /// The members of accounts that it names, for the audit log.
+    pub(crate) fn other_members(&self) -> &[IdentifierId] {
+        self.accounts.as_ref().map_or(&[], |read| &read.members)
     }
 
     /// Whether a new lookup would give the same response.
@@ -165,6 +175,7 @@ impl Weighter<Question, Arc<Answer>> for Bytewise {
                 VIEW_BYTES + plain.view.members.len() * MEMBER_BYTES + plain.json.len()
             }
         };
-        (ENTRY_BYTES + content) as u64
+        let stamps = answer.accounts.as_ref().map_or(0, |read| size_of_val(&*read.stamps));
+        (ENTRY_BYTES + content + stamps + size_of_val(answer.other_members())) as u64
     }
 }

@@ -77,7 +77,9 @@ fn compute(
     let told = told.transpose()?;
     let next_due = told.as_ref().and_then(|told| told.next_due(at));
     let story = told.map(|told| render::story::recent(told, &disclosed, at));
-    let ends = [folded.profile.valid_until(at), next_due, experience.valid_until];
+    let accounts = context.dependencies.take().filter(|read| !read.stamps.is_empty());
+    let of_members = accounts.as_ref().and_then(|read| read.valid_until);
+    let ends = [folded.profile.valid_until(at), next_due, experience.valid_until, of_members];
     let mut withheld =
         disclosed.withheld(|section| options.has(section), options.has_interactions());
     withheld.append(&mut experience.withheld);
@@ -106,6 +108,7 @@ fn compute(
             id: view.canonical,
             content: packed.unwrap_or_else(|| Content::plain(&json, view, identity)),
             footprint,
+            accounts: accounts.map(Box::new),
             valid_until: ends.into_iter().flatten().min(),
         }
     });
@@ -186,6 +189,9 @@ fn cached_or_new(
         && let Some(json) = known.json()
     {
         context.note(key, known.id);
+        for member in known.other_members() {
+            context.noted(*member);
+        }
         context.view.spend(json.len())?;
         return Ok(json);
     }

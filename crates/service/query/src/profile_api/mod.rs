@@ -3,6 +3,7 @@
 //! - Each form is made of what the other reads render, so purposes and masks apply to it.
 //! - A cursor names a place in an order, so writes between two pages cause no repetitions.
 
+mod accounts;
 mod events;
 mod external_ids;
 mod traits;
@@ -86,7 +87,7 @@ impl Query {
         let key = self.key_of_external_id(caller, external_id)?;
         let (action, read): (_, Read) = match resource {
             "traits" => return traits::traits(self, caller, &key, &asked).await,
-            "links" => return traits::links(self, caller, &key, &asked).await,
+            "links" => (Action::ReadProfile, accounts::links),
             "external_ids" => (Action::ReadIdentifiers, external_ids::page),
             "events" => (Action::ReadTimeline, events::page),
             "metadata" => (Action::ReadTimeline, events::metadata),
@@ -100,7 +101,8 @@ impl Query {
         self.read(caller, action, move |_, context| read(context, &key, &asked)).await
     }
 
-    fn key_of_external_id(&self, caller: &Caller, id: &str) -> Result<ProfileKey, Error> {
+    /// The key of the customer with an external id.
+    pub fn key_of_external_id(&self, caller: &Caller, id: &str) -> Result<ProfileKey, Error> {
         let Some((kind, value)) = id.split_once(':') else {
             return profile_key(id).map_err(|_| invalid("id", "`type:value`"));
         };
@@ -120,6 +122,14 @@ impl Parameters {
         match self.limit {
             Some(0) => Err(invalid("limit", &format!("1 to {max}"))),
             limit => Ok(limit.unwrap_or(default).min(max)),
+        }
+    }
+
+    fn is_verbose(&self) -> Result<bool, Error> {
+        match self.verbose.to_lowercase().as_str() {
+            "true" | "1" => Ok(true),
+            "false" | "0" | "" => Ok(false),
+            _ => Err(invalid("verbose", "true or false")),
         }
     }
 

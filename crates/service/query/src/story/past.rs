@@ -84,6 +84,12 @@ impl ReadContext<'_> {
         }
         self.view.refund(self.view.spent() - spent);
         history.truncated |= next.is_some() || !is_complete(view, folded);
+        let named = folded.has_groups().then(|| definitions.account_traits());
+        if let Some(named) = named.filter(|named| !named.is_empty()) {
+            let (accounts, is_whole) = self.memberships(view, folded, &named)?;
+            history.accounts = accounts;
+            history.truncated |= !is_whole;
+        }
         history.is_anonymous = view.members.iter().all(|member| self.is_device(member.rank));
         let identifiers = view.members.iter().flat_map(|member| {
             member.identifiers.iter().filter_map(|one| {

@@ -163,8 +163,11 @@ pub(crate) fn any_read<T: Send + 'static>(
     Box::new(|query, context| read(query, context).map(AnyValue::new))
 }
 
-/// Passes the result of a read on, and counts its bytes in the trace of the request.
-fn traced<T>(context: &ReadContext<'_>, result: T) -> T {
+/// Passes the result of a read on. It counts its bytes in the trace, and reports damaged rows.
+fn traced<T>(context: &ReadContext<'_>, result: Result<T, Error>) -> Result<T, Error> {
+    if let (Err(error), Some(derived)) = (&result, context.derived) {
+        derived.note(error);
+    }
     Trace::current().count_bytes(context.view.spent());
     result
 }

@@ -25,16 +25,14 @@ use acquaint_storage::{DerivedStore, Error as StorageError};
 use crate::Segments;
 use crate::evaluator::maintenance::Maintenance;
 use crate::evaluator::recorder::Recorder;
-use crate::rows::{
-    FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode, is_damage,
-};
+use crate::rows::{FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode};
 
 /// The name of this reader of the feed.
 const READER: &str = "experience";
 /// The pause in which changes gather, so that several messages of a customer cost one evaluation.
 const GATHER_TIME: Duration = Duration::from_millis(100);
 /// The time between the starts of two steps with changes while no workspace has a segment: with a
-/// companion, and without one.
+/// companion or an account, and without.
 const INTERVAL_SHARED: Duration = Duration::from_millis(500);
 const INTERVAL_UNWATCHED: Duration = Duration::from_secs(2);
 /// The time after which a pause ends if a request waits.
@@ -90,12 +88,18 @@ impl SegmentEvaluator {
         workspaces.iter().any(|workspace| workspace.experience.enabled().next().is_some())
     }
 
+    fn has_accounts(&self) -> bool {
+        let mut workspaces = self.state.iter().flat_map(|state| state.workspaces.values());
+        workspaces.any(|progress| progress.accounts.accounts > 0)
+    }
+
     /// Whether the changes since a time have gathered for long enough.
     fn has_gathered(&self, since: Instant) -> bool {
         let interval = match self.companion() {
             _ if self.has_segments() => Duration::ZERO,
             Some(companion) if companion.is_awaited() => Duration::ZERO,
             Some(_) => INTERVAL_SHARED,
+            None if self.has_accounts() => INTERVAL_SHARED,
             None => INTERVAL_UNWATCHED,
         };
         let changed = self.state.as_ref().and_then(|state| state.changed);
@@ -155,7 +159,7 @@ fn step(
     companion: Option<&dyn Companion>,
     slot: &mut Option<State>,
 ) -> Result<bool, Error> {
-    let is_damaged = &segments.results.is_damaged;
+    let is_damaged = &segments.local.derived().is_damaged;
     let known = slot.take().filter(|_| !is_damaged.load(Ordering::Relaxed));
     let more = known.map_or_else(|| State::open(segments), Ok).and_then(|state| {
         let state = slot.insert(state);
@@ -168,7 +172,7 @@ fn step(
     if let Err(error @ Error::Storage(StorageError::Derived { .. })) = &more {
         // After a failed write, RocksDB accepts no other until it is opened again.
         *slot = None;
-        is_damaged.fetch_or(is_damage(error), Ordering::Relaxed);
+        segments.local.derived().note(error);
     }
     more
 }
@@ -183,8 +187,9 @@ impl State {
         let (config, results) = (segments.local.config(), &segments.results);
         let path = config.data_dir.join(FOLDER);
         results.store.lock().take();
+        segments.local.derived().set_store(Weak::new());
         results.evaluated.send_modify(|done| done.workspaces.clear());
-        if results.is_damaged.swap(false, Ordering::Relaxed) {
+        if segments.local.derived().is_damaged.swap(false, Ordering::Relaxed) {
             tracing::info!("segments and measures are built again");
             std::fs::remove_dir_all(&path).map_err(|source| StorageError::Io {
                 action: "delete",
@@ -199,6 +204,7 @@ impl State {
             return Err(damaged("it belongs to another format, or to the data before a restore"));
         }
         *results.store.lock() = Some(Arc::clone(&store));
+        segments.local.derived().set_store(Arc::downgrade(&store));
         let cursor = head.map(|head| head.cursor);
         let follower = Follower::new(&segments.local, READER, cursor.clone());
         Ok(Self {

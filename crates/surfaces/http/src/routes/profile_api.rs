@@ -39,12 +39,13 @@ async fn answer(app: &App, head: &mut Parts) -> Result<Response, Failure> {
     let path = Path::<[String; 4]>::from_request_parts(head, app).await;
     let Path([_, collection, id, resource]) =
         path.map_err(|_| invalid("invalid path: the percent-encoded bytes are not UTF-8"))?;
-    if collection != "users" {
-        return Err(invalid("unknown collection: expected users"));
-    }
     let ReadQuery::<Parameters> { parameters, at } =
         ReadQuery::from_request_parts(head, app).await?;
-    let read = caller.profile_api(&id, &resource, parameters, &at).await?;
+    let read = match collection.as_str() {
+        "users" => caller.profile_api(&id, &resource, parameters, &at).await?,
+        "accounts" => caller.account_api(&id, &resource, parameters, &at).await?,
+        _ => return Err(invalid("unknown collection: expected users or accounts")),
+    };
     let mut answer = read.outcome?;
     if let Some(cursor) = &mut answer.cursor {
         cursor.url = address(app, head, &cursor.next);

@@ -1,0 +1,129 @@
+//! The members of an account, as a caller may see them.
+
+use std::cmp::Reverse;
+
+use acquaint_access::{Disclosed, now};
+use acquaint_api::accounts::{AccountMatterBody, AccountMemberBody};
+use acquaint_api::story::{MatterBody, MatterKind};
+use acquaint_error::Error;
+use acquaint_identity::IdentifierId;
+use acquaint_profile::reading::Shelf;
+use acquaint_profile::{Timestamp, Value};
+
+use super::masks::identifying_words;
+use super::rows::{AccountRows, MemberRow, Table, decode, member_of};
+use crate::{Depth, ReadContext, render};
+
+const MATTERS_MAX: usize = 10;
+const IDENTIFIERS_MAX: usize = 3;
+
+/// A range of the members of an account.
+pub(super) struct Members<'a> {
+    pub(super) account: &'a str,
+    /// Whether it has only those with an open matter.
+    pub(super) is_open: bool,
+    pub(super) start: &'a [u8],
+    /// The rows that are read in search of members with the consent of the purpose.
+    pub(super) rows_max: usize,
+}
+
+impl Members<'_> {
+    /// Visits those with the consent until `visit` returns false. Returns the start of the rest.
+    pub(super) fn for_each(
+        &self,
+        context: &ReadContext<'_>,
+        rows: AccountRows<'_>,
+        mut visit: impl FnMut(IdentifierId, MemberRow) -> Result<bool, Error>,
+    ) -> Result<Option<Vec<u8>>, Error> {
+        let table = if self.is_open { Table::OpenMembers } else { Table::Members };
+        let (consent, mut read) = (context.disclosure.consent(), 0);
+        rows.scan(&rows.key_within(table, self.account, &[]), self.start, |key, value| {
+            // The read ends here if its caller has gone.
+            context.view.spend(0)?;
+            read += 1;
+            let row: MemberRow = decode(value)?;
+            let is_hidden = consent.is_some_and(|one| row.consents.iter().all(|own| own != one));
+            Ok(read <= self.rows_max && (is_hidden || visit(member_of(key)?, row)?))
+        })
+    }
+
+    /// A member. None if it has left since its row was written, or the caller may not see it here.
+    pub(super) fn body(
+        &self,
+        context: &ReadContext<'_>,
+        id: IdentifierId,
+    ) -> Result<Option<AccountMemberBody>, Error> {
+        let member = context.apart(|| member(context, self.account, id))?;
+        Ok(member.filter(|member| !self.is_open || !member.open_matters.is_empty()))
+    }
+}
+
+fn member(
+    context: &ReadContext<'_>,
+    account: &str,
+    id: IdentifierId,
+) -> Result<Option<AccountMemberBody>, Error> {
+    let Some(view) = context.customer(id)? else { return Ok(None) };
+    let (folded, at) = (context.fold(&view)?, now());
+    let disclosed = context.disclosed_of(&view, &folded);
+    let since = context.ties(&view, &folded)?.all.accounts.get(account).and_then(|tie| tie.since);
+    let Some(since) = since.filter(|_| disclosed.has_consent()) else { return Ok(None) };
+
+    let told = context.story(&view, &folded, &disclosed, Depth::Shelf(Shelf::Matters))?;
+    if let Some(dependencies) = &mut *context.dependencies.borrow_mut() {
+        let ends = [dependencies.valid_until, told.next_due(at), folded.profile.valid_until(at)];
+        dependencies.valid_until = ends.into_iter().flatten().min();
+        dependencies.members.push(id);
+    }
+    let mut open = told.story.matters;
+    open.retain(|matter| matter.is_open() && !matter.sender.public);
+    open.sort_by_key(|matter| Reverse(matter.updated));
+    let matters_left_out = open.len().saturating_sub(MATTERS_MAX) as u64;
+    let latest = open.into_iter().take(MATTERS_MAX);
+    let mut open_matters = Vec::from_iter(latest.map(|one| without_words(one, &disclosed, at)));
+    if context.disclosure.hides_identifiers() {
+        mask_others(context, &mut open_matters)?;
+    }
+    let mut identifiers = render::identifiers(context, &disclosed, &view);
+    identifiers.truncate(IDENTIFIERS_MAX);
+    Ok(Some(AccountMemberBody {
+        id: render::profile_id(context.noted(id)),
+        name: render::customer_name(&folded.profile, &disclosed),
+        identifiers,
+        since: since.to_string(),
+        open_matters,
+        matters_left_out,
+    }))
+}
+
+/// Removes the identifiers of other customers, such as the one in whose context a subject stands.
+fn mask_others(context: &ReadContext<'_>, matters: &mut [AccountMatterBody]) -> Result<(), Error> {
+    let subjects = matters.iter().filter_map(|one| one.subject.clone().map(Value::String));
+    let known = identifying_words(context, &Vec::from_iter(subjects))?;
+    if known.is_empty() {
+        return Ok(());
+    }
+    let known = known.iter().map(String::as_str);
+    let disclosed = context.disclosure.of_customer(context.workspace, known, true);
+    for subject in matters.iter_mut().filter_map(|one| one.subject.as_mut()) {
+        *subject = disclosed.text(subject).into_owned();
+    }
+    Ok(())
+}
+
+fn without_words(
+    matter: acquaint_story::Matter,
+    disclosed: &Disclosed<'_>,
+    at: Timestamp,
+) -> AccountMatterBody {
+    let MatterBody { id, kind, subject, text, mut details, overdue, updated_at, .. } =
+        render::story::matter(matter, disclosed, at);
+    let subject = match kind {
+        MatterKind::Ticket => subject,
+        // Its text is that of the business.
+        MatterKind::Promise => subject.or(text),
+        MatterKind::Feedback => None,
+    };
+    let priority = details.remove("priority");
+    AccountMatterBody { id, kind, subject, priority, overdue, updated_at }
+}

@@ -1,0 +1,180 @@
+//! A page of an account's members, and a page of the accounts.
+
+use acquaint_api::ErrorCode;
+use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
+use acquaint_cx::Data;
+use acquaint_error::Error;
+use data_encoding::HEXLOWER;
+use serde::Serialize;
+
+use super::member::Members;
+use super::record;
+use super::rows::{AccountRow, AccountRows, Table, damaged, decode};
+use crate::render::unwritten;
+use crate::{ReadContext, page_size};
+
+const PAGE_DEFAULT: usize = 50;
+const PAGE_MAX: usize = 200;
+/// The rows that a request reads of one table.
+const ROWS_MAX: usize = 200_000;
+/// The same for the members of each account in a list or a profile.
+pub(super) const FEW_ROWS_MAX: usize = 1_000;
+/// The members or accounts that are rendered for one page, whether or not it then has them.
+const RENDERED_MAX: usize = 400;
+const SEARCH_BYTES_MAX: usize = 256;
+
+/// The list of a page.
+#[derive(Clone, Copy)]
+#[repr(u8)]
+enum List {
+    Accounts,
+    Members,
+    OpenMembers,
+}
+
+impl List {
+    fn token(self, start: &[u8]) -> String {
+        HEXLOWER.encode(&[&[self as u8][..], start].concat())
+    }
+
+    /// The start of the page with a token.
+    fn start(self, token: Option<&str>) -> Result<Vec<u8>, Error> {
+        let Some(token) = token else { return Ok(Vec::new()) };
+        let bytes = HEXLOWER.decode(token.as_bytes()).unwrap_or_default();
+        bytes.strip_prefix(&[self as u8]).map(<[u8]>::to_vec).ok_or_else(unknown_token)
+    }
+}
+
+fn unknown_token() -> Error {
+    let message = "the page token names no place in this list: repeat the request without `page`";
+    Error::refused(ErrorCode::InvalidToken, message)
+}
+
+/// A page that is being filled.
+struct Page<T> {
+    items: Vec<T>,
+    limit: usize,
+    rendered: usize,
+    bytes_left: usize,
+}
+
+impl<T: Serialize> Page<T> {
+    fn new(context: &ReadContext<'_>, limit: Option<usize>) -> Result<Self, Error> {
+        let limit = page_size(limit, PAGE_DEFAULT, PAGE_MAX)?;
+        Ok(Self { items: Vec::new(), limit, rendered: 0, bytes_left: context.part_bytes_max })
+    }
+
+    /// Renders an item, and adds it if it is visible. Returns false if the page has no room.
+    fn add(&mut self, render: impl FnOnce() -> Result<Option<T>, Error>) -> Result<bool, Error> {
+        if self.rendered == RENDERED_MAX {
+            return Ok(false);
+        }
+        self.rendered += 1;
+        // A full page ends at a visible item, so that its token reveals no other.
+        let Some(item) = render()? else { return Ok(true) };
+        if self.items.len() == self.limit || self.bytes_left == 0 {
+            return Ok(false);
+        }
+        let bytes = serde_json::to_vec(&item).map_err(unwritten)?.len();
+        self.bytes_left = self.bytes_left.saturating_sub(bytes);
+        self.items.push(item);
+        Ok(true)
+    }
+}
+
+/// Whether an account has a member with the consent that the purpose needs.
+fn is_visible(context: &ReadContext<'_>, account: &AccountBody) -> bool {
+    !context.disclosure.needs_consent() || account.member_count > 0
+}
+
+pub(super) fn one(
+    context: &ReadContext<'_>,
+    rows: AccountRows<'_>,
+    name: &str,
+    query: &AccountQuery,
+) -> Result<AccountBody, Error> {
+    let list = if query.open { List::OpenMembers } else { List::Members };
+    let (mut page, start) = (Page::new(context, query.limit)?, list.start(query.page.as_deref())?);
+    if query.open {
+        let is_shown = context.disclosure.shows_data(&[Data::Interactions]);
+        context.disclosure.require_data(is_shown, "open matters")?;
+    }
+    let id = record::resolved(rows, name)?;
+    let row: Option<AccountRow> = rows.get(Table::Accounts, id.as_bytes())?;
+    let body = row.map(|row| record::body(context, Some(rows), &id, &row, ROWS_MAX)).transpose()?;
+    let Some(body) = body.filter(|body| is_visible(context, body)) else {
+        let message = "unknown account: no `group` message of a server has this id";
+        return Err(Error::refused(ErrorCode::NotFound, message));
+    };
+    let members = Members { account: &id, is_open: query.open, start: &start, rows_max: ROWS_MAX };
+    let rest = members.for_each(context, rows, |id, _| page.add(|| members.body(context, id)))?;
+    Ok(AccountBody { members: page.items, next: rest.map(|rest| list.token(&rest)), ..body })
+}
+
+pub(super) fn list(
+    context: &ReadContext<'_>,
+    rows: AccountRows<'_>,
+    query: &AccountsQuery,
+) -> Result<AccountsBody, Error> {
+    let (filter, mut page) = (Filter::new(query)?, Page::new(context, query.limit)?);
+    // The token of a caller with a purpose or a mask has a pseudonym.
+    let is_restricted = context.disclosure.restriction().is_some();
+    let mut start = List::Accounts.start(query.page.as_deref())?;
+    if is_restricted && !start.is_empty() {
+        start = rows.get::<String>(Table::Pseudonyms, &start)?.ok_or_else(unknown_token)?.into();
+    }
+    let mut read = 0;
+    let rest = rows.scan(&rows.key(Table::Accounts, &[]), &start, |key, value| {
+        context.view.spend(0)?;
+        read += 1;
+        let (id, row) = (str::from_utf8(key).map_err(damaged)?, decode(value)?);
+        let render = || {
+            let body = record::body(context, Some(rows), id, &row, FEW_ROWS_MAX)?;
+            Ok((is_visible(context, &body) && filter.has_shown(&body)).then_some(body))
+        };
+        Ok(read <= ROWS_MAX && (!filter.has_stored(id, &row) || page.add(render)?))
+    })?;
+    let rest = rest.map(|id| match is_restricted {
+        true => context.workspace.masked_id(&String::from_utf8_lossy(&id)).into_bytes(),
+        false => id,
+    });
+    let next = rest.map(|rest| List::Accounts.token(&rest));
+    Ok(AccountsBody { accounts: page.items, next, pending: !rows.is_built()? })
+}
+
+/// The search in a list. It must match the stored account and the shown one, so it finds nothing
+/// behind a mask.
+struct Filter {
+    words: Vec<String>,
+    kind: Option<String>,
+}
+
+impl Filter {
+    fn new(query: &AccountsQuery) -> Result<Self, Error> {
+        let text = query.q.as_deref().unwrap_or_default();
+        if text.len() > SEARCH_BYTES_MAX {
+            let message = format!("`q` exceeds the limit of {SEARCH_BYTES_MAX} bytes");
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        let kind = query.kind.as_deref().map(str::trim).filter(|kind| !kind.is_empty());
+        let words = text.split_whitespace().map(str::to_lowercase).collect();
+        Ok(Self { words, kind: kind.map(str::to_lowercase) })
+    }
+
+    fn has_stored(&self, id: &str, row: &AccountRow) -> bool {
+        let kind = row.traits.get("kind").and_then(|one| one.stated.entry.value.as_str());
+        let texts = row.traits.values().filter_map(|one| one.stated.entry.value.as_str());
+        self.has(&record::kind(kind), texts.chain([id]))
+    }
+
+    fn has_shown(&self, body: &AccountBody) -> bool {
+        let texts = body.traits.values().filter_map(|value| value.as_str());
+        self.has(&body.kind, texts.chain([body.id.as_str()]))
+    }
+
+    fn has<'t>(&self, kind: &str, texts: impl Iterator<Item = &'t str>) -> bool {
+        let text = Vec::from_iter(texts).join("\n").to_lowercase();
+        self.kind.as_ref().is_none_or(|wanted| wanted == kind)
+            && self.words.iter().all(|word| text.contains(word))
+    }
+}

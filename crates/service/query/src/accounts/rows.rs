@@ -1,0 +1,173 @@
+//! The derived rows of accounts. They share the store and the format of the segments' rows.
+//!
+//! | key, after its letter and the workspace | value |
+//! |---|---|
+//! | `b` | nothing: the rows cover all customers |
+//! | `f` profile id | [`Affiliation`] |
+//! | `a` account | [`AccountRow`] |
+//! | `x` pseudonym | the id of its account |
+//! | `m` account, profile id | [`MemberRow`] |
+//! | `o` account, age of the latest open matter, profile id | the same |
+//! | `v` account, trait, age, message id, profile id | [`Candidate`]: the first of a trait holds |
+//! | `u` account | the progress of the evaluation of its members after a change |
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+
+use acquaint_cx::account::{AccountTrait, Share, Ties, Totals};
+use acquaint_error::Error;
+use acquaint_identity::IdentifierId;
+use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_storage::DerivedView;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+/// The folder of the store in the data directory.
+pub const FOLDER: &str = "experience";
+
+/// A kind of row.
+#[derive(Clone, Copy)]
+#[repr(u8)]
+#[allow(missing_docs, reason = "the head of the module has the table")]
+pub enum Table {
+    Built = b'b',
+    Affiliations = b'f',
+    Accounts = b'a',
+    Pseudonyms = b'x',
+    Members = b'm',
+    OpenMembers = b'o',
+    Candidates = b'v',
+    Updates = b'u',
+}
+
+/// All that one customer adds to accounts.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+pub struct Affiliation {
+    /// The accounts.
+    pub ties: SignedTies,
+    /// The row in each of which the customer is a member.
+    pub member: MemberRow,
+}
+
+/// Ties, with a hash of the sums that change when they can.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct SignedTies {
+    /// The ties.
+    pub all: Ties,
+    pub(super) signature: u64,
+}
+
+/// A member of an account.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+pub struct MemberRow {
+    /// The figures.
+    pub share: Share,
+    /// The granted consents. The row is written again when one ends.
+    pub consents: Vec<String>,
+}
+
+/// An account.
+#[derive(Default, Serialize, Deserialize)]
+pub struct AccountRow {
+    /// The present and former members. The account ends with the last one.
+    pub customers: u64,
+    /// Those whose ties have reached a limit.
+    pub truncated_customers: u64,
+    /// The sum of the present members.
+    pub totals: Totals,
+    /// The newest value of each trait.
+    pub traits: BTreeMap<String, Candidate>,
+    /// Whether it has more traits than it may keep.
+    pub has_more_traits: bool,
+}
+
+/// The newest value of a trait in the messages of one customer.
+#[derive(Serialize, Deserialize)]
+pub struct Candidate {
+    /// The name of the trait.
+    pub name: String,
+    /// The value.
+    pub stated: AccountTrait,
+    /// The profile id of the customer.
+    pub author: IdentifierId,
+}
+
+/// The accounts of a workspace in one state.
+#[derive(Clone, Copy)]
+pub struct AccountRows<'a> {
+    /// The state.
+    pub view: &'a DerivedView<'a>,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+}
+
+impl AccountRows<'_> {
+    /// The key of a row.
+    pub fn key(&self, table: Table, rest: &[u8]) -> Vec<u8> {
+        [&[table as u8][..], &self.workspace.0.to_be_bytes(), rest].concat()
+    }
+
+    /// The key of one of the many rows that an account has in a table.
+    pub fn key_within(&self, table: Table, account: &str, rest: &[u8]) -> Vec<u8> {
+        self.key(table, &[&delimited(account)[..], rest].concat())
+    }
+
+    /// The value of a row.
+    pub fn get<T: DeserializeOwned>(&self, table: Table, rest: &[u8]) -> Result<Option<T>, Error> {
+        self.view.get(&self.key(table, rest))?.map(|bytes| decode(&bytes)).transpose()
+    }
+
+    /// Whether the rows cover all customers.
+    pub fn is_built(&self) -> Result<bool, Error> {
+        Ok(self.get::<()>(Table::Built, &[])?.is_some())
+    }
+
+    /// Visits the rows with a prefix from `start` on, until `visit` returns false. Returns the key
+    /// for which it did. Keys are without the prefix.
+    pub fn scan(
+        &self,
+        prefix: &[u8],
+        start: &[u8],
+        mut visit: impl FnMut(&[u8], &[u8]) -> Result<bool, Error>,
+    ) -> Result<Option<Vec<u8>>, Error> {
+        let mut end = None;
+        self.view.for_each::<Error>(prefix, start, |key, value| {
+            end = (!visit(key, value)?).then(|| key.to_vec());
+            Ok(if end.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+        Ok(end)
+    }
+}
+
+/// A name within a key. No text in UTF-8 has its last byte.
+pub fn delimited(name: &str) -> Vec<u8> {
+    [name.as_bytes(), &[u8::MAX]].concat()
+}
+
+/// A time within a key, by which later ones come first. Its first byte is at most 127.
+pub fn age(time: Timestamp) -> [u8; 8] {
+    i64::MAX.saturating_sub(time.0).to_be_bytes()
+}
+
+/// The profile id at the end of a key.
+pub fn member_of(key: &[u8]) -> Result<IdentifierId, Error> {
+    Ok(IdentifierId(*key.last_chunk().ok_or_else(|| damaged("short key"))?))
+}
+
+/// The stored form of a derived row.
+pub fn encode(value: &impl Serialize) -> Result<Vec<u8>, Error> {
+    bincode::serde::encode_to_vec(value, bincode::config::standard())
+        .map_err(|error| Error::Inconsistent(format!("cannot write a derived row: {error}")))
+}
+
+/// Reads this form.
+pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
+    let config = bincode::config::standard().with_limit::<{ 64 << 20 }>();
+    Ok(bincode::serde::decode_from_slice(bytes, config).map_err(damaged)?.0)
+}
+
+/// The error after which the store is built again.
+pub fn damaged(error: impl ToString) -> Error {
+    let (path, message) = (FOLDER.into(), error.to_string());
+    acquaint_storage::Error::Derived { path, is_damaged: true, message }.into()
+}

@@ -1,0 +1,157 @@
+//! The changes of accounts in one step.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_access::Workspace;
+use acquaint_error::Error;
+use acquaint_identity::IdentifierId;
+use acquaint_profile::Timestamp;
+use acquaint_query::accounts::rows::{
+    AccountRow, AccountRows, Affiliation, Candidate, Table, age, encode,
+};
+
+use super::AccountProgress;
+use super::traits::{Passing, Recency, candidate_key};
+
+/// Keys with their new values, or with none to delete them.
+pub(super) type Writes = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
+
+/// The accounts during a step.
+pub(crate) struct AccountChanges<'a> {
+    /// The rows before the step.
+    pub(super) rows: AccountRows<'a>,
+    pub(crate) progress: AccountProgress,
+    changed: BTreeMap<String, AccountRow>,
+    passing: BTreeMap<String, Passing>,
+    pub(super) writes: Writes,
+}
+
+/// The result of a step.
+pub(crate) struct Settled {
+    pub(crate) progress: AccountProgress,
+    pub(crate) writes: Writes,
+    /// The accounts on which no cached answer may rest after the write.
+    pub(crate) ids: Vec<String>,
+}
+
+impl<'a> AccountChanges<'a> {
+    pub(crate) fn new(rows: AccountRows<'a>, progress: AccountProgress) -> Self {
+        Self {
+            rows,
+            progress,
+            changed: BTreeMap::new(),
+            passing: BTreeMap::new(),
+            writes: Writes::new(),
+        }
+    }
+
+    /// Replaces the affiliation of a profile id, once in a step.
+    pub(crate) fn replace(
+        &mut self,
+        id: IdentifierId,
+        new: Option<Affiliation>,
+    ) -> Result<(), Error> {
+        let old: Option<Affiliation> = match self.progress.customers {
+            0 => None,
+            _ => self.rows.get(Table::Affiliations, &id.0)?,
+        };
+        if old == new {
+            return Ok(());
+        }
+        self.progress.customers += u64::from(new.is_some());
+        self.progress.customers -= u64::from(old.is_some());
+        let stored = new.as_ref().map(encode).transpose()?;
+        self.writes.insert(self.rows.key(Table::Affiliations, &id.0), stored);
+
+        let (old, new) = (old.unwrap_or_default(), new.unwrap_or_default());
+        let (old_ties, new_ties) = (&old.ties.all, &new.ties.all);
+        let is_same_member = old.member == new.member && old_ties.truncated == new_ties.truncated;
+        let accounts = old_ties.accounts.keys().chain(new_ties.accounts.keys());
+        for account in BTreeSet::from_iter(accounts) {
+            if is_same_member && old_ties.accounts.get(account) == new_ties.accounts.get(account) {
+                continue;
+            }
+            let mut before = self.count(account, id, &old, -1)?;
+            for (key, value) in self.count(account, id, &new, 1)? {
+                if before.remove(&key).as_ref() != Some(&value) {
+                    self.writes.insert(key, Some(value));
+                }
+            }
+            self.writes.extend(before.into_keys().map(|key| (key, None)));
+        }
+        Ok(())
+    }
+
+    /// Adds a customer to the sums of an account, or with -1 subtracts it. Returns its rows there.
+    fn count(
+        &mut self,
+        account: &str,
+        id: IdentifierId,
+        Affiliation { ties, member }: &Affiliation,
+        sign: i64,
+    ) -> Result<BTreeMap<Vec<u8>, Vec<u8>>, Error> {
+        let (rows, mut own) = (self.rows, BTreeMap::new());
+        let Some(tie) = ties.all.accounts.get(account).filter(|tie| tie.has_joined) else {
+            return Ok(own);
+        };
+        let row = match self.changed.entry(account.to_owned()) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(place) => {
+                place.insert(rows.get(Table::Accounts, account.as_bytes())?.unwrap_or_default())
+            }
+        };
+        row.customers = row.customers.saturating_add_signed(sign);
+        if ties.all.truncated {
+            row.truncated_customers = row.truncated_customers.saturating_add_signed(sign);
+        }
+        if tie.since.is_some() {
+            row.totals.add(&member.share.totals, sign);
+            own.insert(rows.key_within(Table::Members, account, &id.0), encode(member)?);
+            if let Some(time) = member.share.last_open {
+                let place = [&age(time)[..], &id.0].concat();
+                own.insert(rows.key_within(Table::OpenMembers, account, &place), encode(member)?);
+            }
+        }
+        for (name, stated) in &tie.traits {
+            if sign > 0 && row.traits.get(name).is_none_or(|held| held.stated < *stated) {
+                let passing = self.passing.entry(account.to_owned()).or_default();
+                passing.entry(name.clone()).or_default().insert(stated.entry.value.clone());
+            }
+            let candidate = Candidate { name: name.clone(), stated: stated.clone(), author: id };
+            let key = rows.key_within(Table::Candidates, account, &candidate_key(&candidate));
+            own.insert(key, encode(&candidate)?);
+        }
+        Ok(own)
+    }
+
+    /// Finds the traits of the changed accounts, and begins the updates of their members.
+    pub(crate) fn settle(
+        mut self,
+        workspace: &Workspace,
+        recency: Recency,
+        at: Timestamp,
+    ) -> Result<Settled, Error> {
+        let (watched, mut ids) = (workspace.experience.definitions.account_traits(), Vec::new());
+        for (id, mut row) in std::mem::take(&mut self.changed) {
+            let passing = self.passing.remove(&id).unwrap_or_default();
+            if let Some(old) = self.renew_traits(&id, &mut row)?
+                && let Some(cause) = recency.cause(&old, &passing, &row.traits, &watched)
+            {
+                self.begin_update(&id, cause)?;
+            }
+            let (key, exists) = (self.rows.key(Table::Accounts, id.as_bytes()), row.customers > 0);
+            if exists != self.rows.view.get(&key)?.is_some() {
+                let sign = if exists { 1 } else { -1 };
+                self.progress.accounts = self.progress.accounts.saturating_add_signed(sign);
+                let alias = self.rows.key(Table::Pseudonyms, workspace.masked_id(&id).as_bytes());
+                self.writes.insert(alias, exists.then(|| encode(&id)).transpose()?);
+            }
+            self.writes.insert(key, exists.then(|| encode(&row)).transpose()?);
+            ids.push(id);
+        }
+        let since = self.progress.updating_since.unwrap_or(at);
+        self.progress.updating_since = (self.progress.updates > 0).then_some(since);
+        Ok(Settled { progress: self.progress, writes: self.writes, ids })
+    }
+}
