@@ -71,11 +71,14 @@ impl Annotations {
         caller: &Caller,
         request: AnnotationHistoryRequest,
     ) -> Result<AnnotationStatusBody, Error> {
-        if self.model(&self.local.workspace(caller.workspace)?.name).is_none() {
-            let message = "annotation is off: add `[workspace.annotation]` to the configuration";
-            return Err(Error::conflict(message));
-        }
-        let begin = self.change(caller, AnnotatorChange::BeginHistory(new_pass(request)?));
+        let begin = async {
+            if self.model(&self.local.workspace(caller.workspace)?.name).is_none() {
+                let message =
+                    "annotation is off: add `[workspace.annotation]` to the configuration";
+                return Err(Error::conflict(message));
+            }
+            self.change(caller, AnnotatorChange::BeginHistory(new_pass(request)?)).await
+        };
         let operation = Action::AnnotateHistory.on(&serde_json::json!(request).to_string());
         self.audit.audited_change(caller, operation, begin).await
     }
