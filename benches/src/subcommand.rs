@@ -166,6 +166,12 @@ const SUBCOMMANDS: &[Subcommand] = &[
         settings: "[MEMBERS]",
     },
     Subcommand {
+        name: "annotation",
+        task: Task::Script("benches/annotation.py"),
+        summary: "the delay beyond the time of a model, and the cost for ingest",
+        settings: "[EARLIER_PROGRAM]",
+    },
+    Subcommand {
         name: "computed",
         task: Task::Script("benches/computed.py"),
         summary: "preferences with ten computed traits, beside those without",
