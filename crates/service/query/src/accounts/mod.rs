@@ -29,11 +29,11 @@ impl ReadContext<'_> {
         id: &str,
         read: impl FnOnce(Option<AccountRows<'_>>) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let (workspace, Some(derived)) = (self.workspace.id, self.derived) else {
+        let (workspace, Some(derived)) = (self.workspace, self.derived) else {
             return read(None);
         };
         if let Some(dependencies) = &mut *self.dependencies.borrow_mut() {
-            dependencies.stamps.push(derived.stamp((workspace, id)));
+            dependencies.stamps.push(derived.stamp((workspace.id, id)));
         }
         match derived.store() {
             Some(store) => read(Some(AccountRows { view: &store.view(), workspace })),
@@ -45,7 +45,7 @@ impl ReadContext<'_> {
     pub(crate) fn can_be_account(&self, id: &str) -> Result<bool, Error> {
         self.with_account(id, |rows| {
             let Some(rows) = rows else { return Ok(false) };
-            let stored = rows.view.get(&rows.key(Table::Accounts, id.as_bytes()))?;
+            let stored = rows.view.get(&rows.key(Table::Accounts, &rows.pseudonym(id)))?;
             Ok(stored.is_some() || !rows.is_built()?)
         })
     }

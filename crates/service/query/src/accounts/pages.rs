@@ -1,5 +1,7 @@
 //! A page of an account's members, and a page of the accounts.
 
+use std::collections::BTreeSet;
+
 use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_cx::Data;
@@ -9,13 +11,13 @@ use serde::Serialize;
 
 use super::member::Members;
 use super::record;
-use super::rows::{AccountRow, AccountRows, Table, damaged, decode};
+use super::rows::{AccountRow, AccountRows, Table, decode};
 use crate::render::unwritten;
 use crate::{ReadContext, page_size};
 
 const PAGE_DEFAULT: usize = 50;
 const PAGE_MAX: usize = 200;
-/// The rows that a request reads of one table.
+/// The members whose rows a request reads.
 const ROWS_MAX: usize = 200_000;
 /// The same for the members of each account in a list or a profile.
 pub(super) const FEW_ROWS_MAX: usize = 1_000;
@@ -99,8 +101,12 @@ pub(super) fn one(
         let is_shown = context.disclosure.shows_data(&[Data::Interactions]);
         context.disclosure.require_data(is_shown, "open matters")?;
     }
-    let id = record::resolved(rows, name)?;
-    let row: Option<AccountRow> = rows.get(Table::Accounts, id.as_bytes())?;
+    let row: Option<AccountRow> = match rows.get(Table::Accounts, &rows.pseudonym(name))? {
+        // The name can be a pseudonym itself.
+        None => rows.get(Table::Accounts, name.as_bytes())?,
+        found => found,
+    };
+    let id = row.as_ref().map(|row| row.id.clone()).unwrap_or_default();
     let body = row.map(|row| record::body(context, Some(rows), &id, &row, ROWS_MAX)).transpose()?;
     let Some(body) = body.filter(|body| is_visible(context, body)) else {
         let message = "unknown account: no `group` message of a server has this id";
@@ -121,25 +127,50 @@ pub(super) fn list(
     let is_restricted = context.disclosure.restriction().is_some();
     let mut start = List::Accounts.start(query.page.as_deref())?;
     if is_restricted && !start.is_empty() {
-        start = rows.get::<String>(Table::Pseudonyms, &start)?.ok_or_else(unknown_token)?.into();
+        let row: Option<AccountRow> = rows.get(Table::Accounts, &start)?;
+        start = row.ok_or_else(unknown_token)?.id.into_bytes();
     }
-    let mut read = 0;
-    let rest = rows.scan(&rows.key(Table::Accounts, &[]), &start, |key, value| {
-        context.view.spend(0)?;
-        read += 1;
-        let (id, row) = (str::from_utf8(key).map_err(damaged)?, decode(value)?);
-        let render = || {
-            let body = record::body(context, Some(rows), id, &row, FEW_ROWS_MAX)?;
+    let mut rest = None;
+    for id in first_ids(context, rows, &filter, &start)? {
+        let has_room = page.add(|| {
+            let Some(row) = rows.get(Table::Accounts, &rows.pseudonym(&id))? else {
+                return Ok(None);
+            };
+            let body = record::body(context, Some(rows), &id, &row, FEW_ROWS_MAX)?;
             Ok((is_visible(context, &body) && filter.has_shown(&body)).then_some(body))
-        };
-        Ok(read <= ROWS_MAX && (!filter.has_stored(id, &row) || page.add(render)?))
-    })?;
-    let rest = rest.map(|id| match is_restricted {
-        true => context.workspace.masked_id(&String::from_utf8_lossy(&id)).into_bytes(),
-        false => id,
-    });
+        })?;
+        if !has_room {
+            rest = Some(if is_restricted { rows.pseudonym(&id) } else { id.into_bytes() });
+            break;
+        }
+    }
     let next = rest.map(|rest| List::Accounts.token(&rest));
     Ok(AccountsBody { accounts: page.items, next, pending: !rows.is_built()? })
+}
+
+/// The first matching ids from `start` on: one more than a page can render. It reads all accounts,
+/// because their keys have another order.
+fn first_ids(
+    context: &ReadContext<'_>,
+    rows: AccountRows<'_>,
+    filter: &Filter,
+    start: &[u8],
+) -> Result<BTreeSet<String>, Error> {
+    let mut ids = BTreeSet::new();
+    rows.scan(&rows.key(Table::Accounts, &[]), &[], |_, row| {
+        // The read ends here if its caller has gone.
+        context.view.spend(0)?;
+        let (id, is_full): (String, _) = (decode(row)?, ids.len() > RENDERED_MAX);
+        let is_in_range = id.as_bytes() >= start && (!is_full || Some(&id) < ids.last());
+        if is_in_range && filter.has_stored(&id, &decode(row)?) {
+            ids.insert(id);
+            if is_full {
+                ids.pop_last();
+            }
+        }
+        Ok(true)
+    })?;
+    Ok(ids)
 }
 
 /// The search in a list. It must match the stored account and the shown one, so it finds nothing

@@ -14,7 +14,7 @@ use serde_json::Number;
 
 use super::masks::identifying_words;
 use super::member::Members;
-use super::rows::{AccountRow, AccountRows, Table};
+use super::rows::{AccountRow, AccountRows};
 use crate::ReadContext;
 use crate::disclosed::identifiers;
 
@@ -53,11 +53,6 @@ pub(super) fn body(
     body.withheld.push(WithheldBody { field: "members".into(), reason: WithheldReason::Consent });
     add_totals(&mut body, &totals, context);
     Ok(body)
-}
-
-/// The id of the account that an id or a pseudonym names.
-pub(super) fn resolved(rows: AccountRows<'_>, name: &str) -> Result<String, Error> {
-    Ok(rows.get(Table::Pseudonyms, name.as_bytes())?.unwrap_or_else(|| name.to_owned()))
 }
 
 /// The kind of an account with this value of the trait.

@@ -47,7 +47,7 @@ impl Query {
             let store = query.local.derived().store().ok_or_else(|| Error::Unavailable {
                 message: "this node has not opened its accounts yet".to_owned(),
             })?;
-            read(context, AccountRows { view: &store.view(), workspace: context.workspace.id })
+            read(context, AccountRows { view: &store.view(), workspace: context.workspace })
         })
         .await
     }

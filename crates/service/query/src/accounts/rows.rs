@@ -5,19 +5,22 @@
 //! | `b` | nothing: the rows cover all customers |
 //! | `f` profile id | [`Affiliation`] |
 //! | `a` account | [`AccountRow`] |
-//! | `x` pseudonym | the id of its account |
 //! | `m` account, profile id | [`MemberRow`] |
 //! | `o` account, age of the latest open matter, profile id | the same |
-//! | `v` account, trait, age, message id, profile id | [`Candidate`]: the first of a trait holds |
+//! | `v` account, trait, age, profile id | [`Candidate`] |
 //! | `u` account | the progress of the evaluation of its members after a change |
+//!
+//! A key has the pseudonym of an account or a trait, never its text: the manifest of RocksDB keeps
+//! keys of deleted files, also after a scrub.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
+use acquaint_access::Workspace;
 use acquaint_cx::account::{AccountTrait, Share, Ties, Totals};
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
-use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_profile::Timestamp;
 use acquaint_storage::DerivedView;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -33,7 +36,6 @@ pub enum Table {
     Built = b'b',
     Affiliations = b'f',
     Accounts = b'a',
-    Pseudonyms = b'x',
     Members = b'm',
     OpenMembers = b'o',
     Candidates = b'v',
@@ -69,6 +71,8 @@ pub struct MemberRow {
 /// An account.
 #[derive(Default, Serialize, Deserialize)]
 pub struct AccountRow {
+    /// The id. It comes first, so that a list can read it alone.
+    pub id: String,
     /// The present and former members. The account ends with the last one.
     pub customers: u64,
     /// Those whose ties have reached a limit.
@@ -82,7 +86,7 @@ pub struct AccountRow {
 }
 
 /// The newest value of a trait in the messages of one customer.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Candidate {
     /// The name of the trait.
     pub name: String,
@@ -98,18 +102,23 @@ pub struct AccountRows<'a> {
     /// The state.
     pub view: &'a DerivedView<'a>,
     /// The workspace.
-    pub workspace: WorkspaceId,
+    pub workspace: &'a Workspace,
 }
 
 impl AccountRows<'_> {
     /// The key of a row.
     pub fn key(&self, table: Table, rest: &[u8]) -> Vec<u8> {
-        [&[table as u8][..], &self.workspace.0.to_be_bytes(), rest].concat()
+        [&[table as u8][..], &self.workspace.id.0.to_be_bytes(), rest].concat()
     }
 
-    /// The key of one of the many rows that an account has in a table.
+    /// The form of a text in a key. All have the same length.
+    pub fn pseudonym(&self, text: &str) -> Vec<u8> {
+        self.workspace.masked_id(text).into_bytes()
+    }
+
+    /// The key of a row of an account.
     pub fn key_within(&self, table: Table, account: &str, rest: &[u8]) -> Vec<u8> {
-        self.key(table, &[&delimited(account)[..], rest].concat())
+        self.key(table, &[&self.pseudonym(account)[..], rest].concat())
     }
 
     /// The value of a row.
@@ -137,11 +146,6 @@ impl AccountRows<'_> {
         })?;
         Ok(end)
     }
-}
-
-/// A name within a key. No text in UTF-8 has its last byte.
-pub fn delimited(name: &str) -> Vec<u8> {
-    [name.as_bytes(), &[u8::MAX]].concat()
 }
 
 /// A time within a key, by which later ones come first. Its first byte is at most 127.

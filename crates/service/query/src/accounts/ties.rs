@@ -57,7 +57,7 @@ impl ReadContext<'_> {
         if folded.profile.rollup.seen.count > SHORT_ROWS_MAX as u64
             && let Some(store) = self.derived.and_then(|derived| derived.store())
         {
-            let rows = AccountRows { view: &store.view(), workspace: self.workspace.id };
+            let rows = AccountRows { view: &store.view(), workspace: self.workspace };
             let stored: Option<Affiliation> = rows.get(Table::Affiliations, &view.canonical.0)?;
             if let Some(stored) = stored.filter(|stored| stored.ties.signature == signature) {
                 return Ok(stored.ties);
@@ -156,7 +156,7 @@ pub(super) fn of_member(
     author: IdentifierId,
     tie: &Tie,
 ) -> Result<AccountRow, Error> {
-    let stored = rows.map(|rows| rows.get(Table::Accounts, id.as_bytes())).transpose()?;
+    let stored = rows.map(|rows| rows.get(Table::Accounts, &rows.pseudonym(id))).transpose()?;
     let mut row: AccountRow = stored.flatten().unwrap_or_default();
     for (name, stated) in &tie.traits {
         let is_newer = row.traits.get(name).map_or(!row.has_more_traits, |held| {

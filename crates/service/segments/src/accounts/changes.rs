@@ -3,7 +3,6 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
@@ -98,7 +97,10 @@ impl<'a> AccountChanges<'a> {
         let row = match self.changed.entry(account.to_owned()) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                place.insert(rows.get(Table::Accounts, account.as_bytes())?.unwrap_or_default())
+                let new = || AccountRow { id: account.to_owned(), ..AccountRow::default() };
+                place.insert(
+                    rows.get(Table::Accounts, &rows.pseudonym(account))?.unwrap_or_else(new),
+                )
             }
         };
         row.customers = row.customers.saturating_add_signed(sign);
@@ -119,20 +121,16 @@ impl<'a> AccountChanges<'a> {
                 passing.entry(name.clone()).or_default().insert(stated.entry.value.clone());
             }
             let candidate = Candidate { name: name.clone(), stated: stated.clone(), author: id };
-            let key = rows.key_within(Table::Candidates, account, &candidate_key(&candidate));
+            let key = rows.key_within(Table::Candidates, account, &candidate_key(rows, &candidate));
             own.insert(key, encode(&candidate)?);
         }
         Ok(own)
     }
 
     /// Finds the traits of the changed accounts, and begins the updates of their members.
-    pub(crate) fn settle(
-        mut self,
-        workspace: &Workspace,
-        recency: Recency,
-        at: Timestamp,
-    ) -> Result<Settled, Error> {
-        let (watched, mut ids) = (workspace.experience.definitions.account_traits(), Vec::new());
+    pub(crate) fn settle(mut self, recency: Recency, at: Timestamp) -> Result<Settled, Error> {
+        let (watched, mut ids) =
+            (self.rows.workspace.experience.definitions.account_traits(), Vec::new());
         for (id, mut row) in std::mem::take(&mut self.changed) {
             let passing = self.passing.remove(&id).unwrap_or_default();
             if let Some(old) = self.renew_traits(&id, &mut row)?
@@ -140,12 +138,11 @@ impl<'a> AccountChanges<'a> {
             {
                 self.begin_update(&id, cause)?;
             }
-            let (key, exists) = (self.rows.key(Table::Accounts, id.as_bytes()), row.customers > 0);
+            let (key, exists) =
+                (self.rows.key_within(Table::Accounts, &id, &[]), row.customers > 0);
             if exists != self.rows.view.get(&key)?.is_some() {
                 let sign = if exists { 1 } else { -1 };
                 self.progress.accounts = self.progress.accounts.saturating_add_signed(sign);
-                let alias = self.rows.key(Table::Pseudonyms, workspace.masked_id(&id).as_bytes());
-                self.writes.insert(alias, exists.then(|| encode(&id)).transpose()?);
             }
             self.writes.insert(key, exists.then(|| encode(&row)).transpose()?);
             ids.push(id);

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_cx::account::AccountTrait;
 use acquaint_error::Error;
 use acquaint_profile::{MessageId, Value};
-use acquaint_query::accounts::rows::{AccountRow, Candidate, Table, age, decode, delimited};
+use acquaint_query::accounts::rows::{AccountRow, AccountRows, Candidate, Table, age, decode};
 use acquaint_storage::row::MembershipCause;
 
 use super::AccountChanges;
@@ -22,14 +22,13 @@ type Traits = BTreeMap<String, Candidate>;
 /// holds afterwards.
 pub(super) type Passing = BTreeMap<String, BTreeSet<Value>>;
 
-/// The key of a candidate within its account. Later times come first, then greater message ids.
-pub(super) fn candidate_key(candidate: &Candidate) -> Vec<u8> {
-    let entry = &candidate.stated.entry;
-    let mut key = delimited(&candidate.name);
-    key.extend(age(entry.time));
-    key.extend(entry.message_id.as_str().bytes().chain([0]).map(|byte| !byte));
-    key.extend(candidate.author.0);
-    key
+/// The key of a candidate within its account.
+pub(super) fn candidate_key(rows: AccountRows<'_>, candidate: &Candidate) -> Vec<u8> {
+    [&name_and_age(rows, candidate)[..], &candidate.author.0].concat()
+}
+
+fn name_and_age(rows: AccountRows<'_>, candidate: &Candidate) -> Vec<u8> {
+    [&rows.pseudonym(&candidate.name)[..], &age(candidate.stated.entry.time)].concat()
 }
 
 impl AccountChanges<'_> {
@@ -47,12 +46,49 @@ impl AccountChanges<'_> {
         let old = std::mem::take(&mut row.traits);
         let mut next = self.first_candidate(&prefix, &[])?;
         while let Some(newest) = next.take_if(|_| row.traits.len() < TRAITS_MAX) {
-            let after_its_name = [&delimited(&newest.name)[..], &[u8::MAX]].concat();
+            let after_its_name = [&self.rows.pseudonym(&newest.name)[..], &[u8::MAX]].concat();
             next = self.first_candidate(&prefix, &after_its_name)?;
-            row.traits.insert(newest.name.clone(), newest);
+            let name = newest.name.clone();
+            let best = self.best_of_its_time(&prefix, newest, old.get(&name))?;
+            row.traits.insert(name, best);
         }
         row.has_more_traits = next.is_some();
         Ok(Some(old))
+    }
+
+    /// The candidate with the greatest message id among those of one trait and time. The stored
+    /// ones can be all members, so they are read only if the one that `held` is gone.
+    fn best_of_its_time(
+        &self,
+        prefix: &[u8],
+        mut best: Candidate,
+        held: Option<&Candidate>,
+    ) -> Result<Candidate, Error> {
+        let prefix = [prefix, &name_and_age(self.rows, &best)].concat();
+        let is_kept = |author: &[u8]| !self.writes.contains_key(&[&prefix[..], author].concat());
+        let time = best.stated.entry.time;
+        let mut offer = |one: Candidate| {
+            if (&one.stated, one.author) > (&best.stated, best.author) {
+                best = one;
+            }
+        };
+        match held.filter(|held| held.stated.entry.time == time && is_kept(&held.author.0)) {
+            Some(held) => offer(held.clone()),
+            None => {
+                self.rows.scan(&prefix, &[], |author, value| {
+                    if is_kept(author) {
+                        offer(decode(value)?);
+                    }
+                    Ok(true)
+                })?;
+            }
+        }
+        let written =
+            self.writes.range(prefix.clone()..).take_while(|(key, _)| key.starts_with(&prefix));
+        for value in written.filter_map(|(_, value)| value.as_ref()) {
+            offer(decode(value)?);
+        }
+        Ok(best)
     }
 
     /// The first candidate from a key on, with the writes of this step.

@@ -5,7 +5,7 @@
 use acquaint_cx::account::Ties;
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
-use acquaint_query::accounts::rows::{Table, damaged, decode, encode, member_of};
+use acquaint_query::accounts::rows::{Table, decode, encode, member_of};
 use acquaint_storage::row::MembershipCause;
 use serde::{Deserialize, Serialize};
 
@@ -24,10 +24,10 @@ struct Update {
 
 impl AccountChanges<'_> {
     pub(super) fn begin_update(&mut self, id: &str, cause: MembershipCause) -> Result<(), Error> {
-        let key = self.rows.key(Table::Updates, id.as_bytes());
+        let key = self.rows.key(Table::Updates, &self.rows.pseudonym(id));
         let running: Option<Update> = match self.writes.get(&key) {
             Some(written) => written.as_deref().map(decode).transpose()?,
-            None => self.rows.get(Table::Updates, id.as_bytes())?,
+            None => self.rows.get(Table::Updates, &self.rows.pseudonym(id))?,
         };
         self.progress.updates += u64::from(running.is_none());
         let next = running.map(|running| running.next).unwrap_or_default();
@@ -43,13 +43,12 @@ impl AccountChanges<'_> {
             return Ok(members);
         }
         let start = std::mem::take(&mut self.progress.next_update);
-        let rest = rows.scan(&rows.key(Table::Updates, &[]), &start, |id, update| {
+        let rest = rows.scan(&rows.key(Table::Updates, &[]), &start, |pseudonym, update| {
             if members.len().max(accounts) == limit {
                 return Ok(false);
             }
             accounts += 1;
-            let id = str::from_utf8(id).map_err(damaged)?;
-            members.extend(self.advance(id, decode(update)?, limit - members.len())?);
+            members.extend(self.advance(pseudonym, decode(update)?, limit - members.len())?);
             Ok(true)
         })?;
         self.progress.next_update = rest.unwrap_or_default();
@@ -59,11 +58,11 @@ impl AccountChanges<'_> {
     /// The next page of an update.
     fn advance(
         &mut self,
-        id: &str,
+        pseudonym: &[u8],
         update: Update,
         limit: usize,
     ) -> Result<Vec<IdentifierId>, Error> {
-        let (prefix, mut page) = (self.rows.key_within(Table::Members, id, &[]), Vec::new());
+        let (prefix, mut page) = (self.rows.key(Table::Members, pseudonym), Vec::new());
         let rest = self.rows.scan(&prefix, &update.next, |key, _| {
             page.push(member_of(key)?);
             Ok(page.len() <= limit)
@@ -77,7 +76,7 @@ impl AccountChanges<'_> {
             None => None,
         };
         self.progress.updates -= u64::from(rest.is_none());
-        let key = self.rows.key(Table::Updates, id.as_bytes());
+        let key = self.rows.key(Table::Updates, pseudonym);
         self.writes.insert(key, rest.as_ref().map(encode).transpose()?);
         Ok(page)
     }
@@ -89,7 +88,7 @@ impl AccountChanges<'_> {
             return Ok(news);
         }
         for (id, _) in ties.accounts.iter().filter(|(_, tie)| tie.since.is_some()) {
-            let update: Option<Update> = self.rows.get(Table::Updates, id.as_bytes())?;
+            let update: Option<Update> = self.rows.get(Table::Updates, &self.rows.pseudonym(id))?;
             match update.map(|update| update.cause) {
                 cause @ Some(MembershipCause::Message) => return Ok(cause),
                 cause @ Some(MembershipCause::Import) => news = cause,

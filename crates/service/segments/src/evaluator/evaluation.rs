@@ -101,7 +101,7 @@ pub(crate) fn step(
         erased.is_some_and(|erased| erased.is_pending)
     };
     let first_ms = if progress.built.is_none() { progress.began_ms } else { 0 };
-    let account_rows = AccountRows { view: &store.view(), workspace: workspace.id };
+    let account_rows = AccountRows { view: &store.view(), workspace };
     let mut step = Evaluation {
         segments,
         context,
@@ -125,7 +125,7 @@ pub(crate) fn step(
     step.scan_rows()?;
     let Evaluation { rows, mut progress, accounts, evaluated, mut writes, .. } = step;
     let recency = Recency { since_ms: news.since_ms.max(first_ms), history_ms: step.history_ms };
-    let accounts = accounts.settle(workspace, recency, step.at)?;
+    let accounts = accounts.settle(recency, step.at)?;
     progress.accounts = accounts.progress;
     writes.extend(accounts.writes);
     let is_built = !progress.is_stale;
