@@ -42,11 +42,12 @@ test("one login opens every page on both nodes", async () => {
 test("a leader is moved, and its page shows the node that is down", async () => {
   const { node } = await api("GET", "/v1/cluster");
   await open(page, "/cluster", "Move a leader");
-  await page.getByRole("combobox", { name: "Group" }).selectOption("identity-0");
+  await page.getByRole("combobox", { name: "Part" }).selectOption("identity-0");
   await page.getByLabel("New leader").selectOption(`${node}`);
   await Promise.all([page.waitForEvent("load"), press(page, "Move")]);
-  await see(page.getByRole("row", { name: /^identity-0/ }), new RegExp(`^Node ${node}$`));
-  await see(page, "Unreachable: 1 of 3 nodes.");
+  const row = page.getByRole("row", { name: /^Identities, part 0 .*identity-0/ });
+  await see(row, new RegExp(`^Server ${node}$`));
+  await see(page, "Unreachable: 1 of 3 servers.");
   await page.getByLabel("Keep up to date").uncheck();
   await assertUsable(page);
 });

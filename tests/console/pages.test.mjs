@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 
 import {
   CONSOLE, EMAIL, PAGES, api, assertUsable, browser, customer, grouped, indexed, open,
-  segmented, signedIn,
+  see, segmented, signedIn,
 } from "./browser.mjs";
 import { faultsOf, textsOf } from "./words.mjs";
 
@@ -80,6 +80,26 @@ test("counts agree between pages", async () => {
     const counts = Object.entries(places).map(count);
     assert.equal(new Set(counts).size, 1, `${JSON.stringify(places)}: ${counts}`);
   }
+});
+
+test("the drawing, channels and exceptions of an erasure have plain words", async () => {
+  const drawing = await (await page.request.get(CONSOLE + customer(EMAIL, "/graph.svg"))).text();
+  assert.match(drawing, /class="title"[^>]*>login u-/);
+  assert.doesNotMatch(drawing, /_id:|pf_|\btier\b|\d{4}-\d\d-\d\d\b/);
+  assert.doesNotMatch(texts.profile + texts.timeline, /\b(server|pos)\b/);
+  await open(page, customer(EMAIL, "/timeline?channel=server"), "Order Shipped");
+  assert.equal(await page.locator("[name=channel] :checked").textContent(), "other");
+  await open(page, customer(EMAIL, "/privacy"), "What stays");
+  assert.doesNotMatch(await page.locator("main").textContent(), /hashes|replays|cluster|\bnode/);
+});
+
+test("the names of commands stand apart, for engineers", async () => {
+  assert.match(texts.cluster, /Technical name .*Recalculate profiles .*refolder/);
+  assert.doesNotMatch(texts.cluster, /Other work|Node|Group|Elections/);
+  assert.doesNotMatch(texts.doctor, /acquaint |userId|alias|reset|shared_/);
+  await open(page, "/sources/doctor", "have it corrected");
+  for (const block of await page.getByText("For engineers").all()) await block.click();
+  await see(page, "shared_identifier");
 });
 
 test("a phone shows the whole graph, and each identifier as text", async () => {

@@ -1,6 +1,7 @@
 //! One request to the console, from its bytes to its response.
 
 use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
+use acquaint_graph_svg::plain_svg;
 use bytes::Bytes;
 use http::request::Parts;
 use http::{Method, StatusCode};
@@ -8,6 +9,7 @@ use http::{Method, StatusCode};
 use crate::layout::{Page, document};
 use crate::request::{Cost, Fields, Login, Route, origin};
 use crate::response::{self, Response};
+use crate::view::terms::explanation_text;
 use crate::{ROOT, Session, Viewer, pages};
 
 /// A request whose login the server has yet to authenticate.
@@ -77,7 +79,7 @@ impl Visit {
             }
             (Route::Drawing(key), Ok(session)) => {
                 let graph = session.service.graph(key, &ReadOptions::default()).await;
-                graph.map(|graph| response::drawing(acquaint_graph_svg::svg(&graph)))
+                graph.map(|graph| response::drawing(plain_svg(&graph, explanation_text)))
             }
             (Route::MembersFile(name), Ok(session)) => {
                 pages::members_file(&session.service, name).await.map(response::csv)

@@ -5,7 +5,7 @@ use acquaint_api::profiles::Share;
 use crate::layout::{LINE_HEIGHT, Label, Line, Look, MARGIN, Scene, TITLE_CHARACTERS_MAX, line};
 use crate::plan::Plan;
 use crate::text::{self, SMALL};
-use crate::words;
+use crate::{Wording, words};
 
 /// The maximum number of accepted and of refused links in the description.
 const DESCRIBED_MAX: usize = 16;
@@ -13,7 +13,7 @@ const DESCRIBED_MAX: usize = 16;
 /// The title: the strongest identifier of the person.
 pub(crate) fn title(plan: &Plan<'_>) -> String {
     match plan.people.first() {
-        Some(first) => first.node.key.clone(),
+        Some(first) => plan.wording.key(&first.node.key),
         None => plan.graph.id.clone(),
     }
 }
@@ -35,7 +35,10 @@ fn summary(plan: &Plan<'_>) -> String {
 pub(crate) fn head(scene: &mut Scene, plan: &Plan<'_>) {
     let inner = scene.width - 2 * MARGIN;
     scene.labels.push(Label { x: MARGIN, y: 40, line: line(&scene.title, Look::Title, inner) });
-    let text = format!("{} · {}", plan.graph.id, summary(plan));
+    let text = match plan.wording {
+        Wording::Exact => format!("{} · {}", plan.graph.id, summary(plan)),
+        Wording::Plain(_) => summary(plan),
+    };
     scene.labels.push(Label { x: MARGIN, y: 61, line: line(&text, Look::Small, inner) });
 }
 
@@ -80,11 +83,11 @@ pub(crate) fn description(plan: &Plan<'_>) -> String {
     let links = plan.people.iter().chain(assets);
     let links = links.filter_map(|shown| {
         let (link, _) = shown.link?;
-        Some(words::tooltip(link, shown.node.share))
+        Some(words::tooltip(link, shown.node.share, plan.wording))
     });
     sentences.extend(links.take(DESCRIBED_MAX));
     let refusals = plan.refused.iter().flat_map(|one| &one.refusals);
-    let refusals = refusals.map(|refusal| words::refusal(refusal));
+    let refusals = refusals.map(|refusal| words::refusal(refusal, plan.wording));
     sentences.extend(refusals.take(DESCRIBED_MAX));
     let sentences: Vec<String> = sentences
         .iter()

@@ -9,7 +9,7 @@ use acquaint_api::profiles::{GraphNodeBody, Share};
 
 use crate::plan::{Group, Plan, RefusedIdentifier, Shown};
 use crate::text::{self, SMALL, TITLE, VALUE};
-use crate::{captions, wires, words};
+use crate::{Wording, captions, wires, words};
 
 pub(crate) const MARGIN: u32 = 28;
 const HEADER_HEIGHT: u32 = 84;
@@ -123,14 +123,14 @@ pub(crate) fn layout(plan: &Plan<'_>) -> Scene {
     let mut x = MARGIN;
     let mut columns = Vec::new();
     if !plan.refused.is_empty() {
-        columns.push(refused_column(&plan.refused, x));
+        columns.push(refused_column(&plan.refused, x, plan.wording));
         x += REFUSED_WIDTH + COLUMN_GAP;
     }
     columns.push(people(plan, x));
     x += PEOPLE_WIDTH;
     if !plan.groups.is_empty() {
         x += COLUMN_GAP;
-        columns.push(assets(&plan.groups, x));
+        columns.push(assets(&plan.groups, x, plan.wording));
         x += ASSETS_WIDTH + if wires::has_arcs(plan) { ARC_ROOM } else { 0 };
     }
     scene.width = x + MARGIN;
@@ -189,7 +189,7 @@ fn people(plan: &Plan<'_>, left: u32) -> Column {
     column.heading(left, words::heading(plan.layer));
     for shown in &plan.people {
         let indent = INDENT * shown.depth.min(INDENTS_MAX);
-        let frame = frame_of(shown, left + indent, PEOPLE_WIDTH - indent);
+        let frame = frame_of(shown, left + indent, PEOPLE_WIDTH - indent, plan.wording);
         column.frame(&shown.node.key, frame);
     }
     if let Some(more) = &plan.people_more {
@@ -198,12 +198,12 @@ fn people(plan: &Plan<'_>, left: u32) -> Column {
     column
 }
 
-fn assets(groups: &[Group<'_>], left: u32) -> Column {
+fn assets(groups: &[Group<'_>], left: u32, wording: Wording) -> Column {
     let mut column = Column::default();
     for group in groups {
         column.heading(left, words::heading(group.layer));
         for shown in &group.assets {
-            column.frame(&shown.node.key, frame_of(shown, left, ASSETS_WIDTH));
+            column.frame(&shown.node.key, frame_of(shown, left, ASSETS_WIDTH, wording));
         }
         if let Some(more) = &group.more {
             column.label(left, more, Look::Small);
@@ -212,17 +212,18 @@ fn assets(groups: &[Group<'_>], left: u32) -> Column {
     column
 }
 
-fn refused_column(refused: &[RefusedIdentifier<'_>], left: u32) -> Column {
+fn refused_column(refused: &[RefusedIdentifier<'_>], left: u32, wording: Wording) -> Column {
     let mut column = Column::default();
     column.heading(left, "Refused links");
     for one in refused {
         let inner = REFUSED_WIDTH - 2 * PADDING;
         let mut lines = vec![
             line(&one.node.value, Look::Value, inner),
-            line(&one.node.namespace, Look::Small, inner),
+            line(wording.kind(&one.node.namespace), Look::Small, inner),
         ];
         if let Some(first) = one.refusals.first() {
-            let reason = text::wrapped(&first.detail, SMALL, inner, REASON_LINES_MAX);
+            let reason =
+                text::wrapped(&wording.text(&first.detail), SMALL, inner, REASON_LINES_MAX);
             lines.extend(reason.into_iter().map(|text| Line { text, look: Look::Reason }));
         }
         if one.refusals.len() > 1 {
@@ -230,7 +231,8 @@ fn refused_column(refused: &[RefusedIdentifier<'_>], left: u32) -> Column {
             let more = words::counted(more, "more refused link", "more refused links");
             lines.push(line(&more, Look::Reason, inner));
         }
-        let tooltips: Vec<String> = one.refusals.iter().map(|one| words::refusal(one)).collect();
+        let tooltips: Vec<String> =
+            one.refusals.iter().map(|one| words::refusal(one, wording)).collect();
         let frame = Frame {
             x: left,
             y: 0,
@@ -255,19 +257,21 @@ pub(crate) fn line(text: &str, look: Look, width_max: u32) -> Line {
     Line { text: text::fitted(text, font, width_max), look }
 }
 
-fn frame_of(shown: &Shown<'_>, x: u32, width: u32) -> Frame {
+fn frame_of(shown: &Shown<'_>, x: u32, width: u32, wording: Wording) -> Frame {
     let inner = width - 2 * PADDING;
     let link = shown.link.map(|(link, _)| link);
     let mut lines = vec![
         line(&shown.node.value, Look::Value, inner),
-        line(&words::label(shown.node, link), Look::Small, inner),
+        line(&words::label(shown.node, link, wording), Look::Small, inner),
     ];
     let is_weakest = link.is_some_and(|link| link.weakest);
     if is_weakest {
         lines.push(line("the weakest link", Look::Weakest, inner));
     }
-    let tooltip =
-        link.map_or_else(|| shown.node.key.clone(), |link| words::tooltip(link, shown.node.share));
+    let tooltip = link.map_or_else(
+        || wording.key(&shown.node.key),
+        |link| words::tooltip(link, shown.node.share, wording),
+    );
     Frame {
         x,
         y: 0,

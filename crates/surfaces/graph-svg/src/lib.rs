@@ -31,10 +31,12 @@ mod layout;
 mod plan;
 mod text;
 mod wires;
+mod wording;
 mod words;
 
 use acquaint_api::profiles::GraphBody;
 
+use wording::Wording;
 pub use words::{nouns, short_noun};
 
 /// The maximum number of drawn identifiers of the person. The image shows the number of the others.
@@ -48,7 +50,13 @@ pub const SVG_BYTES_MAX: usize = 256 * 1024;
 
 /// Draws a graph as an SVG image.
 pub fn svg(graph: &GraphBody) -> String {
-    draw::draw(&layout::layout(&plan::plan(graph)))
+    draw::draw(&layout::layout(&plan::plan(graph, Wording::Exact)))
+}
+
+/// Draws the same image for readers who do not know the API: `login 7` instead of `user_id:7`.
+/// `reworded` rewrites days and the reasons of refusals, so that they agree with the caller's page.
+pub fn plain_svg(graph: &GraphBody, reworded: fn(&str) -> String) -> String {
+    draw::draw(&layout::layout(&plan::plan(graph, Wording::Plain(reworded))))
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use acquaint_api::profiles::{GraphBody, GraphNodeBody, LinkBody, RefusalBody, Share};
 
-use crate::{ASSETS_DRAWN_MAX, PEOPLE_DRAWN_MAX, REFUSED_DRAWN_MAX, words};
+use crate::{ASSETS_DRAWN_MAX, PEOPLE_DRAWN_MAX, REFUSED_DRAWN_MAX, Wording, words};
 
 /// A drawn identifier.
 pub(crate) struct Shown<'a> {
@@ -33,6 +33,7 @@ pub(crate) struct RefusedIdentifier<'a> {
 /// An image without positions.
 pub(crate) struct Plan<'a> {
     pub(crate) graph: &'a GraphBody,
+    pub(crate) wording: Wording,
     /// The strongest layer of the profile: 0, or that of its assets if the person is unknown.
     pub(crate) layer: u8,
     /// The identifiers of this layer, as a tree in preorder.
@@ -47,7 +48,7 @@ pub(crate) struct Plan<'a> {
 /// The link to each node on the path from the root, and the previous node.
 type Paths<'a> = BTreeMap<&'a str, (&'a LinkBody, &'a str)>;
 
-pub(crate) fn plan(graph: &GraphBody) -> Plan<'_> {
+pub(crate) fn plan(graph: &GraphBody, wording: Wording) -> Plan<'_> {
     let members: Vec<&GraphNodeBody> = members(graph).collect();
     let layer = members.iter().map(|node| node.layer).min().unwrap_or(0);
     let paths = paths(graph, &members);
@@ -59,7 +60,7 @@ pub(crate) fn plan(graph: &GraphBody) -> Plan<'_> {
     let people_more = more(graph, layer, hidden);
     let groups = groups(graph, &members, &paths, (layer, &people));
     let (refused, refusals_left) = refused(graph, &people, &groups);
-    Plan { graph, layer, people, people_more, groups, refused, refusals_left }
+    Plan { graph, wording, layer, people, people_more, groups, refused, refusals_left }
 }
 
 fn members(graph: &GraphBody) -> impl Iterator<Item = &GraphNodeBody> {

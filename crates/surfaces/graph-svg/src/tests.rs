@@ -9,7 +9,9 @@ use quick_xml::events::Event;
 
 use crate::layout::layout;
 use crate::plan::plan;
-use crate::{ASSETS_DRAWN_MAX, PEOPLE_DRAWN_MAX, REFUSED_DRAWN_MAX, SVG_BYTES_MAX, svg};
+use crate::{
+    ASSETS_DRAWN_MAX, PEOPLE_DRAWN_MAX, REFUSED_DRAWN_MAX, SVG_BYTES_MAX, Wording, plain_svg, svg,
+};
 
 const NAMESPACES: [(&str, u8); 5] =
     [("user_id", 0), ("email", 0), ("phone", 1), ("device_id", 2), ("anonymous_id", 3)];
@@ -151,6 +153,18 @@ fn a_small_image_has_all_information_as_text() {
 }
 
 #[test]
+fn a_plain_image_has_no_terms_of_the_api() {
+    let picture = plain_svg(&graph(2, 2, "x"), |text| format!("[{text}]"));
+    let texts = texts(&picture).join("\n");
+    for expected in ["\nlogin xu\n", "from [2026-01-31] to [2026-02-28]", "refused, [x]"] {
+        assert!(texts.contains(expected), "{expected} is not in\n{texts}");
+    }
+    for term in ["_id", "email:", "pf_", "tier", "m-1"] {
+        assert!(!texts.contains(term), "{term} is in\n{texts}");
+    }
+}
+
+#[test]
 fn omitted_identifiers_are_counted() {
     let mut large = graph(64, 64, "x");
     large.omitted.push(OmittedBody {
@@ -181,8 +195,10 @@ fn any_value_gives_a_valid_image_of_limited_size() {
         for (mailboxes, assets) in [(0, 0), (1, 1), (3, 60), (64, 64)] {
             let graph = graph(mailboxes, assets, &value);
             let picture = svg(&graph);
-            texts(&picture);
-            assert!(picture.len() <= SVG_BYTES_MAX, "{} bytes", picture.len());
+            for picture in [&picture, &plain_svg(&graph, str::to_owned)] {
+                texts(picture);
+                assert!(picture.len() <= SVG_BYTES_MAX, "{} bytes", picture.len());
+            }
             assert_eq!(picture, svg(&graph.clone()));
         }
     }
@@ -192,7 +208,7 @@ fn any_value_gives_a_valid_image_of_limited_size() {
 fn labels_do_not_overlap() {
     for (mailboxes, assets) in [(0, 0), (1, 1), (4, 7), (12, 40), (64, 64)] {
         let graph = graph(mailboxes, assets, "somebody.with.a.long.address@mail.example");
-        let scene = layout(&plan(&graph));
+        let scene = layout(&plan(&graph, Wording::Exact));
         for (at, one) in scene.frames.iter().enumerate() {
             assert!(one.x + one.width < scene.width && one.y + one.height < scene.height);
             for other in &scene.frames[at + 1..] {

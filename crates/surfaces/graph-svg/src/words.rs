@@ -2,6 +2,8 @@
 
 use acquaint_api::profiles::{GraphNodeBody, LinkBody, RefusalBody, Share};
 
+use crate::Wording;
+
 /// The maximum number of sources and messages in a tooltip.
 const NAMED_MAX: usize = 5;
 
@@ -75,10 +77,10 @@ pub(crate) fn rule(link: &LinkBody, share: Share) -> String {
 }
 
 /// The second line in a box: kind, rule, days.
-pub(crate) fn label(node: &GraphNodeBody, link: Option<&LinkBody>) -> String {
+pub(crate) fn label(node: &GraphNodeBody, link: Option<&LinkBody>, wording: Wording) -> String {
     let mut parts = vec![short_noun(&node.namespace).to_owned()];
     if let Some(link) = link {
-        parts.push(rule(link, node.share));
+        parts.push(wording.rule(link, node.share));
         if link.days > 0 {
             parts.push(counted(link.days, "day", "days"));
         }
@@ -92,16 +94,18 @@ pub(crate) fn label(node: &GraphNodeBody, link: Option<&LinkBody>) -> String {
 }
 
 /// The tooltip of a link.
-pub(crate) fn tooltip(link: &LinkBody, share: Share) -> String {
-    let mut text = format!("{} = {}: {}", link.a, link.b, rule(link, share));
-    if let Some(tier) = link.rule.strip_prefix("seen_together_") {
+pub(crate) fn tooltip(link: &LinkBody, share: Share, wording: Wording) -> String {
+    let (a, b) = (wording.key(&link.a), wording.key(&link.b));
+    let mut text = format!("{a} = {b}: {}", wording.rule(link, share));
+    if let Some(tier) = link.rule.strip_prefix("seen_together_").filter(|_| wording.is_exact()) {
         text.push_str(&format!(" ({})", tier.replace('_', " ")));
     }
     if let Some(through) = &link.through {
-        text.push_str(&format!(", through {through}"));
+        text.push_str(&format!(", through {}", wording.key(through)));
     }
-    text.push_str(&seen(link.days, &link.first_day, &link.last_day));
-    for (word, names) in [("by", &link.sources), ("in", &link.sample_message_ids)] {
+    text.push_str(&seen(link.days, &link.first_day, &link.last_day, wording));
+    let messages = if wording.is_exact() { link.sample_message_ids.as_slice() } else { &[] };
+    for (word, names) in [("by", link.sources.as_slice()), ("in", messages)] {
         if !names.is_empty() {
             let names = names.iter().take(NAMED_MAX).cloned().collect::<Vec<_>>();
             text.push_str(&format!("; {word} {}", names.join(", ")));
@@ -114,21 +118,22 @@ pub(crate) fn tooltip(link: &LinkBody, share: Share) -> String {
 }
 
 /// The tooltip of a refused link.
-pub(crate) fn refusal(refusal: &RefusalBody) -> String {
-    let days = seen(refusal.days, &refusal.first_day, &refusal.last_day);
-    format!("{} ≠ {}: refused, {}{days}", refusal.a, refusal.b, refusal.detail)
+pub(crate) fn refusal(refusal: &RefusalBody, wording: Wording) -> String {
+    let days = seen(refusal.days, &refusal.first_day, &refusal.last_day, wording);
+    let (a, b) = (wording.key(&refusal.a), wording.key(&refusal.b));
+    format!("{a} ≠ {b}: refused, {}{days}", wording.text(&refusal.detail))
 }
 
-fn seen(days: u64, first: &Option<String>, last: &Option<String>) -> String {
+fn seen(days: u64, first: &Option<String>, last: &Option<String>, wording: Wording) -> String {
     let mut text = match days {
         0 => return String::new(),
         days => format!("; {}", counted(days, "day", "days")),
     };
     match (first, last) {
         (Some(first), Some(last)) if first != last => {
-            text.push_str(&format!(" from {first} to {last}"));
+            text.push_str(&format!(" from {} to {}", wording.text(first), wording.text(last)));
         }
-        (Some(day), _) => text.push_str(&format!(", {day}")),
+        (Some(day), _) => text.push_str(&format!(", {}", wording.text(day))),
         _ => {}
     }
     text

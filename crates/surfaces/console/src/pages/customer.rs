@@ -16,7 +16,7 @@ use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
     Url, card, cards, changes, counted, heading, hit, incomplete, interaction, limited, more,
-    options, plots, problem, tabs,
+    options, plots, problem, tabs, terms,
 };
 
 /// The latest interactions that the plots show.
@@ -204,6 +204,8 @@ fn results(page: &TimelinePage, is_search: bool, total: Option<u64>) -> Markup {
 
 /// A selection of the names that occur in the profile.
 fn filter(name: &str, counts: Option<&BTreeMap<String, u64>>, fields: &Fields) -> Markup {
-    let names = counts.into_iter().flatten().map(|(name, _)| (name.as_str(), name.as_str()));
+    let label = if name == "channel" { terms::channel } else { str::to_owned };
+    let names = Vec::from_iter(counts.into_iter().flatten().map(|(name, _)| (name, label(name))));
+    let names = names.iter().map(|(name, label)| (name.as_str(), label.as_str()));
     html! { select name=(name) { option value="" { "All" } (options(names, fields.get(name))) } }
 }

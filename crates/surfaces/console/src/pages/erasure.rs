@@ -25,6 +25,23 @@ use crate::view::{
 /// The largest copy of a customer's data. The console holds a response in memory.
 const FILE_BYTES_MAX: usize = 32 << 20;
 
+/// The terms in the exceptions of an erasure, each with its words.
+const PHRASES: [(&str, &str); 13] = [
+    ("facts about", "decisions about"),
+    ("Keyed hashes", "Coded fingerprints"),
+    ("hashes", "fingerprints"),
+    ("reject replays", "reject messages that are sent again"),
+    ("the cluster and", "Acquaint and"),
+    ("rejects of imports", "rejected rows of imports"),
+    ("its endpoint", "its provider"),
+    ("Disk blocks that the file system has freed are", "Disk space that was freed is"),
+    ("identity does not attribute", "are not attributed"),
+    ("refused purposes", "refused consents"),
+    ("a grant of", "a consent of"),
+    ("A node that", "A server that"),
+    ("search index", "search"),
+];
+
 type Outcome<T> = Result<T, ServiceError>;
 
 pub(super) async fn privacy(service: &impl Service, viewer: &Viewer, key: &str) -> Outcome<Page> {
@@ -40,12 +57,12 @@ pub(super) async fn privacy(service: &impl Service, viewer: &Viewer, key: &str) 
                 a.button download href=(Url::customer(&profile.id, "/data.json")) { "Download JSON" }
             }
         } @else {
-            (empty("This needs a token with the scope export, and without purposes or masks."))
+            (empty("This needs the right “Export all data”, on a key without a purpose or masks."))
         }
     };
     let erasure = match viewer.may(&["erase"]) {
         true => preview(service, &profile.id).await,
-        false => empty("This needs a token with the scope erase."),
+        false => empty("This needs the right “Erase customers”."),
     };
     let content = html! { (card("Copy for the customer", copy)) (card("Erase", erasure)) };
     Ok(customer::framed(&profile, "Privacy", content))
@@ -212,7 +229,7 @@ pub(super) async fn receipt(service: &impl Service, id: &str) -> Outcome<Page> {
 
 fn exceptions(sentences: &[String]) -> Markup {
     // The signed receipt keeps the terms of the API.
-    let worded = |one: &str| terms::plainly(&one.replace("facts about", "decisions about"));
+    let worded = |one: &str| terms::plainly(&terms::rephrased(one, &PHRASES));
     html! { ul.rows { @for one in sentences { li { p { (sentence(&worded(one))) } } } } }
 }
 
@@ -227,7 +244,7 @@ fn steps(body: &ErasureBody) -> Markup {
         }
         @for node in &body.nodes {
             @let open = if node.removed { "removed before its files were cleaned" } else { "not yet" };
-            (row(&format!("Files of node {}", node.node), &node.scrubbed, open, &body.files.due))
+            (row(&format!("Files of server {}", node.node), &node.scrubbed, open, &body.files.due))
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The sources of messages with their verdicts and notes, and the identity doctor.
 
-use acquaint_api::profiles::FindingBody;
+use acquaint_api::profiles::{FindingBody, FindingCode};
 use acquaint_api::tracking::{ConnectorBody, RemarkBody, SourceBody};
 use acquaint_api::{Service, ServiceError};
 use maud::{Markup, html};
@@ -10,6 +10,16 @@ use crate::view::{
     Url, card, counted, empty, heading, identifier, minute, number, sentence, spaced, table, tabs,
     terms, text,
 };
+
+/// The terms in findings, each with its words.
+const PHRASES: [(&str, &str); 6] = [
+    ("an `identityHash` that does not prove the `userId`", "an invalid proof of the login"),
+    ("count as public", "count as unverified"),
+    ("its key is public", "it is unverified"),
+    (" such as `null`", ""),
+    ("the identity rules or an operator", "a rule or a decision"),
+    ("`anonymous`", "a sender without a key"),
+];
 
 fn framed(title: &'static str, about: &str, content: Markup) -> Page {
     let pages = [("Messages", Url::of("/sources")), ("Data check", Url::of("/sources/doctor"))];
@@ -116,13 +126,80 @@ pub(super) async fn doctor(service: &impl Service) -> Result<Page, ServiceError>
 }
 
 fn finding(finding: &FindingBody) -> Markup {
+    let (label, advice) = advice(finding.code);
     let content = html! {
-        p { (sentence(&finding.advice)) }
+        p { (advice) }
         p {
-            span.badge.warn { (spaced(finding.code.as_str())) }
+            span.badge.warn { (label) }
             @for key in &finding.sample_identifiers { " " (identifier(key)) }
-            @for id in &finding.sample_message_ids { " " code { (text(id)) } }
+        }
+        details {
+            summary { "For engineers" }
+            dl {
+                dt { "Finding" } dd { code { (finding.code.as_str()) } }
+                dt { "Remedy" } dd { (sentence(&finding.advice)) }
+                @for id in &finding.sample_message_ids {
+                    dt { "Message id" } dd { code { (text(id)) } }
+                }
+            }
         }
     };
-    card(terms::finding(&finding.message), content)
+    card(terms::finding(&terms::rephrased(&finding.message, &PHRASES)), content)
+}
+
+/// The label of a finding, and what someone who writes no code can do about it.
+fn advice(code: FindingCode) -> (&'static str, &'static str) {
+    match code {
+        FindingCode::MissingIdentifier => (
+            "no customer named",
+            "Ask an engineer to name the customer in each message, and to send these again.",
+        ),
+        FindingCode::AnonymousOnly => (
+            "unknown visitors",
+            "Ask an engineer to report who signs in or orders. Earlier visits then count, too.",
+        ),
+        FindingCode::LoginAlone => {
+            ("no contact details", "Import a list with the email address or phone of each login.")
+        }
+        FindingCode::NeverLinked => {
+            ("never linked", "Import a list that has each of them beside the customer's login.")
+        }
+        FindingCode::PlaceholderDropped => {
+            ("placeholder", "Ask an engineer to leave unknown values out.")
+        }
+        FindingCode::WrongClock => {
+            ("wrong clock", "Ask an engineer to correct the sender's clock or time zone.")
+        }
+        FindingCode::UnreadableTime => {
+            ("unreadable time", "Ask an engineer to correct the format of the times.")
+        }
+        FindingCode::InvalidIdentityHash => (
+            "login not proven",
+            "Ask an engineer to check how your website or app proves who is signed in.",
+        ),
+        FindingCode::ClaimedLink => (
+            "unverified link",
+            "Ask an engineer to let your website or app prove who is signed in.",
+        ),
+        FindingCode::ClaimedFact => (
+            "overruled details",
+            "Orders need no change. For customers' own edits to count, ask an engineer to let \
+             your website or app prove who is signed in.",
+        ),
+        FindingCode::SharedIdentifier => (
+            "shared identifier",
+            "Kiosks, staff, families and offices need no change. Otherwise, find the form, till \
+             or app that enters one value for everybody, and have it corrected.",
+        ),
+        FindingCode::SharedAddress => (
+            "shared address",
+            "Families and offices need no change. If the logins are one person, merge them under \
+             Merge review.",
+        ),
+        FindingCode::BlockedIdentifier => (
+            "blocked identifier",
+            "Correct the form or import that sends them. If one belongs to a customer, undo the \
+             block under Merge review, or ask an engineer to change the rule.",
+        ),
+    }
 }

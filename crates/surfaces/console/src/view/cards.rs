@@ -6,7 +6,7 @@ use acquaint_api::profiles::{IdentifierBody, MoneyBody, ProfileBody, TraitBody};
 use maud::{Markup, Render, html};
 
 use super::parts::{card, empty};
-use super::terms::{self, plainly, term};
+use super::terms::{self, channel, plainly, term};
 use super::text::{amount, counted, day, number, score, spaced, text, value};
 use super::url::Url;
 
@@ -94,6 +94,7 @@ pub(crate) fn experience(profile: &ProfileBody) -> Markup {
                         (amount(decimal, currency)) small { "after refunds" }
                     }
                     "channel" if shown == "server" => "not reported",
+                    "channel" => (text(&channel(&shown))),
                     _ => (text(&shown)),
                 }
                 @for detail in &details { small { (text(&detail_text(label, detail))) } }

@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use serde_json::Value;
 
 use super::parts::card;
-use super::terms::{remark, source, term, trust};
+use super::terms::{channel, remark, source, term, trust};
 use super::text::{identifier, minute, name_text, plain, spaced, text, value};
 
 /// The properties that summarize an interaction, in the order in which they are read.
@@ -97,7 +97,7 @@ fn entry(one: &InteractionBody, what: Markup) -> Markup {
         li { details {
             summary {
                 (minute(&one.time))
-                span.badge { (text(&one.channel)) }
+                span.badge { (text(&channel(&one.channel))) }
                 span.what {
                     (what)
                     @if let Some(inferred) = annotation_text(one) {
@@ -106,6 +106,7 @@ fn entry(one: &InteractionBody, what: Markup) -> Markup {
                 }
             }
             // Names and texts as they were sent, for whoever checks a source.
+            @if members.clone().next().is_some() { small { "As sent, for engineers" } }
             dl translate="no" {
                 @for (name, member) in members {
                     dt { (text(name)) } dd { (member.as_str().map_or_else(|| value(member), text)) }

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 
 use super::parts::card;
-use super::terms::plainly;
+use super::terms::{self, plainly};
 use super::text::{counted, day, number, score, text};
 
 /// The horizontal axis, between two times.
@@ -47,7 +47,10 @@ pub(crate) fn journey(profile: &ProfileBody, latest: &[InteractionBody]) -> Opti
     let plot = html! {
         .plot {
             @for (channel, span) in lanes {
-                .label { (text(channel)) span.quiet { (count(channel).unwrap_or_default()) } }
+                .label {
+                    (text(&terms::channel(channel)))
+                    span.quiet { (count(channel).unwrap_or_default()) }
+                }
                 @let period = plainly(&format!("from {} to {}", span.first, span.last));
                 svg.lane role="img" aria-label=(period) {
                     line.grid x1="0" x2="100%" y1="50%" y2="50%" {}

@@ -10,7 +10,7 @@ use acquaint_context::{beside_thread, inferred_mark, product_text};
 use maud::{Markup, html};
 
 use super::interaction::property_text;
-use super::terms::source;
+use super::terms::{channel, source};
 use super::text::{amount, counted, day, duration, minute, score, sentence, spaced, text};
 
 /// A matter, with the control that closes it.
@@ -104,7 +104,8 @@ pub(crate) fn conversation(one: &ConversationBody) -> Markup {
     html! {
         li { .what {
             p {
-                span.badge { (text(&one.channel)) } " " (unanswered(one.waiting_since.as_deref()))
+                span.badge { (text(&channel(&one.channel))) } " "
+                (unanswered(one.waiting_since.as_deref()))
                 strong { (text(one.subject.as_ref().unwrap_or(&one.event))) }
             }
             small.facts {

@@ -88,6 +88,16 @@ pub(crate) fn source(name: &str) -> &str {
     if name == "anonymous" { "a sender without a key" } else { name }
 }
 
+/// The name of a channel. `server` only says that the sender has named none.
+pub(crate) fn channel(name: &str) -> String {
+    words_in(&[("server", "other"), ("pos", "till"), ("sms", "SMS")], name)
+}
+
+/// A text of the node in which each phrase of a table is replaced by its words.
+pub(crate) fn rephrased(message: &str, table: &[(&str, &str)]) -> String {
+    table.iter().fold(message.to_owned(), |text, (phrase, words)| text.replace(phrase, words))
+}
+
 /// The trust class of a source.
 pub(crate) fn trust(class: &str) -> &str {
     match class {
@@ -129,6 +139,16 @@ pub(crate) fn explanation(message: &str) -> Markup {
     }
 }
 
+/// The same without markup, for the drawing of an identity.
+pub(crate) fn explanation_text(message: &str) -> String {
+    let message = plainly(&with_nouns(message));
+    let words = message.split(' ').map(|word| match word.split_once(':') {
+        Some((name, value)) if is_namespace(name) => format!("{} {value}", kind(name)),
+        _ => word.to_owned(),
+    });
+    Vec::from_iter(words).join(" ")
+}
+
 /// A finding about identifiers, whose names between backticks are code.
 pub(crate) fn finding(message: &str) -> Markup {
     sentence(&with_nouns(message))
@@ -168,6 +188,15 @@ mod tests {
         assert_eq!(with_nouns("1 value of `device_id` is"), "1 device is");
         assert_eq!(with_nouns("3 values of `pass`"), "3 values of `pass`");
         assert_eq!(explanation("both have a user_id, <b>").0, "Both have a login, &lt;b&gt;.");
+    }
+
+    #[test]
+    fn drawings_and_channels_have_no_internal_names() {
+        assert_eq!(
+            explanation_text("both have a user_id, user_id:7"),
+            "both have a login, login 7"
+        );
+        assert_eq!(["server", "pos", "live_chat"].map(channel), ["other", "till", "live chat"]);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use maud::{Markup, html};
 use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
-use crate::view::{Url, counted, duration, heading, members, minute, more, number, spaced, text};
+use crate::view::{Url, counted, duration, heading, members, minute, more, number, terms, text};
 pub(super) use answer::store;
 
 /// The words of a queue.
@@ -168,7 +168,7 @@ fn task(entry: &QueueEntryBody, queue: QueueName) -> Markup {
             @if entry.subject.is_none() && entry.text.is_none() { p.quiet { "No comment" } }
             small.facts {
                 span { a href=(Url::customer(&entry.customer.id, part)) { (kind) } }
-                @if entry.channel != "server" { span { (spaced(&entry.channel)) } }
+                @if entry.channel != "server" { span { (text(&terms::channel(&entry.channel))) } }
                 @if let Some(email) = &entry.customer.email {
                     span translate="no" { (text(email)) }
                 }

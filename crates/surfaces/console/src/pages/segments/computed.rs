@@ -107,7 +107,7 @@ fn form(draft: &Fields) -> Markup {
             (input("Most items of a list", "limit"))
             (input("Description", "says"))
             details open[draft.get("json").is_some()] {
-                summary { "Further fields of the selection as JSON" }
+                summary { "For engineers: more conditions, as JSON" }
                 textarea name="json" rows="4" spellcheck="false" aria-label="JSON" {
                     (draft.get("json").unwrap_or_default())
                 }

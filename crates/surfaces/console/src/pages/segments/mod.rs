@@ -20,7 +20,7 @@ use crate::Viewer;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
-    Url, card, counted, empty, heading, hidden, members, more, problem, spaced, text,
+    Url, card, counted, empty, heading, hidden, members, more, problem, spaced, terms, text,
 };
 use draft::words::{length_words, sentence};
 pub(super) use form::{edit, form};
@@ -168,7 +168,8 @@ fn persona(persona: &PersonaBody) -> Markup {
     let content = html! {
         dl {
             @for (label, counts) in facts.into_iter().filter(|(_, counts)| !counts.is_empty()) {
-                @let names = counts.iter().take(TYPICAL_MAX).map(|one| typical_words(&one.name));
+                @let words = if label == "Channels" { terms::channel } else { typical_words };
+                @let names = counts.iter().take(TYPICAL_MAX).map(|one| words(&one.name));
                 dt { (label) } dd { (text(&Vec::from_iter(names).join(", "))) }
             }
         }

@@ -60,7 +60,7 @@ const SERVICE: &[Measure] = &[
 
 const FEELINGS: &[Measure] = &[
     ("risk", "risk of leaving (0 to 100)", Number),
-    ("friction", "friction (0 to 100)", Number),
+    ("friction", "score of recent problems (0 to 100)", Number),
     ("bad_experiences", "number of bad experiences in 90 days", Number),
     ("leaving", "have spoken of leaving", Flag),
     ("emotion.label", "last emotion", Text),

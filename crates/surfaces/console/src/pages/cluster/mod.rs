@@ -1,6 +1,9 @@
 //! The cluster as the serving node sees it: nodes, groups, layout, workers, and moves of leaders.
 //!
 //! Only a leader has the progress of its followers. The page shows unknown values as unknown.
+//! It says *server* for a node and *part* for a group. The names of commands have a column.
+
+mod words;
 
 use acquaint_api::cluster::{
     ClusterBody, LayoutBody, LayoutGroupBody, NodeBody, NodeRole, ReplicaBody, WorkerBody,
@@ -11,17 +14,21 @@ use maud::{Markup, html};
 
 use crate::layout::{Area, Page};
 use crate::request::Fields;
-use crate::view::{Url, card, heading, minute, number, sentence, table, text};
+use crate::view::{Url, card, heading, minute, number, problem, sentence, table, text};
+use words::size;
 
 /// The silence after which a node is shown as unreachable: many missed heartbeats.
 const SILENT_MS_MAX: u64 = 3_000;
+/// The column with the names that commands, logs and metrics use.
+const TECHNICAL: &str = "Technical name";
+const LAYOUT: &str = "Where the data is kept";
 
 pub(super) async fn page(service: &impl Service) -> Result<Page, ServiceError> {
     let (cluster, workers) = (service.cluster().await?, service.workers().await?);
     let layout = match cluster.layout {
         Some(_) => service.layout().await.map_or_else(
-            |error| html! { p.notice.bad { "Cannot read the layout: " (text(&error.to_string())) } },
-            |layouts| card("Layout", layout(&layouts.current)),
+            |error| card(LAYOUT, problem(&error)),
+            |layouts| card(LAYOUT, layout(&layouts.current)),
         ),
         None => html! {},
     };
@@ -41,26 +48,28 @@ fn content(cluster: &ClusterBody, layout: &Markup, workers: &[WorkerBody]) -> Ma
     let nodes = html! { @for one in &cluster.nodes { (node(cluster, one)) } };
     let groups = html! { @for one in &cluster.groups { (group(one)) } };
     let workers = html! { @for one in workers { (worker(one)) } };
-    let of_nodes = ["Node", "State", "Role", "Zone", "Leads", "Address", "Version"];
+    let of_nodes =
+        ["Server", "State", "Role", "Location", "Parts led", "Address", "Version", TECHNICAL];
     let of_groups =
-        ["Group", "Leader", "Elections", "Writes done", "Writes waiting", "Copies behind by"];
+        ["Part", "Leader", "Changes saved", "Changes waiting", "Changes to copy", TECHNICAL];
+    let of_workers = ["Task", "State", "Since, UTC", "Errors", TECHNICAL];
     let titled = |title, columns: &[&str], rows| card(title, table(title, columns, rows));
     html! {
-        (heading("Cluster", "For operators: the servers (nodes) and the parts of the data \
-                             (groups), as the node that serves this page sees them."))
+        (heading("Cluster", "The servers that hold your data, as this one sees them. Each part of \
+                             the data has a leader: the server that saves its changes first."))
         label.check hidden {
             input type="checkbox" data-refreshes="state" checked; "Keep up to date"
         }
         #state .stack {
             (problems(cluster))
             @if cluster.nodes.is_empty() {
-                p.notice { "This is a single node of version " (cluster.program) "." }
+                p.notice { "Acquaint runs on a single server, in version " (cluster.program) "." }
             } @else {
-                (titled("Nodes", &of_nodes, nodes))
+                (titled("Servers", &of_nodes, nodes))
             }
             (layout)
-            (titled("Groups", &of_groups, groups))
-            (titled("Background work", &["Task", "State", "Since, UTC", "Errors"], workers))
+            (titled("Parts of the data", &of_groups, groups))
+            (titled("Background work", &of_workers, workers))
         }
         @if cluster.nodes.len() > 1 { (card("Move a leader", move_form(cluster))) }
     }
@@ -75,39 +84,45 @@ fn problems(cluster: &ClusterBody) -> Markup {
     let leads = cluster.groups.iter().any(|group| group.role == "leader");
     let silent = cluster.nodes.iter().filter(|node| is_silent(node)).count();
     html! {
-        @for problem in &cluster.problems { p.notice.bad { (sentence(problem)) } }
+        @for problem in &cluster.problems {
+            p.notice.bad { "Tell an engineer: " (sentence(problem)) }
+        }
         @if silent > 0 {
-            p.notice.bad { "Unreachable: " (silent) " of " (cluster.nodes.len()) " nodes." }
+            p.notice.bad { "Unreachable: " (silent) " of " (cluster.nodes.len()) " servers." }
         } @else if cluster.layout.is_none() && !leads {
-            p.notice { "This node leads no group. Only a leader can show which nodes are down." }
+            p.notice { "This server leads no part, so it cannot tell which servers are down." }
         } @else if cluster.problems.is_empty() {
-            p.notice.good { "This node reports no problem." }
+            p.notice.good { "This server reports no problem." }
         }
     }
 }
 
 fn node(cluster: &ClusterBody, node: &NodeBody) -> Markup {
     let (tone, state) = match node.caught_up {
-        _ if cluster.node == Some(node.node) => ("good", "this node"),
+        _ if cluster.node == Some(node.node) => ("good", "this server"),
         _ if is_silent(node) => ("bad", "unreachable"),
-        Some(true) => ("good", "caught up"),
+        Some(true) => ("good", "up to date"),
         Some(false) => ("warn", "catching up"),
         None if node.leads > 0 => ("good", "leading"),
         None => ("", "unknown here"),
     };
     html! {
         tr {
-            th scope="row" { "Node " (node.node) }
+            th scope="row" { "Server " (node.node) }
             td { span.badge.(tone) { (state) } }
             td {
-                (node.role_name())
+                (words::role(node))
                 @if node.role == NodeRole::Admitted { " " span.badge.warn { "joining" } }
-                @if node.draining { " " span.badge.warn { "draining" } }
+                @if node.draining { " " span.badge.warn { "handing over" } }
             }
             td { @if let Some(zone) = &node.zone { (text(zone)) } @else { span.quiet { "none" } } }
             td { (node.leads) " of " (cluster.groups.len()) }
             td { (text(&node.http_address)) }
             td { (text(&node.program)) }
+            td {
+                code { "node " (node.node) }
+                small { code { (node.role_name()) @if node.draining { ", draining" } } }
+            }
         }
     }
 }
@@ -116,26 +131,26 @@ fn group(group: &ReplicaBody) -> Markup {
     let applied = group.applied.unwrap_or(0);
     html! {
         tr {
-            th scope="row" { code { (group.group) } }
+            th scope="row" { (words::part(&group.group)) }
             td {
-                @if let Some(leader) = group.leader { "Node " (leader) }
+                @if let Some(leader) = group.leader { "Server " (leader) }
                 @else { span.badge.bad { "no leader" } }
             }
-            td { (group.term) }
             td {
-                @if group.role == "remote" { span.quiet { "on other nodes" } }
+                @if group.role == "remote" { span.quiet { "on other servers" } }
                 @else { (number(applied)) }
             }
             td { (number(group.committed.unwrap_or(0).saturating_sub(applied))) }
             td {
                 @for follower in &group.followers {
                     span.badge.warn[follower.lag_entries > 0] {
-                        "node " (follower.node) ": " (number(follower.lag_entries))
+                        "server " (follower.node) ": " (number(follower.lag_entries))
                     } " "
                 }
                 @if group.role != "leader" { span.quiet { "shown on the leader" } }
                 @else if group.followers.is_empty() { span.quiet { "no copies" } }
             }
+            td { code { (group.group) } small { code { "term " (group.term) } } }
         }
     }
 }
@@ -144,7 +159,7 @@ fn layout(layout: &LayoutBody) -> Markup {
     let nodes = html! {
         @for node in &layout.nodes {
             tr {
-                th scope="row" { "Node " (node.node) }
+                th scope="row" { "Server " (node.node) }
                 td { (text(&node.zone)) }
                 td { (node.anchors_groups) }
                 td { (size(node.bytes)) }
@@ -153,17 +168,18 @@ fn layout(layout: &LayoutBody) -> Markup {
         }
     };
     let groups = html! { @for group in &layout.groups { (hosts(layout, group)) } };
+    let of_nodes = ["Server", "Location", "Parts with interactions", "Holds", "Capacity"];
     html! {
         .stack {
             p {
-                "Version " (layout.version) ". Copies of each group of interactions: "
-                @if let Some(count) = layout.replicas { (count) } @else { "all nodes" } ". "
+                "Layout version " (layout.version) ". Copies of each interaction: "
+                @if let Some(count) = layout.replicas { (count) } @else { "all servers" } ". "
                 @if layout.settled { span.badge.good { "in place" } }
                 @else { span.badge.warn { (size(layout.move_bytes)) " to move" } }
             }
             @for warning in &layout.warnings { p.notice { (sentence(warning)) } }
-            (table("Shares", &["Node", "Zone", "Groups of interactions", "Holds", "Capacity"], nodes))
-            (table("Hosts", &["Group", "Size", "Voters", "Moves"], groups))
+            (table("Shares", &of_nodes, nodes))
+            (table("Hosts", &["Part", "Size", "Kept on", "Moves"], groups))
         }
     }
 }
@@ -173,19 +189,19 @@ fn hosts(layout: &LayoutBody, group: &LayoutGroupBody) -> Markup {
     let moves = layout.moves.iter().filter(|one| one.group == group.group);
     html! {
         tr {
-            th scope="row" { code { (group.group) } }
+            th scope="row" { (words::part(&group.group)) }
             td { (group.bytes.map_or("unknown".to_owned(), size)) }
             td {
                 @for node in voters {
                     span.badge {
-                        "node " (node.node) @if !node.zone.is_empty() { " in " (node.zone) }
+                        "server " (node.node) @if !node.zone.is_empty() { " in " (node.zone) }
                     } " "
                 }
             }
             td {
                 @for one in moves {
                     span.badge.warn {
-                        (one.step.phrase()) " node " (one.node)
+                        (one.step.phrase()) " server " (one.node)
                         @if let Some(bytes) = one.copied_bytes { ": " (size(bytes)) }
                     } " "
                 }
@@ -194,34 +210,27 @@ fn hosts(layout: &LayoutBody, group: &LayoutGroupBody) -> Markup {
     }
 }
 
-/// `1536` as `1.5 KiB`.
-fn size(bytes: u64) -> String {
-    let mut units = [(40, "TiB"), (30, "GiB"), (20, "MiB"), (10, "KiB")].into_iter();
-    match units.find(|&(bits, _): &(u32, &str)| bytes >> bits > 0) {
-        Some((bits, unit)) => format!("{:.1} {unit}", bytes as f64 / (1_u64 << bits) as f64),
-        None => format!("{bytes} B"),
-    }
-}
-
 fn worker(worker: &WorkerBody) -> Markup {
     let (tone, state) = match worker.state {
         WorkerState::Working => ("good", "working"),
-        WorkerState::Idle => ("good", "idle"),
-        WorkerState::Standby => ("", "standby"),
-        WorkerState::Retrying => ("warn", "retrying"),
+        WorkerState::Idle => ("good", "nothing to do"),
+        WorkerState::Standby => ("", "on standby"),
+        WorkerState::Retrying => ("warn", "trying again"),
         WorkerState::Stopped => ("", "stopped"),
     };
     html! {
         tr {
-            th scope="row" { code { (worker.name) } }
+            th scope="row" { (words::task(&worker.name)) }
             td { span.badge.(tone) { (state) } }
             td { (minute(&worker.since)) }
             td {
                 (number(worker.errors))
                 @if let Some(error) = &worker.last_error {
-                    small { (minute(&error.time)) ": " (text(&error.message)) }
+                    small { "last on " (minute(&error.time)) }
+                    details { summary { "For engineers" } code { (text(&error.message)) } }
                 }
             }
+            td { code { (worker.name) } }
         }
     }
 }
@@ -231,14 +240,16 @@ fn move_form(cluster: &ClusterBody) -> Markup {
     html! {
         form.controls method="post" action=(Url::of("/cluster/move")) {
             label {
-                "Group" select name="group" translate="no" {
-                    @for one in &cluster.groups { option { (one.group) } }
+                "Part" select name="group" {
+                    @for one in &cluster.groups {
+                        option value=(one.group) { (words::part(&one.group)) }
+                    }
                 }
             }
             label {
                 "New leader"
                 select name="node" {
-                    @for one in voters { option value=(one.node) { "Node " (one.node) } }
+                    @for one in voters { option value=(one.node) { "Server " (one.node) } }
                 }
             }
             button { "Move" }
