@@ -42,7 +42,8 @@ pub use measures::{About, BadExperience, Emotion, Measures, Points, Reason, Scor
 pub use moment::Moment;
 pub use number::Number;
 pub use population::{
-    By, Contribution, Figure, Interval, Measure, Outcome, Question, Selection, Share, Sum, Witness,
+    By, Contribution, Figure, Interval, Measure, Outcome, Outline, Question, Selection, Share, Sum,
+    Witness,
 };
 pub use settings::Settings;
 pub use stock::{Stock, stock};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use acquaint_cx::{
-    By, Contribution, Customer, Definitions, Measure, Moment, Number, Question, Selection, Sum,
-    stock,
+    By, Contribution, Customer, Definitions, Measure, Moment, Number, Outline, Question, Selection,
+    Sum, stock,
 };
 use acquaint_profile::{Flags, Interaction, Timestamp, Trust, Value};
 use rand::prelude::*;
@@ -130,6 +130,31 @@ fn every_figure_leads_to_its_customers_in_any_order() {
             }
         }
     }
+}
+
+#[test]
+fn an_outline_passes_over_only_customers_who_change_no_figure() {
+    let (definitions, now) = (definitions(), Timestamp(NOW));
+    let mut passed_over = 0;
+    for seed in 0..SEEDS {
+        let mut sent = messages(&mut StdRng::seed_from_u64(seed));
+        sent.truncate(1 << (seed % 7));
+        let own = [with_customer(&sent, &definitions, |one| one.at(now).contribution())];
+        let outline = Outline::of(&own[0]);
+        for days in [0, 3, 19, 500] {
+            let from = Timestamp(NOW - days * DAY).day();
+            for by in [None, Some(By::Week), Some(By::Stage)] {
+                let all = Measure::all().map(|one| Question::new(one, from, now.day(), now));
+                let all = all.map(|question| Question { by, ..question });
+                for question in all.filter(|question| !outline.matters_to(question)) {
+                    let of_nobody = ask(&[], question.clone());
+                    assert_eq!(ask(&own, question.clone()), of_nobody, "{seed}: {question:?}");
+                    passed_over += 1;
+                }
+            }
+        }
+    }
+    assert!(passed_over > 100 * SEEDS, "{passed_over}");
 }
 
 #[test]

@@ -93,8 +93,7 @@ impl Segments {
             )?;
             let mut latest = BTreeSet::new();
             population.for_each(None, |id, encoded| {
-                let day =
-                    encoded.contribution()?.last_complaint().filter(|day| day >= days.start());
+                let day = encoded.outline().last_complaint().filter(|day| day >= days.start());
                 latest.extend(day.map(|day| (days.contains(&day), day, id)));
                 if latest.len() > COMPLAINERS_MAX {
                     latest.pop_first();

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `h` | [`Head`] |
 //! | `w` workspace | [`WorkspaceProgress`] |
-//! | `c` workspace, profile id | [`CustomerRow`], then its [`Contribution`] |
+//! | `c` workspace, profile id | [`CustomerRow`], its [`Contribution`], and the [`Outline`] |
 //! | `t` workspace, time, profile id | nothing: a timer |
 //! | `d` workspace, profile id | a customer who waits for the next turn of the workspace |
 //! | `q` workspace, time, profile id | nothing: the place of such a customer in the backlog |
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use acquaint_api::experience::EvaluationBound;
-use acquaint_cx::Contribution;
+use acquaint_cx::{Contribution, Outline};
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::{IdentifierId, KeyId};
@@ -31,7 +31,7 @@ use crate::postponed::Postponed;
 use crate::queues::{QueueSizes, Queued};
 
 /// The version of these rows and of their meaning. With another one, they are built again.
-pub(crate) const FORMAT: u32 = 5;
+pub(crate) const FORMAT: u32 = 6;
 pub(crate) const HEAD: &[u8] = b"h";
 
 /// A key with its new value, or with none to delete it.
@@ -48,7 +48,7 @@ pub(crate) enum Timeline {
 /// The data that the rows were derived from.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Head {
-    /// The format, the cluster and its generation.
+    /// The format, the measures, the cluster and its generation.
     pub(crate) origin: String,
     pub(crate) cursor: FeedCursor,
 }
@@ -192,11 +192,11 @@ impl CustomerRow {
 
 /// The value of a customer. Most reads need only one of its parts.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-pub(crate) struct Encoded<'a>(&'a [u8], &'a [u8]);
+pub(crate) struct Encoded<'a>(&'a [u8], &'a [u8], Outline);
 
 impl<'a> Encoded<'a> {
     pub(crate) fn write(row: &CustomerRow, contribution: &Contribution) -> Result<Vec<u8>, Error> {
-        encode(&Encoded(&encode(row)?, &encode(contribution)?))
+        encode(&Encoded(&encode(row)?, &encode(contribution)?, Outline::of(contribution)))
     }
 
     fn read(bytes: &'a [u8]) -> Result<Self, Error> {
@@ -210,6 +210,10 @@ impl<'a> Encoded<'a> {
 
     pub(crate) fn contribution(self) -> Result<Contribution, Error> {
         decode(self.1)
+    }
+
+    pub(crate) fn outline(&self) -> &Outline {
+        &self.2
     }
 }
 

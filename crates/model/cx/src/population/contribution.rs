@@ -26,7 +26,7 @@ pub struct Contribution {
     names: Vec<String>,
     /// In the order of their days. Answers and stages are also in the order of time.
     pub(super) marks: Vec<Mark>,
-    last_complaint: Option<Day>,
+    pub(super) last_complaint: Option<Day>,
     pub(super) truncated: bool,
     /// Whether the customer has only ids of browsers and devices.
     pub(super) is_anonymous: bool,
@@ -122,17 +122,6 @@ impl Contribution {
     pub fn order_days(&self) -> Vec<Day> {
         let orders = self.marks.iter().filter(|mark| matches!(mark.fact, Fact::Order { .. }));
         Vec::from_iter(BTreeSet::from_iter(orders.map(|mark| mark.day)))
-    }
-
-    /// The day of the last negative answer with a text.
-    pub fn last_complaint(&self) -> Option<Day> {
-        self.last_complaint
-    }
-
-    /// The approximate size in memory.
-    pub fn size_bytes(&self) -> usize {
-        let names = self.names.iter().map(|name| size_of::<String>() + name.len());
-        size_of::<Self>() + size_of_val(self.marks.as_slice()) + names.sum::<usize>()
     }
 
     pub(super) fn name(&self, label: Label) -> Option<&str> {

@@ -206,6 +206,13 @@ impl Measure {
         Survey::ALL.into_iter().find(|survey| self.name().starts_with(survey.name()))
     }
 
+    /// Its place in a set of measures.
+    #[inline]
+    pub(super) fn bit(self) -> u64 {
+        const { assert!(MEASURES.len() <= u64::BITS as usize) };
+        1 << self.0
+    }
+
     pub(super) fn basis(self) -> Basis {
         MEASURES[self.0].2
     }

@@ -9,6 +9,7 @@
 mod contribution;
 mod interval;
 mod measure;
+mod outline;
 mod question;
 mod selection;
 mod share;
@@ -18,6 +19,7 @@ mod witness;
 pub use contribution::Contribution;
 pub use interval::Interval;
 pub use measure::Measure;
+pub use outline::Outline;
 pub use question::{By, Question};
 pub use selection::Selection;
 pub use share::Share;

@@ -184,7 +184,8 @@ impl Question {
     }
 
     /// Whether each day, week or month stands for the period of the same length that ends with it.
-    fn is_rolling(&self, by: Option<By>) -> bool {
+    #[inline]
+    pub(super) fn is_rolling(&self, by: Option<By>) -> bool {
         let basis = self.measure.basis();
         matches!(by, Some(By::Day | By::Week | By::Month))
             && (basis == Basis::Standing

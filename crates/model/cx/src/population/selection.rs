@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 use super::measure::{Basis, Term};
 use super::question::Unit;
 use crate::settings::{Survey, Tone};
-use crate::{By, Condition, Contribution, Invalid, Question, Zone};
+use crate::{By, Condition, Contribution, Invalid, Outline, Question, Zone};
 
 /// The customers of a question, or of one of its groups or classes.
 #[derive(Debug, Clone)]
@@ -35,6 +35,11 @@ impl Question {
 }
 
 impl Selection {
+    /// Whether a customer with this outline can be selected.
+    pub fn can_include(&self, outline: &Outline) -> bool {
+        outline.matters_to(&self.question)
+    }
+
     /// Whether a customer is selected.
     pub fn includes(&self, own: &Contribution) -> bool {
         !self.terms(own).is_empty()

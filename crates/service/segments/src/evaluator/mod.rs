@@ -14,6 +14,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_access::now;
+use acquaint_cx::Measure;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_follower::{ChangedProfile, Companion, Followed, Follower, with_niceness};
@@ -179,7 +180,9 @@ fn step(
 
 fn origin(segments: &Segments) -> String {
     let row = segments.local.row();
-    format!("{FORMAT} {:?} {}", row.cluster, row.generation)
+    // The outline of a customer refers to the measures by their order.
+    let measures = Vec::from_iter(Measure::all().map(Measure::name)).join(",");
+    format!("{FORMAT} {measures} {:?} {}", row.cluster, row.generation)
 }
 
 impl State {

@@ -78,7 +78,9 @@ impl Segments {
             let (mut ids, mut total) = (Vec::new(), 0);
             if let Some(selection) = population.select(&question, &query)? {
                 population.for_each(None, |id, encoded| {
-                    if selection.includes(&encoded.contribution()?) {
+                    if selection.can_include(encoded.outline())
+                        && selection.includes(&encoded.contribution()?)
+                    {
                         total += 1;
                         ids.extend((Some(id) > after && ids.len() <= limit).then_some(id));
                     }
@@ -199,8 +201,12 @@ impl Population<'_> {
         let sums = questions.iter().cloned().map(Sum::new).collect::<Result<Vec<_>, _>>();
         let mut sums = sums.map_err(invalid)?;
         self.for_each(None, |_, encoded| {
-            let contribution = encoded.contribution()?;
-            sums.iter_mut().for_each(|sum| sum.add(&contribution));
+            let all = questions.iter().zip(&mut sums);
+            let mut affected = all.filter(|(one, _)| encoded.outline().matters_to(one)).peekable();
+            if affected.peek().is_some() {
+                let contribution = encoded.contribution()?;
+                affected.for_each(|(_, sum)| sum.add(&contribution));
+            }
             Ok(true)
         })?;
         Ok(sums)

@@ -107,7 +107,9 @@ impl Segments {
             page.when = population.condition(&selection, question.by, &query);
             let mut first = BTreeMap::new();
             population.for_each(None, |id, encoded| {
-                if let Some(share) = selection.share(&encoded.contribution()?) {
+                if selection.can_include(encoded.outline())
+                    && let Some(share) = selection.share(&encoded.contribution()?)
+                {
                     page.total += 1;
                     let rank = Rank { key: order.key(&share), id };
                     first.extend((Some(rank) > after).then_some((rank, share)));

@@ -1,0 +1,58 @@
+//! The outline of a contribution: a few bytes that tell which questions need not read it.
+
+use acquaint_profile::{Day, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use super::contribution::Fact;
+use super::measure::Basis;
+use crate::{Contribution, Measure, Question};
+
+/// The measures in which a customer has a part, and until when.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outline {
+    /// One bit for each of [`Measure::all`].
+    measures: u64,
+    last_fact: Option<Day>,
+    last_complaint: Option<Day>,
+    truncated: bool,
+}
+
+impl Outline {
+    /// The outline of a contribution.
+    pub fn of(own: &Contribution) -> Self {
+        let measures = Measure::all().filter(|measure| has_part(own, *measure));
+        Self {
+            measures: measures.map(Measure::bit).sum(),
+            last_fact: own.marks.last().map(|mark| mark.day),
+            last_complaint: own.last_complaint,
+            truncated: own.truncated,
+        }
+    }
+
+    /// The day of the last negative answer with a text.
+    pub fn last_complaint(&self) -> Option<Day> {
+        self.last_complaint
+    }
+
+    /// Whether the customer can change the answer to a question.
+    #[inline]
+    pub fn matters_to(&self, question: &Question) -> bool {
+        // In both cases, a customer without a term can mark the answer as truncated.
+        if self.truncated || question.is_rolling(question.by) {
+            return true;
+        }
+        let measure = question.measure;
+        let looks_back = || measure.needs_period() || measure.basis() == Basis::Standing;
+        self.measures & measure.bit() != 0
+            && (self.last_fact >= Some(question.from) || looks_back())
+    }
+}
+
+fn has_part(own: &Contribution, measure: Measure) -> bool {
+    own.marks.iter().any(|mark| match mark.fact {
+        Fact::Unscaled(survey) => measure.survey() == Some(survey),
+        Fact::Stage { .. } if measure.basis() == Basis::Standing => true,
+        // Time changes the value of a term, and not whether there is one.
+        fact => measure.term(fact.at(Timestamp::MIN)).is_some(),
+    })
+}
