@@ -20,7 +20,8 @@ use maud::{Markup, html};
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
-    Url, card, counted, day, empty, heading, members, number, options, problem, spaced, table, text,
+    Url, card, counted, day, empty, heading, members, name_text, number, options, problem, table,
+    terms, text,
 };
 
 const TRENDS: [&str; 4] = ["nps", "revenue", "csat", "ces"];
@@ -112,7 +113,7 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
 
 fn controls(segments: &[SegmentBody], fields: &Fields) -> Markup {
     let enabled = segments.iter().filter(|one| one.state != SegmentState::Disabled);
-    let labelled = Vec::from_iter(enabled.map(|one| (&*one.name, one.name.replace('_', " "))));
+    let labelled = Vec::from_iter(enabled.map(|one| (&*one.name, name_text(&one.name))));
     let choices = labelled.iter().map(|(name, label)| (*name, label.as_str()));
     let choices = [("", "All customers")].into_iter().chain(choices);
     html! {
@@ -193,7 +194,9 @@ fn touchpoints(journey: &JourneyBody, fields: &Fields) -> Markup {
     let rows = html! {
         @for one in journey.touchpoints.iter().take(TOUCHPOINTS_MAX) {
             tr {
-                th scope="row" { (spaced(&one.name)) @if one.moment_of_truth { "\u{a0}★" } }
+                th scope="row" {
+                    (text(&terms::channel(&one.name))) @if one.moment_of_truth { "\u{a0}★" }
+                }
                 @for (name, _) in COLUMNS {
                     td {
                         @if let Some(group) = one.measures.get(name) {
@@ -223,7 +226,7 @@ fn touchpoints(journey: &JourneyBody, fields: &Fields) -> Markup {
     let content = html! {
         (table("Touchpoints", &headings, rows))
         small.facts {
-            span { "★ is a moment of truth" }
+            span { "★ marks a touchpoint that your company counts as decisive" }
             span { "The impression of a case is from -1 to +1" }
             span { a href=(url("friction")) { "All touchpoints" } }
             span {
@@ -253,7 +256,9 @@ fn comments(said: &CommentsBody) -> Markup {
                             }
                             @if let Some(score) = &one.score { " " (score) }
                         }
-                        span.quiet { " " (spaced(&one.touchpoint)) ", " (day(&one.time)) }
+                        span.quiet {
+                            " " (text(&terms::channel(&one.touchpoint))) ", " (day(&one.time))
+                        }
                     }
                     q { (text(&one.text)) }
                 } }

@@ -5,7 +5,7 @@ use jiff::civil::Date;
 use serde_json::Number;
 
 use self::Better::{Higher, Lower, Neither};
-use crate::view::{counted, number};
+use crate::view::{counted, number, terms};
 
 /// The code of amounts that were sent without a currency.
 const NO_CURRENCY: &str = "XXX";
@@ -183,6 +183,8 @@ pub(super) fn group(measure: &str, by: &str, key: &str) -> String {
         "week" => dated(key, "week of %-d %b %Y"),
         "month" => dated(&format!("{key}-01"), "%B %Y"),
         "class" | "cause" => class(measure, key),
+        // Without a declared one, the touchpoint of an event can be its channel.
+        "channel" | "touchpoint" => terms::channel(key),
         "stage" => key.replace('>', " → ").replace('_', " "),
         _ => key.replace('_', " "),
     }

@@ -4,7 +4,7 @@ use acquaint_context::condition_text;
 use serde_json::Value;
 
 use super::{Aspect, Family, Line, Operand, Row, Type, UNITS, length_parts, measures};
-use crate::view::{counted, name_text, time_text};
+use crate::view::{counted, name_text, terms, time_text};
 
 /// The values of a list that a sentence names. It counts the others.
 const LISTED_MAX: usize = 10;
@@ -97,7 +97,7 @@ impl Row {
             "did_not" => format!("who did not do “{subject}”"),
             "first_did" => format!("who first did “{subject}”"),
             "last_did" => format!("who last did “{subject}”"),
-            "channel" => format!("who visited by {name}"),
+            "channel" => format!("who visited by {}", terms::channel(subject)),
             "emotion" => format!("who showed the emotion “{subject}”"),
             "measure" => format!("whose {}", measures::label(subject).unwrap_or(&name)),
             "preference" => format!("whose preference on {name}"),
@@ -162,7 +162,7 @@ impl Line {
             }
             Aspect::Scope => format!(" for {operand}"),
             Aspect::Currency => format!(" in {first}"),
-            Aspect::Channel => format!(" by {}", name_text(first)),
+            Aspect::Channel => format!(" by {}", terms::channel(first)),
             Aspect::Within if first == "1d" => " today".to_owned(),
             Aspect::Within => format!(" in the last {}", operand.trim_start_matches("1 ")),
             Aspect::Between => format!(" between {operand} ago"),

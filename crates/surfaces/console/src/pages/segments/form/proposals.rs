@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::pages::segments::Outcome;
 use crate::pages::segments::draft::{Type, typed, words};
-use crate::view::{card, counted, empty, members, number, text};
+use crate::view::{card, counted, empty, members, number, terms, text};
 
 /// The events, and the traits, that have a button.
 const BUTTONS_MAX: usize = 8;
@@ -59,20 +59,19 @@ fn customers(catalog: &CatalogBody, count: u64) -> String {
 
 fn lists(catalog: &CatalogBody, segments: &[SegmentBody]) -> Markup {
     let mut lists = BTreeMap::<String, Vec<Markup>>::new();
-    let mut add = |id, value: &Value, expected, customers: String| {
+    let mut add = |id, value: &Value, expected, note: String| {
         let value = typed(value, expected);
         // Some browsers show only the label.
-        let label = format!("{} ({customers})", clean(&value, LABEL_CHARS_MAX));
+        let label = format!("{} ({note})", clean(&value, LABEL_CHARS_MAX));
         lists.entry(id).or_default().push(html! { option value=(value) label=(label) {} });
     };
     for one in &catalog.names {
         let (event, name) = (one.event.as_deref().unwrap_or_default(), one.name.as_str());
-        add(
-            names_id(&one.kind, event),
-            &name.into(),
-            Type::Text,
-            customers(catalog, one.customers),
-        );
+        let mut note = customers(catalog, one.customers);
+        if one.kind == "channel" && terms::channel(name) != name {
+            note = format!("{}, {note}", clean(&terms::channel(name), LABEL_CHARS_MAX));
+        }
+        add(names_id(&one.kind, event), &name.into(), Type::Text, note);
         for held in &one.values {
             let id = values_id(&one.kind, event, name);
             add(id, &held.value, Type::Any, customers(catalog, held.customers));
