@@ -64,7 +64,7 @@ pub const ANSWERS_BYTES_MAX: u64 = 64 << 20;
 /// The write buffers of a node's store.
 const WRITE_BUFFERS_BYTES: u64 = 256 << 20;
 /// The default memory of the search index and of the measures.
-pub const DERIVED_MEMORY_BYTES: u64 = (64 + 32) << 20;
+pub const DERIVED_MEMORY_BYTES: u64 = (64 + 80) << 20;
 /// All caches and buffers of a node without search and measures, and of one with them.
 pub(crate) const CORE_MEMORY_BYTES: u64 = CACHE_BYTES + ANSWERS_BYTES_MAX + WRITE_BUFFERS_BYTES;
 pub(crate) const MEMORY_BYTES: u64 = CORE_MEMORY_BYTES + DERIVED_MEMORY_BYTES;

@@ -23,7 +23,7 @@ impl Default for ExperienceConfig {
     fn default() -> Self {
         Self {
             enabled: true,
-            memory_bytes_max: 32 << 20,
+            memory_bytes_max: 80 << 20,
             history_seconds: 3_600,
             gauged_segments: Vec::new(),
         }

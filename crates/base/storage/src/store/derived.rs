@@ -15,6 +15,8 @@ use crate::{Error, FileScrub, ScrubStep};
 const OPEN_FILES_MAX: i32 = 32;
 /// Each changed customer decompresses a block for one row.
 const BLOCK_BYTES: usize = 4 << 10;
+/// Each of the two write buffers. Further memory helps more in the cache, for reads of all rows.
+const WRITE_BUFFER_BYTES_MAX: usize = 8 << 20;
 
 /// A sorted map of bytes on disk.
 pub struct DerivedStore {
@@ -33,12 +35,13 @@ impl DerivedStore {
     /// Opens or creates a store. Its cache and its write buffers share the memory.
     pub fn open(path: &Path, memory_bytes_max: usize) -> Result<Self, Error> {
         let open = OpenDatabase::count();
-        let mut table = table_options(&Cache::new_lru_cache(memory_bytes_max / 2));
+        let buffer_bytes = WRITE_BUFFER_BYTES_MAX.min(memory_bytes_max / 4);
+        let mut table = table_options(&Cache::new_lru_cache(memory_bytes_max - 2 * buffer_bytes));
         table.set_block_size(BLOCK_BYTES);
         table.set_bloom_filter(10.0, false);
         let mut options = database_options();
         options.set_block_based_table_factory(&table);
-        options.set_write_buffer_size(memory_bytes_max / 4);
+        options.set_write_buffer_size(buffer_bytes);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_max_open_files(OPEN_FILES_MAX);
         // Only a named family has a handle, which the scrub needs.
