@@ -311,7 +311,11 @@ impl Evaluation<'_> {
         for view in page {
             self.progress.scan = Some(Scan::Profiles(Some(view.root)));
             if self.context.is_customer(&view)? {
-                self.evaluate(view.canonical, Some(&Customer::new(view)))?;
+                let old = self.rows.customer(view.canonical)?;
+                // The feed keeps a row current that was written since the scan began.
+                if old.as_ref().is_none_or(|row| row.edition != self.progress.edition) {
+                    self.replace(view.canonical, old, Some(&Customer::new(view)))?;
+                }
             }
             if self.is_late() {
                 break;

@@ -69,3 +69,24 @@ async fn a_series_of_clicks_is_evaluated_when_somebody_asks_also_after_a_restart
         shop.node.shutdown().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_scan_passes_over_the_customers_that_the_feed_has_brought() {
+    let shop = Shop::new().await;
+    shop.send(&[identify("ada", json!({}))]).await;
+    let shop =
+        shop.restart(|rows| std::fs::rename(&rows, rows.with_extension("old")).unwrap()).await;
+    let of_bern = |number| identify(&format!("u-{number}"), json!({"city": "Bern"}));
+    shop.send(&Vec::from_iter((0..400).map(of_bern))).await;
+    shop.put("bern", json!({"when": {"trait": "city", "is": "Bern"}})).await.unwrap();
+
+    // With its old rows, the evaluator meets the messages and the definition in one step.
+    let go_back = |rows: std::path::PathBuf| {
+        std::fs::remove_dir_all(&rows).unwrap();
+        std::fs::rename(rows.with_extension("old"), rows).unwrap();
+    };
+    let shop = shop.restart(go_back).await;
+    assert_eq!(shop.members("bern").await.len(), 400);
+    assert_eq!(counter(&shop.node, "acquaint_segments_evaluations_total"), 401);
+    shop.node.shutdown().await;
+}
