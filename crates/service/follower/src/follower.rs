@@ -79,6 +79,13 @@ pub struct FeedPart {
     pub more: bool,
 }
 
+impl FeedPart {
+    /// The number of profiles that it would not report, because earlier parts have.
+    pub fn reported_before(&self) -> usize {
+        self.workspaces.values().map(|changes| changes.reported.lock().profiles.len()).sum()
+    }
+}
+
 /// The changes of a workspace.
 #[derive(Debug, Default)]
 pub struct WorkspaceChanges {

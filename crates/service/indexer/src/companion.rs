@@ -34,9 +34,11 @@ struct Part<'a> {
 
 impl Companion for Search {
     fn join(&self, from: &FeedCursor, part: &FeedPart) -> Option<Box<dyn SharedPart + '_>> {
+        let reported = part.reported_before();
         let mut handover = self.handover.lock();
         // The indexer scans such a workspace by itself.
-        if part.workspaces.values().any(|changes| changes.all) {
+        let needs_scan = part.workspaces.values().any(|changes| changes.all);
+        if needs_scan || handover.is_too_late(reported) {
             handover.leave();
             self.handed.notify_one();
             return None;

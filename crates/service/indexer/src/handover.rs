@@ -9,7 +9,7 @@
 //! - It is closed while the indexer reads, and a part from before is refused. Documents therefore
 //!   reach the index in the order of their views.
 //! - The indexer waits for the other reader whenever the next part of that one continues the index,
-//!   so the two join again after any separation.
+//!   so the two join again after any separation, at the latest at the end of a backlog.
 //! - It does not wait for a reader that is silent or costly, so segments cannot hold up the search.
 
 use std::collections::BTreeMap;
@@ -24,6 +24,8 @@ const PATIENCE: Duration = Duration::from_millis(600);
 /// Its longest silence within a part or a backlog. With its low priority, it can pause for seconds
 /// on a saturated node.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
+/// The profiles that it may have to read a second time because the indexer joins.
+const REPEATED_MAX: usize = 16_384;
 
 /// The state between the two readers.
 #[derive(Default)]
@@ -92,6 +94,11 @@ impl Handover {
 
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
+    }
+
+    /// Whether joining a reader that has this many profiles of its backlog would repeat too much.
+    pub(crate) fn is_too_late(&self, reported: usize) -> bool {
+        !self.is_shared && reported > REPEATED_MAX
     }
 
     /// Begins the part between two cursors. It is shared if it continues the index.
@@ -234,6 +241,14 @@ mod tests {
             handover.begin(&at(0), at(9), now);
             assert_eq!(matches!(handover.next_task(now, true, now), Task::Read), is_costly);
         }
+    }
+
+    #[test]
+    fn a_long_backlog_stays_shared_but_is_not_joined() {
+        let mut handover = open_at(0);
+        assert!(!handover.is_too_late(REPEATED_MAX) && handover.is_too_late(REPEATED_MAX + 1));
+        handover.begin(&at(0), at(5), Instant::now());
+        assert!(!handover.is_too_late(REPEATED_MAX + 1));
     }
 
     #[test]
