@@ -2,10 +2,8 @@
 
 #![allow(clippy::unwrap_used)]
 
-use acquaint_testing::{Server, ServerOptions};
+use acquaint_testing::{Server, ServerOptions, repository};
 use serde_json::{Value, json};
-
-const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/imports");
 
 fn import(server: &Server, file: &str, flags: &[&str]) -> Value {
     let mut command = server.command();
@@ -35,7 +33,7 @@ async fn consents(server: &Server, name: &str) -> Value {
 #[tokio::test]
 async fn exports_of_other_systems_import_as_they_are_saved() {
     let server = Server::start(&ServerOptions::default()).await;
-    for entry in std::fs::read_dir(SAMPLES).unwrap() {
+    for entry in std::fs::read_dir(repository().join("tests/imports")).unwrap() {
         let file = entry.unwrap().path().display().to_string();
         let first = import(&server, &file, &["--auto"]);
         let printed = first["arguments"].as_array().unwrap();

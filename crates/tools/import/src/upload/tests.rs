@@ -49,7 +49,8 @@ fn files_without_a_bound_are_refused() {
 #[test]
 fn no_question_warning_or_column_names_a_flag_or_a_target() {
     let internal = regex::Regex::new(r"--[a-z]|[a-z][._][a-z<]|[a-z][A-Z]|\bmap ").unwrap();
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/imports");
+    // Relative to the crate at run time, because clones can share this program.
+    let folder = "../../../tests/imports";
     let files = std::fs::read_dir(folder).unwrap().map(|entry| {
         let path = entry.unwrap().path();
         upload(&path.to_string_lossy(), std::fs::read(&path).unwrap())
