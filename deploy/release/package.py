@@ -24,7 +24,8 @@ from dependencies import ROOT, output
 SYSTEM_LIBRARY = re.compile(r"(lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+)|ld-linux[\w-]*)\.so")
 SHIPPED = [
     "LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "config", "docs", "deploy/systemd",
-    "deploy/grafana", "deploy/prometheus",
+    "deploy/grafana", "deploy/prometheus", "deploy/helm/acquaint/values.yaml",
+    "crates/client/python/README.md", "crates/client/typescript/README.md",
 ]
 
 
@@ -91,6 +92,7 @@ def copy(source, target):
     if source.is_dir():
         shutil.copytree(source, target, ignore=shutil.ignore_patterns("*.py", "__pycache__"))
     else:
+        target.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(source, target)
 
 

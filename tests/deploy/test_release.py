@@ -40,6 +40,7 @@ class Release(unittest.TestCase):
             run("tar", "-xf", archive, cwd=self.work)
         program = self.work / release.name / "acquaint"
         self.assertEqual(run(program), f"acquaint {VERSION}\n")
+        self.assertTrue((program.parent / "crates/client/python/README.md").is_file())
         self.assertNotRegex(run("readelf", "--section-headers", program), r"\.symtab|\.debug_")
         address = run("nm", f"{program}.debug").partition(" T main")[0].split()[-1]
         self.assertIn("<stdin>:2", run("addr2line", "--exe", program, address))
