@@ -201,6 +201,100 @@ fn a_write_ahead_log_that_a_crash_tore_keeps_what_is_whole() {
     }
 }
 
+const SECTOR_BYTES: usize = 512;
+
+/// The files after a power failure in a flush of a synced row, and that row. The manifest has zeros
+/// from the first sector that begins in the records of this flush.
+fn store_with_torn_manifest(earlier_flushes: u64) -> (tempfile::TempDir, PathBuf, WatermarkRow) {
+    let running = tempfile::tempdir().unwrap();
+    let store = Store::open(&StoreOptions::new(running.path())).unwrap();
+    // A fourth table would start a compaction, which changes files during the copy.
+    for index in 1..=3 {
+        let crashed = tempfile::tempdir().unwrap();
+        let copy = || {
+            fs::create_dir_all(crashed.path().join("db")).unwrap();
+            for file in fs::read_dir(running.path().join("db")).unwrap().map(Result::unwrap) {
+                // RocksDB deletes obsolete files meanwhile.
+                let _ = fs::copy(file.path(), crashed.path().join("db").join(file.file_name()));
+            }
+        };
+        put(&store, index).unwrap();
+        store.sync_log().unwrap();
+        copy();
+        let manifest = db_file(crashed.path(), |name| name.starts_with("MANIFEST"));
+        let torn_at = (fs::read(&manifest).unwrap().len() + 1).next_multiple_of(SECTOR_BYTES);
+        store.flush().unwrap();
+        copy();
+        let mut bytes = fs::read(&manifest).unwrap();
+        if index > earlier_flushes && torn_at < bytes.len() {
+            bytes[torn_at..].fill(0);
+            fs::write(&manifest, bytes).unwrap();
+            return (crashed, manifest, watermark(index));
+        }
+    }
+    panic!("no flush has reached the next sector");
+}
+
+#[test]
+fn a_manifest_that_a_power_failure_tore_loses_no_row() {
+    let mut refused_readers = 0;
+    for earlier_flushes in 0..2 {
+        let (dir, manifest, row) = store_with_torn_manifest(earlier_flushes);
+        let torn = fs::read(&manifest).unwrap();
+        if let Err(error) = Store::open(&StoreOptions::new(dir.path()).read_only()) {
+            assert!(error.to_string().contains("start the node once"), "{error}");
+            refused_readers += 1;
+        }
+        assert_eq!(fs::read(&manifest).unwrap(), torn);
+        for _ in 0..2 {
+            let store = Store::open(&StoreOptions::new(dir.path())).unwrap();
+            assert_eq!(store.view().get(&key()).unwrap().as_ref(), Some(&row));
+        }
+    }
+    assert!(refused_readers > 0, "no record was torn");
+}
+
+/// The checksum of a record in a log of RocksDB: CRC-32C, rotated and with an offset.
+fn record_checksum(bytes: &[u8]) -> u32 {
+    let shift = |crc: u32, _| (crc >> 1) ^ ((crc & 1) * 0x82f6_3b78);
+    let crc = !bytes.iter().fold(!0, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), shift));
+    crc.rotate_right(15).wrapping_add(0xa282_ead8)
+}
+
+#[test]
+fn a_manifest_that_is_torn_between_two_fragments_loses_no_row() {
+    const BLOCK_BYTES: usize = 32 << 10;
+    const HEADER_BYTES: usize = 7;
+    const FIRST_FRAGMENT: u8 = 2;
+
+    let dir = closed_store();
+    let manifest = db_file(dir.path(), |name| name.starts_with("MANIFEST"));
+    let mut bytes = fs::read(&manifest).unwrap();
+    let length = BLOCK_BYTES - bytes.len() - HEADER_BYTES;
+    let fragment = [vec![FIRST_FRAGMENT], vec![1; length]].concat();
+    bytes.extend(record_checksum(&fragment).to_le_bytes());
+    bytes.extend(u16::try_from(length).unwrap().to_le_bytes());
+    bytes.extend(fragment);
+    bytes.extend([0; 100]);
+    fs::write(&manifest, bytes).unwrap();
+
+    let refused = Store::open(&StoreOptions::new(dir.path()).read_only()).err().unwrap();
+    assert!(refused.to_string().contains("start the node once"), "{refused}");
+    let store = Store::open(&StoreOptions::new(dir.path())).unwrap();
+    assert_eq!(store.view().get(&key()).unwrap(), Some(watermark(1)));
+}
+
+#[test]
+fn a_torn_manifest_with_earlier_damage_is_refused_and_stays_as_it_is() {
+    let (dir, manifest, _) = store_with_torn_manifest(0);
+    let mut bytes = fs::read(&manifest).unwrap();
+    bytes[10] ^= 0x55;
+    fs::write(&manifest, &bytes).unwrap();
+    let error = open_error(dir.path());
+    assert!(matches!(error, Error::Corrupt { .. }), "{error}");
+    assert_eq!(fs::read(&manifest).unwrap(), bytes);
+}
+
 #[test]
 fn another_database_is_not_touched() {
     let dir = tempfile::tempdir().unwrap();

@@ -34,6 +34,7 @@ pub(crate) mod row_cache;
 pub(crate) mod scrub;
 mod shrink;
 mod statistics;
+mod torn_manifest;
 mod upgrade;
 mod view;
 mod wal_sync_marker;
@@ -72,6 +73,7 @@ use self::{
     open_databases::OpenDatabase,
     replacement::Replacements,
     row_cache::RowCache,
+    torn_manifest::TornManifest,
     wal_sync_marker::WalSyncMarker,
     writes::Writes,
 };
@@ -144,7 +146,7 @@ impl Store {
         database.set_max_open_files(i32::try_from(options.open_files_max).unwrap_or(i32::MAX));
         database.enable_statistics();
         database.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
-        let db = open_db(options, &database, &cache)?;
+        let db = recover_db(options, &database, &cache)?;
         let sync_marker = match options.read_only {
             true => None,
             false => Some(WalSyncMarker::open(path)?),
@@ -448,6 +450,16 @@ impl Store {
             None => Ok(()),
         }
     }
+}
+
+/// Opens the database, also after a power failure has torn its manifest.
+fn recover_db(options: &StoreOptions, database: &Options, cache: &Cache) -> Result<DB, Error> {
+    let open = || open_db(options, database, cache);
+    open().or_else(|error| match TornManifest::behind(&error, &options.path.join("db")) {
+        Some(torn) if options.read_only => Err(torn.into_error()),
+        Some(torn) => torn.recover(open),
+        None => Err(error),
+    })
 }
 
 fn open_db(options: &StoreOptions, database: &Options, cache: &Cache) -> Result<DB, Error> {
