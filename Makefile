@@ -115,6 +115,10 @@ test: ## Run what CI runs: checks of text, build, lints, tests
 test-all: ## Also run the long tests
 	@sh tests/run.sh all
 
+.PHONY: test-long
+test-long: #- Run only the long tests, which `test-all` adds to `test`
+	@sh tests/run.sh long
+
 .PHONY: deny
 deny: #- Check licences, banned crates and sources of the dependencies (installs cargo-deny)
 	@$(CARGO) deny --version >/dev/null 2>&1 || $(CARGO) install --locked cargo-deny

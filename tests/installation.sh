@@ -1,13 +1,14 @@
 #!/bin/sh
-# Installs the latest commit with `cargo install --git`, packages this program with `make release`,
-# and runs both outside the checkout. It takes one fully optimised build, with RocksDB.
+# Installs the latest commit with `cargo install --git`, packages a fully optimised program with
+# `make release`, and runs the demo of both outside the checkout.
 #
-#   sh tests/installation.sh [PROGRAM]    with a built program, it tries only the archive
+#   sh tests/installation.sh            packages the installed program
+#   sh tests/installation.sh PROGRAM    packages this one, and installs without optimisation
 set -eu
 
 root="$(cd "$(dirname "$0")/.." && pwd)"
 program="${1:+$(realpath "$1")}"
-if [ "$(uname)" != Linux ] || { [ -z "$program" ] && [ ! -e "$root/.git" ]; }; then
+if [ "$(uname)" != Linux ] || [ ! -e "$root/.git" ]; then
     echo "installation: needs Linux and a clone" | tee -a "${ACQUAINT_TEST_SKIPS_FILE:-/dev/null}"
     exit 0
 fi
@@ -23,18 +24,19 @@ demo() {
     echo "installation: $1 shows a profile"
 }
 
-if [ -z "$program" ]; then
-    # Cargo cannot fetch from a shallow clone, so the commit gets a repository of its own.
-    git init --quiet source
-    git -C "$root" archive HEAD | tar -x -C source
-    git -C source add --force .
-    git -C source -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign -m test
-    # RocksDB must compile and link. Optimising it would double its time, and test nothing of ours.
-    CXXFLAGS="${CXXFLAGS:-} -O0" "${CARGO:-cargo}" install --locked --git "file://$work/source" acquaint-cli --root "$work" \
-        --target-dir "${CARGO_TARGET_DIR:-$work}/installed"
-    program="$work/bin/acquaint"
-    demo "$program"
+# Cargo cannot fetch from a shallow clone, so the commit gets a repository of its own.
+git init --quiet source
+git -C "$root" archive HEAD | tar -x -C source
+git -C source add --force .
+git -C source -c user.name=test -c user.email=test@example.com commit --quiet --no-gpg-sign -m test
+if [ -n "$program" ]; then
+    export CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_DEBUG=false
 fi
+# RocksDB must compile and link. Optimising it would double its time, and test nothing of ours.
+CXXFLAGS="${CXXFLAGS:-} -O0" "${CARGO:-cargo}" install --locked --git "file://$work/source" acquaint-cli --root "$work" \
+    --target-dir "${CARGO_TARGET_DIR:-$work}/installed"
+demo "$work/bin/acquaint"
+: "${program:=$work/bin/acquaint}"
 
 # It refuses a program that needs a library of this machine.
 make -C "$root" release BINARY="$program" DIST="$work/dist"

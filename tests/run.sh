@@ -3,7 +3,8 @@
 # problem; the exit code is then 1. Only failed checks of text or a failed build end the run early.
 #
 #   sh tests/run.sh test      `make test`: text, build, lints, tests
-#   sh tests/run.sh all       `make test-all`: also the long runs, with their tools
+#   sh tests/run.sh long      `make test-long`: text, build, and the long runs with their tools
+#   sh tests/run.sh all       `make test-all`: both
 #   sh tests/run.sh verify    `make verify`: text, lints, documentation of the crates
 # shellcheck disable=SC2086
 set -u
@@ -11,9 +12,9 @@ set -u
 cd "$(dirname "$0")/.." || exit 1
 mode="${1:-test}"
 case "$mode" in
-test | all | verify) ;;
+test | long | all | verify) ;;
 *)
-    echo "unknown mode '$mode': expected test, all or verify" >&2
+    echo "unknown mode '$mode': expected test, long, all or verify" >&2
     exit 2
     ;;
 esac
@@ -63,6 +64,9 @@ end() {
     return $code
 }
 
+has_short_runs() { [ "$mode" != long ]; }
+has_long_runs() { [ "$mode" = long ] || [ "$mode" = all ]; }
+
 tools() {
     sh deploy/install-tools.sh build || return
     # With an old Node.js, only the tests of its SDKs are skipped.
@@ -103,14 +107,21 @@ docs() {
 # Also writes the list of slow and failed tests for the summary.
 tests() {
     if ! has_nextest; then
-        long=""
-        [ "$mode" = all ] || long="$(sed -n 's/^  - test(\(.*\))$/--skip \1/p' .config/nextest.toml)"
-        "$cargo" test $develop --workspace --no-fail-fast --tests -- --test-threads=4 $long
+        long="$(sed -n 's/^  - test(\(.*\))$/\1/p' .config/nextest.toml)"
+        case "$mode" in
+        test) selection="$(printf -- '--skip %s ' $long)" ;;
+        long) selection="$long" ;;
+        all) selection="" ;;
+        esac
+        "$cargo" test $develop --workspace --no-fail-fast --tests -- --test-threads=4 $selection
         return
     fi
     report=target/nextest/default/junit.xml
     rm -f "$report"
-    [ "$mode" != all ] || set -- --ignore-default-filter
+    case "$mode" in
+    long) set -- --ignore-default-filter --filterset 'not default()' ;;
+    all) set -- --ignore-default-filter ;;
+    esac
     "$cargo" nextest run --binaries-metadata "$scratch/programs" "$@"
     code=$?
     # There is no report if nextest cannot start.
@@ -121,7 +132,8 @@ tests() {
 # An SDK that cannot be installed is no failure here. Its tests skip themselves, and `skips` decides
 # whether they may.
 sdks() {
-    sh deploy/install-tools.sh sdk && sh tests/sdk/install.sh "$mode" || echo "sdks: not all could be installed"
+    if has_long_runs; then which=all; else which="test"; fi
+    sh deploy/install-tools.sh sdk && sh tests/sdk/install.sh "$which" || echo "sdks: not all could be installed"
 }
 
 # The client libraries of the project. Their tests use the built packages.
@@ -159,7 +171,7 @@ packages() {
     sdks
     console
     faults
-    if [ "$mode" = all ]; then
+    if has_long_runs; then
         openapi
         observe
         peers
@@ -184,6 +196,13 @@ measures() {
         return
     fi
     sh tests/experience/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
+}
+
+# The one fully optimised build. It takes the processor time that the other parts leave.
+optimised="$CARGO_TARGET_DIR/image/acquaint"
+image() {
+    rm -f "$optimised"
+    exec nice -n 19 sh tests/containers/run.sh "" --image-only
 }
 
 # Each skipped test has written a line `name: reason`. In CI, tests/allowed-skips.txt has to list
@@ -230,7 +249,7 @@ if [ "$mode" != verify ]; then
     begin clients clients
     part build build || finish
 fi
-begin lints lints
+! has_short_runs || begin lints lints
 # Licences, banned crates and sources of the dependencies. `make deny` installs cargo-deny, which
 # takes minutes, and CI runs it as a job of its own; here the check runs only where cargo-deny is
 # installed.
@@ -245,25 +264,29 @@ fi
 
 part packages end packages
 part clients end clients
-if [ "$mode" = all ]; then
-    # Its fully optimised build takes the processor time that the other parts leave.
-    begin install nice -n 19 sh tests/installation.sh
+! has_long_runs || begin image image
+if has_short_runs; then
+    part releases releases
+    part measures measures
 fi
-part releases releases
-part measures measures
 part tests tests
-part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
-part lints end lints
-part examples examples
-if [ "$mode" = all ]; then
+if has_short_runs; then
+    part newcomer sh tests/newcomer.sh "$CARGO_TARGET_DIR/debug/acquaint"
+    part lints end lints
+    part examples examples
+fi
+if has_long_runs; then
     part docs docs
     part deploy sh tests/deploy/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
-    part containers sh tests/containers/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part annotation sh tests/annotation/run.sh "$CARGO_TARGET_DIR/debug/acquaint"
     part upgrade make upgrade
     part upgrade-format-1 make upgrade RELEASE=e4eb9d30
     part upgrade-first make upgrade-first
-    part install end install
+    part image end image
+    # Where no image can be built, the installation compiles the optimised program.
+    [ -f "$optimised" ] || optimised=""
+    [ -z "$optimised" ] || part containers sh tests/containers/run.sh "$optimised"
+    part install sh tests/installation.sh "$optimised"
 fi
 part skips skips
 finish

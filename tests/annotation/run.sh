@@ -20,7 +20,7 @@ if [ ! -x "$server/bin/llama-server" ] && command -v micromamba >/dev/null 2>&1;
 fi
 if ! llama="$(PATH="$server/bin:$PATH" command -v llama-server)"; then
     echo "annotation: needs micromamba or llama-server" >>"${ACQUAINT_TEST_SKIPS_FILE:-/dev/stderr}"
-    # Only `make test-all` may skip it.
+    # Only `make test-all` and `make test-long` may skip it.
     test -n "${ACQUAINT_TEST_SKIPS_FILE:-}"
     exit
 fi

@@ -2,7 +2,7 @@
 # `make containers`: builds the image with Podman, runs one node and the compose file, and installs
 # the chart on a real API server. It needs root on Debian, and no registry of images.
 #
-#   sh tests/containers/run.sh [PROGRAM [PART_OF_A_NAME]]
+#   sh tests/containers/run.sh [PROGRAM [PART_OF_A_NAME | --image-only]]
 #
 # With an empty PROGRAM, the image compiles its own. The engine has a temporary store, and the tests
 # have a private network, so no image, container or cluster of this machine is used.
@@ -17,7 +17,7 @@ export PATH="$tools/conda/bin:$PATH:/usr/sbin:/sbin"
 if [ "$(id -u)" != 0 ] || [ ! -f /etc/debian_version ] || ! command -v micromamba >/dev/null; then
     echo "containers: needs Debian, root and micromamba" \
         >>"${ACQUAINT_TEST_SKIPS_FILE:-/dev/stderr}"
-    # Only `make test-all` may skip it.
+    # Only `make test-all` and `make test-long` may skip it.
     test -n "${ACQUAINT_TEST_SKIPS_FILE:-}"
     exit
 fi
@@ -66,6 +66,7 @@ private() {
 }
 
 private sh image.sh "$work" "$tools" "$program"
+[ "${2:-}" != --image-only ] || exit 0
 
 export PYTHONPATH=../deploy ACQUAINT_TEST_BIN="$work/acquaint"
 # With an empty /run, Podman starts nothing through the systemd of this machine. The shell remains
