@@ -17,16 +17,17 @@ pub(super) async fn the_interactions_decide_the_values(server: &Server) {
     let export = String::from_utf8(server.export_settled().await).unwrap();
     let lines = Vec::from_iter(export.lines().map(|line| line.parse::<Value>().unwrap()));
     for id in lines.iter().filter_map(|line| line["profile"]["id"].as_str()) {
-        let count = |event: &str| {
-            let interactions = lines.iter().map(|line| &line["interaction"]);
-            interactions.filter(|one| one["profileId"] == id && one["event"] == event).count()
-        };
-        let expected = json!({"logins": count("Signed In"), "spent": 5 * count("Order Completed")});
         let (_, found) = server.get(&format!("/v1/profiles/{id}/preferences?computed=true")).await;
-        // An export also has the profile of a shared tablet, which no lookup returns.
+        // An export also has the profile of a shared tablet. A lookup gives its owner, if any.
         if found["error"]["code"] == "identifier_shared" {
             continue;
         }
+        let count = |event: &str| {
+            let interactions = lines.iter().map(|line| &line["interaction"]);
+            let own = interactions.filter(|one| one["profileId"] == found["id"]);
+            own.filter(|one| one["event"] == event).count()
+        };
+        let expected = json!({"logins": count("Signed In"), "spent": 5 * count("Order Completed")});
         assert_eq!(found["computed"], expected, "{found}");
     }
 }
