@@ -92,10 +92,11 @@ async fn every_operation_can_be_executed_on_the_page() {
     let surface = Surface::with("", Options::default()).await;
     load_demo_customer(&surface, "").await;
     let document = surface.get("/openapi.json").await.json();
-    // The page has the operation that reads an erasure above the one that begins it.
-    let erasure = "/v1/erasures/{id}";
-    let (line, body) = example("put", erasure, &document["paths"][erasure]["put"]);
-    assert_eq!(surface.ask(&line, "", body).await.status, 202);
+    // The page has the operations that read these above the ones that create them.
+    for (path, status) in [("/v1/erasures/{id}", 202), ("/v1/computed-traits/{name}", 200)] {
+        let (line, body) = example("put", path, &document["paths"][path]["put"]);
+        assert_eq!(surface.ask(&line, "", body).await.status, status);
+    }
     let url = format!("http://{}/docs/", surface.listen(Options::default()).await);
 
     let script = repository().join("tests/openapi/execute.cjs");
