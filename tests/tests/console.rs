@@ -59,11 +59,12 @@ impl Browser {
         }
     }
 
-    /// Runs a script against these nodes, and prints its output.
-    fn run(&self, script: &str, nodes: &[Server]) {
+    /// Runs scripts against these nodes, one after the other, and prints their output.
+    fn run(&self, scripts: &[&str], nodes: &[Server]) {
         let addresses: Vec<String> = nodes.iter().map(|node| node.url("")).collect();
         let output = Command::new("node")
-            .arg(repository().join("tests/console").join(script))
+            .arg(repository().join("tests/console/run.mjs"))
+            .args(scripts)
             .env("CONSOLE_NODES", addresses.join(" "))
             .env("CONSOLE_TOKEN", TOKEN)
             .env("CONSOLE_PROGRAM", binary())
@@ -74,7 +75,7 @@ impl Browser {
             .output()
             .unwrap();
         println!("{}", String::from_utf8_lossy(&output.stdout));
-        assert!(output.status.success(), "{script}: {}", String::from_utf8_lossy(&output.stderr));
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         nodes.iter().for_each(Server::assert_no_panic);
     }
 }
@@ -91,10 +92,8 @@ fn load(node: &Server) {
     run_command(node, &["import", file]).unwrap();
 }
 
-async fn demo() -> [Server; 1] {
-    let node = Server::start(&ServerOptions { sections: SECTIONS, ..OPTIONS }).await;
-    load(&node);
-    [node]
+async fn empty_node() -> Server {
+    Server::start(&ServerOptions { sections: SECTIONS, ..OPTIONS }).await
 }
 
 /// The two running nodes of three. The one that founded the cluster is killed.
@@ -115,25 +114,43 @@ async fn cluster_with_a_node_down() -> [Server; 2] {
 #[tokio::test]
 async fn the_console_serves_its_users_and_resists_attacks() {
     let Some(browser) = Browser::find("console") else { return };
-    browser.run("all.mjs", &demo().await);
+    let node = empty_node().await;
+    load(&node);
+    // Later scripts leave stranger data behind.
+    let scripts = ["pages.test.mjs", "demo.test.mjs", "experience.test.mjs", "attacks.test.mjs"];
+    browser.run(&scripts, &[node]);
+}
+
+/// Each job sends its own customers. They are few, so the catalog counts them all within its time,
+/// even on a busy machine.
+#[tokio::test]
+async fn a_service_lead_does_each_job_alone() {
+    let Some(browser) = Browser::find("jobs in the console") else { return };
+    let jobs = std::fs::read_dir(repository().join("tests/console/jobs")).unwrap();
+    let mut scripts = Vec::from_iter(
+        jobs.map(|job| format!("jobs/{}", job.unwrap().file_name().to_str().unwrap())),
+    );
+    scripts.sort();
+    browser.run(&Vec::from_iter(scripts.iter().map(String::as_str)), &[empty_node().await]);
 }
 
 #[tokio::test]
 async fn the_console_works_with_one_node_of_three_down() {
     let Some(browser) = Browser::find("console on a cluster") else { return };
-    browser.run("cluster.test.mjs", &cluster_with_a_node_down().await);
+    browser.run(&["cluster.test.mjs"], &cluster_with_a_node_down().await);
 }
 
 #[tokio::test]
 async fn a_page_of_an_allowed_origin_uses_the_tools() {
     let Some(browser) = Browser::find("tools in a page") else { return };
     let sections = format!("[http]\ncors_origins = [\"http://{}\"]", free_address()).leak();
-    browser.run("tools.test.mjs", &[Server::start(&ServerOptions { sections, ..OPTIONS }).await]);
+    let node = Server::start(&ServerOptions { sections, ..OPTIONS }).await;
+    browser.run(&["tools.test.mjs"], &[node]);
 }
 
 #[tokio::test]
 #[ignore = "writes into docs: make console-pictures"]
 async fn pictures() {
     let browser = Browser::find("pictures").unwrap();
-    browser.run("screenshots.mjs", &cluster_with_a_node_down().await);
+    browser.run(&["screenshots.mjs"], &cluster_with_a_node_down().await);
 }

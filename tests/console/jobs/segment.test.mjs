@@ -30,10 +30,11 @@ async function choose(within, label, option) {
 /** Enters a value after its input has proposed it with this count. */
 async function take(within, label, value, customers) {
   const input = field(within, label).last();
-  await within.page().waitForFunction(
-    ([{ list }, wanted]) => [...(list?.options ?? [])].some((one) => one.label === wanted),
-    [await input.elementHandle(), `${value} (${customers} customers)`],
+  const option = await within.page().waitForFunction(
+    ([{ list }, wanted]) => [...(list?.options ?? [])].find((one) => one.value === wanted)?.label,
+    [await input.elementHandle(), value],
   );
+  assert.equal(await option.jsonValue(), `${value} (${customers} customers)`);
   await input.fill(value);
 }
 
@@ -74,7 +75,7 @@ async function build(page) {
 }
 
 async function save(page) {
-  await page.getByLabel("Name").fill("campers");
+  await page.getByLabel("Name").fill("harpists");
   await press(page, "Save");
   await see(page.locator(".notice.bad"), "Condition 3.1: choose the event");
   await page.waitForLoadState();
@@ -111,6 +112,7 @@ async function readBack(page) {
 
 test("a segment is built from proposals, and reads back as a sentence", async () => {
   await send(...pupils());
+  await api("PUT", "/v1/segments/harpists", { when: { did: "Harp Bought" } });
   await evaluated();
   const page = await signedIn();
   await follow(page, "Build a segment");
