@@ -3,11 +3,12 @@
 use acquaint_testing::Server;
 use serde_json::{Value, json};
 
+use super::checks::logins;
 use crate::backup::call;
 
 pub(super) async fn define(server: &Server) {
-    let logins = json!({"of": {"did": "Signed In"}, "op": "count"});
-    call(server, "PUT /v1/computed-traits/logins", logins).await;
+    let sign_ins = json!({"of": {"did": "Signed In"}, "op": "count"});
+    call(server, "PUT /v1/computed-traits/logins", sign_ins).await;
     let spent = json!({"of": {"did": "Order Completed"}, "op": "sum", "property": "revenue"});
     call(server, "PUT /v1/computed-traits/spent", spent).await;
 }
@@ -16,15 +17,19 @@ pub(super) async fn define(server: &Server) {
 pub(super) async fn the_interactions_decide_the_values(server: &Server) {
     let export = String::from_utf8(server.export_settled().await).unwrap();
     let lines = Vec::from_iter(export.lines().map(|line| line.parse::<Value>().unwrap()));
-    for id in lines.iter().filter_map(|line| line["profile"]["id"].as_str()) {
+    for profile in lines.iter().filter_map(|line| line.get("profile")) {
+        let id = profile["id"].as_str().unwrap();
         let (_, found) = server.get(&format!("/v1/profiles/{id}/preferences?computed=true")).await;
         // An export also has the profile of a shared tablet. A lookup gives its owner, if any.
-        if found["error"]["code"] == "identifier_shared" {
+        let is_person = !logins(profile).is_empty();
+        if !is_person && found["error"]["code"] == "identifier_shared" {
             continue;
         }
+        let owner = found["id"].as_str().unwrap_or_else(|| panic!("{id}: {found}"));
+        assert!(!is_person || owner == id, "{id} leads to {owner}");
         let count = |event: &str| {
             let interactions = lines.iter().map(|line| &line["interaction"]);
-            let own = interactions.filter(|one| one["profileId"] == found["id"]);
+            let own = interactions.filter(|one| one["profileId"] == owner);
             own.filter(|one| one["event"] == event).count()
         };
         let expected = json!({"logins": count("Signed In"), "spent": 5 * count("Order Completed")});
