@@ -202,7 +202,7 @@ measures() {
 optimised="$CARGO_TARGET_DIR/image/acquaint"
 image() {
     rm -f "$optimised"
-    exec nice -n 19 sh tests/containers/run.sh "" --image-only
+    exec nice -n 19 sh tests/containers/build.sh
 }
 
 # Each skipped test has written a line `name: reason`. In CI, tests/allowed-skips.txt has to list
@@ -283,10 +283,13 @@ if has_long_runs; then
     part upgrade-format-1 make upgrade RELEASE=e4eb9d30
     part upgrade-first make upgrade-first
     part image end image
-    # Where no image can be built, the installation compiles the optimised program.
-    [ -f "$optimised" ] || optimised=""
-    [ -z "$optimised" ] || part containers sh tests/containers/run.sh "$optimised"
-    part install sh tests/installation.sh "$optimised"
+    if [ -f "$optimised" ]; then
+        part containers sh tests/containers/run.sh "$optimised"
+        part install sh tests/installation.sh "$optimised"
+    else
+        # Where no image can be built, the installation compiles the optimised program.
+        part install sh tests/installation.sh
+    fi
 fi
 part skips skips
 finish
