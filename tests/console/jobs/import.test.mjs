@@ -49,7 +49,7 @@ test("a list is previewed, imported, saved as a segment and taken back", async (
 
   // Only what the preview has shown is imported, and no other segment is replaced.
   await page.getByLabel(EVIL, { exact: true }).selectOption("left out");
-  await page.getByLabel("Segment for").fill("Win back");
+  await page.getByLabel("Segment for").fill("Cart left");
   await press(page, "Import 3 rows");
   await see(page, "has changed since the preview");
   await press(page, "Import 3 rows");

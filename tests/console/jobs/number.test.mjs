@@ -69,7 +69,7 @@ test("a service lead understands a number", async () => {
   assert.match(lines[1], /"veteran-0",,,0,"0 to 10",1,"detractor",2011-03-01,"'=1\+1,""<img/);
 
   await page.getByText("Save as segment").click();
-  await page.getByLabel("Name").fill("campers");
+  await page.getByLabel("Name").fill("cart left");
   await press(page, "Save the segment");
   await see(page, "another one has this name");
   await page.getByLabel("Name").fill("March detractors");

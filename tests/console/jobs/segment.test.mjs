@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 
 import {
   CONSOLE, api, assertPlain, assertUsable, browser, createToken, evaluated, follow, open, press,
-  see, send, signedIn,
+  see, segmented, send, signedIn,
 } from "../browser.mjs";
 
 after(() => browser.close());
@@ -75,7 +75,7 @@ async function build(page) {
 }
 
 async function save(page) {
-  await page.getByLabel("Name").fill("harpists");
+  await page.getByLabel("Name").fill("cart left");
   await press(page, "Save");
   await see(page.locator(".notice.bad"), "Condition 3.1: choose the event");
   await page.waitForLoadState();
@@ -112,7 +112,6 @@ async function readBack(page) {
 
 test("a segment is built from proposals, and reads back as a sentence", async () => {
   await send(...pupils());
-  await api("PUT", "/v1/segments/harpists", { when: { did: "Harp Bought" } });
   await evaluated();
   const page = await signedIn();
   await follow(page, "Build a segment");
@@ -143,6 +142,8 @@ test("stock segments and the whole language save back unchanged, without scripts
     { did: "X", times: 2, where: { a: 1 } },
     { did: "X", after: "2011-02-28T23:59:59.999Z", before: "2011-05-01" },
   ];
+  // One condition names a stock segment, which the demo enables.
+  await segmented();
   const trigger = { purpose: "ads", cooldown: "90s", once: true };
   await api("PUT", "/v1/segments/draft", { when: { any }, trigger, enabled: false, says: "A\nb" });
   const page = await signedIn({}, { javaScriptEnabled: false });
