@@ -9,12 +9,14 @@ use std::time::{Duration, Instant};
 use acquaint_consensus::{Change, Consensus, Error, Group, TokioRuntime};
 use acquaint_storage::Store;
 use acquaint_transport::{ClusterId, Lane, NodeId, TcpOptions, TcpTransport};
+use bytes::Bytes;
 use tempfile::TempDir;
 
-use crate::ledger::{entries, group, open, options, propose};
+use crate::ledger::{entries, group, open, options};
 use crate::wires::eventually;
 
 const GROUPS: u16 = 3;
+const DOUBTFUL_MAX: u64 = 5;
 const MINUTE: Duration = Duration::from_secs(60);
 
 struct Node {
@@ -29,6 +31,8 @@ struct Cluster {
     nodes: BTreeMap<NodeId, Node>,
     addresses: BTreeMap<NodeId, SocketAddr>,
     directories: BTreeMap<NodeId, TempDir>,
+    /// The commands of each group that were in flight when its leader changed. They may be applied.
+    doubtful: [u64; GROUPS as usize],
 }
 
 impl Cluster {
@@ -87,22 +91,33 @@ impl Cluster {
     }
 
     /// Proposes on every node to every group.
-    async fn propose_everywhere(&self) {
-        for id in self.nodes.keys() {
+    async fn propose_everywhere(&mut self) {
+        for id in Vec::from_iter(self.nodes.keys().copied()) {
             for k in 0..GROUPS {
-                propose(&self.group(*id, k), b"command").await;
+                self.propose(id, k).await;
             }
         }
     }
 
-    /// Waits until every replica has applied `count` commands and all are equal.
+    /// Proposes until a command is acknowledged. A stop or a busy machine can change the leader.
+    async fn propose(&mut self, id: NodeId, k: u16) {
+        while let Err(error) = self.group(id, k).propose(Bytes::from_static(b"command")).await {
+            assert!(matches!(error, Error::LeaderLost { .. }), "{error}");
+            let doubtful = &mut self.doubtful[usize::from(k)];
+            *doubtful += 1;
+            assert!(*doubtful <= DOUBTFUL_MAX, "{error}");
+        }
+    }
+
+    /// Waits until every replica has applied `count` acknowledged commands and all are equal.
     async fn until_equal(&self, count: u64) {
         let equal = || {
             let of = |node: &Node, k| entries(&node.store, group(k));
             let all = |k| {
                 let mut states = self.nodes.values().map(|node| of(node, k));
                 let first = states.next().unwrap();
-                first.count == count && states.all(|state| state == first)
+                let possible = count..=count + self.doubtful[usize::from(k)];
+                possible.contains(&first.count) && states.all(|state| state == first)
             };
             (0..GROUPS).all(all).then_some(())
         };
