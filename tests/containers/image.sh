@@ -23,6 +23,8 @@ fi
 flags="--network host --pull-never --layers=false --volume $(rustc --print sysroot):/opt/rust:ro"
 # Cargo trusts the authorities of this machine. They are not in the image.
 flags="$flags --volume ${SSL_CERT_FILE:-/etc/ssl/certs/ca-certificates.crt}:/opt/authorities:ro"
+# The build gets a control group of its own, in which `nice` has no effect on other processes.
+[ "$(nice)" -le 0 ] || flags="$flags --cpu-shares 20"
 if [ -n "$program" ]; then
     cargo=/opt/given-cargo cache="$work/cache"
     flags="$flags --volume $PWD/given-cargo.sh:$cargo:ro --volume $program:/opt/acquaint:ro"
