@@ -59,12 +59,19 @@ impl Browser {
         }
     }
 
-    /// Runs scripts against these nodes, one after the other, and prints their output.
+    /// Runs scripts against these nodes, one after the other, also after a failure.
     fn run(&self, scripts: &[&str], nodes: &[Server]) {
+        let failed = Vec::from_iter(scripts.iter().filter(|script| !self.passes(script, nodes)));
+        assert!(failed.is_empty(), "these scripts have failed: {failed:?}");
+        nodes.iter().for_each(Server::assert_no_panic);
+    }
+
+    /// Runs a script, and prints its output.
+    fn passes(&self, script: &str, nodes: &[Server]) -> bool {
         let addresses: Vec<String> = nodes.iter().map(|node| node.url("")).collect();
         let output = Command::new("node")
-            .arg(repository().join("tests/console/run.mjs"))
-            .args(scripts)
+            .arg("--test-reporter=spec")
+            .arg(repository().join("tests/console").join(script))
             .env("CONSOLE_NODES", addresses.join(" "))
             .env("CONSOLE_TOKEN", TOKEN)
             .env("CONSOLE_PROGRAM", binary())
@@ -75,8 +82,8 @@ impl Browser {
             .output()
             .unwrap();
         println!("{}", String::from_utf8_lossy(&output.stdout));
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        nodes.iter().for_each(Server::assert_no_panic);
+        eprint!("{}", String::from_utf8_lossy(&output.stderr));
+        output.status.success()
     }
 }
 
