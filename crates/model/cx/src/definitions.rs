@@ -171,7 +171,8 @@ impl Definitions {
         if !self.segments.contains_key(other) {
             let known = self.segments.keys().map(String::as_str).filter(|known| *known != name);
             let known = Vec::from_iter(known);
-            return Err(Invalid::unknown(pointer, "an existing segment", other, &known));
+            let expected = "an existing segment that is enabled";
+            return Err(Invalid::unknown(pointer, expected, other, &known));
         }
         let (above, below) = (self.levels(name, true), self.levels(other, false));
         if below.iter().any(|level| level.contains(name)) {
