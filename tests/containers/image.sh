@@ -13,6 +13,7 @@ cd "$(dirname "$0")"
 
 if [ ! -f "$base" ]; then
     echo "containers: creating the base image"
+    mkdir -p "${base%/*}"
     debootstrap --variant=buildd --include=ca-certificates,pkg-config,tzdata bookworm "$work/base" \
         >"$work/base.log" || { tail "$work/base.log" >&2; exit 1; }
     tar --create --one-file-system --exclude='*.deb' --file "$base.new" --directory "$work/base" .
