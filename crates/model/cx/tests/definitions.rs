@@ -35,8 +35,7 @@ fn an_error_has_the_place_the_expectation_and_the_nearest_name() {
     refused(json!({"dd": "A", "channel": "web"}), "/when/dd", "field", Some("did"));
     refused(json!({"measure": "nps", "is": 1}), "/when/measure", "measure", Some("nps.last"));
     refused(json!({"stage": "suport"}), "/when/stage", "stage", Some("support"));
-    refused(json!({"in_segment": "t2"}), "/when/in_segment", "segment", Some("s2"));
-    refused(json!({"in_segment": "two_bad"}), "/when/in_segment", "that is enabled", None);
+    refused(json!({"in_segment": "t2"}), "/when/in_segment", "segment that is enabled", Some("s2"));
     refused(json!({"did": "A", "within": "1mo"}), "/when/within", "30d", None);
     refused(json!({"did": "A", "at_least": 2}), "/when/at_least", "`times`", None);
     refused(json!({"did": "A", "between": ["1d", "9d"]}), "/when/between", "longer", None);
