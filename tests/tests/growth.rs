@@ -174,6 +174,7 @@ async fn grow(writer: PathBuf) {
     }
     stop.store(true, Ordering::Relaxed);
     messages.extend((0..load.await.unwrap()).flat_map(visit));
+    crate::upgrade::until_swept(&nodes).await;
 
     let alone = Server::start(&OPTIONS).await;
     import(&alone, &messages, HOW).await;

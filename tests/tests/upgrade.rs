@@ -70,6 +70,18 @@ async fn profile(node: &Server, user: &str) -> Value {
     send(node, &format!("GET /v1/profiles/user_id:{user}?consistency=strong"), Value::Null).await
 }
 
+/// Waits for the sweep that corrects the profiles after an upgrade. A node knows only that of its
+/// own groups.
+pub(crate) async fn until_swept(nodes: &[Server]) {
+    for node in nodes {
+        until(async || {
+            let body = send(node, "GET /v1/measures/orders?consistency=strong", Value::Null).await;
+            body["building"].is_null().then_some(()).ok_or(format!("the sweep goes on: {body}"))
+        })
+        .await;
+    }
+}
+
 /// Makes statements about a customer that releases could apply in different ways.
 async fn state(node: &Server, user: &str, round: &str) {
     let events = [
@@ -202,6 +214,7 @@ async fn replicas_of_a_release_and_of_this_program_stay_equal() {
 
     stop.store(true, Ordering::Relaxed);
     let writer = writer.await.unwrap();
+    until_swept(&nodes).await;
     let export = nodes[0].export_settled().await;
     writer.ledger().check_in_flight(of_writer(&export).as_bytes()).unwrap();
     for node in &nodes {
