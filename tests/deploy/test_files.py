@@ -156,7 +156,7 @@ class Image(unittest.TestCase):
 
     def test_scripts(self):
         for scripts in ("deploy/*/*.sh", "tests/deploy/*.sh", "tests/containers/*.sh"):
-            run("shellcheck", *ROOT.glob(scripts))
+            run("shellcheck", "--external-sources", *ROOT.glob(scripts), cwd=ROOT)
 
     def test_the_context_has_the_files_that_the_program_embeds(self):
         context = re.findall(r"^!(.*)", (ROOT / ".dockerignore").read_text(), re.M)
