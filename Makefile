@@ -265,7 +265,7 @@ release: $(if $(GIVEN),,compilers)
 		"$(or $(GIVEN),$(SHIPPED)/release/acquaint)" "$(DIST)"
 
 # The commit of the latest release, and its program.
-RELEASE ?= 9af08902
+RELEASE ?= 50c32ef0
 RELEASED ?= $(CARGO_TARGET_DIR)/releases/$(RELEASE)/acquaint
 
 .PHONY: released

@@ -6,13 +6,15 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use acquaint_testing::{
     Host, ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, apply_layout,
     assert_same_bytes, binary, form_cluster, import, join_cluster, run_command, stream::sample,
 };
 use serde_json::{Value, json};
+
+use crate::upgrade::{get_until, released, until_swept};
 
 const OPTIONS: ServerOptions = ServerOptions {
     anchors_groups: 4,
@@ -22,7 +24,6 @@ const OPTIONS: ServerOptions = ServerOptions {
     workspace: "",
 };
 const HOW: ImportOptions = ImportOptions { batch_messages: 100, in_flight: 2 };
-const WITHIN: Duration = Duration::from_secs(120);
 const SHOPPERS: usize = 8;
 
 /// A visit in a browser, a login there, and an order: two anchors, mostly in different groups.
@@ -71,19 +72,6 @@ async fn shop(http: reqwest::Client, nodes: Vec<String>, stop: Arc<AtomicBool>) 
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     number
-}
-
-/// The first answer to a path that passes a check.
-async fn get_until(node: &Server, path: &str, check: impl Fn(&Value) -> bool) -> Value {
-    let begun = Instant::now();
-    loop {
-        let (status, body) = node.get(path).await;
-        if status == 200 && check(&body) {
-            return body;
-        }
-        assert!(begun.elapsed() < WITHIN, "{path}: {status} {body}\n{}", node.log());
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
 }
 
 /// The anchors groups of which a node has a state, by its status.
@@ -174,7 +162,7 @@ async fn grow(writer: PathBuf) {
     }
     stop.store(true, Ordering::Relaxed);
     messages.extend((0..load.await.unwrap()).flat_map(visit));
-    crate::upgrade::until_swept(&nodes).await;
+    until_swept(&nodes).await;
 
     let alone = Server::start(&OPTIONS).await;
     import(&alone, &messages, HOW).await;
@@ -223,5 +211,5 @@ async fn three_nodes_grow_to_six_under_load() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a released program: make upgrade"]
 async fn a_cluster_of_a_release_grows() {
-    grow(crate::upgrade::released()).await;
+    grow(released()).await;
 }

@@ -2,7 +2,7 @@
 //!
 //! - In each mixed cluster, the leaderships move to a new node, and then to an old one.
 //! - Replicas are equal at every stage, and no acknowledged message is lost.
-//! - The version of commands rises only after the last node.
+//! - If this program has newer commands, their version rises only after the last node.
 
 #![allow(clippy::unwrap_used)]
 
@@ -37,6 +37,18 @@ async fn until<T>(attempt: impl AsyncFn() -> Result<T, String>) -> T {
         }
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
+}
+
+/// The first answer to a path that passes a check.
+pub(crate) async fn get_until(node: &Server, path: &str, check: impl Fn(&Value) -> bool) -> Value {
+    until(async || {
+        let (status, body) = node.get(path).await;
+        match status == 200 && check(&body) {
+            true => Ok(body),
+            false => Err(format!("{path}: {status} {body}\n{}", node.log())),
+        }
+    })
+    .await
 }
 
 /// Sends `METHOD path` until it succeeds: elections interrupt requests.
@@ -74,11 +86,8 @@ async fn profile(node: &Server, user: &str) -> Value {
 /// own groups.
 pub(crate) async fn until_swept(nodes: &[Server]) {
     for node in nodes {
-        until(async || {
-            let body = send(node, "GET /v1/measures/orders?consistency=strong", Value::Null).await;
-            body["building"].is_null().then_some(()).ok_or(format!("the sweep goes on: {body}"))
-        })
-        .await;
+        let path = "/v1/measures/orders?consistency=strong";
+        get_until(node, path, |body| body["building"].is_null()).await;
     }
 }
 
