@@ -21,7 +21,7 @@ packages="$(grep -l '^acquaint-fuzz.workspace' crates/*/Cargo.toml crates/*/*/Ca
 # Word splitting is intended: one argument per package.
 # shellcheck disable=SC2086
 targets() {
-    "$cargo" test --locked --no-default-features --no-fail-fast --package acquaint-features $packages --lib -- \
+    "$cargo" test --locked --no-default-features --no-fail-fast --package acquaint-features $packages --tests -- \
         "fuzz::${TARGET:-}" "$@"
 }
 

@@ -6,8 +6,8 @@
 //! child process ─────┴─► seed ─► changed input ─► function
 //! ```
 //!
-//! - A [`Target`] is a test like any other, beside the code that it tests. So it can use private
-//!   functions, and every test run executes it for a moment.
+//! - A [`Target`] is a test like any other, in a module `fuzz`, and every test run executes it for
+//!   a moment. Beside the code that it tests, it can use private functions.
 //! - A crash is a panic, an abort (such as a stack overflow), an allocation above a limit, or an
 //!   execution that takes too long. The child process dies of it, and the test reports it.
 //! - An input depends on the corpus and its seed only. A report has both the seed and the input.

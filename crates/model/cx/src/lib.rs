@@ -17,8 +17,6 @@ mod customer;
 mod definitions;
 mod evaluation;
 mod forecast;
-#[cfg(test)]
-mod fuzz;
 mod invalid;
 mod journey;
 mod measures;

@@ -5,6 +5,7 @@ mod computed;
 mod conditions;
 mod customers;
 mod definitions;
+mod fuzz;
 mod laws;
 mod population;
 mod service_laws;

@@ -15,8 +15,6 @@
 mod conversation;
 mod due;
 mod fields;
-#[cfg(test)]
-mod fuzz;
 mod matter;
 mod mood;
 mod order;

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod conversations;
+mod fuzz;
 mod laws;
 mod matters;
 mod orders;

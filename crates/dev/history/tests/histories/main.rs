@@ -5,6 +5,7 @@
 mod brute_force;
 mod every_order;
 mod generated;
+mod number_set;
 mod printed;
 mod recorded;
 mod session_steps;

@@ -1,14 +1,13 @@
-//! Makes interactions, and a customer of them. The fuzz targets use it too.
+//! Makes interactions, and a customer of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_cx::{Customer, Definitions, History};
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::{
     Flags, Identifier, Identifiers, Interaction, Kind, Namespaces, OrderRules, Rollup, Timestamp,
     Trust, Value, fold,
 };
-
-use super::{Customer, Definitions, History};
 
 /// A message of a server on the channel `web`. The event `identify` sets traits.
 pub(crate) fn message(time: i64, event: &str, fields: serde_json::Value) -> Interaction {

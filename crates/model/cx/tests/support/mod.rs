@@ -3,8 +3,7 @@
 mod messages;
 
 use acquaint_cx::{
-    Condition, Contribution, Customer, Definitions, History, Measure, Outcome, Question, Settings,
-    Sum,
+    Condition, Contribution, Definitions, Measure, Outcome, Question, Settings, Sum,
 };
 use acquaint_profile::{Day, Interaction, Timestamp};
 pub(crate) use messages::{message, with_customer};

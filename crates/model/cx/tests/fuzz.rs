@@ -2,22 +2,20 @@
 
 use std::collections::BTreeMap;
 
+use acquaint_cx::{ComputedTrait, Condition, Coverage, Definitions, Settings};
 use acquaint_fuzz::Target;
 use acquaint_profile::Timestamp;
 use serde_json::{Value as Json, json};
 
-use crate::{ComputedTrait, Condition, Coverage, Customer, Definitions, History, Settings};
-
-#[path = "../tests/support/messages.rs"]
-mod messages;
+use crate::support::{message, with_customer};
 
 fn evaluate(definitions: &Definitions) {
     let sent = [
-        messages::message(1, "identify", json!({"tier": "gold", "renews": "2024-03-01"})),
-        messages::message(2, "Order Completed", json!({"revenue": 9.5, "category": "camping"})),
-        messages::message(3, "Survey Answered", json!({"survey": "csat", "score": 1})),
+        message(1, "identify", json!({"tier": "gold", "renews": "2024-03-01"})),
+        message(2, "Order Completed", json!({"revenue": 9.5, "category": "camping"})),
+        message(3, "Survey Answered", json!({"survey": "csat", "score": 1})),
     ];
-    messages::with_customer(&sent, definitions, |customer| {
+    with_customer(&sent, definitions, |customer| {
         let moment = customer.at(Timestamp(4));
         for when in definitions.segments().values() {
             assert_eq!(moment.explain(when).holds, moment.holds(when));
@@ -29,7 +27,7 @@ fn evaluate(definitions: &Definitions) {
 
 #[test]
 fn conditions() {
-    let (corpus, base) = (include_str!("../tests/conditions.ndjson"), Definitions::default());
+    let (corpus, base) = (include_str!("conditions.ndjson"), Definitions::default());
     let corpus = corpus.lines().map(|line| line.as_bytes().to_vec());
     Target::new("conditions", corpus, 10_000).test(|input| {
         let Ok(when) = serde_json::from_slice::<Json>(input) else { return false };
@@ -61,15 +59,14 @@ fn computed_traits() {
 
 #[test]
 fn settings() {
-    Target::new("settings", [include_bytes!("settings/defaults.json").to_vec()], 2_000).test(
-        |input| {
-            let Ok(json) = serde_json::from_slice(input) else { return false };
-            let Ok(settings) = Settings::parse(&json) else { return false };
-            assert_eq!(Settings::parse(&settings.to_json()).as_ref(), Ok(&settings));
-            evaluate(&Definitions::new(settings, None, BTreeMap::new()));
-            true
-        },
-    );
+    let defaults = include_bytes!("../src/settings/defaults.json");
+    Target::new("settings", [defaults.to_vec()], 2_000).test(|input| {
+        let Ok(json) = serde_json::from_slice(input) else { return false };
+        let Ok(settings) = Settings::parse(&json) else { return false };
+        assert_eq!(Settings::parse(&settings.to_json()).as_ref(), Ok(&settings));
+        evaluate(&Definitions::new(settings, None, BTreeMap::new()));
+        true
+    });
 }
 
 #[test]
@@ -88,8 +85,8 @@ fn compared_values() {
     Target::new("compared_values", corpus.map(|text| text.as_bytes().to_vec()), 3_000).test(
         |input| {
             let text = String::from_utf8_lossy(&input[..input.len().min(2_048)]);
-            let sent = [messages::message(1, "Noted", json!({"birthday": text}))];
-            messages::with_customer(&sent, &definitions, |customer| {
+            let sent = [message(1, "Noted", json!({"birthday": text}))];
+            with_customer(&sent, &definitions, |customer| {
                 let (moment, mut coverage) = (customer.at(Timestamp(2)), Coverage::of(&when));
                 assert_eq!(moment.explain(&when).holds, moment.holds(&when));
                 coverage.add(&moment);

@@ -1,8 +1,7 @@
 //! The fuzz target for texts, with the right reading of its corpus.
 
 use acquaint_fuzz::Target;
-
-use crate::readable;
+use acquaint_story::readable;
 
 const TEXTS: [(&str, &str); 10] = [
     ("<p>It&#39;s <b>bro</b>ken</p><p>Ann&nbsp;Roe</p>", "It's broken Ann Roe"),
