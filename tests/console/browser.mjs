@@ -94,6 +94,14 @@ export async function grouped() {
   )));
 }
 
+/** Adds the accounts and segments of the demo to the sample, and waits for what they derive. */
+export async function likeTheDemo() {
+  await grouped();
+  await indexed();
+  await segmented();
+}
+
+export const facts = async () => (await api("GET", "/v1/facts")).facts.length;
 export const profileId = async (key) =>
   (await api("GET", `/v1/profiles/${encodeURIComponent(key)}?consistency=strong`)).id;
 export const createToken = (name, scopes, purposes = []) =>

@@ -4,15 +4,13 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import {
-  CONSOLE, EMAIL, PAGES, api, assertUsable, browser, customer, grouped, indexed, open,
-  see, segmented, signedIn,
+  CONSOLE, EMAIL, PAGES, api, assertUsable, browser, customer, likeTheDemo, open, see,
+  signedIn,
 } from "./browser.mjs";
 import { faultsOf, textsOf } from "./words.mjs";
 
 after(() => browser.close());
-await grouped();
-await indexed();
-await segmented();
+await likeTheDemo();
 const page = await signedIn();
 /** The text of each page by its name, and the links of all. */
 const [texts, links] = [{}, new Set()];

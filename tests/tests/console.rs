@@ -1,6 +1,7 @@
 //! The console in a real browser. This file starts the nodes, and `tests/console` has the scripts.
 //!
-//! `make console` installs the tools; without them the tests are skipped.
+//! `make console` installs the tools and runs all tests; without the tools they are skipped.
+//! `make test` runs only those of the module `short`.
 
 #![allow(clippy::unwrap_used)]
 
@@ -35,8 +36,10 @@ name = "newcomer"
 scopes = ["ingest", "profiles:read", "facts:read", "export", "erase", "admin", "keys:admin"]
 "#;
 
-/// As many interactions for each customer as the demo has.
-const SAMPLE: [&str; 4] = ["--customers", "300", "--interactions", "9000"];
+/// The size of the sample for the walks through all pages.
+const CUSTOMERS: u32 = 300;
+/// As many as in the demo.
+const INTERACTIONS_PER_CUSTOMER: u32 = 30;
 
 /// Chromium with its driver.
 struct Browser {
@@ -87,13 +90,14 @@ impl Browser {
     }
 }
 
-/// Imports the sample.
-fn load(node: &Server) {
+/// Imports a sample.
+fn load(node: &Server, customers: u32) {
     let file = node.dir().join("sample.ndjson");
     let file = file.to_str().unwrap();
     let generated = Command::new(binary())
         .args(["generate", "--until", "now", "--out", file])
-        .args(SAMPLE)
+        .args(["--customers", &customers.to_string()])
+        .args(["--interactions", &(customers * INTERACTIONS_PER_CUSTOMER).to_string()])
         .output();
     assert!(generated.unwrap().status.success());
     run_command(node, &["import", file]).unwrap();
@@ -109,7 +113,7 @@ async fn cluster_with_a_node_down() -> [Server; 2] {
     form_cluster(&mut nodes.each_mut()).await.unwrap();
     let [mut founder, running @ ..] = nodes;
     // The killed node would lose its latest counts of sources.
-    load(&running[1]);
+    load(&running[1], CUSTOMERS);
     founder.kill_nine();
     for node in &running {
         // It succeeds once every group has a leader again.
@@ -118,13 +122,53 @@ async fn cluster_with_a_node_down() -> [Server; 2] {
     running
 }
 
+/// One page of each kind, one job, and the attacks. The long tests include all of these checks.
+mod short {
+    use super::{Browser, empty_node, load};
+
+    async fn run_on_a_small_sample(test: &str, script: &str) {
+        let Some(browser) = Browser::find(test) else { return };
+        let node = empty_node().await;
+        load(&node, 100);
+        browser.run(&[script], &[node]);
+    }
+
+    #[tokio::test]
+    async fn one_page_of_each_kind_is_usable() {
+        run_on_a_small_sample("kinds of pages in the console", "kinds.test.mjs").await;
+    }
+
+    #[tokio::test]
+    async fn a_weak_token_sees_only_its_part() {
+        run_on_a_small_sample("tokens in the console", "attacks.test.mjs").await;
+    }
+
+    #[tokio::test]
+    async fn hostile_text_and_other_pages_do_no_harm() {
+        let Some(browser) = Browser::find("hostile text in the console") else { return };
+        browser.run(&["hostile.test.mjs"], &[empty_node().await]);
+    }
+
+    #[tokio::test]
+    async fn a_service_lead_works_the_queues() {
+        let Some(browser) = Browser::find("a job in the console") else { return };
+        browser.run(&["jobs/queue.test.mjs"], &[empty_node().await]);
+    }
+}
+
 #[tokio::test]
 async fn the_console_serves_its_users_and_resists_attacks() {
     let Some(browser) = Browser::find("console") else { return };
     let node = empty_node().await;
-    load(&node);
+    load(&node, CUSTOMERS);
     // Later scripts leave stranger data behind.
-    let scripts = ["pages.test.mjs", "demo.test.mjs", "experience.test.mjs", "attacks.test.mjs"];
+    let scripts = [
+        "pages.test.mjs",
+        "demo.test.mjs",
+        "experience.test.mjs",
+        "hostile.test.mjs",
+        "attacks.test.mjs",
+    ];
     browser.run(&scripts, &[node]);
 }
 
