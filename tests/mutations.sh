@@ -19,6 +19,8 @@ work="${ACQUAINT_TEST_MUTATIONS_DIR:-$HOME/.cache/acquaint/mutations}"
 tree="$work/tree"
 export CARGO_TARGET_DIR="$work/target"
 export CARGO_TERM_COLOR=never
+# Some bugs show only in a few of the seeds or rounds.
+export ACQUAINT_TEST_SIZE=full
 log="$work/log"
 
 mkdir -p "$tree" || exit 1

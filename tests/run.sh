@@ -3,7 +3,7 @@
 # problem; the exit code is then 1. Only failed checks of text or a failed build end the run early.
 #
 #   sh tests/run.sh test      `make test`: text, build, lints, tests
-#   sh tests/run.sh long      `make test-long`: text, build, and the long runs with their tools
+#   sh tests/run.sh long      `make test-long`: text, build, all tests at full size, the long runs
 #   sh tests/run.sh all       `make test-all`: both
 #   sh tests/run.sh verify    `make verify`: text, lints, documentation of the crates
 # shellcheck disable=SC2086
@@ -67,6 +67,14 @@ end() {
 has_short_runs() { [ "$mode" != long ]; }
 has_long_runs() { [ "$mode" = long ] || [ "$mode" = all ]; }
 
+if has_long_runs; then
+    members="--workspace"
+    export ACQUAINT_TEST_SIZE=full
+else
+    # `acquaint-features` requests the features of this package too, so no library differs.
+    members="--workspace --exclude acquaint-benches"
+fi
+
 tools() {
     sh deploy/install-tools.sh build || return
     # With an old Node.js, only the tests of its SDKs are skipped.
@@ -83,8 +91,8 @@ has_nextest() {
 
 # With the list of the programs, nextest needs no lock on the target directory, which clippy holds.
 build() {
-    "$cargo" build $develop --workspace --bins --tests || return
-    ! has_nextest || "$cargo" nextest list $develop --workspace --list-type binaries-only \
+    "$cargo" build $develop $members --bins --tests || return
+    ! has_nextest || "$cargo" nextest list $develop $members --list-type binaries-only \
         --message-format json >"$scratch/programs"
 }
 
@@ -104,28 +112,27 @@ docs() {
     RUSTDOCFLAGS="-D warnings" "$cargo" doc $develop --workspace --no-deps --quiet
 }
 
-# Also writes the list of slow and failed tests for the summary.
+# Also writes the time of each test, and the list of slow and failed tests for the summary. The long
+# runs repeat the short tests, because any of them may have a full size.
 tests() {
     if ! has_nextest; then
-        long="$(sed -n 's/^  - test(\(.*\))$/\1/p' .config/nextest.toml)"
-        case "$mode" in
-        test) selection="$(printf -- '--skip %s ' $long)" ;;
-        long) selection="$long" ;;
-        all) selection="" ;;
-        esac
-        "$cargo" test $develop --workspace --no-fail-fast --tests -- --test-threads=4 $selection
+        long="$(sed -n 's/^  - test(\(.*\))$/--skip \1/p' .config/nextest.toml)"
+        ! has_long_runs || long=""
+        "$cargo" test $develop $members --no-fail-fast --tests -- --test-threads=4 $long
         return
     fi
     report=target/nextest/default/junit.xml
-    rm -f "$report"
-    case "$mode" in
-    long) set -- --ignore-default-filter --filterset 'not default()' ;;
-    all) set -- --ignore-default-filter ;;
-    esac
+    if has_long_runs; then
+        set -- --ignore-default-filter
+        times=target/test-times-long.tsv seconds_max=""
+    else
+        times=target/test-times.tsv seconds_max=60
+    fi
+    rm -f "$report" "$times"
     "$cargo" nextest run --binaries-metadata "$scratch/programs" "$@"
     code=$?
     # There is no report if nextest cannot start.
-    [ ! -f "$report" ] || python3 tests/failures.py "$report" >"$scratch/failures"
+    [ ! -f "$report" ] || python3 tests/failures.py "$report" "$times" $seconds_max >"$scratch/failures"
     return $code
 }
 

@@ -29,6 +29,12 @@ jobs:
       # For the S3 server of the backup tests.
       - uses: mamba-org/setup-micromamba@v2
       - run: make test
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: test-times
+          path: target/test-times.tsv
+          if-no-files-found: ignore
 
   dependencies:
     runs-on: ubuntu-latest

@@ -16,9 +16,10 @@ stack backtrace:
 </testsuite></testsuites>"#;
 
 const LIST: &str = "\
-SLOWEST  300 s store hangs
+SLOWEST  300 s store hangs (exceeds limit 60 s)
 SLOWEST    9 s store passes
 SLOWEST    0 s store panics
+TIMES of all 3 tests: times.tsv
 FAILED store panics
     panicked at a.rs:2:
     1 < 0
@@ -26,14 +27,18 @@ FAILED store hangs
     test timeout
 ";
 
+const TIMES: &str = "300.00\tstore\thangs\n9.20\tstore\tpasses\n0.10\tstore\tpanics\n";
+
 #[test]
-fn each_failed_test_is_listed_with_its_cause() {
-    let report = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(&report, REPORT).unwrap();
-    let script = repository().join("tests/failures.py");
-    let output = match Command::new("python3").arg(script).arg(report.path()).output() {
+fn slow_and_failed_tests_are_listed_and_all_times_are_kept() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("junit.xml"), REPORT).unwrap();
+    let mut script = Command::new("python3");
+    script.arg(repository().join("tests/failures.py")).args(["junit.xml", "times.tsv", "60"]);
+    let output = match script.current_dir(&folder).output() {
         Ok(output) => output,
         Err(error) => return skip("failure-list", &format!("cannot run python3: {error}")),
     };
     assert_eq!(String::from_utf8_lossy(&output.stdout), LIST, "{output:?}");
+    assert_eq!(std::fs::read_to_string(folder.path().join("times.tsv")).unwrap(), TIMES);
 }

@@ -15,13 +15,12 @@ use std::time::{Duration, Instant};
 
 use acquaint_testing::{
     ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, assert_same_bytes, import,
-    number_from, seed_from, stream,
+    number_from, seed_from, sized, stream,
 };
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value, json};
 
-const ROUNDS_IN_CI: u64 = 50;
 const WRITERS: usize = 6;
 const USERS_PER_WRITER: usize = 8;
 
@@ -199,7 +198,7 @@ async fn round(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_acknowledged_is_lost_or_doubled() {
-    let rounds = number_from("ACQUAINT_TEST_KILL_ROUNDS").unwrap_or(ROUNDS_IN_CI);
+    let rounds = number_from("ACQUAINT_TEST_KILL_ROUNDS").unwrap_or(sized(15, 50));
     let seed = seed_from("ACQUAINT_TEST_KILL_SEED");
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let mut server = Server::start(&ServerOptions::default()).await;

@@ -18,13 +18,12 @@ use std::time::{Duration, Instant};
 use acquaint_power_loss::{DiskOptions, FsyncMode};
 use acquaint_testing::{
     Host, Isolation, Ledger, PoweredServer, ServerOptions, Writer, form_cluster, isolated,
-    number_from, seed_from,
+    number_from, seed_from, sized,
 };
 use rand::seq::index;
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-const CUTS_IN_CI: u64 = 40;
 /// Rounds with three nodes, each with a power cut of one, two or three of them.
 const ROUNDS_OF_THREE_IN_CI: u64 = 6;
 /// More than enough cuts to detect a disk that ignores fsync.
@@ -196,7 +195,7 @@ fn node(fsync: FsyncMode, has_others: bool, seed: u64) -> PoweredServer {
 
 #[test]
 fn acknowledged_messages_survive_power_loss() {
-    let cuts = number_from("ACQUAINT_TEST_POWER_CUTS").unwrap_or(CUTS_IN_CI);
+    let cuts = number_from("ACQUAINT_TEST_POWER_CUTS").unwrap_or(sized(20, 40));
     let survived = survive(FsyncMode::Durable, 1, cuts, seed_from(SEED));
     if let Some(Err(reason)) =
         isolated("acknowledged_messages_survive_power_loss", Isolation::Mounts, survived)

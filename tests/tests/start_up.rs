@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use acquaint_testing::{
-    ImportOptions, Server, ServerOptions, WRITE_KEY_SERVER, binary, import, write_script,
+    ImportOptions, Server, ServerOptions, WRITE_KEY_SERVER, binary, import, sized, write_script,
 };
 use serde_json::{Value, json};
 
@@ -68,7 +68,7 @@ async fn a_full_disk_refuses_writes_and_serves_reads() {
 
 #[tokio::test]
 async fn a_node_can_be_stopped_while_it_starts() {
-    const ROUNDS: u32 = 60;
+    let rounds: u32 = sized(15, 60);
     let mut server = Server::start(&ServerOptions::default()).await;
     import(&server, &messages(), BY_100).await;
     let before = server.export().await;
@@ -78,14 +78,14 @@ async fn a_node_can_be_stopped_while_it_starts() {
     let start = begun.elapsed();
     assert!(server.stop().await.success(), "{}", server.log());
 
-    for round in 0..ROUNDS {
+    for round in 0..rounds {
         server.spawn();
         // The node binds its address before it opens the store.
         while TcpStream::connect(server.address()).is_err() {
             assert!(server.is_running(), "{}", server.log());
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
-        tokio::time::sleep(start * round / ROUNDS).await;
+        tokio::time::sleep(start * round / rounds).await;
         let status = server.stop().await;
         assert!(status.success(), "round {round}: {status}\n{}", server.log());
     }

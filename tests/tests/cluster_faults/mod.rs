@@ -23,12 +23,11 @@ use acquaint_power_loss::DiskOptions;
 use acquaint_testing::faults::{Fault, FaultyCluster, draw_length};
 use acquaint_testing::{
     Isolation, Network, Observations, Observer, PoweredServer, Server, ServerOptions,
-    assert_same_bytes, form_cluster, isolated, number_from, run_command, seed_from,
+    assert_same_bytes, form_cluster, isolated, number_from, run_command, seed_from, sized,
 };
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 
-const FAULTS_IN_CI: u64 = 10;
 const FAULTS: &str = "ACQUAINT_TEST_FAULTS";
 const SEED: &str = "ACQUAINT_TEST_FAULTS_SEED";
 const OBSERVERS: u64 = 16;
@@ -99,7 +98,7 @@ async fn survive(
 fn check(name: &str, nodes: u8) {
     let seed = seed_from(SEED);
     let mut dice = ChaCha8Rng::seed_from_u64(seed);
-    let faults = number_from(FAULTS).unwrap_or(FAULTS_IN_CI);
+    let faults = number_from(FAULTS).unwrap_or(sized(5, 10));
     let plan = (0..faults).map(|_| (Fault::draw_some(nodes, &mut dice), draw_length(&mut dice)));
     let survived = survive(nodes, plan.collect(), "consistency=strong", seed);
     if let Some(Err(reason)) = isolated(name, Isolation::Network, survived) {

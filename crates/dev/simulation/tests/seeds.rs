@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use acquaint_simulation::{run, run_with_layouts};
+use acquaint_testing::sized;
 
 fn hold(seeds: Range<u64>) {
     for seed in seeds {
@@ -23,7 +24,8 @@ fn hold(seeds: Range<u64>) {
 
 #[test]
 fn promises_hold_in_the_first_seeds() {
-    hold(1..6);
+    // The short size has one seed for each scenario.
+    hold(sized(4..6, 1..6));
 }
 
 #[test]

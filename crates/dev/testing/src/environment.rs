@@ -9,6 +9,16 @@ pub fn number_from(variable: &str) -> Option<u64> {
     Some(number.unwrap_or_else(|_| panic!("{variable} is a number")))
 }
 
+/// One of two sizes of a test: the short one, or the full one with `ACQUAINT_TEST_SIZE=full`, which
+/// the long runs set.
+pub fn sized<T>(short: T, full: T) -> T {
+    match std::env::var("ACQUAINT_TEST_SIZE").as_deref() {
+        Err(_) => short,
+        Ok("full") => full,
+        Ok(other) => panic!("unknown ACQUAINT_TEST_SIZE `{other}`: expected `full`"),
+    }
+}
+
 /// The seed in a variable, or a new one from the clock. It is printed, so that the run can be
 /// repeated.
 pub fn seed_from(variable: &str) -> u64 {

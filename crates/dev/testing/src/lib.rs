@@ -17,6 +17,7 @@
 //! - [`PoweredServer`] runs on a disk whose power a test can cut; [`faults`] injects faults into
 //!   clusters.
 //! - [`stream`] provides messages to import; [`skip`] reports why a test cannot run.
+//! - [`sized`] gives a slow test a short size for `make test`, and a full one for the long runs.
 //!
 //! A test that draws random numbers prints its seed first and reads it from the environment, so
 //! that a failure can be repeated.
@@ -46,7 +47,7 @@ pub use clients::{
     FailoverClients, FailoverReport, ImportOptions, Key, Ledger, Observations, Observer, Writer,
     import,
 };
-pub use environment::{number_from, seed_from};
+pub use environment::{number_from, seed_from, sized};
 #[cfg(target_os = "linux")]
 pub use faults::{Isolation, Network, isolated};
 #[cfg(target_os = "linux")]
