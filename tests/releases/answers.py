@@ -1,4 +1,4 @@
-"""Answers in a form that two runs share, and their differences from recorded ones."""
+"""Questions, their answers in a form that two runs share, and differences from recorded ones."""
 
 import json
 import re
@@ -17,16 +17,40 @@ ANY = "<any>"
 ABSENT = "<absent>"
 
 
+def question(route: str, name: str = "", **more: Json) -> Json:
+    """`ignored` names members with any value, and `mentions` words that the body must contain.
+
+    A read with `derived` waits for the background work behind it, and one with `awaited` for its
+    words.
+    """
+    return {"name": name or route, "route": route, **more}
+
+
+def derived(path: str, name: str = "", **more: Json) -> Json:
+    route = f"GET /v1/{path}{'&' if '?' in path else '?'}consistency=strong"
+    return question(route, name, derived=True, **more)
+
+
+def gone(user: str, name: str = "") -> Json:
+    route = f"GET /v1/profiles/email:{user}@example.com"
+    return question(route, name, mentions=["profile_not_found"])
+
+
 def ask(node: Node, question: Json) -> Json:
+    def mentions(body: Json) -> dict[str, bool]:
+        return {word: word in json.dumps(body) for word in question["mentions"]}
+
     route = question["route"]
     key = question.get("key", ADMIN)
     request = (route, question.get("body"), key, question.get("headers"))
     if question.get("derived"):
         until(f"a complete answer to {route}", lambda: is_complete(*node.request(*request)))
+    if question.get("awaited"):
+        until(f"the words of {route}", lambda: all(mentions(node.request(*request)[1]).values()))
     status, body = node.request(*request)
     answer = {"status": status}
     if "mentions" in question:
-        answer["mentions"] = {word: word in json.dumps(body) for word in question["mentions"]}
+        answer["mentions"] = mentions(body)
     if route.startswith("GET /v1/export") and status == 200:
         body = by_name(body)
     if not route.startswith("GET"):

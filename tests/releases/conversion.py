@@ -15,7 +15,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from answers import CLOCK, wait_for_sweeps
-from history import fact, login, send
+from messages import fact, login, send
 from node import HERE, WAIT_S_MAX, Json, Node, free_address, until
 from replay import FIRST_RELEASE, unpacked
 

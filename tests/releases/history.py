@@ -7,61 +7,19 @@ import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import backup
+import subjects
 from answers import is_complete
-from node import Json, Node, free_address, rpc, until
+from messages import SIGNED, consent, fact, login, message, order, person, send, tool, track
+from node import Json, Node, free_address, until
 
 PROOF_OF_ADA = hmac.new(b"identity-secret-of-the-sample-0001", b"ada", "sha256").hexdigest()
 # Without this flag, the node of a replay sends nothing to the recorded address.
 WEBHOOKS = ["--set", "changes.private_webhooks=true"]
-SIGNED = {"author": "ops", "reason": "a sample"}
 CONTACTS = """Name,Email,Newsletter
 Ida,ida@example.com,yes
 Jon,jon@example.com,no
 Cleo,cleo@example.com,yes
 """
-
-
-def message(kind: str, name: str, day: int, /, **members: Json) -> Json:
-    return {"type": kind, "messageId": name, "timestamp": f"2026-05-{day:02}T10:00:00Z", **members}
-
-
-def track(name: str, day: int, user: str, event: str, **properties: Json) -> Json:
-    return message("track", name, day, userId=user, event=event, properties=properties)
-
-
-def consent(name: str, day: int, user: str, purpose: str, granted: bool, **more: Json) -> Json:
-    return track(name, day, user, "Consent Updated", purpose=purpose, granted=granted, **more)
-
-
-def order(name: str, day: int, user: str, **more: Json) -> Json:
-    return track(
-        name, day, user, "Order Completed", order_id=name, revenue=49.9, currency="EUR", **more
-    )
-
-
-def person(name: str, **traits: Json) -> Json:
-    return {"firstName": name.title(), "email": f"{name}@example.com", **traits}
-
-
-def login(name: str, **traits: Json) -> Json:
-    return message("identify", name, 1, userId=name, traits=person(name, **traits))
-
-
-def send(node: Node, key: str, *messages: Json) -> str:
-    report = node.ok("POST /v1/batch", {"batch": messages}, key)
-    if any(one["verdict"] != "accepted" or "detail" in one for one in report["verdicts"]):
-        raise RuntimeError(report)
-    return report["position"]
-
-
-def tool(node: Node, name: str, key: str = "token-of-agent", **arguments: Json) -> None:
-    result = node.ok("POST /mcp", rpc("tools/call", name=name, arguments=arguments), key)["result"]
-    if result["isError"]:
-        raise RuntimeError(result)
-
-
-def fact(node: Node, kind: str, **members: str) -> str:
-    return node.ok("POST /v1/facts", {"kind": kind, **members, **SIGNED})["id"]
 
 
 def every_section(node: Node) -> None:
@@ -310,6 +268,13 @@ def erase(node: Node, user: str, number: int, mode: str) -> None:
     until(f"the erasure of {user}", lambda: node.ok(f"GET {route}")["status"] != "pending")
 
 
+def safeguard(node: Node) -> None:
+    """The mailbox of two people stays shared after the erasure of one."""
+    flat = [login(name, email="flat@example.com") for name in ["fay", "gil"]]
+    send(node, "key-of-backend", *flat)
+    erase(node, "fay", 3, "forget")
+
+
 def retention(node: Node) -> None:
     """The sweep removes an old page, and reduces an old refusal."""
     old = {"timestamp": "2024-01-01T10:00:00Z"}
@@ -356,6 +321,8 @@ def write(node: Node) -> Json:
         issued["transitions"] = segments(node, url)
         issued["run"] = merge_run(node)
         retention(node)
+        subjects.write(node, subjects.APPLIED)
+        safeguard(node)
         erase(node, "ulla", 1, "forget")
         node.command("erasures", "scrub", "--wait")
         issued["tokens"] = tokens(node, "desk")
@@ -389,6 +356,7 @@ def write(node: Node) -> Json:
         preferences(node, "will")
         notes(node, "xena")
         send(node, "key-of-outlet", login("carl"))
+        subjects.write(node, subjects.UNAPPLIED)
         erase(node, "zoe", 2, "suppress")
         tier(node, "vera", "gold")
         issued["position"] = send(

@@ -6,10 +6,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from answers import CLOCK
-from history import login, order, send
+from answers import CLOCK, derived, question
+from messages import login, order, send
 from node import Json, Node, archive, extract, until
-from questions import derived, question
 
 ZONES = ["a", "b", "c"]
 USERS = [f"shopper-{number}" for number in range(12)]

@@ -2,8 +2,10 @@
 
 from collections.abc import Iterator
 
-from answers import CLOCK
-from history import PROOF_OF_ADA, consent, login, order, to_erase, track
+import subjects
+from answers import CLOCK, derived, gone, question
+from history import PROOF_OF_ADA, to_erase
+from messages import consent, login, order, track
 from node import Json, rpc
 
 ADA = "GET /v1/profiles/user_id:ada"
@@ -78,32 +80,16 @@ CALLS = [
 ]
 
 
-def question(route: str, name: str = "", **more: Json) -> Json:
-    """`ignored` names members with any value, and `mentions` words that the body must contain.
-
-    A read with `derived` waits for the background work behind it.
-    """
-    return {"name": name or route, "route": route, **more}
-
-
 def questions(issued: Json) -> Iterator[Json]:
     yield from reads(issued)
     yield from callers(issued)
     yield from agents(issued)
     yield from experience(issued)
+    yield from subjects.reads()
     yield from erasures()
     yield from merges(issued)
     yield from writes(issued)
-
-
-def derived(path: str, name: str = "", **more: Json) -> Json:
-    route = f"GET /v1/{path}{'&' if '?' in path else '?'}consistency=strong"
-    return question(route, name, derived=True, **more)
-
-
-def gone(user: str, name: str = "") -> Json:
-    route = f"GET /v1/profiles/email:{user}@example.com"
-    return question(route, name, mentions=["profile_not_found"])
+    yield from subjects.writes()
 
 
 def experience(issued: Json) -> Iterator[Json]:
@@ -111,15 +97,19 @@ def experience(issued: Json) -> Iterator[Json]:
     yield from map(derived, DERIVED)
     yield derived("segments/gold/members", mentions=["tess", "vera"])
     changes = "segments/changes?segment=gold&cursor="
-    yield derived(f"{changes}start", "transitions", mentions=["entered", "exited", "ended"])
+    yield derived(f"{changes}start", "transitions", mentions=["entered", "exited", "identity"])
     yield derived(f"{changes}{issued['transitions']}", "issued cursor of transitions")
+    # Erasures and undone imports have removed these members.
+    yield derived("segments/changes?segment=buyers&fired=true&cursor=start", mentions=["exited"])
 
 
 def erasures() -> Iterator[Json]:
     """Erased people stay gone when their messages arrive again, also under other ids."""
-    # A receipt may gain members, which changes its signature.
-    receipts = {"ignored": ["signature"], "mentions": ["completed", "suppress"]}
-    yield question("GET /v1/erasures", derived=True, **receipts)
+    # A receipt may gain members, which changes its signature. Its exceptions are wording.
+    receipt = {"ignored": ["signature", "exceptions"]}
+    # The last erasure waits for a backup, which the node of a replay does not write.
+    words = ["completed", "in_progress", "suppress"]
+    yield question("GET /v1/erasures", awaited=True, mentions=words, **receipt)
     for user in ["ulla", "zoe"]:
         yield gone(user)
         again = [*to_erase(user), order(f"{user}-2", 3, user)]
@@ -129,7 +119,7 @@ def erasures() -> Iterator[Json]:
     later = [{"type": "page", "messageId": f"{u}-back", "userId": u} for u in ["ulla", "zoe"]]
     sent = {"body": {"batch": later}, "key": "key-of-backend", "mentions": ["accepted", "erased"]}
     yield question("POST /v1/batch", "forgotten and suppressed people return", **sent)
-    yield question("DELETE /v1/erasures/ticket-2/suppression", ignored=["signature"])
+    yield question("DELETE /v1/erasures/ticket-2/suppression", **receipt)
     yield question("GET /v1/retention", key="token-of-market")
     old = {**track("market-4", 1, "ada", "Called"), "timestamp": "2024-01-01T10:00:00Z"}
     sent = {"body": {"batch": [old]}, "key": "key-of-market", "mentions": ["expired"]}
@@ -150,6 +140,7 @@ def earlier_point() -> Iterator[Json]:
     """A restore to the time between the last two runs has the later erasure, and no later data."""
     yield question("GET /v1/profiles/user_id:tess", "tess at the earlier point", mentions=["gold"])
     yield from (gone(user, f"{user} at the earlier point") for user in ["ulla", "zoe", "vera"])
+    yield from subjects.earlier_point()
 
 
 def reads(issued: Json) -> Iterator[Json]:
@@ -160,6 +151,9 @@ def reads(issued: Json) -> Iterator[Json]:
     lookup = {"keys": [issued["id"], "user_id:unknown"], "fields": ["traits"]}
     yield question("POST /v1/profiles/lookup", body=lookup)
     yield question("GET /v1/webhooks")
+    yield question("GET /v1/annotation", ignored=["lagSeconds"], mentions=["stand-in"])
+    yield question("GET /v1/profiles/user_id:fay", mentions=["profile_not_found"])
+    yield question("GET /v1/profiles/email:flat@example.com", mentions=["identifier_shared"])
     yield question(f"GET /v1/webhooks/{issued['webhook']}/dead-letters", "dead letters")
     yield question(f"GET /v1/changes?limit=1000&cursor={issued['cursor']}", "issued cursor")
     yield question(f"{ADA}/timeline?limit=2&page={issued['page']}", "issued page")

@@ -14,11 +14,13 @@ from pathlib import Path
 import backup
 import history
 import layout
+import model
+import subjects
 import surface
 from answers import CLOCK, ask
 from node import HERE, Json, Node, archive
 from questions import earlier_point, questions
-from replay import replay, unpacked
+from replay import imported, replay, unpacked
 from unapplied import hold_back_state
 
 # Patterns for every kind of key that a release writes, as `acquaint inspect` prints it.
@@ -32,12 +34,13 @@ FEED = ["(anchors|identity|registry)", "workspace", "at"]
 REGISTRY = [
     r"workspace \S+$", "workspace name", "access key", "setting", "node", "source", "quotas",
     "audit record", "audited customer", "audit extent", "webhook", "dead letter", "erasure",
-    "transitions", "standings", "subscription",
+    "transitions", "standings", "subscription", "attempts", "setting annotator", "setting opt-outs",
+    "setting trait-rules", "setting undo",
 ]
 GRAPH = [
     "Evidence", "SourceStrand", "VertexEvidence", "Vertex", "Link", "Trait", "Identifier",
     "Profile", "Member", "Candidate", "Fact", "Pending", "Rules", "CoOccurrence", "Attribution",
-    "Revoked", "Epochs", "Extent", "PendingCount", "Claim", "Mail",
+    "Revoked", "Epochs", "Extent", "PendingCount", "Claim", "Mail", "SafeguardCount", "Safeguards",
 ]
 # fmt: on
 KINDS = [
@@ -84,7 +87,8 @@ def record(program: Path, folder: Path, sample: Path) -> None:
     shutil.copytree(HERE / "config", folder)
     files = sorted(path.name for path in folder.iterdir())
     node = Node(program, folder)
-    issued = history.write(node)
+    with model.running(folder):
+        issued = history.write(node)
     hold_back_state(folder / "data")
     counts = census(node.rows())
     print(*(f"{count:6} {kind}" for kind, count in counts.items()), sep="\n")
@@ -99,18 +103,23 @@ def record(program: Path, folder: Path, sample: Path) -> None:
         export = node.command("export")
         if export != issued["export"]:
             sys.exit("cannot record: the unapplied entries do not restore the state")
+        if missing := [word for word in subjects.EXPORTED if word not in export]:
+            sys.exit(f"cannot record: the export lacks {missing}")
         (sample / "export.ndjson").write_text(export)
         answers = [answered(node, question) for question in questions(issued)]
     with unpacked(program, sample) as node:
         with backup.restored(node, sample):
             for question in answers:
-                if (restored := ask(node, question)) != question["answer"]:
+                if (restored := answered(node, question)["answer"]) != question["answer"]:
                     print(f"another answer after a restore: {question['name']}")
                     question["restored"] = restored
         with backup.restored(node, sample, *backup.EARLIER_POINT):
             earlier = [answered(node, question) for question in earlier_point()]
+        with imported(node, sample / "export.ndjson"):
+            after_import = [answered(node, question) for question in subjects.after_import()]
     write_lines(sample / "answers.ndjson", answers)
     write_lines(sample / "earlier_point.ndjson", earlier)
+    write_lines(sample / "imported.ndjson", after_import)
 
     layout.record(program, sample)
     with layout.unpacked(program, sample) as nodes:

@@ -13,10 +13,9 @@ from pathlib import Path
 
 import history
 import surface
-from answers import CLOCK, ask
-from history import SIGNED, consent, fact, login, message, order, send, track
+from answers import CLOCK, ask, question
+from messages import SIGNED, consent, fact, login, message, order, send, track
 from node import HERE, Json, Node, until
-from questions import question
 from record import pack
 from replay import FIRST_RELEASE, unpacked
 from unapplied import hold_back_state

@@ -9,11 +9,13 @@ import shutil
 import sys
 import tempfile
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
 import backup
 import layout
+import model
 import surface
 from answers import CLOCK, ask, by_name, differences, unexplained, wait_for_sweeps
 from node import HERE, Json, Node, extract, until
@@ -35,7 +37,18 @@ def read_lines(path: Path) -> list[Json]:
 def unpacked(program: Path, sample: Path) -> Iterator[Node]:
     with tempfile.TemporaryDirectory() as folder:
         extract(sample / "node.tar.gz", Path(folder))
-        yield Node(program, Path(folder))
+        with model.running(Path(folder)):
+            yield Node(program, Path(folder))
+
+
+@contextmanager
+def imported(node: Node, export: Path) -> Iterator[None]:
+    """Empties a stopped node, runs it, and imports an export."""
+    shutil.rmtree(node.folder / "data")
+    with node.running(CLOCK):
+        node.command("import", str(export))
+        node.settle()
+        yield
 
 
 def replay(program: Path, sample: Path) -> list[str]:
@@ -54,7 +67,7 @@ def replay(program: Path, sample: Path) -> list[str]:
         with node.running(CLOCK):
             wait_for_sweeps(node)
             commands = commands_of(node)
-            problems += fired_by_upgrade(node)
+            problems += fired_by_upgrade(node, sample)
             names = (sample / "surface.txt").read_text().splitlines()
             gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
             compare("export", export, by_name(node.ok("GET /v1/export")))
@@ -65,7 +78,7 @@ def replay(program: Path, sample: Path) -> list[str]:
             problems += [f"removed or renamed: {name}" for name in sorted(gone)]
         if (sample / "backup.tar.gz").exists():
             with backup.restored(node, sample):
-                problems += fired_by_upgrade(node)
+                problems += fired_by_upgrade(node, sample)
                 compare("restored export", export, by_name(node.ok("GET /v1/export")))
                 for question in read_lines(sample / "answers.ndjson"):
                     was = question.get("restored", question["answer"])
@@ -73,14 +86,15 @@ def replay(program: Path, sample: Path) -> list[str]:
             with backup.restored(node, sample, *backup.EARLIER_POINT):
                 for question in read_lines(sample / "earlier_point.ndjson"):
                     compare(question["name"], question["answer"], ask(node, question))
-        shutil.rmtree(node.folder / "data")
         file = Path(shutil.copy(sample / "export.ndjson", node.folder))
         if sample.name == FIRST_RELEASE:
             prepare_import(node, file, facts)
-        with node.running(CLOCK):
-            node.command("import", str(file))
-            node.settle()
+        with imported(node, file):
             compare("imported export", export, by_name(node.ok("GET /v1/export")))
+            if (sample / "imported.ndjson").exists():
+                for question in read_lines(sample / "imported.ndjson"):
+                    now = ask(node, question)
+                    compare(f"imported: {question['name']}", question["answer"], now)
     if (sample / "cluster.tar.gz").exists():
         with layout.unpacked(program, sample) as nodes:
             # The sweeps of a cluster begin only with the newest commands.
@@ -98,10 +112,12 @@ def commands_of(node: Node) -> int:
     return node.ok("GET /v1/cluster")["commands"]
 
 
-def fired_by_upgrade(node: Node) -> list[str]:
-    """The transitions that have fired, except those of `gold`, which a recorded answer lists."""
+def fired_by_upgrade(node: Node, sample: Path) -> list[str]:
+    """The transitions that have fired, except those that a recorded answer lists, as of `gold`."""
+    recorded = (sample / "answers.ndjson").read_text()
     changes = node.ok("GET /v1/segments/changes?cursor=start&limit=1000")["changes"]
-    return [f"fired: {one}" for one in changes if one["fired"] and one["segment"] != "gold"]
+    fired = [one for one in changes if one["fired"] and one["segment"] != "gold"]
+    return [f"fired: {one}" for one in fired if json.dumps(one["id"]) not in recorded]
 
 
 def prepare_import(node: Node, file: Path, facts: list[Json]) -> None:
@@ -121,8 +137,11 @@ def is_unreadable(row: Json) -> bool:
 def main(program: Path) -> int:
     samples = sorted(path.parent for path in HERE.glob("*/node.tar.gz"))
     is_failed = not samples
-    for sample in samples:
-        problems = replay(program, sample)
+    # A replay mostly waits for its nodes.
+    with ThreadPoolExecutor() as pool:
+        replays = {sample: pool.submit(replay, program, sample) for sample in samples}
+    for sample, done in replays.items():
+        problems = done.result()
         print(*problems, f"release {sample.name}: {len(problems)} problems", sep="\n")
         if any(problem.startswith("{") for problem in problems):
             print(f"Add each intended change, with its reason, to {sample}/corrections.ndjson")
