@@ -40,6 +40,9 @@ pub trait Stored: Serialize + DeserializeOwned {
         Self::VERSION
     }
 
+    /// Counts a decoded value, for a type whose number is among the statistics.
+    fn count_decoded() {}
+
     /// Decodes a body of an earlier version.
     fn decode_old(version: u8, _body: &[u8]) -> Result<Self, Error> {
         Err(broken::<Self>(version, format!("expected version {}", Self::VERSION)))
@@ -83,6 +86,7 @@ pub fn decode<T: Stored>(bytes: &[u8]) -> Result<T, Error> {
     if *key_id != PLAIN {
         return Err(broken::<T>(*version, format!("the body is encrypted with key {key_id}")));
     }
+    T::count_decoded();
     if *version == T::VERSION {
         decode_body(T::NAME, *version, body)
     } else {

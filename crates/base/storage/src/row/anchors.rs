@@ -3,6 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt,
+    sync::atomic::{AtomicU64, Ordering},
 };
 
 use acquaint_identity::{Contribution, Evidence, FactId};
@@ -44,6 +45,25 @@ pub struct InteractionRow {
     /// The operator facts that revoke the message. While there are any, it contributes no identity
     /// evidence. The interaction itself stays in timeline and rollup.
     pub revoked_by: BTreeSet<FactId>,
+}
+
+/// The decoded interactions of all stores of this process.
+static INTERACTIONS_DECODED: AtomicU64 = AtomicU64::new(0);
+
+impl InteractionRow {
+    /// The number of rows that this process has decoded.
+    pub(crate) fn decoded() -> u64 {
+        INTERACTIONS_DECODED.load(Ordering::Relaxed)
+    }
+}
+
+impl Stored for InteractionRow {
+    const NAME: &'static str = "InteractionRow";
+    const VERSION: u8 = 1;
+
+    fn count_decoded() {
+        INTERACTIONS_DECODED.fetch_add(1, Ordering::Relaxed);
+    }
 }
 
 /// The dedup mark of a message in an anchor, with the key of its interaction.
@@ -186,7 +206,6 @@ pub struct StoredBytesRow {
 
 stored!(
     FeedPosition,
-    InteractionRow,
     SeenRow,
     StrandRow,
     StrandInteractionRow,

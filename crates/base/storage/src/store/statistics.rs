@@ -8,6 +8,7 @@ use rocksdb::statistics::Ticker;
 use super::Store;
 use super::engine::META;
 use crate::Error;
+use crate::row::InteractionRow;
 
 /// The number of levels of table files, which is the default of RocksDB.
 const LEVELS: usize = 7;
@@ -29,6 +30,10 @@ pub struct StoreStatistics {
     pub flushed_bytes: u64,
     /// The records that were written or deleted, with the entries of the logs.
     pub written_records: u64,
+    /// The size of these records before compression, without flushes and compactions.
+    pub written_bytes: u64,
+    /// The interactions that this process has decoded, from any of its stores.
+    pub decoded_interactions: u64,
     /// The time that writes have waited for flushes and compactions.
     pub stalled: Duration,
     /// The used part of the cache, for blocks and rows.
@@ -62,6 +67,8 @@ impl Store {
             compacted_bytes: count(Ticker::CompactWriteBytes),
             flushed_bytes: count(Ticker::FlushWriteBytes),
             written_records: count(Ticker::NumberKeysWritten),
+            written_bytes: count(Ticker::BytesWritten),
+            decoded_interactions: InteractionRow::decoded(),
             stalled: Duration::from_micros(count(Ticker::StallMicros)),
             cache_bytes: self.cache().get_usage() as u64 + self.row_cache().bytes(),
             cache_hits: count(Ticker::BlockCacheHit),

@@ -36,6 +36,16 @@ const COUNTERS: &[Declared<f64>] = &[
         |store| store.written_records as f64,
     ),
     (
+        "acquaint_store_written_bytes_total",
+        "Size of the written records before compression, without flushes and compactions.",
+        |store| store.written_bytes as f64,
+    ),
+    (
+        "acquaint_store_decoded_interactions_total",
+        "Stored interactions that were decoded, for requests and for background work.",
+        |store| store.decoded_interactions as f64,
+    ),
+    (
         "acquaint_store_stall_seconds_total",
         "Time that writes have waited for flushes and compactions.",
         |store| store.stalled.as_secs_f64(),
