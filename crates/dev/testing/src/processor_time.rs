@@ -8,9 +8,18 @@ const TICK: Duration = Duration::from_millis(10);
 const IDLE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The time of all threads of a process, including those that have ended, in user mode and in the
-/// kernel. `None` if the process has ended, or the system has no `/proc`.
+/// kernel. `None` if the process has ended, or the system is not Linux.
+#[cfg(target_os = "linux")]
 pub fn processor_time(pid: u32) -> Option<Duration> {
-    Some(Process::read(pid)?.time)
+    // The ticks of `/proc` are too coarse for the cost of a few hundred messages.
+    let process = nix::unistd::Pid::from_raw(i32::try_from(pid).ok()?);
+    Some(nix::time::clock_getcpuclockid(process).ok()?.now().ok()?.into())
+}
+
+/// Only Linux reports the processor time of another process.
+#[cfg(not(target_os = "linux"))]
+pub fn processor_time(_pid: u32) -> Option<Duration> {
+    None
 }
 
 /// The sum of the [`processor_time`] of processes. Fails if one of them has none.
