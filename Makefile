@@ -17,6 +17,7 @@ DEVELOP := --locked --no-default-features
 # Benchmarks and long runs share this profile, and the RocksDB of development builds.
 MEASURE := --locked --profile measure
 MEASURED := $(CARGO_TARGET_DIR)/measure
+TUNED := $(CARGO_TARGET_DIR)/tune
 # A cargo for fully optimised programs, which contain RocksDB. With ROCKSDB=conda-forge, they link
 # the library for development instead; `install` ignores this choice.
 IS_SHARED := $(if $(filter install,$(MAKECMDGOALS)),,$(filter conda-forge,$(ROCKSDB)))
@@ -59,6 +60,10 @@ program: $(if $(GIVEN),,tools)
 measured: tools #- Build the program for measuring: optimised, with symbols, without LTO
 	$(CARGO) build $(MEASURE) --workspace --bin acquaint
 	@echo "built $(MEASURED)/acquaint"
+
+.PHONY: tune
+tune: tools #- Build an optimised program that follows an edit within about a minute
+	@sh benches/tune.sh acquaint
 
 # PREFIX=/usr/local installs in /usr/local/bin.
 .PHONY: install
@@ -116,7 +121,7 @@ test-all: ## Also run the long tests
 	@sh tests/run.sh all
 
 .PHONY: test-long
-test-long: #- Run only the long tests, which `test-all` adds to `test`
+test-long: #- Run all tests at full size, and the long runs
 	@sh tests/run.sh long
 
 .PHONY: deny
@@ -300,15 +305,26 @@ containers: #- Build the image, run it in Podman and Compose, apply the chart to
 ##@ Benchmarks
 
 # The programs are selected by `--bin` alone. With their packages, Cargo would compile the libraries
-# again, with other features.
+# again, with other features. TUNE=1 measures the build of `make tune`.
+BENCH_PROGRAMS = bench $(if $(ACQUAINT_TEST_BIN),,acquaint)
+BENCH = $(if $(TUNE),$(TUNED),$(MEASURED))/bench
+
 .PHONY: bench-programs
 bench-programs: tools
-	$(CARGO) build $(MEASURE) --workspace --bin bench $(if $(ACQUAINT_TEST_BIN),,--bin acquaint)
+	$(if $(TUNE),sh benches/tune.sh $(BENCH_PROGRAMS),$(CARGO) build $(MEASURE) --workspace $(BENCH_PROGRAMS:%=--bin %))
 
 .PHONY: bench-quick
-bench-quick: bench-programs ## Print eight ratios and processor costs, add them to the history
-	"$(MEASURED)/bench" quick
+bench-quick: bench-programs ## Print the main ratios, live traffic and processor costs, add them to the history
+	"$(BENCH)" quick $(if $(TUNE),,--history benches/history.ndjson)
 
 .PHONY: bench
-bench: bench-programs ## Write docs/benchmarks.md (over an hour; ONE=help lists the others)
-	"$(MEASURED)/bench" $(or $(ONE),full)
+bench: bench-programs ## Write docs/benchmarks.md (over an hour), or run ONE="filters" (ONE=help lists them)
+	"$(BENCH)" $(or $(ONE),full --json benches/results/full.json --report docs $(if $(RESUME),--resume))
+
+.PHONY: baseline
+baseline: tools #- Build the program for measuring of the latest release, unless it is there
+	@sh benches/baseline.sh "$(RELEASE)"
+
+.PHONY: bench-compare
+bench-compare: bench-programs baseline #- Compare this program with the baseline (ONE=compare/singles selects a load)
+	"$(BENCH)" $(or $(ONE),compare) --against "$(CARGO_TARGET_DIR)/baseline/$(RELEASE)/measure/acquaint"

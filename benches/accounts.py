@@ -11,9 +11,15 @@ from collections.abc import Callable
 from functools import partial
 from uuid import uuid4
 
-from segments import BATCH, WAIT_SECONDS, Json, call, node
+from live_node import WAIT_SECONDS, Json, call, node, seconds, send_in_batches
+from rows import Figure, figure, print_row
 
 CHANGES, READS, SMALL = 15, 30, 50
+ROWS = [
+    ("page", "page of 50 members", "ms"),
+    ("context", "uncached context of a member", "ms"),
+    ("change", "from a change to the context of a colleague", "s"),
+]
 
 
 def group(account: str, member: int, traits: Json) -> Json:
@@ -34,43 +40,48 @@ def has_seats(url: str, account: str, seats: int) -> bool:
     return f"seats {seats}" in call(f"{url}/profiles/user_id:{account}-user-1/context")["text"]
 
 
-def report_changes(url: str, account: str, name: str) -> None:
+def change_delay(url: str, account: str, name: str) -> Figure:
     delays = []
     for seats in range(100, 100 + CHANGES):
         call(f"{url}/batch", {"batch": [group(account, 0, {"seats": seats})]})
         delays.append(seconds_until(partial(has_seats, url, account, seats)))
-    print(f"change to a colleague's context, {name}: p50 {statistics.median(delays):.2f} s, max {max(delays):.2f} s")
+    return figure(name, statistics.median(delays), details={"longest": max(delays)})
 
 
-def report_reads(url: str, account: str) -> None:
+def read_time(addresses: list[str], name: str) -> Figure:
+    return figure(name, 1000 * statistics.median(seconds(call, address) for address in addresses))
+
+
+def measure(url: str, account: str, name: str) -> list[Figure]:
+    """One figure for each of `ROWS`."""
     pages = [f"{url}/accounts/{account}"] * READS
-    contexts = [f"{url}/profiles/user_id:{account}-user-{member}/context" for member in range(READS)]
-    for name, addresses in [("page of 50 members", pages), ("uncached context", contexts)]:
-        median = statistics.median(seconds_until(partial(call, address)) for address in addresses)
-        print(f"{name}, {account}: {median * 1000:.1f} ms")
+    contexts = [f"{url}/profiles/user_id:{account}-user-{at}/context" for at in range(READS)]
+    return [read_time(pages, name), read_time(contexts, name), change_delay(url, account, name)]
 
 
-def main() -> None:
-    members = int(sys.argv[2]) if len(sys.argv) > 2 else 100_000
-    with node(sys.argv[1], enabled=True) as (url, _):
-        segment = f"{url}/segments/gold"
+def main(program: str, members: int = 100_000) -> None:
+    with node(program, enabled=True) as (url, _):
         for account, count in [("small", SMALL), ("large", members)]:
-            messages = [group(account, member, {"name": account, "plan": "free"}) for member in range(count)]
-            for start in range(0, count, BATCH):
-                call(f"{url}/batch", {"batch": messages[start : start + BATCH]})
+            traits = {"name": account, "plan": "free"}
+            send_in_batches(url, [group(account, member, traits) for member in range(count)])
         seconds_until(lambda: not call(f"{url}/accounts")["pending"])
-        print(f"members: {call(f'{url}/accounts/large')['memberCount']} and {SMALL}")
-        for account in ["small", "large"]:
-            report_reads(url, account)
-            report_changes(url, account, account)
+        size = f"{call(f'{url}/accounts/large')['memberCount']:,} members"
+        small, large = measure(url, "small", f"{SMALL} members"), measure(url, "large", "node")
+        for (id_, title, unit), *figures in zip(ROWS, large, small, strict=True):
+            print_row(id_, f"{title} in an account of {size}, median", unit, *figures)
+
+        segment = f"{url}/segments/gold"
         call(segment, {"when": {"group": "plan", "is": "gold"}}, "PUT")
         seconds_until(lambda: "building" not in call(segment), 0.2)
         began = time.monotonic()
         call(f"{url}/batch", {"batch": [group("large", 0, {"plan": "gold"})]})
-        report_changes(url, "small", "small, while the large one is updated")
+        busy, idle = change_delay(url, "small", "node"), {**small[-1], "name": "idle node"}
+        title = "delay of a change in the small account while the large one is updated, median"
+        print_row("change-beside-update", title, "s", busy, idle)
         seconds_until(lambda: call(segment)["total"] == members, 0.2)
-        print(f"change to the segments of all members: {time.monotonic() - began:.1f} s")
+        took = figure("node", time.monotonic() - began)
+        print_row("segments", f"from a change to the segments of all {size}", "s", took)
 
 
 if __name__ == "__main__":
-    main()
+    main(sys.argv[1], *map(int, sys.argv[2:]))

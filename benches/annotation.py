@@ -13,7 +13,8 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from segments import call, load, node, seconds
+from live_node import call, load, node, seconds
+from rows import figure, print_row
 
 MODEL_SECONDS, PAUSE_SECONDS, WAIT_SECONDS = 0.5, 0.17, 30
 TEXTS, PROFILES, ROUNDS = 60, 5_000, 3
@@ -69,17 +70,18 @@ def main(program: str, earlier: str = "") -> None:
     with_model = f'{WORKSPACE}[workspace.annotation]\nurl = "{url}"\nmodel = "stand-in"\n'
     with node(program, True, with_model) as (api, _), ThreadPoolExecutor(TEXTS) as pool:
         delays = list(pool.map(delay_ms, [api] * TEXTS, range(TEXTS)))
-    median, longest = statistics.median(delays), max(delays)
-    print(f"beyond the model's time: median {median:.0f} ms, longest {longest:.0f} ms", flush=True)
+    delay = figure("node", statistics.median(delays), details={"longest": max(delays)})
+    print_row("delay", "delay of an annotation beyond the model's time, median", "ms", delay)
 
-    setups = {"off": (program, WORKSPACE), "on": (program, with_model)}
+    setups = {"without annotation": (program, WORKSPACE), "node": (program, with_model)}
     if earlier:
         setups["earlier program"] = (earlier, WORKSPACE)
     rounds = [{name: ingest(*setup) for name, setup in setups.items()} for _ in range(ROUNDS)]
-    for name in setups:
-        rates, costs = zip(*(results[name] for results in rounds), strict=True)
-        rate, cost = statistics.median(rates), statistics.median(costs)
-        print(f"ingest without texts, {name}: {rate:,.0f} messages/s, {cost:.0f} µs each")
+    names = ["node", *(name for name in setups if name != "node")]
+    rates = [figure(name, *(results[name][0] for results in rounds)) for name in names]
+    costs = [figure(name, *(results[name][1] for results in rounds)) for name in names]
+    print_row("ingest", "ingest of messages without texts, with annotation", "messages/s", *rates)
+    print_row("cost", "processor time for a message without text, with annotation", "µs", *costs)
 
 
 if __name__ == "__main__":

@@ -7,11 +7,10 @@ Usage: backups.py PROGRAM [PROFILES]
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
-from erasure import QUIET_SECONDS, beside_lookups, run
-from segments import bytes_below, caught_up, load, node, seconds
+from live_node import beside_lookups, caught_up, load, megabytes, node, report_idle, run, seconds
+from rows import figure, print_row
 
 
 def without_node(*command: str | Path) -> None:
@@ -26,28 +25,30 @@ def ingest(api: str, profiles: int) -> float:
 def base(program: str, api: str, users: range, target: Path) -> None:
     # This one archives the rest of the log, which is no part of the measured base.
     run(program, api, "backup create")
-    print(f"idle: {beside_lookups(api, users, lambda: time.sleep(QUIET_SECONDS))}")
-    before = bytes_below(target)
-    created = beside_lookups(api, users, lambda: run(program, api, "backup create"))
-    print(f"a base: {created}, {(bytes_below(target) - before) / 1e6:.1f} MB")
+    report_idle(api, users)
+    before = megabytes(target)
+    took, details = beside_lookups(api, users, run, program, api, "backup create")
+    created = figure("node", took, details={**details, "size, MB": megabytes(target) - before})
+    print_row("base", "creation of a base backup", "s", created)
 
 
 def main(program: str, profiles: int = 100_000) -> None:
     with node(program, enabled=True) as (api, _):
-        plain = ingest(api, profiles)
+        plain = figure("without a backup", ingest(api, profiles))
     with tempfile.TemporaryDirectory() as folder:
         key, target = Path(folder, "backup.key"), Path(folder, "target")
         target.mkdir()
         without_node(program, "backup", "key", key)
         section = f'[backup]\nurl = "file://{target}"\nkey_file = "{key}"\n'
         with node(program, enabled=True, sections=section) as (api, data):
-            share = ingest(api, profiles) / plain
-            print(f"ingest with a backup: {share:.2f} of {plain:.0f} messages/s")
+            title = "ingest with a backup, until search and measures have the messages"
+            print_row("ingest", title, "messages/s", figure("node", ingest(api, profiles)), plain)
             base(program, api, range(profiles), target)
-            print(f"the running node, {profiles} profiles: {bytes_below(data) / 1e6:.1f} MB")
+            title = f"data directory of the running node with {profiles:,} profiles"
+            print_row("size", title, "MB", figure("node", megabytes(data)))
         source = ["--from", f"file://{target}", "--key-file", str(key)]
         took = seconds(without_node, program, "restore", *source, "--data-dir", f"{folder}/restored")
-        print(f"restore, without search and measures: {took:.1f} s")
+        print_row("restore", "restore, without search and measures", "s", figure("node", took))
 
 
 if __name__ == "__main__":

@@ -17,7 +17,8 @@ from contextlib import closing, suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from segments import BATCH, Json, call, caught_up, node
+from live_node import Json, call, caught_up, node, send_in_batches
+from rows import figure, print_row
 
 VIEWS = {"did": "Product Viewed", "within": "90d"}
 ORDERS = {"did": "Order Completed", "within": "365d"}
@@ -44,9 +45,7 @@ def message(user: int, turn: int) -> Json:
 
 
 def send(api: str, profiles: int, turns: range) -> None:
-    messages = [message(user, turn) for turn in turns for user in range(profiles)]
-    for first in range(0, len(messages), BATCH):
-        call(f"{api}/batch", {"batch": messages[first : first + BATCH]})
+    send_in_batches(api, [message(user, turn) for turn in turns for user in range(profiles)])
     caught_up(api)
     # The search index commits a moment later.
     time.sleep(2)
@@ -89,8 +88,11 @@ def compare(api: str, profiles: int, case: str) -> None:
     """Each side has its own half of the customers, so it fills no cache for the other."""
     plain = measure(api, range(0, profiles, 2), computed=False)
     computed = measure(api, range(1, profiles, 2), computed=True)
-    for name, without, own in zip(["cost", "time"], plain, computed, strict=True):
-        print(f"{case}, {name}: {own:.0f} µs, without {without:.0f} µs, ratio {own / without:.2f}")
+    quantities = [("cost", "processor time"), ("time", "median time")]
+    for (id_, quantity), without, own in zip(quantities, plain, computed, strict=True):
+        title = f"{quantity} of preferences with ten computed traits, {case}"
+        figures = figure("node", own), figure("without computed traits", without)
+        print_row(f"{case.replace(' ', '-')}/{id_}", title, "µs", *figures)
 
 
 def main(program: str, profiles: int = 4_000, messages: int = 20) -> None:

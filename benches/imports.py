@@ -15,7 +15,8 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from segments import BATCH, OPENER, Json, node
+from live_node import BATCH, OPENER, Json, node
+from rows import figure, print_row
 
 IN_FLIGHT = 8
 TIME = "2025-10-31T14:05:00Z"
@@ -77,16 +78,16 @@ def imported(program: str, url: str, file: Path) -> tuple[float, float]:
 def main(program: str, sizes: list[int]) -> None:
     for rows in sizes:
         with node(program, True) as (url, _):
-            base = batches(url, rows)
-        print(f"{rows:>9,} batches       {rows / base:>8,.0f} rows/s")
+            prepared = figure("prepared batches", rows / batches(url, rows))
         for name, (header, line) in FILES.items():
             with tempfile.TemporaryDirectory() as folder, node(program, True) as (url, _):
                 with Path(folder, name).open("w") as file:
                     file.write(header + "\n")
                     file.writelines(line(row) + "\n" for row in range(rows))
                 seconds, peak = imported(program, url, Path(folder, name))
-            rate = f"{rows / seconds:>8,.0f} rows/s, {base / seconds:.2f} of batches"
-            print(f"{rows:>9,} {name:<13} {rate}, {peak:.0f} MiB")
+            rate = figure("node", rows / seconds, details={"peak memory, MiB": peak})
+            id_ = f"{rows}/{name.replace('.', '-')}"
+            print_row(id_, f"import of {name} with {rows:,} rows", "rows/s", rate, prepared)
 
 
 if __name__ == "__main__":

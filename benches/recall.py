@@ -20,7 +20,8 @@ from pathlib import Path
 from statistics import mean, median
 from urllib.parse import urlencode, urlsplit
 
-from segments import BATCH, Json, call, node
+from live_node import BATCH, Json, call, node
+from rows import figure, print_row
 
 QUESTIONS = Path(__file__).parent.parent / "tests/recall/questions"
 NOW = datetime.now(UTC)
@@ -115,8 +116,13 @@ def judge_questions(url: str) -> None:
             }
             for name, reply in replies.items():
                 answered[name].append(all(part in reply for part in case["answer"]))
-    for name, results in answered.items():
-        print(f"questions, {name}: {sum(results)} of {len(results)}")
+    counts = {name: sum(results) for name, results in answered.items()}
+    title, unit = f"answers to {len(answered['search'])} questions in", "questions"
+    figures = figure("node", counts["search"]), figure("plain BM25", counts["plain BM25"])
+    print_row("questions/search", f"{title} a search in the timeline", unit, *figures)
+    without = figure("without a topic", counts["context without a topic"])
+    figures = figure("node", counts["context"]), without
+    print_row("questions/context", f"{title} a context with the question as topic", unit, *figures)
 
 
 def turns(conversation: Json) -> Iterator[Json]:
@@ -155,8 +161,16 @@ def judge_locomo(url: str, path: Path) -> None:
             }
             for name, shown in found.items():
                 shares[name].append(len(evidence.intersection(shown)) / len(evidence))
-    for name, values in shares.items():
-        print(f"LoCoMo, {name}: {mean(values):.3f} of the evidence of {len(values)} questions")
+    report_locomo({name: mean(values) for name, values in shares.items()}, len(shares["context"]))
+
+
+def report_locomo(shares: dict[str, float], questions: int) -> None:
+    title = f"share of the evidence for {questions:,} questions of LoCoMo in"
+    related = {"with related turns": shares["first ten with related turns"]}
+    search = figure("node", shares["first ten"], details=related)
+    peers = [figure(name, shares[name]) for name in ("plain BM25", "BM25 with stems")]
+    print_row("locomo/search", f"{title} the first ten hits", "", search, *peers)
+    print_row("locomo/context", f"{title} the context", "", figure("node", shares["context"]))
 
 
 def time_search(url: str, count: int) -> None:
@@ -176,9 +190,10 @@ def time_search(url: str, count: int) -> None:
         time.sleep(0.5)
         contexts.append(customer.milliseconds("context"))
         searches.append(customer.milliseconds("timeline", q=" ".join(rng.sample(drawn, 5))))
-    search, context = median(searches), median(contexts)
-    mark = ", truncated" if customer.search(words[0]).get("truncated") else ""
-    print(f"{count} messages: search {search:.1f} ms, uncached context {context:.1f} ms{mark}")
+    truncated = ", truncated" if customer.search(words[0]).get("truncated") else ""
+    title = f"search in a timeline of {count:,} messages{truncated}, median"
+    figures = figure("node", median(searches)), figure("uncached context", median(contexts))
+    print_row(f"time/{count}", title, "ms", *figures)
 
 
 def main() -> None:

@@ -13,8 +13,9 @@ if [ "$(cat "$dir/installed" 2>/dev/null)" != "$packages" ]; then
     python3 -m venv --clear "$dir"
     # Word splitting is intended: these are several packages.
     # shellcheck disable=SC2086
-    "$dir/bin/python" -m pip install --quiet --disable-pip-version-check $packages
-    "$dir/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps recordlinkage==0.16
+    "$dir/bin/python" -m pip install --quiet --disable-pip-version-check $packages >&2
+    "$dir/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps \
+        recordlinkage==0.16 >&2
     echo "$packages" >"$dir/installed"
 fi
 

@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use acquaint_benches::program::{check_allocator, profile};
+use acquaint_benches::harness::program::{check_allocator, profile};
 use acquaint_testing::write_script;
 
 const WITH_JEMALLOC: &str =
@@ -20,7 +20,6 @@ const WITHOUT_JEMALLOC: &str = "#!/bin/sh\n";
 fn built(target: &Path, directory: &str, text: &str) -> PathBuf {
     let directory = target.join(directory);
     fs::create_dir(&directory).unwrap();
-    fs::write(directory.join(".cargo-lock"), "").unwrap();
     let program = directory.join("acquaint");
     write_script(&program, text);
     program
@@ -31,7 +30,7 @@ fn an_optimised_program_without_jemalloc_is_not_measured() {
     let target = tempfile::tempdir().unwrap();
     let program = built(target.path(), "measure", WITHOUT_JEMALLOC);
     let mut command = Command::new(env!("CARGO_BIN_EXE_bench"));
-    let output = command.arg("conversation").env("ACQUAINT_TEST_BIN", program).output().unwrap();
+    let output = command.arg("conversations").env("ACQUAINT_TEST_BIN", program).output().unwrap();
     assert_eq!(output.status.code(), Some(1), "{output:?}");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(errors.contains("acquaint is built without the feature `jemalloc`"), "{errors}");
@@ -44,6 +43,7 @@ fn other_programs_are_accepted_and_have_the_profile_of_their_directory() {
     write_script(&copy, WITHOUT_JEMALLOC);
     for (program, expected) in [
         (built(target.path(), "measure", WITH_JEMALLOC), "measure"),
+        (built(target.path(), "tune", WITH_JEMALLOC), "tune"),
         (built(target.path(), "debug", WITHOUT_JEMALLOC), "dev"),
         (copy, "unknown"),
     ] {

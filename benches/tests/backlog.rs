@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_bench::Target;
-use acquaint_benches::set::backlog::{Reading, caught_up, quiet_since};
+use acquaint_benches::servers::backlog::{Reading, caught_up, quiet_since};
 use http::{StatusCode, Uri};
 use parking_lot::Mutex;
 
@@ -29,6 +29,13 @@ fn the_quiet_time_begins_after_the_last_work() {
     assert_eq!(quiet_from(&[0, 0, 0, 100, 100, 100]), None, "a pause in the work");
     assert_eq!(quiet_from(&[0, 40, 40, 40, 40, 40]), None, "the end of the work");
     assert_eq!(quiet_from(&[0, 40, 40, 40, 50, 50, 50]), Some(40));
+}
+
+#[test]
+fn a_cost_is_the_processor_time_between_two_readings() {
+    let [begun, idle] =
+        [5, 10].map(|seconds| Reading { at: Instant::now(), used: Duration::from_secs(seconds) });
+    assert_eq!(idle.micros_each_since(begun, 10_000), 500.0);
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! The change between two programs, and its margin.
 
-use acquaint_benches::set::change::{Change, Quotient};
+use acquaint_benches::results::change::{Change, Quotient};
 
 /// Per cent and margin of rounds with these amounts.
 fn change(rounds: &[[f64; 2]]) -> Option<(f64, f64)> {

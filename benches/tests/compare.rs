@@ -9,18 +9,18 @@
 use std::fs;
 use std::process::{Command, Output};
 
+use acquaint_benches::results::run::Run;
 use acquaint_testing::{binary, write_script};
 
 const DELAY_MS: f64 = 50.0;
 
-fn compare(arguments: &[&str], only: &str) -> Output {
-    let size = [("BENCH_PROFILES", "50"), ("BENCH_SECONDS", "0.3"), ("BENCH_ROUNDS", "2")];
-    let mut command = Command::new(env!("CARGO_BIN_EXE_bench"));
-    command.arg("compare").args(arguments).envs(size).env("BENCH_ONLY", only).output().unwrap()
+fn compare(arguments: &[&str]) -> Output {
+    let size = [("BENCH_PROFILES", "250"), ("BENCH_SECONDS", "0.4"), ("BENCH_ROUNDS", "1")];
+    Command::new(env!("CARGO_BIN_EXE_bench")).args(arguments).envs(size).output().unwrap()
 }
 
 #[test]
-fn the_earlier_program_runs_on_one_side_and_has_the_first_column() {
+fn the_earlier_program_runs_on_one_side_and_is_the_other_contender() {
     let directory = tempfile::tempdir().unwrap();
     let (script, starts) = (directory.path().join("slow"), directory.path().join("starts"));
     let text = format!(
@@ -30,26 +30,27 @@ fn the_earlier_program_runs_on_one_side_and_has_the_first_column() {
     );
     write_script(&script, &text);
 
-    let output = compare(&["--before", script.to_str().unwrap()], "hot");
+    let json = directory.path().join("results.json");
+    let [script, file] = [&script, &json].map(|path| path.to_str().unwrap());
+    let output = compare(&["compare/hot-lookup", "--against", script, "--json", file]);
     assert!(output.status.success(), "{output:?}");
     assert_eq!(fs::read_to_string(starts).unwrap(), "serve\n");
-    let table = String::from_utf8(output.stdout).unwrap();
-    let figures = table.lines().find_map(|line| Some(line.split_once("p50, µs")?.1)).unwrap();
-    let before_us: f64 = figures.split_whitespace().next().unwrap().parse().unwrap();
-    assert!(before_us >= DELAY_MS * 1_000.0, "{table}");
-    assert!(table.contains("processor, µs"), "{table}");
-    assert!(!table.contains("singles"), "{table}");
+    let run = Run::read(&json).unwrap();
+    let ids: Vec<&str> = run.rows.iter().map(|row| row.id.as_str()).collect();
+    assert_eq!(ids, ["cost", "rate", "p50"].map(|id| format!("compare/hot-lookup/{id}")));
+    let before_us = run.rows[2].other("the earlier program").unwrap().median().unwrap();
+    assert!(before_us >= DELAY_MS * 1_000.0, "{run:?}");
 }
 
 #[test]
 fn wrong_arguments_are_named() {
     let program = env!("CARGO_BIN_EXE_bench");
-    for (arguments, only, expected) in [
-        (&[][..], "", "--before FILE"),
-        (&["--before", "missing-program"], "", "cannot find missing-program"),
-        (&["--before", program], "cold", "unknown load `cold`: expected hot-lookup,"),
+    for (arguments, expected) in [
+        (&["compare"][..], "--against PROGRAM"),
+        (&["compare", "--against", "missing-program"], "cannot find missing-program"),
+        (&["compare/cold", "--against", program], "expected compare, compare/hot-lookup,"),
     ] {
-        let output = compare(arguments, only);
+        let output = compare(arguments);
         assert!(!output.status.success());
         assert!(String::from_utf8_lossy(&output.stderr).contains(expected), "{output:?}");
     }

@@ -1,4 +1,4 @@
-//! Failed runs of `bench full` and `bench quick`, with real nodes. They must record nothing.
+//! Failed runs of `bench`, with real nodes. A failed benchmark must record nothing.
 
 #![cfg(target_os = "linux")]
 #![allow(clippy::unwrap_used)]
@@ -17,8 +17,8 @@ fn fail(arguments: &[&str], peer: &str) -> String {
     let path = format!("{}:{}", programs.path().display(), std::env::var("PATH").unwrap());
 
     let output = Command::new(env!("CARGO_BIN_EXE_bench"))
-        .args([arguments[0], "--out", ".", "--json", "results.json"])
-        .args(&arguments[1..])
+        .args(["--json", "results.json", "--history", "history.ndjson", "--report", "."])
+        .args(arguments)
         .current_dir(out.path())
         .envs([("BENCH_PROFILES", "50"), ("BENCH_SECONDS", "0.05"), ("BENCH_ROUNDS", "1")])
         .env("PATH", path)
@@ -30,22 +30,22 @@ fn fail(arguments: &[&str], peer: &str) -> String {
 }
 
 #[test]
-fn a_broken_peer_ends_the_full_run() {
-    let errors = fail(&["full"], "redis-server");
+fn a_broken_peer_fails_its_benchmark() {
+    let errors = fail(&["lookups"], "redis-server");
     assert!(errors.contains("redis-server is broken"), "{errors}");
 }
 
 #[test]
-fn a_broken_cluster_ends_the_quick_run() {
-    let errors = fail(&["quick"], "etcd");
+fn a_broken_cluster_fails_its_benchmark() {
+    let errors = fail(&["cluster/singles"], "etcd");
     assert!(errors.contains("etcd is broken"), "{errors}");
 }
 
 #[test]
 fn an_impossible_folder_is_reported_before_the_run() {
-    for (mode, option) in [("quick", "--out"), ("full", "--out"), ("full", "--json")] {
-        let errors = fail(&[mode, option, "/dev/null/results"], "redis-server");
-        assert!(errors.starts_with("bench: cannot create the folder of /dev/null/"), "{errors}");
+    for option in ["--history", "--report", "--json"] {
+        let errors = fail(&["quick", option, "/dev/null/results"], "redis-server");
+        assert!(errors.starts_with("bench: cannot create the folder /dev/null"), "{errors}");
     }
 }
 

@@ -2,18 +2,11 @@
 
 #![allow(clippy::unwrap_used)]
 
-use acquaint_benches::identity::{Message, Stream, resolve};
-use acquaint_benches::set::contender::Runs;
-use acquaint_benches::set::identity::{Floor, HASH_MAP, OTHER_PROGRAM, row};
-use acquaint_benches::set::options::{Mode, Options};
-use acquaint_benches::set::ratio::Ratio;
+use std::process::Command;
 
-async fn ratio(has_other_program: bool) -> Result<f64, String> {
-    let usual = Options::parse(Mode::Quick, &[]).unwrap();
-    let options = Options { has_other_program, identifiers: 1, rounds: 1, ..usual };
-    let row = row(&options, &mut Runs::new()).await.unwrap();
-    Ratio { name: "identity", other: HASH_MAP, row }.value().map(|ratio| ratio.median)
-}
+use acquaint_benches::benchmarks::identity::beside_map::{Floor, HASH_MAP, row};
+use acquaint_benches::benchmarks::identity::{Message, OTHER_PROGRAM, Stream, resolve};
+use acquaint_benches::harness::options::Options;
 
 #[test]
 fn the_floor_counts_the_identifiers_of_all_resolved_messages() {
@@ -27,6 +20,12 @@ fn the_floor_counts_the_identifiers_of_all_resolved_messages() {
 
 #[tokio::test]
 async fn only_the_program_of_this_build_has_a_ratio() {
-    assert_eq!(ratio(true).await, Err(OTHER_PROGRAM.to_owned()));
-    assert!(ratio(false).await.unwrap() > 0.0);
+    let options = Options { profiles: 1, rounds: 1, ..Options::from_environment().unwrap() };
+    let row = row(&Stream::load(), &options).await.unwrap();
+    assert!(row.ratio(HASH_MAP).unwrap().median > 0.0);
+
+    let mut command = Command::new(env!("CARGO_BIN_EXE_bench"));
+    command.arg("identity/resolve").env("ACQUAINT_TEST_BIN", acquaint_testing::binary());
+    let printed = String::from_utf8(command.output().unwrap().stdout).unwrap();
+    assert!(printed.trim_end().ends_with(&format!("missing: {OTHER_PROGRAM}")), "{printed}");
 }

@@ -5,7 +5,7 @@
 use std::fs;
 use std::process::Command;
 
-use acquaint_benches::set::machine::{commit_in, first_line};
+use acquaint_benches::harness::machine::{commit_in, first_line};
 
 #[test]
 fn results_are_not_changes_of_a_commit() {

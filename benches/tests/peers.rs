@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use acquaint_bench::{Ingest, Kind};
+use acquaint_benches::harness::options::Options;
 use acquaint_benches::peers::{PeerError, Postgres};
-use acquaint_benches::set::options::{Mode, Options};
-use acquaint_benches::set::peers::{Write, if_installed, peer_messages, write_once};
+use acquaint_benches::servers::peers::{Write, if_installed, peer_messages, write_once};
 use acquaint_testing::skip;
 
 #[tokio::test]
@@ -18,7 +18,7 @@ async fn a_message_that_postgres_discards_is_an_error() {
         Err(reason) => return skip("a_message_that_postgres_discards_is_an_error", &reason),
     };
     // A turn without time sends one batch.
-    let usual = Options::parse(Mode::Quick, &[]).unwrap();
+    let usual = Options::from_environment().unwrap();
     let options = Options { warm_up: Duration::ZERO, time: Duration::ZERO, ..usual };
     for (run, write) in [(1, Write::Merge), (2, Write::Insert)] {
         let turn = async |kind| {

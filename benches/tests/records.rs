@@ -7,73 +7,80 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use acquaint_benches::results::run::Run;
 use acquaint_testing::{assert_same_bytes, repository, skip};
-use serde_json::{Value, json};
 
 const LOOKUP_DELAY: &str = "ACQUAINT_TEST_LOOKUP_DELAY_MS";
 const DELAY_MS: f64 = 20.0;
 /// The connections of the benchmarks of lookups.
 const CONNECTIONS: f64 = 16.0;
 
-fn bench(mode: &str, out: &Path) -> Command {
+const PUBLISHED: &str = "benches/results/full.json";
+
+fn bench(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_bench"));
-    command.args([mode, "--out"]).arg(out).current_dir(repository());
+    command.args(arguments).current_dir(repository()).env_remove("ACQUAINT_TEST_BIN");
     command
 }
 
-fn read_json(path: &Path) -> Value {
-    serde_json::from_slice(&fs::read(path).unwrap()).unwrap()
+fn detail(run: &Run, id: &str, name: &str) -> f64 {
+    let mut details = run.row(id).unwrap().node().details.iter();
+    details.find(|(own, _)| own == name).unwrap().1
 }
 
 /// A slow machine only lowers the rates, so the limit holds on any machine.
 #[test]
-fn a_quick_run_records_eight_ratios_and_shows_delayed_lookups() {
+fn a_quick_run_records_its_ratios_and_shows_delayed_lookups() {
     let directory = tempfile::tempdir().unwrap();
-    let out = directory.path().join("new");
-    let output = bench("quick", &out)
-        .envs([("BENCH_PROFILES", "50"), ("BENCH_SECONDS", "0.5"), ("BENCH_ROUNDS", "1")])
+    let history = directory.path().join("new/history.ndjson");
+    let output = bench(&["quick", "--history", history.to_str().unwrap()])
+        .envs([("BENCH_PROFILES", "250"), ("BENCH_SECONDS", "0.3"), ("BENCH_ROUNDS", "1")])
         .env(LOOKUP_DELAY, DELAY_MS.to_string())
-        .env_remove("ACQUAINT_TEST_BIN")
         .output()
         .unwrap();
     assert!(output.status.success(), "{output:?}");
 
-    let entry = read_json(&out.join("history.ndjson"));
+    let run = Run::read(&history).unwrap();
     let is_shared =
         option_env!("ROCKSDB_LIB_DIR").is_some() && option_env!("ROCKSDB_STATIC").is_none();
-    assert_eq!(entry["rocksdb"], if is_shared { "shared" } else { "static" });
-    assert_eq!(entry["cargo_profile"], "dev");
-    let switch = json!([LOOKUP_DELAY, DELAY_MS.to_string()]);
-    assert!(entry["switches"].as_array().unwrap().contains(&switch), "{entry}");
-    let rate_max = CONNECTIONS * 1_000.0 / DELAY_MS;
-    for name in [
-        "hot lookup",
-        "mid-conversation lookup",
-        "lookup of all customers",
-        "a message and its lookup",
-    ] {
-        assert!(entry["rates"][name][0].as_f64().unwrap() <= rate_max, "{entry}");
+    let linkage = if is_shared { "shared" } else { "static" };
+    assert!(run.conditions.versions.contains(&("RocksDB library".into(), linkage.into())));
+    assert_eq!(run.conditions.cargo_profile, "dev");
+    assert!(run.conditions.switches.contains(&(LOOKUP_DELAY.into(), DELAY_MS.to_string())));
+    let value = |id| run.row(id).unwrap().node().median().unwrap();
+    for id in ["lookups/hot", "lookups/mid-conversation", "lookups/uniform", "conversations/lookup"]
+    {
+        assert!(value(id) <= CONNECTIONS * 1_000.0 / DELAY_MS, "{id}: {run:?}");
     }
-    let costs = entry["costs"].as_array().unwrap();
-    let ids: Vec<&str> = costs.iter().map(|cost| cost["id"].as_str().unwrap()).collect();
-    assert_eq!(ids, ["load", "hot", "uniform", "hundred", "context", "singles", "batches"]);
-    assert_eq!(costs[0]["items"], 250 * 4 + 512 * 24 + 1);
-    let ratios = entry["ratios"].as_object().unwrap();
-    assert_eq!(ratios.len(), 8, "{entry}");
-    for (name, _) in ratios.iter().filter(|(_, ratio)| !ratio.is_number()) {
-        skip("a_quick_run_records_eight_ratios", entry["missing"][name].as_str().unwrap());
+    assert!(value("live/lookups") >= DELAY_MS * 999.0, "{run:?}");
+
+    let costs: Vec<&str> =
+        run.rows.iter().filter_map(|row| row.id.strip_prefix("costs/")).collect();
+    assert_eq!(costs, ["load", "hot", "uniform", "hundred", "context", "singles", "batches"]);
+    assert_eq!(detail(&run, "costs/load", "measured"), f64::from(250 * 4 + 512 * 24 + 1));
+    for id in ["live/sustained", "live/click/4", "live/click/2000"] {
+        assert!(detail(&run, id, "decoded interactions") >= 1.0, "{id}: {run:?}");
+        assert!(detail(&run, id, "written records") >= 2.0, "{id}: {run:?}");
+        assert!(detail(&run, id, "written bytes") >= 200.0, "{id}: {run:?}");
+    }
+    let compared = run.rows.iter().filter(|row| row.benchmark() != "costs");
+    assert_eq!(compared.clone().filter(|row| !row.others().is_empty()).count(), 10, "{run:?}");
+    for (row, other) in compared.flat_map(|row| row.others().iter().map(move |one| (row, one))) {
+        match &other.missing {
+            Some(reason) => skip("a_quick_run_records_its_ratios", reason),
+            None => assert!(row.ratio(&other.name).is_some(), "{row:?}"),
+        }
     }
 }
 
 #[test]
 fn the_published_report_has_the_recorded_results() {
     let out = tempfile::tempdir().unwrap();
-    let results = read_json(&repository().join("benches/results/full.json"));
-    let mut command = bench("report", out.path());
-    let published = fs::read_to_string(repository().join("docs/benchmarks.md")).unwrap();
-    if published.contains("\n| before |") {
-        let (_, before) = results["command"].as_str().unwrap().split_once("--before ").unwrap();
-        command.args(["--before", before.trim_end_matches('"')]);
+    let mut command = bench(&["--json", PUBLISHED, "--resume", "--report"]);
+    command.arg(out.path());
+    let run = Run::read(&repository().join(PUBLISHED)).unwrap();
+    if let Some((_, rest)) = run.conditions.command.split_once("--before ") {
+        command.args(["--before", rest.split(' ').next().unwrap()]);
     }
     let output = command.output().unwrap();
     assert!(output.status.success(), "{output:?}");
@@ -83,29 +90,37 @@ fn the_published_report_has_the_recorded_results() {
 }
 
 #[test]
-fn a_resumed_run_measures_only_its_missing_sections() {
+fn a_resumed_run_measures_only_its_missing_benchmarks() {
     let out = tempfile::tempdir().unwrap();
-    let path = out.path().join("results.json");
-    let mut results = read_json(&repository().join("benches/results/full.json"));
-    results["sections"] = json!([
-        {"heading": "Kept", "note": "", "subcommand": "help", "output": "1 ms"},
-        {"heading": "Broken", "note": "", "subcommand": "fast"},
-        {"heading": "New", "note": "", "subcommand": "help"},
-    ]);
-    fs::write(&path, results.to_string()).unwrap();
-    let errors = |commit: &str| {
-        let mut command = bench("resume", out.path());
-        let output = command.arg("--json").arg(&path).env("BENCH_COMMIT", commit).output().unwrap();
-        assert_eq!(output.status.code(), Some(1), "{output:?}");
-        String::from_utf8(output.stderr).unwrap()
+    let (json, folder) = (out.path().join("results.json"), out.path().join("report"));
+    let run = |filters: &[&str], variable: (&str, &str)| {
+        let mut command = bench(filters);
+        command.arg("--json").arg(&json).arg("--report").arg(&folder);
+        command.envs([("BENCH_SECONDS", "0.05"), ("BENCH_COMMIT", "first"), variable]);
+        let output = command.output().unwrap();
+        let errors = String::from_utf8(output.stderr).unwrap();
+        if output.status.success() { Ok(()) } else { Err(errors) }
     };
-    assert!(errors("another").contains("cannot resume the run of"));
-    assert!(errors(results["commit"].as_str().unwrap()).contains("the report lacks `fast`"));
+    let ids = || Run::read(&json).unwrap().rows.into_iter().map(|row| row.id).collect::<Vec<_>>();
+    let usual = ("BENCH_ROUNDS", "3");
 
-    assert!(read_json(&path)["sections"][2]["output"].is_string());
-    let page = fs::read_to_string(out.path().join("benchmarks.md")).unwrap();
-    for part in ["```text\n1 ms\n```", "\"fast\"` did not complete", "```text\nUsage: bench"] {
-        assert!(page.contains(part), "{part}");
-    }
-    assert!(!page.contains("## Other measurements"));
+    // Without an earlier program, `compare` fails. So does a script with a word for a number.
+    let errors =
+        run(&["compare", "accounts", "floors/fdatasync", "--", "many"], usual).unwrap_err();
+    assert!(errors.contains("cannot complete the run: it lacks accounts, compare"), "{errors}");
+    assert_eq!(ids(), ["floors/fdatasync"]);
+    assert!(!folder.join("benchmarks.md").exists());
+
+    let kept = Run::read(&json).unwrap().rows.remove(0);
+    let rest = ["floors", "identity/unmerge", "accounts", "--resume"];
+    assert!(
+        run(&rest, ("BENCH_COMMIT", "another")).unwrap_err().contains("resume the run of first")
+    );
+    assert!(run(&rest, ("BENCH_ROUNDS", "4")).unwrap_err().contains("resume with another size"));
+    run(&["floors", "identity/unmerge", "--resume"], usual).unwrap();
+    assert_eq!(ids(), ["floors/fdatasync", "identity/unmerge"]);
+    assert_eq!(Run::read(&json).unwrap().rows[0], kept);
+    let page = fs::read_to_string(folder.join("benchmarks.md")).unwrap();
+    assert!(page.contains("## Floors of the machine") && page.contains("| a fact separates"));
+    assert!(!page.contains("## Lookups"), "{page}");
 }

@@ -1,35 +1,17 @@
 //! Spreads and factors of results.
 
-use acquaint_benches::set::results::{Other, Outcome, Part, Row, Series, Spread};
+use acquaint_benches::results::row::{Figure, Row, Spread};
 
 /// A row with the rate of the node, and the names and rates of other contenders.
 fn row(node: f64, others: &[(&str, f64)]) -> Row {
-    let outcome = |rate| {
-        Outcome::Measured(Series {
-            rate: Spread { median: rate, min: rate, max: rate },
-            p50_us: 0.0,
-            p99_us: 0.0,
-            p99_9_us: 0.0,
-            max_us: 0.0,
-            points: Vec::new(),
-            rounds: vec![rate],
-        })
-    };
-    let other = |&(name, rate): &(&str, f64)| Other {
-        name: name.to_owned(),
-        outcome: outcome(rate),
-        ratio: Spread::of(&[node / rate]),
-    };
-    Row {
-        id: String::new(),
-        part: Part::Ingest,
-        title: String::new(),
-        unit: String::new(),
-        connections: 1,
-        node: outcome(node),
-        others: others.iter().map(other).collect(),
-        steal: None,
-    }
+    others.iter().fold(Row::new("", "", "", node), |row, (name, rate)| row.beside(name, *rate))
+}
+
+#[test]
+fn a_ratio_is_the_median_of_the_ratios_of_the_rounds() {
+    let figures = [("node", [10.0, 40.0, 90.0]), ("peer", [10.0, 10.0, 45.0])];
+    let row = Row::of("", "", "", figures.map(|(name, all)| Figure::new(name, all.into())).into());
+    assert_eq!(row.ratio("peer"), Some(Spread { median: 2.0, min: 1.0, max: 4.0 }));
 }
 
 #[test]
@@ -40,7 +22,6 @@ fn a_slower_machine_does_not_change_a_factor() {
     assert_eq!(factor(row(150.0, &[("peer", 100.0)])), Some(3.0));
     assert_eq!(factor(row(50.0, &[("new peer", 100.0)])), None);
     assert_eq!(factor(row(50.0, &[])), None);
-    assert_eq!(factor(Row { part: Part::Rates, ..earlier.clone() }), None);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The steal time of a turn.
 
-use acquaint_benches::set::steal::Ticks;
+use acquaint_benches::harness::steal::Ticks;
 
 #[test]
 fn steal_is_a_share_of_the_time_between_two_readings() {

@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from live_node import call, node
 from node import free_address, until
-from segments import call, node
 
 KEY = "key-of-the-model"
 # The reasons of complaints in the tweets, as topics.

@@ -3,6 +3,7 @@
 //   node tests/console/times.mjs PROGRAM [CUSTOMERS]...
 //
 // Without a number, it measures the demo and then 100,000 customers.
+// - Standard output has one row of the benchmark harness for each page: see benches/rows.py.
 // - Pages about a customer take another one each time, so that no cache has their answer. For the
 //   others, the first request shows the time without a cache.
 // - The floor is the same client, reading the same bytes from a server that has them in memory.
@@ -52,22 +53,33 @@ async function floorOf(body) {
   return median;
 }
 
-async function printTable(node) {
+/** Prints the row of a page. Its times are in milliseconds. */
+function printRow(id, title, { first, median, p95 }, floor) {
+  const rounded = (time) => Number(time.toFixed(3));
+  const details = [["first", rounded(first)], ["p95", rounded(p95)]];
+  const figures = [
+    { name: "node", rounds: [rounded(median)], details },
+    { name: "floor", rounds: [rounded(floor)] },
+  ];
+  console.log(JSON.stringify({ id, title, unit: "ms", figures }));
+}
+
+async function measurePages(node, size, sample) {
   const found = await fetch(`${node}/v1/search?sort=interactions&limit=${REQUESTS_MAX}`);
   const { customers } = await found.json();
-  console.log("| page | first, ms | median, ms | p95, ms | floor, ms |\n|---|--:|--:|--:|--:|");
   for (const [name, path] of [...PAGES, ...PARTS]) {
     const urls = customers.map(({ id, names = [""] }) => `${node}/console${path}`
       .replace(customer(EMAIL), customer(id))
       .replace("elena+young", encodeURIComponent(names[0])));
-    const { first, median, p95, body, failure } = await measure(urls);
+    const { body, failure, ...times } = await measure(urls);
     if (failure) {
-      console.log(`| ${name} | failed: ${failure} |`);
+      console.error(`cannot measure ${name} with ${sample}: ${failure}`);
       process.exitCode = 1;
       continue;
     }
-    const times = [first, median, p95, await floorOf(body)];
-    console.log(`| ${name} | ${times.map((time) => time.toFixed(1)).join(" | ")} |`);
+    const kind = PARTS.some(([part]) => part === name) ? "part" : "page";
+    const title = `${kind} "${name}" with ${sample}, median`;
+    printRow(`${size}/${name}`, title, times, await floorOf(body));
   }
 }
 
@@ -75,6 +87,8 @@ const [program, ...sizes] = process.argv.slice(2);
 if (!program) throw new Error("usage: times.mjs PROGRAM [CUSTOMERS]...");
 for (const customers of sizes.length > 0 ? sizes : [DEMO.customers, 100_000]) {
   const interactions = Math.max(DEMO.interactions, INTERACTIONS_EACH * customers);
-  console.log(`${customers} customers, ${interactions} interactions`);
-  await withDemo(program, ["--customers", customers, "--interactions", interactions], printTable);
+  const grouped = (number) => Number(number).toLocaleString("en-US");
+  const sample = `${grouped(customers)} customers and ${grouped(interactions)} interactions`;
+  const flags = ["--customers", customers, "--interactions", interactions];
+  await withDemo(program, flags, (node) => measurePages(node, customers, sample));
 }

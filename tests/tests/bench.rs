@@ -11,7 +11,7 @@
 
 use std::process::Output;
 
-use acquaint_testing::{Server, ServerOptions, WRITE_KEY_SERVER};
+use acquaint_testing::{Server, ServerOptions, TOKEN, WRITE_KEY_SERVER};
 use serde_json::Value;
 
 const LOOKUP_DELAY: &str = "ACQUAINT_TEST_LOOKUP_DELAY_MS";
@@ -27,8 +27,8 @@ fn code(output: &Output) -> i32 {
     output.status.code().unwrap()
 }
 
-fn load(server: &Server, profiles: &str) -> Output {
-    let load = ["load", "--profiles", profiles, "--talkers", "24"];
+fn load(server: &Server, profiles: &str, regulars: &str) -> Output {
+    let load = ["load", "--profiles", profiles, "--talkers", "24", "--regulars", regulars];
     bench(server, &load)
 }
 
@@ -52,12 +52,15 @@ async fn every_workload_runs_on_a_loaded_population() {
     assert!(text.contains("the store holds no population"), "{text}");
 
     for _ in 0..2 {
-        let output = load(&server, "300");
+        let output = load(&server, "300", "0");
         assert_eq!(code(&output), 0, "{output:?}");
         let (status, profile) = server.get("/v1/profiles/user_id:user-299").await;
         assert_eq!((status, &profile["seen"]["interactions"]), (200, &4.into()));
     }
-    assert_eq!(code(&load(&server, "400")), 0, "a population can grow");
+    let output = bench(&server, &["run", "live", "--duration", "0.1"]);
+    let text = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(code(&output) == 1 && text.contains("the store holds 0 (--regulars)"), "{text}");
+    assert_eq!(code(&load(&server, "400", "6")), 0, "a population can grow");
     let other = ["load", "--profiles", "400", "--seed", "2"];
     assert_eq!(code(&bench(&server, &other)), 1, "and keeps its seed");
     let (_, talker) = server.get("/v1/profiles/user_id:talker-23/identifiers").await;
@@ -83,7 +86,7 @@ async fn every_workload_runs_on_a_loaded_population() {
 #[tokio::test]
 async fn a_delay_of_every_lookup_shows_in_the_histogram() {
     let mut server = Server::start(&ServerOptions::default()).await;
-    assert_eq!(code(&load(&server, "200")), 0);
+    assert_eq!(code(&load(&server, "200", "0")), 0);
     let p50_us = |report: &Value, kind: &str| report[kind]["p50_us"].as_f64().unwrap();
     let at_a_rate = ["--rate", "100", "--duration", "1"];
     let usual = run(&server, "lookup-hot", &at_a_rate);
@@ -125,11 +128,38 @@ async fn failed_operations_and_wrong_arguments_have_exit_codes() {
     }
 }
 
+/// The value of a counter of the store.
+async fn counter(server: &Server, name: &str) -> f64 {
+    let metrics = server.http().get(server.url("/metrics")).bearer_auth(TOKEN).send().await;
+    let text = metrics.unwrap().text().await.unwrap();
+    let start = format!("acquaint_store_{name}_total ");
+    text.lines().find_map(|line| line.strip_prefix(&start)).unwrap().parse().unwrap()
+}
+
+#[tokio::test]
+async fn regulars_have_histories_that_definitions_read_and_counters_show() {
+    let server = Server::start(&ServerOptions::default()).await;
+    let written = counter(&server, "written_bytes").await;
+    assert_eq!(code(&load(&server, "0", "4")), 0);
+    assert!(counter(&server, "written_bytes").await > written + 100_000.0);
+
+    let (_, segments) = server.get("/v1/segments?consistency=strong").await;
+    assert_eq!(segments.to_string().matches("\"name\":\"bench_").count(), 10, "{segments}");
+    let (_, profile) = server.get("/v1/profiles/user_id:regular-1").await;
+    assert_eq!(profile["seen"]["interactions"], 142, "{profile}");
+    let (_, profile) = server.get("/v1/profiles/user_id:regular-1?fields=computed").await;
+    assert!(profile["computed"]["bench_top_category"].is_string(), "{profile}");
+
+    let decoded = counter(&server, "decoded_interactions").await;
+    assert_eq!(server.get("/v1/profiles/user_id:regular-1/timeline?limit=100").await.0, 200);
+    assert!(counter(&server, "decoded_interactions").await >= decoded + 100.0);
+}
+
 /// This workload measures ingest without the work of identity.
 #[tokio::test]
 async fn messages_of_the_same_day_are_no_new_evidence() {
     let server = Server::start(&ServerOptions::default()).await;
-    assert_eq!(code(&load(&server, "300")), 0);
+    assert_eq!(code(&load(&server, "300", "0")), 0);
     let applied = async || {
         let (_, health) = server.get("/health/ready").await;
         let mut groups = health["groups"].as_array().unwrap().iter();

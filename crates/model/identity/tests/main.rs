@@ -4,8 +4,5 @@
 
 mod omnichannel;
 mod rows;
-mod standard;
-
-#[allow(dead_code, reason = "the example that scores the sample reads more of it")]
-#[path = "../examples/omnichannel/sample.rs"]
 mod sample;
+mod standard;

@@ -32,7 +32,7 @@ fn every_order_gives_one_partition() {
     }
     let rules = sample::rules();
     let messages = sample::messages(&directory).into_iter().take(MESSAGES);
-    let mut evidence: Vec<Evidence> = messages.map(|message| message.evidence).collect();
+    let mut evidence: Vec<Evidence> = messages.collect();
     let in_order = resolve(&evidence, &rules);
     evidence.reverse();
     assert!(resolve(&evidence, &rules) == in_order, "in reverse order");

@@ -28,8 +28,10 @@ pub use client::{
 };
 pub use driver::{Pace, Plan, Session, Work, drive};
 pub use error::BenchError;
-pub use population::{ANCHORS, Customer, Loaded, Population, Talker, load};
+pub use population::{
+    ANCHORS, Additions, Customer, Loaded, Population, Regular, Talker, load, send_messages,
+};
 pub use results::{Latencies, LatencySummary, Machine, Measured, Report};
 pub use run::{run, run_mirrored, run_with};
 pub use settings::Settings;
-pub use workloads::{Generator, Ingest, Keys, Kind, Workload, is_shared_identifier};
+pub use workloads::{Generator, Ingest, Keys, Kind, Traffic, Workload, is_shared_identifier};

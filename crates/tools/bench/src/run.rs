@@ -68,7 +68,7 @@ async fn run_on(
 ) -> Result<Report, BenchError> {
     let workload = settings.workload;
     let talkers = keys.talkers;
-    let profiles = keys.customers;
+    let profiles = if workload.needs_regulars() { keys.regulars } else { keys.customers };
     let common = Common {
         workload,
         target: Arc::new(target.clone()),
@@ -100,7 +100,7 @@ async fn run_on(
 /// The customers of the workload, which have to exist.
 async fn keys(target: &Target, settings: &Settings) -> Result<Keys, BenchError> {
     let workload = settings.workload;
-    if !workload.needs_customers() && !workload.needs_talkers() {
+    if !workload.needs_customers() && !workload.needs_talkers() && !workload.needs_regulars() {
         return Ok(Keys::default());
     }
     let refused = |reason: String| BenchError::Population { workload: workload.name(), reason };
@@ -120,7 +120,15 @@ async fn keys(target: &Target, settings: &Settings) -> Result<Keys, BenchError> 
             settings.connections, found.talkers
         )));
     }
-    let mut keys = Keys { customers, talkers: found.talkers, profile_ids: Arc::default() };
+    if workload.needs_regulars() && found.regulars < settings.connections {
+        return Err(refused(format!(
+            "{} connections need a customer with a history each, and the store holds {} \
+             (--regulars)",
+            settings.connections, found.regulars
+        )));
+    }
+    let Population { talkers, regulars, .. } = found;
+    let mut keys = Keys { customers, talkers, regulars, profile_ids: Arc::default() };
     if workload == Workload::LookupProfileId {
         let ids = profile_ids(session, target, keys.hot()).await?;
         keys.profile_ids = Arc::new(ids);

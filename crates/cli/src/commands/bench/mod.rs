@@ -93,6 +93,10 @@ struct Load {
     /// Number of customers with nine anchors, for mid-conversation and context-changed
     #[arg(long, default_value_t = 512, value_name = "NUMBER")]
     talkers: usize,
+    /// Number of customers with histories of 4 to 2,000 interactions, for live and live-lookup;
+    /// also defines ten segments and three computed traits
+    #[arg(long, default_value_t = 0, value_name = "NUMBER")]
+    regulars: usize,
     /// Seed of the customers' traits
     #[arg(long, default_value_t = 1, value_name = "NUMBER")]
     seed: u64,
@@ -152,12 +156,17 @@ async fn load_population(arguments: Load) -> anyhow::Result<Exit> {
     let population = Population {
         profiles: arguments.profiles,
         talkers: arguments.talkers,
+        regulars: arguments.regulars,
         seed: arguments.seed,
     };
     let loaded = load(&target, population).await?;
     let seconds = loaded.took.as_secs_f64();
+    let regulars = match arguments.regulars {
+        0 => String::new(),
+        regulars => format!(", and {} with a history", counted(regulars as u64, "customer")),
+    };
     terminal::print(&format!(
-        "sent {} in {seconds:.1} s; the store holds {} and {} with nine anchors\n",
+        "sent {} in {seconds:.1} s; the store holds {} and {} with nine anchors{regulars}\n",
         counted(loaded.messages as u64, "message"),
         counted(arguments.profiles as u64, "customer"),
         counted(arguments.talkers as u64, "customer"),

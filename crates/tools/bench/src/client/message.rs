@@ -11,9 +11,10 @@ pub struct Message {
     pub kind: &'static str,
     /// Unique among all messages.
     pub message_id: String,
-    /// Milliseconds since 1970; sent in the form of RFC 3339.
-    #[serde(serialize_with = "as_text")]
-    pub timestamp: i64,
+    /// Milliseconds since 1970; sent in the form of RFC 3339. Without it, the time is that of the
+    /// receipt.
+    #[serde(serialize_with = "as_text", skip_serializing_if = "Option::is_none")]
+    pub timestamp: Option<i64>,
     /// The login.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user_id: Option<String>,
@@ -72,6 +73,18 @@ pub struct Properties {
     /// An article.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sku: Option<String>,
+    /// Its category.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub category: Option<&'static str>,
+    /// A chat.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub conversation_id: Option<String>,
+    /// The side that writes in it: `customer` or `agent`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<&'static str>,
+    /// The written words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub text: Option<&'static str>,
 }
 
 /// The context of a message.
@@ -123,7 +136,8 @@ impl ExternalId {
     }
 }
 
-fn as_text<S: Serializer>(millis: &i64, serializer: S) -> Result<S::Ok, S::Error> {
+fn as_text<S: Serializer>(millis: &Option<i64>, serializer: S) -> Result<S::Ok, S::Error> {
+    let Some(millis) = millis else { return serializer.serialize_none() };
     let time = jiff::Timestamp::from_millisecond(*millis);
     let time = time.map_err(serde::ser::Error::custom)?;
     serializer.collect_str(&time)
@@ -141,10 +155,14 @@ pub(crate) struct Batch<'a> {
 impl Message {
     /// A message of a kind in a channel.
     pub fn new(kind: &'static str, channel: &'static str, id: String, timestamp: i64) -> Self {
+        Self { timestamp: Some(timestamp), ..Self::live(kind, channel, id) }
+    }
+
+    /// A message that has the time of its receipt.
+    pub fn live(kind: &'static str, channel: &'static str, id: String) -> Self {
         Self {
             kind,
             message_id: id,
-            timestamp,
             context: Context { channel, ..Context::default() },
             ..Self::default()
         }

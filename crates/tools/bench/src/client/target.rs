@@ -8,7 +8,7 @@ use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::endpoint::{Endpoint, client_config};
 use super::message::{Batch, Message};
-use super::wire::{get_request, post_request};
+use super::wire::{get_request, json_request, post_request};
 use crate::error::BenchError;
 
 /// The nodes under load; connections are spread over them in turn.
@@ -74,6 +74,11 @@ impl Target {
     /// A GET with the token.
     pub fn get(&self, path: &str) -> Vec<u8> {
         get_request(&self.host, path, self.token.as_deref())
+    }
+
+    /// A PUT of JSON with the token.
+    pub(crate) fn put(&self, path: &str, body: &str) -> Vec<u8> {
+        json_request("PUT", &self.host, path, self.token.as_deref(), body.as_bytes())
     }
 
     /// A lookup of many keys.

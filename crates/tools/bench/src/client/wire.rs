@@ -39,10 +39,21 @@ pub fn get_request(host: &str, path: &str, token: Option<&str>) -> Vec<u8> {
 
 /// A POST of JSON, ready to be sent.
 pub fn post_request(host: &str, path: &str, token: Option<&str>, body: &[u8]) -> Vec<u8> {
+    json_request("POST", host, path, token, body)
+}
+
+/// A request with a body of JSON.
+pub(super) fn json_request(
+    method: &str,
+    host: &str,
+    path: &str,
+    token: Option<&str>,
+    body: &[u8],
+) -> Vec<u8> {
     let (authorization, length) = (authorization(token), body.len());
     let mut request = format!(
-        "POST {path} HTTP/1.1\r\nhost: {host}\r\n{authorization}content-type: application/json\r\n\
-         content-length: {length}\r\n\r\n"
+        "{method} {path} HTTP/1.1\r\nhost: {host}\r\n{authorization}\
+         content-type: application/json\r\ncontent-length: {length}\r\n\r\n"
     )
     .into_bytes();
     request.extend_from_slice(body);

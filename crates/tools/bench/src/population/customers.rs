@@ -18,13 +18,14 @@ const BROWSERS: usize = 4;
 /// Interactions under each anchor other than the login.
 const VISITS: usize = 2;
 
-const FIRST_NAMES: [&str; 8] = ["Ada", "Grace", "Alan", "Edith", "Kurt", "Emmy", "Tony", "Barbara"];
-const CITIES: [&str; 6] = ["Turin", "Lyon", "Graz", "Porto", "Ghent", "Malmo"];
-const PLANS: [&str; 3] = ["gold", "silver", "basic"];
+pub(super) const FIRST_NAMES: [&str; 8] =
+    ["Ada", "Grace", "Alan", "Edith", "Kurt", "Emmy", "Tony", "Barbara"];
+pub(super) const CITIES: [&str; 6] = ["Turin", "Lyon", "Graz", "Porto", "Ghent", "Malmo"];
+pub(super) const PLANS: [&str; 3] = ["gold", "silver", "basic"];
 
 /// The begin of the year 2025 in milliseconds since 1970.
 const YEAR_MILLIS: i64 = 1_735_689_600_000;
-const DAY_MILLIS: i64 = 86_400_000;
+pub(super) const DAY_MILLIS: i64 = 86_400_000;
 
 /// A second of a day since the begin of 2025, in milliseconds since 1970.
 pub(crate) fn time(day: usize, second: usize) -> i64 {

@@ -7,13 +7,17 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-use super::customers::{ANCHORS, Customer, Talker};
+use super::additions::Additions;
+use super::customers::{ANCHORS, Talker};
+use super::definitions::DEFINITIONS;
 use super::marker::Population;
 use crate::client::{HttpSession, Message, Target};
 use crate::error::BenchError;
 
 const CONNECTIONS: usize = 8;
+/// A batch is sent when it has this many messages. Its last customer can add many more.
 const BATCH_MESSAGES: usize = 500;
+const BATCH_MESSAGES_MAX: usize = 1_000;
 /// A busy node is asked again this often.
 const ATTEMPTS_MAX: usize = 200;
 const PAUSE: Duration = Duration::from_millis(100);
@@ -43,12 +47,17 @@ pub async fn load(target: &Target, population: Population) -> Result<Loaded, Ben
             return Err(BenchError::Load(text));
         }
         Some(found) => found,
-        None => Population { profiles: 0, talkers: 0, seed: population.seed },
+        None => Population { seed: population.seed, ..Population::EMPTY },
     };
-    let messages = send_all(target, first, population).await?;
+    if population.regulars > first.regulars {
+        // Before the messages, so that a token without the scope for it stores nothing.
+        define(target).await?;
+    }
+    let messages = send_all(target, Additions::new(first, population)).await?;
     let whole = Population {
         profiles: population.profiles.max(first.profiles),
         talkers: population.talkers.max(first.talkers),
+        regulars: population.regulars.max(first.regulars),
         ..population
     };
     // This is a new connection: the node closes one that is idle during a long load.
@@ -62,33 +71,31 @@ pub async fn load(target: &Target, population: Population) -> Result<Loaded, Ben
     Ok(Loaded { messages: messages + 1, took: begun.elapsed(), anchors })
 }
 
+/// Stores the segments and computed traits of live traffic.
+async fn define(target: &Target) -> Result<(), BenchError> {
+    let mut session = HttpSession::new(target.node_of(0));
+    for (path, definition) in DEFINITIONS {
+        let stored = send(&mut session, &target.put(path, definition)).await;
+        stored.map_err(|error| BenchError::Load(format!("PUT {path}: {error}")))?;
+    }
+    Ok(())
+}
+
 /// Sends the messages of all customers that are not there yet.
-async fn send_all(
-    target: &Target,
-    first: Population,
-    population: Population,
-) -> Result<usize, BenchError> {
-    let new = population.profiles.saturating_sub(first.profiles);
-    let all = new + population.talkers.saturating_sub(first.talkers);
+async fn send_all(target: &Target, additions: Additions) -> Result<usize, BenchError> {
     let (next, sent) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
     let mut tasks = JoinSet::new();
     for connection in 0..CONNECTIONS {
         let (next, sent, target) = (Arc::clone(&next), Arc::clone(&sent), target.clone());
         tasks.spawn(async move {
             let mut session = HttpSession::new(target.node_of(connection));
-            let messages_of = |index: usize| match index.checked_sub(new) {
-                None => Customer { number: first.profiles + index }.messages(population.seed),
-                Some(index) => Talker { number: first.talkers + index }.messages(),
-            };
             let mut waiting: Vec<Message> = Vec::new();
             loop {
-                let index = next.fetch_add(1, Ordering::Relaxed);
-                let is_over = index >= all;
-                if !is_over {
-                    waiting.extend(messages_of(index));
-                }
+                let messages = additions.messages(next.fetch_add(1, Ordering::Relaxed));
+                let is_over = messages.is_none();
+                waiting.extend(messages.into_iter().flatten());
                 if waiting.len() >= BATCH_MESSAGES || (is_over && !waiting.is_empty()) {
-                    send(&mut session, &target.ingest(&waiting)).await?;
+                    send_messages(&mut session, &target, &waiting).await?;
                     sent.fetch_add(waiting.len(), Ordering::Relaxed);
                     waiting.clear();
                 }
@@ -104,7 +111,22 @@ async fn send_all(
     Ok(sent.load(Ordering::Relaxed))
 }
 
-/// Sends a batch until the node accepts it.
+/// Sends any number of messages, in batches that a node takes.
+///
+/// # Errors
+/// The node rejects a message, or stays busy.
+pub async fn send_messages(
+    session: &mut HttpSession,
+    target: &Target,
+    messages: &[Message],
+) -> Result<(), BenchError> {
+    for batch in messages.chunks(BATCH_MESSAGES_MAX) {
+        send(session, &target.ingest(batch)).await?;
+    }
+    Ok(())
+}
+
+/// Sends a request until the node accepts it.
 async fn send(session: &mut HttpSession, request: &[u8]) -> Result<(), BenchError> {
     let mut attempts = 0;
     loop {
@@ -165,7 +187,7 @@ mod tests {
                 stream.write_all(answer.as_bytes()).await.unwrap();
             }
         });
-        let loaded = load(&target, Population { profiles: 0, talkers: 0, seed: 1 }).await;
+        let loaded = load(&target, Population::EMPTY).await;
         assert_eq!(loaded.unwrap().messages, 1);
         node.await.unwrap();
     }

@@ -17,11 +17,16 @@ pub struct Population {
     pub profiles: usize,
     /// Customers with nine anchors, numbered from zero.
     pub talkers: usize,
+    /// Customers with histories, numbered from zero. They come with segments and computed traits.
+    pub regulars: usize,
     /// The seed of their traits.
     pub seed: u64,
 }
 
 impl Population {
+    /// No customers, with the default seed.
+    pub const EMPTY: Self = Self { profiles: 0, talkers: 0, regulars: 0, seed: 1 };
+
     /// Reads the record from a store; `None` without one.
     ///
     /// # Errors
@@ -44,18 +49,22 @@ impl Population {
         Some(Self {
             profiles: usize::try_from(number("profiles")?).ok()?,
             talkers: usize::try_from(number("talkers")?).ok()?,
+            // An earlier program wrote no such trait.
+            regulars: usize::try_from(number("regulars").unwrap_or(0)).ok()?,
             seed: number("seed")?,
         })
     }
 
     /// The message that writes the record. A larger population replaces a smaller one.
     pub(crate) fn message(&self) -> Value {
-        let Self { profiles, talkers, seed } = self;
+        let Self { profiles, talkers, regulars, seed } = self;
         json!({
             "type": "identify",
-            "messageId": format!("load-population-{profiles}-{talkers}-{seed}"),
+            "messageId": format!("load-population-{profiles}-{talkers}-{regulars}-{seed}"),
             "userId": USER,
-            "traits": { "profiles": profiles, "talkers": talkers, "seed": seed },
+            "traits": {
+                "profiles": profiles, "talkers": talkers, "regulars": regulars, "seed": seed,
+            },
         })
     }
 }
@@ -66,11 +75,13 @@ mod tests {
 
     #[test]
     fn a_record_is_read_as_it_was_written() {
-        let population = Population { profiles: 100_000, talkers: 512, seed: 7 };
+        let population = Population { profiles: 100_000, talkers: 512, regulars: 20, seed: 7 };
         let message = population.message();
         let profile = json!({ "id": "pf_x", "traits": message["traits"] });
         let read = Population::read(profile.to_string().as_bytes());
         assert_eq!(read, Some(population));
+        let earlier = Population::read(br#"{"traits":{"profiles":5,"talkers":0,"seed":1}}"#);
+        assert_eq!(earlier, Some(Population { profiles: 5, ..Population::EMPTY }));
         for bad in ["", "{}", r#"{"traits":{"profiles":-1,"talkers":1,"seed":1}}"#] {
             assert_eq!(Population::read(bad.as_bytes()), None, "{bad}");
         }

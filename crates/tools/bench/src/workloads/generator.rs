@@ -6,11 +6,12 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::ingest::{Ingest, Kind};
+use super::traffic::Traffic;
 use super::workload::Workload;
 use super::zipf::Zipf;
 use crate::client::{Expect, HttpOperation, Target};
 use crate::driver::Work;
-use crate::population::{Customer, Talker, mixed};
+use crate::population::{Customer, Regular, Talker, mixed};
 
 /// Customers of hot lookups.
 const HOT_CUSTOMERS: usize = 1_000;
@@ -24,6 +25,8 @@ pub struct Keys {
     pub customers: usize,
     /// Customers with nine anchors.
     pub talkers: usize,
+    /// Customers with histories.
+    pub regulars: usize,
     /// Profile ids of the first customers.
     pub profile_ids: Arc<Vec<String>>,
 }
@@ -48,6 +51,7 @@ pub struct Generator {
     rng: ChaCha8Rng,
     zipf: Zipf,
     ingest: Ingest,
+    traffic: Traffic,
     /// The verdicts of messages that count as a success.
     verdicts: Expect,
     count: u64,
@@ -80,6 +84,7 @@ impl Generator {
             rng: ChaCha8Rng::seed_from_u64(mixed([*seed, *run, connection as u64])),
             zipf: Zipf::new(keys.customers),
             ingest: Ingest::new(kind, *seed, *run, connection),
+            traffic: Traffic::new(keys.regulars, *seed, *run, connection, common.connections),
             verdicts: if kind.has_duplicates() { Expect::Taken } else { Expect::Accepted },
             count: 0,
         }
@@ -110,6 +115,14 @@ impl Generator {
             Workload::Mixed50 => self.mixed(50),
             Workload::MidConversation => self.mid_conversation(""),
             Workload::ContextChanged => self.mid_conversation("/context"),
+            Workload::Live => {
+                let request = self.target.ingest(&[self.traffic.event()]);
+                Work::one(HttpOperation::new(request, Expect::Accepted))
+            }
+            Workload::LiveLookup => {
+                let number = self.rng.random_range(0..self.keys.regulars.max(1));
+                self.lookup(&Regular { number }.key(), "")
+            }
         }
     }
 
@@ -190,6 +203,7 @@ mod tests {
             keys: Keys {
                 customers: 100,
                 talkers: 10,
+                regulars: 100,
                 profile_ids: Arc::new((0..100).map(|number| format!("pf_{number}")).collect()),
             },
             batch: workload.batch(),

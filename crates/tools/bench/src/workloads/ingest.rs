@@ -176,7 +176,8 @@ mod tests {
     #[test]
     fn a_message_of_the_same_day_repeats_the_last_visit() {
         let visit = |message: &Message| {
-            (message.user_id.clone(), message.anonymous_id.clone(), message.timestamp / 86_400_000)
+            let day = message.timestamp.map(|millis| millis / 86_400_000);
+            (message.user_id.clone(), message.anonymous_id.clone(), day)
         };
         let last = (0..50).filter_map(|number| Customer { number }.messages(7).pop());
         let last: BTreeSet<_> = last.map(|message| visit(&message)).collect();

@@ -3,6 +3,7 @@
 mod generator;
 mod ingest;
 mod omnichannel;
+mod traffic;
 mod workload;
 mod zipf;
 
@@ -10,4 +11,5 @@ pub(crate) use generator::{Common, talkers_of};
 pub use generator::{Generator, Keys};
 pub use ingest::{Ingest, Kind};
 pub use omnichannel::is_shared_identifier;
+pub use traffic::Traffic;
 pub use workload::Workload;

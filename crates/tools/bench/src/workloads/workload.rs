@@ -46,11 +46,15 @@ pub enum Workload {
     Context,
     /// The contexts of customers that changed since their last context.
     ContextChanged,
+    /// The events of visits by customers with histories.
+    Live,
+    /// Lookups of the customers with histories, each as likely.
+    LiveLookup,
 }
 
 impl Workload {
     /// All workloads.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 21] = [
         Self::LookupHot,
         Self::LookupZipf,
         Self::LookupUniform,
@@ -70,6 +74,8 @@ impl Workload {
         Self::Preferences,
         Self::Context,
         Self::ContextChanged,
+        Self::Live,
+        Self::LiveLookup,
     ];
 
     /// The name.
@@ -94,6 +100,8 @@ impl Workload {
             Self::Preferences => "preferences",
             Self::Context => "context",
             Self::ContextChanged => "context-changed",
+            Self::Live => "live",
+            Self::LiveLookup => "live-lookup",
         }
     }
 
@@ -133,6 +141,8 @@ impl Workload {
             Self::ContextChanged => {
                 "the contexts of customers with nine anchors, each after an untimed message"
             }
+            Self::Live => "visits of customers with histories, one event per request",
+            Self::LiveLookup => "lookups of the customers with histories, uniform distribution",
         }
     }
 
@@ -162,6 +172,12 @@ impl Workload {
     pub fn needs_customers(self) -> bool {
         !matches!(self, Self::IngestNew | Self::IngestMerge | Self::IngestOmnichannel)
             && !self.needs_talkers()
+            && !self.needs_regulars()
+    }
+
+    /// Whether it refers to customers with histories.
+    pub fn needs_regulars(self) -> bool {
+        matches!(self, Self::Live | Self::LiveLookup)
     }
 
     /// Whether it refers to customers with nine anchors.

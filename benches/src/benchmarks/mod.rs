@@ -1,0 +1,103 @@
+//! All benchmarks, in the order in which they run and stand in the report.
+
+mod cluster;
+mod compare;
+mod connectors;
+mod conversations;
+mod costs;
+pub mod floors;
+mod growth;
+pub mod identity;
+mod ingest;
+mod live;
+mod lookups;
+mod operations;
+mod population;
+mod rates;
+mod scripted;
+mod search;
+mod sizes;
+mod sustained;
+mod variants;
+
+use crate::harness::benchmark::Benchmark;
+use crate::harness::filter::Set;
+
+/// The first five share their servers. Those that write much come last among them.
+pub const ALL: [Benchmark; 29] = [
+    population::BENCHMARK,
+    lookups::BENCHMARK,
+    conversations::BENCHMARK,
+    rates::BENCHMARK,
+    ingest::BENCHMARK,
+    live::BENCHMARK,
+    costs::BENCHMARK,
+    sustained::BENCHMARK,
+    growth::BENCHMARK,
+    cluster::BENCHMARK,
+    operations::BENCHMARK,
+    variants::BENCHMARK,
+    identity::BENCHMARK,
+    floors::BENCHMARK,
+    sizes::BENCHMARK,
+    search::BENCHMARK,
+    scripted::DUPLICATES,
+    scripted::SEGMENTS,
+    scripted::ERASURE,
+    scripted::IMPORT,
+    scripted::BACKUP,
+    scripted::CONSOLE,
+    scripted::RECALL,
+    scripted::ACCOUNTS,
+    scripted::ANNOTATION,
+    scripted::COMPUTED,
+    scripted::TOKENS,
+    connectors::BENCHMARK,
+    compare::BENCHMARK,
+];
+
+/// The filters of `make bench-quick` and of `make bench`.
+pub const SETS: [Set; 2] = [
+    (
+        "quick",
+        &[
+            "lookups/hot",
+            "lookups/uniform",
+            "lookups/mid-conversation",
+            "conversations/lookup",
+            "ingest/known/1",
+            "ingest/new-and-known",
+            "live",
+            "costs",
+            "cluster/singles",
+            "identity/resolve",
+        ],
+    ),
+    (
+        "full",
+        &[
+            "population",
+            "lookups",
+            "conversations",
+            "rates",
+            "ingest",
+            "live",
+            "costs",
+            "sustained",
+            "growth",
+            "cluster",
+            "operations",
+            "options",
+            "identity",
+            "floors",
+            "sizes",
+            "search",
+            "duplicates",
+            "segments",
+            "erasure",
+            "import",
+            "backup",
+            "console",
+        ],
+    ),
+];

@@ -1,0 +1,83 @@
+//! The benchmarks that are scripts. The start of each script explains its arguments.
+
+use crate::harness::benchmark::{Benchmark, Task};
+
+const fn script(
+    [name, heading]: [&'static str; 2],
+    path: &'static str,
+    arguments: &'static [&'static str],
+    note: &'static str,
+) -> Benchmark {
+    Benchmark { name, heading, note, parts: Vec::new, task: Task::Script { path, arguments } }
+}
+
+pub(super) const DUPLICATES: Benchmark = script(
+    ["duplicates", "Duplicates"],
+    "benches/duplicates/run.sh",
+    &["febrl", "match=50000", "scale=100000"],
+    "A node with its defaults beside Splink with [one configuration](../benches/duplicates/peer.py). \
+     Neither sees labels. Precision and recall are pairwise. Many duplicates in FEBRL have another \
+     first name or birth date. The matcher allows for relatives, so it never merges these in bulk. \
+     The FEBRL records were in view during its development.",
+);
+pub(super) const SEGMENTS: Benchmark = script(
+    ["segments", "Segments"],
+    "benches/segments.py",
+    &["100000"],
+    "100 segments, and 100,000 profiles with five messages each.",
+);
+pub(super) const ERASURE: Benchmark = script(
+    ["erasure", "Erasure"],
+    "benches/erasure.py",
+    &["100000", "1000", "100000"],
+    "The lookups ask for other customers, 500 times a second.",
+);
+pub(super) const IMPORT: Benchmark = script(
+    ["import", "Import"],
+    "benches/imports.py",
+    &["100000"],
+    "The rate and the most resident memory of `acquaint import`, beside prepared batches.",
+);
+pub(super) const BACKUP: Benchmark = script(
+    ["backup", "Backup"],
+    "benches/backups.py",
+    &["100000"],
+    "The target is a directory on the node's disk.",
+);
+pub(super) const CONSOLE: Benchmark = script(
+    ["console", "Console"],
+    "tests/console/times.mjs",
+    &[],
+    "One request at a time, on demos of two sizes. The last three rows of each are parts that a \
+     page loads after it has opened.",
+);
+pub(super) const RECALL: Benchmark = script(
+    ["recall", "Search in one history"],
+    "benches/recall.py",
+    &[],
+    "The hits and the time of a search in a timeline, beside SQLite's BM25.",
+);
+pub(super) const ACCOUNTS: Benchmark = script(
+    ["accounts", "Accounts"],
+    "benches/accounts.py",
+    &["100000"],
+    "A large account beside a small one: reads, and the delay of a change.",
+);
+pub(super) const ANNOTATION: Benchmark = script(
+    ["annotation", "Annotation"],
+    "benches/annotation.py",
+    &[],
+    "The delay beyond the time of a model, and the cost for ingest.",
+);
+pub(super) const COMPUTED: Benchmark = script(
+    ["computed", "Computed traits"],
+    "benches/computed.py",
+    &["4000", "20"],
+    "Preferences with ten computed traits, beside those without.",
+);
+pub(super) const TOKENS: Benchmark = script(
+    ["tokens", "Tokens of contexts"],
+    "benches/token_counts.py",
+    &["openai-community/gpt2"],
+    "The tokens of contexts by other tokenizers.",
+);
