@@ -7,6 +7,7 @@ use std::thread;
 use std::time::Duration;
 
 use acquaint_http::Options;
+use acquaint_testing::sized;
 use serde_json::json;
 
 use crate::{KEYS, Surface, TOKEN};
@@ -145,7 +146,7 @@ async fn health_checks_respond_while_large_reads_fill_the_node() {
     beside(move || {
         let body = json!({"keys": vec!["user_id:u"; 50], "interactions": 100}).to_string();
         let lookup = post("/v1/profiles/lookup", TOKEN, body.len(), &body);
-        let reads: Vec<_> = (0..60).map(|_| begin(address, &lookup)).collect();
+        let reads: Vec<_> = (0..sized(16, 60)).map(|_| begin(address, &lookup)).collect();
         for _ in 0..40 {
             assert_eq!(status(begin(address, &get("/health/live", ""))), "HTTP/1.1 200");
         }

@@ -174,7 +174,7 @@ fn claimed(random: &mut Random) -> Evidence {
 
 #[test]
 fn a_public_key_harms_no_customer_of_a_server() {
-    for_seeds(1_000, |random| {
+    for_seeds(acquaint_testing::sized(300, 1_000), |random| {
         let mut script = Script::default();
         let mut events: Vec<Evidence> = Vec::new();
         for customer in 0..VICTIMS {
