@@ -94,8 +94,8 @@ fn a_resumed_run_measures_only_its_missing_benchmarks() {
     let out = tempfile::tempdir().unwrap();
     let (json, folder) = (out.path().join("results.json"), out.path().join("report"));
     let run = |filters: &[&str], variable: (&str, &str)| {
-        let mut command = bench(filters);
-        command.arg("--json").arg(&json).arg("--report").arg(&folder);
+        let mut command = bench(&["--json"]);
+        command.arg(&json).arg("--report").arg(&folder).args(filters);
         command.envs([("BENCH_SECONDS", "0.05"), ("BENCH_COMMIT", "first"), variable]);
         let output = command.output().unwrap();
         let errors = String::from_utf8(output.stderr).unwrap();
