@@ -308,6 +308,7 @@ containers: #- Build the image, run it in Podman and Compose, apply the chart to
 # again, with other features. TUNE=1 measures the build of `make tune`.
 BENCH_PROGRAMS = bench $(if $(ACQUAINT_TEST_BIN),,acquaint)
 BENCH = $(if $(TUNE),$(TUNED),$(MEASURED))/bench
+PUBLISH = --json benches/results/full.json --report docs $(if $(RESUME),--resume)
 
 .PHONY: bench-programs
 bench-programs: tools
@@ -319,7 +320,7 @@ bench-quick: bench-programs ## Print the main ratios, live traffic and processor
 
 .PHONY: bench
 bench: bench-programs ## Write docs/benchmarks.md (over an hour), or run ONE="filters" (ONE=help lists them)
-	"$(BENCH)" $(or $(ONE),full --json benches/results/full.json --report docs $(if $(RESUME),--resume))
+	"$(BENCH)" $(or $(ONE),full $(if $(TUNE),,$(PUBLISH)))
 
 .PHONY: baseline
 baseline: tools #- Build the program for measuring of the latest release, unless it is there
