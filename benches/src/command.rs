@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use crate::benchmarks::{ALL, SETS};
 use crate::harness::benchmark::Task;
-use crate::harness::filter::{Selected, select};
+use crate::harness::filter::select;
 use crate::harness::options::{Options, VARIABLES};
 use crate::run::{Request, run};
 use crate::servers::floor::floor_server_if_asked;
@@ -99,8 +99,7 @@ fn parse(arguments: &[String]) -> Result<Request, String> {
 
 /// Refuses options that would have no effect.
 fn check(request: &Request) -> Result<(), String> {
-    let is_script = |one: &&Selected| matches!(one.benchmark.task, Task::Script { .. });
-    let scripts = request.selected.iter().filter(is_script).count();
+    let scripts = request.selected.iter().filter(|one| one.is_script()).count();
     let problem = if request.resumes && request.json.is_none() {
         "cannot resume: name the results with --json FILE"
     } else if request.selected.is_empty() && !request.resumes {

@@ -111,9 +111,8 @@ fn resumed(path: &Path, request: &mut Request) -> Result<Run, String> {
 fn prepare(request: &Request) -> Result<(), String> {
     program::check_allocator(&program::this())?;
     program::check_allocator(&binary())?;
-    let is_script = |one: &Selected| matches!(one.benchmark.task, Task::Script { .. });
     // The tests run a development build, and must not install packages.
-    if !request.selected.iter().all(is_script)
+    if !request.selected.iter().all(Selected::is_script)
         && !cfg!(debug_assertions)
         && let Err(reason) = scripts::install("bench")
     {

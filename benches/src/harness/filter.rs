@@ -3,7 +3,7 @@
 //! A filter is a path of whole words: `ingest`, `ingest/known` or `ingest/known/100`. It selects
 //! all parts that begin with it.
 
-use super::benchmark::Benchmark;
+use super::benchmark::{Benchmark, Task};
 
 /// A name that stands for several filters.
 pub type Set = (&'static str, &'static [&'static str]);
@@ -12,6 +12,12 @@ pub type Set = (&'static str, &'static [&'static str]);
 pub struct Selected {
     pub benchmark: Benchmark,
     pub parts: Vec<String>,
+}
+
+impl Selected {
+    pub(crate) fn is_script(&self) -> bool {
+        matches!(self.benchmark.task, Task::Script { .. })
+    }
 }
 
 /// The selection of the filters, in the order of the benchmarks.
