@@ -1,6 +1,7 @@
 //! The worked examples, the edges of windows, and the laws of measures and conditions.
 #![allow(clippy::unwrap_used, reason = "a failed test should panic")]
 
+mod claims;
 mod computed;
 mod conditions;
 mod customers;

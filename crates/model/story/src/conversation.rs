@@ -63,6 +63,8 @@ pub struct Conversation {
     pub waiting: Option<Timestamp>,
     /// The ids by which a ticket can name it, without any mask.
     pub keys: Vec<String>,
+    /// The id of its messages, or without one their channel.
+    pub(crate) joined_by: Result<String, Channel>,
     handler: Option<Handler>,
 }
 
@@ -86,7 +88,7 @@ pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
         let known = latest.get(&key).copied();
         let known = known.filter(|index| key.is_ok() || all[*index].continues_with(&report));
         let index = known.unwrap_or_else(|| {
-            all.push(Conversation::new(&report));
+            all.push(Conversation::new(&report, key.clone()));
             latest.insert(key, all.len() - 1);
             all.len() - 1
         });
@@ -119,7 +121,7 @@ pub fn longest_pause_ms(channel: &Channel) -> i64 {
 }
 
 impl Conversation {
-    fn new(first: &Report) -> Self {
+    fn new(first: &Report, joined_by: Result<String, Channel>) -> Self {
         Self {
             id: first.id.clone(),
             channel: channel_of(first.role, &first.name, &first.channel),
@@ -143,6 +145,7 @@ impl Conversation {
             expects_reply: false,
             waiting: None,
             keys: Vec::from_iter(first.key.clone()),
+            joined_by,
             handler: None,
         }
     }

@@ -24,6 +24,7 @@ mod story;
 mod text;
 mod thread;
 mod topic;
+mod unclaimed;
 mod waiting;
 
 pub use conversation::{Conversation, channel_of, longest_pause_ms};
@@ -38,3 +39,4 @@ pub use story::Story;
 pub use text::readable;
 pub use thread::{Thread, Words};
 pub use topic::Topic;
+pub use unclaimed::Unclaimed;

@@ -201,6 +201,10 @@ impl Matter {
         if report.sender.public && self.has_server {
             return;
         }
+        if !report.sender.public && !self.has_server && step == MatterStep::Updated {
+            // Only a public key has said that it has ended.
+            self.closed = None;
+        }
         self.has_server |= !report.sender.public;
         if (report.is_reply || step == MatterStep::Closed) && self.opened.is_some() {
             self.responded.get_or_insert(report.time);

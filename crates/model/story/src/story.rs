@@ -3,7 +3,7 @@
 use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
-use crate::{Conversation, Matter, Order, Report, conversation, matter, order, waiting};
+use crate::{Conversation, Matter, Order, Report, Unclaimed, conversation, matter, order, waiting};
 
 /// The story of a customer. Each list has its latest change first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -16,12 +16,15 @@ pub struct Story {
     pub conversations: Vec<Conversation>,
     /// The reports that are part of none of these.
     pub events: Vec<Report>,
+    /// The part of servers, if both they and public keys report matters or conversations.
+    pub unclaimed: Option<Box<Unclaimed>>,
 }
 
 impl Story {
     /// The story of these reports, in any order.
     pub fn of(mut reports: Vec<Report>, rules: &OrderRules<'_>) -> Self {
         reports.sort_unstable();
+        let of_servers = Unclaimed::reports(&reports).map(|own| Self::of(own, rules));
         let [mut orders, mut matters, mut contacts, mut events] = [(); 4].map(|()| Vec::new());
         for report in reports {
             match report.role {
@@ -35,6 +38,9 @@ impl Story {
         let mut conversations = conversation::join(contacts);
         waiting::mark(&mut matters, &mut conversations);
         events.sort_by(|a, b| b.cmp(a));
-        Self { orders: order::join(&orders, rules), matters, conversations, events }
+        let orders = order::join(&orders, rules);
+        let mut story = Self { orders, matters, conversations, events, unclaimed: None };
+        story.unclaimed = of_servers.map(|own| Box::new(Unclaimed::within(&mut story, own)));
+        story
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::reading::{MatterKind, Role, Side, id_in, is_reference};
 use acquaint_profile::{Thousandths, Timestamp};
-use acquaint_story::{Conversation, Details, Matter, Mood, Topic};
+use acquaint_story::{Conversation, Details, Matter, Mood, Story, Topic, Unclaimed};
 
 use super::event::shortened;
 use super::{Customer, Event, Place};
@@ -39,6 +39,8 @@ pub(crate) struct Case {
     pub(crate) is_waiting: bool,
     /// The part in which a reply ends the wait.
     pub(crate) request: Option<Request>,
+    /// Its ticket and its conversations.
+    parts: Vec<Request>,
     pub(crate) has_bot: bool,
     /// None without a sentiment.
     is_friendly: Option<bool>,
@@ -56,7 +58,7 @@ pub(crate) struct Case {
 }
 
 /// A ticket or a conversation, by its index in the story.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Request {
     Ticket(usize),
     Conversation(usize),
@@ -79,6 +81,7 @@ impl Case {
             expects_reply: false,
             is_waiting: false,
             request: None,
+            parts: Vec::new(),
             has_bot: false,
             is_friendly: None,
             place,
@@ -156,15 +159,57 @@ impl Case {
 
 impl Customer<'_> {
     pub(super) fn find_cases(&self) -> Vec<Case> {
+        let mut cases = self.cases_in(&self.story);
+        if let Some(unclaimed) = &self.story.unclaimed {
+            self.keep_waiting(&mut cases, unclaimed);
+        }
+        cases.sort_by_key(|case| case.opened);
+        mark_repeats(&mut cases);
+        cases
+    }
+
+    /// Lets each case wait that does so without the messages of public keys. These can link it to
+    /// an answered case, or make it too old to count.
+    fn keep_waiting(&self, cases: &mut Vec<Case>, unclaimed: &Unclaimed) {
+        let mut places = BTreeMap::new();
+        for (place, case) in cases.iter().enumerate() {
+            places.extend(case.parts.iter().map(|part| (*part, place)));
+        }
+        for mut owed in self.cases_in(&unclaimed.story).into_iter().filter(|one| one.is_waiting) {
+            owed.request = owed.request.and_then(|request| match request {
+                Request::Ticket(own) => unclaimed.matters[own].map(Request::Ticket),
+                Request::Conversation(own) => {
+                    unclaimed.conversations[own].map(Request::Conversation)
+                }
+            });
+            debug_assert!(owed.request.is_some(), "the whole story has each request of a server");
+            let Some(place) = owed.request.and_then(|request| places.get(&request).copied()) else {
+                // A claim has joined it with another case that waits.
+                cases.push(owed);
+                continue;
+            };
+            let case = &mut cases[place];
+            for part in &case.parts {
+                places.remove(part);
+            }
+            (case.is_waiting, case.expects_reply, case.responded) = (true, true, None);
+            (case.opened, case.request) = (owed.opened, owed.request);
+            case.closed.take_if(|closed| *closed < owed.opened);
+            case.is_ticket |= owed.is_ticket;
+        }
+    }
+
+    fn cases_in(&self, story: &Story) -> Vec<Case> {
         let (mut cases, mut tickets) = (Vec::new(), BTreeMap::new());
-        let matters = self.story.matters.iter().enumerate();
+        let matters = story.matters.iter().enumerate();
         for (number, ticket) in matters.filter(|(_, one)| one.kind == MatterKind::Ticket) {
             let mut case = Case::of_ticket(ticket, self.place(&ticket.origin));
             case.request = ticket.waiting.map(|_| Request::Ticket(number));
+            case.parts.push(Request::Ticket(number));
             tickets.extend(case.ids.iter().map(|id| (id.clone(), (cases.len(), ticket.opened))));
             cases.push(case);
         }
-        for (number, one) in self.story.conversations.iter().enumerate() {
+        for (number, one) in story.conversations.iter().enumerate() {
             let ids = one.keys.clone();
             let is_outbound =
                 one.asked.is_none() && one.messages.keys().next().is_some_and(Option::is_some);
@@ -183,13 +228,12 @@ impl Customer<'_> {
                 }
             };
             cases[index].ids.extend(ids);
+            cases[index].parts.push(Request::Conversation(number));
             cases[index].add(one);
             if one.waiting.is_some() {
                 cases[index].request.get_or_insert(Request::Conversation(number));
             }
         }
-        cases.sort_by_key(|case| case.opened);
-        mark_repeats(&mut cases);
         cases
     }
 

@@ -1,6 +1,7 @@
 //! Tasks: the replies and promises that the company owes a customer.
 //!
-//! Queues list them, and the measures of conditions count them, so both agree.
+//! - Queues list them, and the measures of conditions count them, so both agree.
+//! - A task that follows from the messages of servers stays, whatever a public key sends.
 
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{MatterKind, MatterStep, Role};
@@ -69,11 +70,20 @@ impl Moment<'_> {
         })
     }
 
-    /// The last NPS answer, if it is that of a detractor and no employee has responded since.
+    /// The last NPS answer, if it is that of a detractor and no employee has responded since. The
+    /// last one that a server has reported comes first.
     pub fn unanswered_detractor(&self) -> Option<Task<'_>> {
+        self.last_detractor(|report| !report.sender.public)
+            .or_else(|| self.last_detractor(|_| true))
+    }
+
+    fn last_detractor(&self, counts: fn(&Report) -> bool) -> Option<Task<'_>> {
         let mut answers = self.window(&self.customer.answers, None, |(event, _)| event.time).iter();
-        let (event, answer) =
-            answers.rfind(|(_, one)| one.survey == Survey::Nps && one.score.is_some())?;
+        let (event, answer) = answers.rfind(|(event, one)| {
+            one.survey == Survey::Nps
+                && one.score.is_some()
+                && event.report.as_deref().is_some_and(counts)
+        })?;
         let (score, _) = answer.score.filter(|_| answer.is_negative())?;
         let later = self.all_events(None).iter().rev().take_while(|one| one.time > event.time);
         let is_answered = later.filter_map(|one| one.report.as_deref()).any(is_response);
