@@ -70,7 +70,7 @@ def replay(program: Path, sample: Path) -> list[str]:
             problems += fired_by_upgrade(node, sample)
             names = (sample / "surface.txt").read_text().splitlines()
             gone = {RENAMED.get(name, name) for name in names} - set(surface.names(node))
-            compare("export", export, by_name(node.ok("GET /v1/export")))
+            compare("export", export, exported(node))
             for question in read_lines(sample / "answers.ndjson"):
                 compare(question["name"], question["answer"], ask(node, question))
             # A worker reports its metrics only after its first step.
@@ -79,7 +79,7 @@ def replay(program: Path, sample: Path) -> list[str]:
         if (sample / "backup.tar.gz").exists():
             with backup.restored(node, sample):
                 problems += fired_by_upgrade(node, sample)
-                compare("restored export", export, by_name(node.ok("GET /v1/export")))
+                compare("restored export", export, exported(node))
                 for question in read_lines(sample / "answers.ndjson"):
                     was = question.get("restored", question["answer"])
                     compare(f"restored: {question['name']}", was, ask(node, question))
@@ -90,7 +90,7 @@ def replay(program: Path, sample: Path) -> list[str]:
         if sample.name == FIRST_RELEASE:
             prepare_import(node, file, facts)
         with imported(node, file):
-            compare("imported export", export, by_name(node.ok("GET /v1/export")))
+            compare("imported export", export, exported(node))
             if (sample / "imported.ndjson").exists():
                 for question in read_lines(sample / "imported.ndjson"):
                     now = ask(node, question)
@@ -106,6 +106,11 @@ def replay(program: Path, sample: Path) -> list[str]:
                 compare(question["name"], question["answer"], now)
             problems += layout.change(nodes)
     return [*problems, *unexplained(found, read_lines(sample / "corrections.ndjson"))]
+
+
+def exported(node: Node) -> Json:
+    """The export as it was recorded: by the command, which asks for the safeguards."""
+    return by_name([json.loads(line) for line in node.command("export").split("\n") if line])
 
 
 def commands_of(node: Node) -> int:

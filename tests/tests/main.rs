@@ -41,6 +41,7 @@ mod power_loss;
 mod scrub;
 mod sdk;
 mod search_crash;
+mod secrets;
 mod segment_commands;
 mod start_up;
 mod store_format;

@@ -1,7 +1,7 @@
 //! The facts of an export: those of operators, and safeguards.
 //!
 //! A safeguard is no [`FactStatement`](crate::profiles::FactStatement), because programs match on
-//! all variants of that type.
+//! all variants of that type. For the same reason an export has safeguards only on request.
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};

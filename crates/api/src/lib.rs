@@ -55,6 +55,7 @@ mod service_error;
 pub mod story;
 mod token;
 pub mod tracking;
+mod warning;
 
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
 pub use exported_fact::{ExportedFact, SafeguardFactBody, SafeguardKind};
@@ -67,6 +68,7 @@ pub use read_options::ReadOptions;
 pub use service::{NdjsonStream, Reply, Service};
 pub use service_error::ServiceError;
 pub use token::{TokenError, TokenOrigin};
+pub use warning::{DoctorReport, ReloadReport, WarningBody};
 
 /// The earlier name of [`profiles::ProfileChangeCursor`].
 #[deprecated(note = "use `profiles::ProfileChangeCursor`")]

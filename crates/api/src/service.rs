@@ -42,7 +42,7 @@ use crate::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, Revi
 use crate::search::{SearchBody, SearchRequest};
 use crate::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use crate::tracking::{Report, SourcesBody};
-use crate::{ReadOptions, ServiceError};
+use crate::{DoctorReport, ReadOptions, ServiceError};
 
 /// The future of a call to a [`Service`].
 pub trait Reply<T>: Future<Output = Result<T, ServiceError>> + Send {}
@@ -407,6 +407,9 @@ pub trait Service: Send + Sync {
         /// or a page.
         fn export_subject(&self, key: &str, query: SubjectQuery) -> NdjsonStream
             else "export a person";
+
+        /// Returns the findings of [`doctor`](Self::doctor) with the warnings about the workspace.
+        fn doctor_report(&self) -> DoctorReport else "check the workspace";
 
         /// Returns the layout with its moves, and the plan.
         fn layout(&self) -> LayoutsBody else "read the layout";

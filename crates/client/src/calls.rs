@@ -21,7 +21,7 @@ use acquaint_api::profiles::{
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody};
-use acquaint_api::{ExportedFact, ReadOptions};
+use acquaint_api::{DoctorReport, ExportedFact, ReadOptions};
 use reqwest::{Method, RequestBuilder, Response};
 
 use crate::client::parameters;
@@ -291,6 +291,11 @@ impl Client {
         self.read(self.authorized(Method::GET, &["v1", "identity", "doctor"])).await
     }
 
+    /// Returns the same findings with the warnings about the workspace.
+    pub async fn doctor_report(&self) -> Result<DoctorReport, ClientError> {
+        self.read(self.authorized(Method::GET, &["v1", "identity", "doctor"])).await
+    }
+
     /// Returns the epochs of the identity rules: serving, building, previous.
     pub async fn rules(&self) -> Result<RulesBody, ClientError> {
         self.read(self.authorized(Method::GET, &["v1", "identity", "rules"])).await
@@ -363,14 +368,6 @@ impl Client {
         request: &PolicyRequest,
     ) -> Result<PolicyBody, ClientError> {
         self.read(self.authorized(Method::PUT, &["v1", "privacy"]).json(request)).await
-    }
-
-    /// Streams all profiles, interactions and operator facts. Each line is an
-    /// [`ExportLine`](acquaint_api::profiles::ExportLine), or has a safeguard as an
-    /// [`ExportedFact`].
-    pub async fn export(&self, at: &ReadOptions) -> Result<Response, ClientError> {
-        let request = self.authorized(Method::GET, &["v1", "export"]);
-        self.call(request.query(&parameters(at))).await
     }
 
     /// Streams all that is held on one person: a

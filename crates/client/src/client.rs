@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use acquaint_api::ReadOptions;
+use acquaint_api::ReloadReport;
 use acquaint_api::cluster::{AdmissionBody, ProcessBody, ReloadBody};
 use reqwest::header::HeaderValue;
 use reqwest::{Method, RequestBuilder, Response, Url};
@@ -121,6 +122,15 @@ impl Client {
     ///
     /// Fails if the file is invalid. Nothing has changed then.
     pub async fn reload(&self) -> Result<ReloadBody, ClientError> {
+        Ok(self.reload_report().await?.reload)
+    }
+
+    /// The same, with the warnings about the secrets of the file.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`reload`](Self::reload).
+    pub async fn reload_report(&self) -> Result<ReloadReport, ClientError> {
         self.read(self.authorized(Method::POST, &["v1", "node", "reload"])).await
     }
 

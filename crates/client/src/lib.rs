@@ -24,6 +24,7 @@ mod duplicates;
 mod erasure;
 mod error;
 mod experience;
+mod exports;
 mod imports;
 mod layout;
 mod retention;

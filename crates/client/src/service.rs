@@ -37,7 +37,7 @@ use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBod
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody};
-use acquaint_api::{NdjsonStream, ReadOptions, Service, ServiceError};
+use acquaint_api::{DoctorReport, NdjsonStream, ReadOptions, Service, ServiceError};
 use futures::TryStreamExt;
 use reqwest::Response;
 
@@ -153,6 +153,7 @@ service! {
     fn set_experience(request: &serde_json::Value) -> ExperienceBody;
     fn fit_forecast(request: &ForecastRequest) -> ForecastBody;
     fn doctor() -> DoctorBody;
+    fn doctor_report() -> DoctorReport;
     fn rules() -> RulesBody;
     fn rules_text(epoch: u32) -> RulesTextBody;
     fn build_rules(request: &RulesRequest) -> EpochBody;

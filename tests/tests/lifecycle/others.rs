@@ -1,6 +1,7 @@
 //! Erasure and retention change no other customer.
 
-use acquaint_testing::assert_same_bytes;
+use acquaint_api::profiles::ExportLine;
+use acquaint_testing::{TOKEN, assert_same_bytes};
 
 use super::retention::sweep;
 use super::*;
@@ -85,6 +86,28 @@ async fn an_erasure_changes_no_other_customer() {
     send(&server, &[at_mailbox("gus", 0)]).await;
     assert!(is_known(&server, "email:home@shop.example").await);
     assert!(rows(&mut server).await.iter().all(|(_, row)| !row.contains("adelaide")));
+}
+
+/// `crates/client/tests/releases` ensures that `ExportLine` has the variants of the releases.
+#[tokio::test(flavor = "multi_thread")]
+async fn only_an_export_that_asks_has_lines_that_released_programs_cannot_parse() {
+    let server = node_with(&household()).await;
+    succeeds(at(&server, "facts add never-link user_id:bert user_id:carl --reason test"));
+    erase(&server, "e", "user_id:adelaide", "forget").await;
+    let whole = String::from_utf8(server.export().await).unwrap();
+    let (safeguards, others): (Vec<&str>, Vec<&str>) =
+        whole.lines().partition(|line| line.contains(r#""kind":"safeguard""#));
+    assert!(!safeguards.is_empty() && others.last().unwrap().contains("never_link"));
+    for path in ["/v1/export", "/v1/export?safeguards=false"] {
+        let request = server.http().get(server.url(path)).bearer_auth(TOKEN);
+        let plain = request.send().await.unwrap().text().await.unwrap();
+        assert_eq!(Vec::from_iter(plain.lines()), others);
+    }
+    for line in others {
+        serde_json::from_str::<ExportLine>(line).unwrap();
+    }
+    assert_eq!(server.get("/v1/export?safeguards=maybe").await.0, 400);
+    assert_eq!(at(&server, "export").output().unwrap().stdout, whole.as_bytes());
 }
 
 #[tokio::test(flavor = "multi_thread")]

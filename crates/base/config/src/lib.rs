@@ -5,7 +5,8 @@
 //!   `Config::default()`.
 //! - An unknown key or a value out of range is an error with the file, the line and the allowed
 //!   values. A misspelt limit must not silently become the default.
-//! - Without any key or token, only a loopback address is allowed. Any other address needs TLS.
+//! - Without any key or token, only a loopback address is allowed. Any other address needs TLS,
+//!   and for a new store also secrets that no example publishes.
 //! - Names of numbers end with their unit (`cache_bytes`, `wait_ms_max`).
 
 mod address;
@@ -15,6 +16,7 @@ mod config;
 mod fuzz;
 mod load;
 mod privacy;
+mod published;
 mod reloads;
 mod rules;
 mod secret;
@@ -29,6 +31,7 @@ pub use address::listen_address;
 pub use config::{AuditConfig, Config, HttpConfig, IngestConfig, LogConfig, LogFormat, ReadConfig};
 pub use load::{CONFIG_VARIABLE, ConfigError, ConfigSources, Override, RESERVED_VARIABLES};
 pub use privacy::PrivacyFile;
+pub use published::PUBLISHED_WORKSPACE_SECRET;
 pub use reloads::Reloads;
 pub use rules::{RulesFile, names, standard_rules};
 pub use secret::Secret;

@@ -21,7 +21,7 @@ use crate::settings::Settings;
 pub const CONFIG_VARIABLE: &str = "ACQUAINT_CONFIG";
 
 /// Variables with the prefix of the configuration that the command line or the build uses.
-pub const RESERVED_VARIABLES: [&str; 9] = [
+pub const RESERVED_VARIABLES: [&str; 10] = [
     CONFIG_VARIABLE,
     "ACQUAINT_CA_FILE",
     "ACQUAINT_CLIENT_CERTIFICATE_FILE",
@@ -29,6 +29,7 @@ pub const RESERVED_VARIABLES: [&str; 9] = [
     "ACQUAINT_COMMIT",
     "ACQUAINT_URL",
     "ACQUAINT_TOKEN",
+    "ACQUAINT_TOKEN_FILE",
     "ACQUAINT_WRITE_KEY",
     "ACQUAINT_IDENTITY_SECRET",
 ];

@@ -1,6 +1,7 @@
 //! The state that a node needs to read its configuration again.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use crate::config::Config;
 use crate::load::ConfigSources;
@@ -14,6 +15,8 @@ pub struct Reloads {
     pub sources: Option<ConfigSources>,
     /// The settings in force.
     pub in_force: Settings,
+    /// The configuration that was read last, also with the values that are not in force.
+    pub latest: Arc<Config>,
     /// The functions that each reload calls.
     pub listeners: Vec<Listener>,
 }
@@ -22,6 +25,6 @@ impl Reloads {
     /// The state before the first reload.
     pub fn new(config: &Config) -> Self {
         let in_force = Settings::with_origins(config, &BTreeMap::new());
-        Self { sources: None, in_force, listeners: Vec::new() }
+        Self { sources: None, in_force, latest: Arc::new(config.clone()), listeners: Vec::new() }
     }
 }

@@ -62,8 +62,17 @@ pub(crate) async fn run(Arguments { command, connection }: Arguments) -> anyhow:
     match command {
         Command::Check(arguments) => check(arguments, &connection).await,
         Command::Show(arguments) => show(arguments, &connection).await,
-        Command::Reload => explain(&connection.client()?.reload().await?.changes, "now", false),
+        Command::Reload => reload(&connection).await,
     }
+}
+
+async fn reload(connection: &Connection) -> anyhow::Result<Exit> {
+    let report = connection.client()?.reload_report().await?;
+    let exit = explain(&report.reload.changes, "now", false)?;
+    for warning in &report.warnings {
+        eprintln!("warning: {} {}", printable(&warning.message), printable(&warning.advice));
+    }
+    Ok(exit)
 }
 
 async fn show(show: Show, connection: &Connection) -> anyhow::Result<Exit> {
@@ -84,6 +93,16 @@ async fn show(show: Show, connection: &Connection) -> anyhow::Result<Exit> {
 async fn check(check: Check, connection: &Connection) -> anyhow::Result<Exit> {
     let sources = check.source.layers(Vec::new());
     let (config, settings) = sources.load()?;
+    // A running node has a store, although this machine may not see it.
+    if !check.running {
+        config.check_first_start()?;
+    }
+    if let Some(published) = config.published_secrets() {
+        eprintln!(
+            "warning: {published}: before the first start, replace each with the output of \
+             `openssl rand -hex 32`; afterwards a key stays valid until `acquaint key rotate`"
+        );
+    }
     for warning in config.warnings() {
         eprintln!("warning: {warning}");
     }

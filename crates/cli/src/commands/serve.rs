@@ -61,6 +61,11 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let (hangups, stop) = (signal(SignalKind::hangup())?, stopped());
     let sources = arguments.source.layers(flags.collect());
     let (config, settings) = sources.load()?;
+    // Before anything is bound or created. A node for a cluster may still join one, and is refused
+    // only when it forms one.
+    if config.cluster.is_alone() {
+        config.check_first_start()?;
+    }
     // A new member would otherwise report an invalid mapping only when it joins its cluster.
     super::connector::compile(&config)?;
     super::annotation::check(&config)?;

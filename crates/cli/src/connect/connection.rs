@@ -35,6 +35,16 @@ pub(crate) struct Connection {
         value_name = "TOKEN"
     )]
     token: Option<String>,
+    /// File with the token, if no token is given
+    #[arg(
+        long = "token-file",
+        global = true,
+        help_heading = "Connection",
+        env = "ACQUAINT_TOKEN_FILE",
+        value_name = "FILE",
+        value_parser = read_token
+    )]
+    token_of_file: Option<String>,
     /// Write key for imports, if the node requires one
     #[arg(
         long,
@@ -97,13 +107,22 @@ impl Connection {
             key_file: self.certificates.client_key_file.clone(),
         };
         let client = Client::with_certificates(url, &certificates)?;
-        let client = client.with_token(self.token.clone());
+        let client = client.with_token(self.token.clone().or_else(|| self.token_of_file.clone()));
         Ok(client.with_write_key(self.write_key.clone()).with_reason(self.reason.as_deref()))
     }
 
     /// The reason of the request, or else this text.
     pub(crate) fn reason_or(&self, default: &str) -> String {
         self.reason.as_deref().unwrap_or(default).to_owned()
+    }
+}
+
+/// The token in a file.
+fn read_token(path: &str) -> Result<String, String> {
+    let text = std::fs::read_to_string(path).map_err(|error| format!("cannot read it: {error}"))?;
+    match text.trim() {
+        "" => Err("the file is empty: expected a token".to_owned()),
+        token => Ok(token.to_owned()),
     }
 }
 

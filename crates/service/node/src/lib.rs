@@ -43,7 +43,7 @@ pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{
-    AuditFilters, LookupOptions, RecallOptions, StoryPart, TimelineOptions, profile_api,
+    AuditFilters, LookupOptions, RecallOptions, Safeguards, StoryPart, TimelineOptions, profile_api,
 };
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
 pub use admin::admission::{AdmittedNode, checked as checked_admission};

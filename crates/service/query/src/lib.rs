@@ -48,6 +48,7 @@ pub use addressee::Addressee;
 pub use changes::ChangesPage;
 pub use context::ReadContext;
 pub use disclosed::{identifiers, is_complete};
+pub use export::Safeguards;
 pub use export::chunks::ExportTimes;
 pub use fold::attribution::Attribution;
 pub use fold::shelves::Depth;

@@ -23,7 +23,7 @@ use tokio::sync::mpsc::Receiver;
 use crate::context::ReadContext;
 use crate::explain::{self, graph};
 use crate::export::chunks::ExportTimes;
-use crate::export::{self, evidence};
+use crate::export::{self, Safeguards, evidence};
 use crate::lookup::answer_cache::AnswerCache;
 use crate::metrics::Metrics;
 use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
@@ -332,8 +332,9 @@ impl Query {
     pub async fn export(
         self: &Arc<Self>,
         caller: &Caller,
+        safeguards: Safeguards,
     ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        self.export_within(caller, self.export_times()).await
+        self.export_within(caller, safeguards, self.export_times()).await
     }
 
     /// The same, with other time limits. An early end sends an error last, so an export that ends
@@ -341,10 +342,11 @@ impl Query {
     pub async fn export_within(
         self: &Arc<Self>,
         caller: &Caller,
+        safeguards: Safeguards,
         times: ExportTimes,
     ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        self.stream(caller, Action::ExportCustomers, times, |context, chunks| {
-            export::Export::new(context, chunks).run()
+        self.stream(caller, Action::ExportCustomers, times, move |context, chunks| {
+            export::Export::new(context, chunks, safeguards).run()
         })
         .await
     }

@@ -158,6 +158,13 @@ impl WorkspaceConfig {
         }
     }
 
+    /// The secrets that the registry distinguishes by their digests.
+    pub(crate) fn credentials(&self) -> impl Iterator<Item = &Secret> {
+        let keys = self.write_keys.iter().flat_map(|entry| entry.valid_keys());
+        let tokens = self.tokens.iter().flat_map(|entry| entry.valid_tokens());
+        keys.chain(tokens).chain(&self.identity_secrets)
+    }
+
     /// The bytes of the secret, if it is configured.
     pub fn secret_bytes(&self) -> Option<[u8; 32]> {
         hexadecimal_32(self.secret.as_ref()?.expose())

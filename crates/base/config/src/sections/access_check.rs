@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::{Interaction, Namespaces};
 
 use super::access::{TrustClass, WorkspaceConfig};
-use crate::secret::Secret;
 
 /// The minimum length of an identity secret. A visitor knows the hash of an own login, and can
 /// search for a short secret offline.
@@ -41,7 +40,7 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
             ("trait_rules", format!("invalid trait rules of workspace `{name}`: {reason}"))
         };
         crate::trait_rules::check(&workspace.trait_rules).map_err(invalid)?;
-        for secret in credentials(workspace) {
+        for secret in workspace.credentials() {
             if !secrets.insert(secret.expose()) {
                 let message = format!(
                     "a key, token or identity secret of workspace `{name}` is used twice: generate \
@@ -52,13 +51,6 @@ pub(crate) fn check(workspaces: &[WorkspaceConfig]) -> Result<(), Problem> {
         }
     }
     Ok(())
-}
-
-/// The secrets of a workspace that the registry distinguishes by their digests.
-fn credentials(workspace: &WorkspaceConfig) -> impl Iterator<Item = &Secret> {
-    let keys = workspace.write_keys.iter().flat_map(|entry| entry.valid_keys());
-    let tokens = workspace.tokens.iter().flat_map(|entry| entry.valid_tokens());
-    keys.chain(tokens).chain(&workspace.identity_secrets)
 }
 
 fn check_secrets(workspace: &WorkspaceConfig) -> Result<(), Problem> {

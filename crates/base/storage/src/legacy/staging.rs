@@ -68,6 +68,14 @@ impl Staging {
     }
 }
 
+impl Store {
+    /// Whether a data directory has a store, also one in the middle of its exchange. It opens
+    /// nothing, so the store can be in use.
+    pub fn exists(data_dir: &Path) -> bool {
+        ["db", STAGING].iter().any(|name| data_dir.join(name).exists())
+    }
+}
+
 /// Completes or deletes the conversion in a data directory, if there is one.
 pub(crate) fn settle(data_dir: &Path) -> Result<(), Error> {
     if !data_dir.join(STAGING).exists() {

@@ -1,6 +1,7 @@
 //! `acquaint identity doctor`: problems of senders and identifiers, each with its remedy.
 
-use acquaint_api::profiles::{DoctorBody, FindingBody};
+use acquaint_api::profiles::FindingBody;
+use acquaint_api::{DoctorReport, WarningBody};
 use clap::Args;
 
 use crate::connect::Connection;
@@ -17,7 +18,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    let report = arguments.connection.client()?.doctor().await?;
+    let report = arguments.connection.client()?.doctor_report().await?;
     match arguments.json {
         true => terminal::print_json(&report)?,
         false => terminal::print(&text(&report))?,
@@ -25,8 +26,12 @@ pub(super) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
-fn text(report: &DoctorBody) -> String {
-    let mut text: String = report.findings.iter().map(finding).collect();
+fn text(DoctorReport { check: report, warnings, .. }: &DoctorReport) -> String {
+    let mut text: String = warnings.iter().map(warning).collect();
+    text.extend(report.findings.iter().map(finding));
+    if !warnings.is_empty() {
+        text.push_str(&format!("{}, ", counted(warnings.len() as u64, "warning")));
+    }
     let findings = match report.findings.len() {
         0 => "no findings".to_owned(),
         count => counted(count as u64, "finding"),
@@ -37,6 +42,12 @@ fn text(report: &DoctorBody) -> String {
         text.push_str("this is a random part of the workspace: there can be more findings\n");
     }
     text
+}
+
+fn warning(warning: &WarningBody) -> String {
+    let message = wrapped(&printable(&warning.message), "  ");
+    let advice = wrapped(&format!("To do: {}", printable(&warning.advice)), "  ");
+    format!("warning: {}\n{message}{advice}\n", printable(&warning.code))
 }
 
 fn finding(finding: &FindingBody) -> String {
@@ -57,7 +68,7 @@ fn finding(finding: &FindingBody) -> String {
 
 #[cfg(test)]
 mod tests {
-    use acquaint_api::profiles::FindingCode;
+    use acquaint_api::profiles::{DoctorBody, FindingCode};
 
     use super::*;
 
@@ -83,8 +94,9 @@ web: anonymous_only
 1 finding, 12 identifiers examined
 this is a random part of the workspace: there can be more findings
 ";
-        assert_eq!(text(&report), expected);
+        assert_eq!(text(&DoctorReport::new(report, Vec::new())), expected);
         let healthy = DoctorBody { complete: true, ..DoctorBody::default() };
+        let healthy = DoctorReport::new(healthy, Vec::new());
         assert_eq!(text(&healthy), "no findings, 0 identifiers examined\n");
     }
 }

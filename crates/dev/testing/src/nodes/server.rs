@@ -346,12 +346,12 @@ impl Server {
 
     /// The whole export.
     pub async fn export(&self) -> Vec<u8> {
-        self.export_at("/v1/export").await
+        self.export_at(&[]).await
     }
 
     /// The export with strong consistency, from any node. Retries while a group elects a leader.
     pub async fn export_strong(&self) -> Vec<u8> {
-        self.export_at("/v1/export?consistency=strong").await
+        self.export_at(&[("consistency", "strong")]).await
     }
 
     /// A strong export that equals the previous one. A node can still propose the messages of a
@@ -368,10 +368,20 @@ impl Server {
         }
     }
 
-    async fn export_at(&self, path: &str) -> Vec<u8> {
+    /// The request of an export with its safeguards.
+    fn export_request(&self) -> reqwest::RequestBuilder {
+        // Another program can be a released one, which rejects the parameter.
+        let path = match &self.program {
+            Some(_) => "/v1/export",
+            None => "/v1/export?safeguards=true",
+        };
+        self.http.get(self.url(path)).bearer_auth(TOKEN)
+    }
+
+    async fn export_at(&self, guarantees: &[(&str, &str)]) -> Vec<u8> {
         let begun = Instant::now();
         loop {
-            let request = self.http.get(self.url(path)).bearer_auth(TOKEN);
+            let request = self.export_request().query(guarantees);
             let response = request.send().await.expect("the server responds");
             let status = response.status().as_u16();
             if status == 503 && begun.elapsed() < READY_WITHIN {
@@ -386,8 +396,7 @@ impl Server {
 
     /// The export, or `None` if the node does not return all of it.
     pub async fn try_export(&self) -> Option<Vec<u8>> {
-        let request = self.http.get(self.url("/v1/export")).bearer_auth(TOKEN);
-        let response = request.send().await.ok()?;
+        let response = self.export_request().send().await.ok()?;
         if response.status().as_u16() != 200 {
             return None;
         }

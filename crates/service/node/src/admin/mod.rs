@@ -14,4 +14,5 @@ mod revoke;
 mod revoke_statements;
 mod rules;
 mod safeguards;
+mod secrets;
 mod workspaces;

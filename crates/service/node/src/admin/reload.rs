@@ -2,10 +2,13 @@
 //!
 //! - An invalid file changes nothing.
 //! - A key that needs a restart keeps its value, and every reload reports it.
+//! - No reload and no restart changes an access key, and every reload warns of one that differs.
+
+use std::sync::Arc;
 
 use acquaint_annotation::Annotations;
-use acquaint_api::ErrorCode;
 use acquaint_api::cluster::{ProcessBody, ReloadBody, SettingChange, TakesEffect};
+use acquaint_api::{ErrorCode, ReloadReport};
 use acquaint_config::{Config, ConfigSources, Settings};
 use acquaint_error::Error;
 use acquaint_replica::version;
@@ -27,14 +30,15 @@ impl Node {
     }
 
     /// Reads the configuration again, and applies the changes that need no restart.
-    pub fn reload(&self) -> Result<ReloadBody, Error> {
-        let changes = self.read_and_apply();
-        self.reload_failed.set(changes.is_err().into());
-        let changes = changes.map_err(|error| {
+    pub fn reload(&self) -> Result<ReloadReport, Error> {
+        let report = self.read_and_apply();
+        self.reload_failed.set(report.is_err().into());
+        let report = report.map_err(|error| {
             let message = format!("cannot reload the configuration: {error}");
             Error::refused(ErrorCode::InvalidRequest, message)
         })?;
-        for SettingChange { key, from, to, takes_effect } in &changes {
+        let changes = &report.reload.changes;
+        for SettingChange { key, from, to, takes_effect } in changes {
             match takes_effect {
                 TakesEffect::Reload => tracing::info!(key, %from, %to, "changed a setting"),
                 TakesEffect::Restart => {
@@ -44,12 +48,14 @@ impl Node {
             }
         }
         tracing::info!(differences = changes.len(), "reloaded the configuration");
-        Ok(ReloadBody { changes })
+        Ok(report)
     }
 
-    fn read_and_apply(&self) -> Result<Vec<SettingChange>, Box<dyn std::error::Error>> {
+    fn read_and_apply(&self) -> Result<ReloadReport, Box<dyn std::error::Error>> {
         let mut reloads = self.reloads.lock();
-        let Some(sources) = &reloads.sources else { return Ok(Vec::new()) };
+        let Some(sources) = &reloads.sources else {
+            return Ok(ReloadReport::new(ReloadBody { changes: Vec::new() }, Vec::new()));
+        };
         let (read, settings) = sources.load()?;
         let mut connectors = Connector::all(&read)?;
         Annotations::check(&read)?;
@@ -73,7 +79,9 @@ impl Node {
         }
         reloads.listeners.iter().for_each(|listener| listener(&config));
         self.local.set_config(config);
-        Ok(changes)
+        reloads.latest = Arc::new(read);
+        drop(reloads);
+        Ok(ReloadReport::new(ReloadBody { changes }, self.warn_of_secrets()))
     }
 
     /// The version, the settings in force and the latest problems of this node.

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::net::TcpListener;
 
 use acquaint_api::cluster::ClusterBody;
-use acquaint_config::{ClusterConfig, Config};
+use acquaint_config::Config;
 use acquaint_error::Error;
 use acquaint_replica::members::{FIRST_NODE, members};
 use acquaint_replica::version::PROGRAM;
@@ -30,7 +30,7 @@ use crate::{OpenFiles, StartupError};
 /// A node that is configured for a cluster, with a data directory that belongs to none yet.
 pub struct UnjoinedNode {
     store: Store,
-    cluster: ClusterConfig,
+    config: Box<Config>,
     /// Its identity if it forms a cluster.
     first: NodeRow,
 }
@@ -51,7 +51,10 @@ impl UnjoinedNode {
         can_listen(config)?;
         // A wrong certificate must not appear only when the node joins.
         config.check_certificates().map_err(StartupError::from)?;
-        Ok(Some(Self { store, cluster: config.cluster.clone(), first: first(config) }))
+        if let Some(published) = config.published_secrets() {
+            tracing::warn!("{published}: replace each with the output of `openssl rand -hex 32`");
+        }
+        Ok(Some(Self { store, config: Box::new(config.clone()), first: first(config) }))
     }
 
     /// The status of the node.
@@ -60,13 +63,13 @@ impl UnjoinedNode {
         ClusterBody {
             cluster: None,
             node: None,
-            peer_address: Some(self.cluster.peer_address.clone()),
-            http_address: Some(self.cluster.http_address.clone()),
+            peer_address: Some(self.config.cluster.peer_address.clone()),
+            http_address: Some(self.config.cluster.http_address.clone()),
             program: PROGRAM.to_owned(),
             formed: false,
             ready: false,
             commands: COMMANDS,
-            read_replica: self.cluster.read_replica,
+            read_replica: self.config.cluster.read_replica,
             layout: None,
             problems: vec![hint.to_owned()],
             nodes: Vec::new(),
@@ -76,11 +79,12 @@ impl UnjoinedNode {
 
     /// Makes it the first node of a new cluster.
     pub fn init(self) -> Result<(), Error> {
-        if self.cluster.read_replica {
+        if self.config.cluster.read_replica {
             return Err(Error::conflict(
                 "a read replica cannot form a cluster: form it on another node, and join this one",
             ));
         }
+        self.config.check_founding().map_err(|error| Error::conflict(error.to_string()))?;
         Ok(self.store.set_node(&self.first)?)
     }
 
@@ -107,6 +111,12 @@ pub(super) fn node_row(store: &Store, config: &Config) -> Result<NodeRow, Error>
     let mut row = match store.node()? {
         Some(row) => row,
         None if config.cluster.is_alone() => {
+            // A refused start founds nothing. The next one would else count as that of an existing
+            // store, which starts with any secrets.
+            if config.is_open() {
+                config.check_open().map_err(Error::Configuration)?;
+            }
+            config.check_founding().map_err(|error| Error::Configuration(error.to_string()))?;
             let row = first(config);
             store.set_node(&row)?;
             row

@@ -4,4 +4,4 @@ pub(crate) mod bootstrap;
 mod conversion;
 pub(crate) mod error;
 mod open;
-mod provision;
+pub(crate) mod provision;

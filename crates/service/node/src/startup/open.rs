@@ -173,6 +173,8 @@ impl Node {
             self.start_worker(BaseWriter::new(&self.backup));
             self.start_worker(Inspector::new(&self.backup));
         }
+        // Only now does the node know the keys that were rotated while it was away.
+        self.warn_of_secrets();
         self.set_ready();
         Ok(())
     }

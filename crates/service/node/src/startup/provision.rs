@@ -58,12 +58,8 @@ pub(crate) async fn provision(node: &Node, lost: &BTreeSet<GroupId>) -> Result<(
     let mut new = Vec::new();
     for workspace in configured {
         let id = define(node, workspace).await?;
-        let (known, configured) =
-            (node.local.workspaces().access_keys(id), access_keys(id, workspace));
-        if known.is_empty() {
-            new.extend(configured);
-        } else {
-            warn_of_other_keys(&workspace.name, &known, &configured);
+        if node.local.workspaces().access_keys(id).is_empty() {
+            new.extend(access_keys(id, workspace));
         }
     }
     if !new.is_empty() {
@@ -442,26 +438,8 @@ fn warn_of_unknown_sources(node: &Node, configured: &WorkspaceConfig) {
     }
 }
 
-/// Warns if the configuration has a key that the workspace does not accept.
-fn warn_of_other_keys(
-    workspace: &str,
-    known: &[(KeyDigest, AccessKeyRow)],
-    configured: &[(KeyDigest, AccessKeyRow)],
-) {
-    let is_valid = |digest: &KeyDigest| {
-        known.iter().any(|(other, row)| other == digest && row.is_valid(now().0))
-    };
-    for (_, key) in configured.iter().filter(|(digest, _)| !is_valid(digest)) {
-        tracing::warn!(
-            workspace,
-            key = %key.id,
-            "the key is in the configuration, but the cluster does not accept it: remove it there, or \
-             create a new one with `acquaint key create`"
-        );
-    }
-}
-
-fn access_keys(
+/// The rows of the secrets of a workspace, as the configuration has them.
+pub(crate) fn access_keys(
     workspace: WorkspaceId,
     configured: &WorkspaceConfig,
 ) -> Vec<(KeyDigest, AccessKeyRow)> {

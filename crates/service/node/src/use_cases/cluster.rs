@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Operation};
 use acquaint_api::ErrorCode;
+use acquaint_api::ReloadReport;
 use acquaint_api::cluster::{
     AdmissionBody, AdmitBody, ApplyLayoutBody, BackupBody, ClusterBody, ComparisonsBody,
-    LayoutBody, LayoutsBody, PlanLayoutBody, ProcessBody, QuotasBody, ReloadBody, WorkersBody,
-    WorkspacesBody,
+    LayoutBody, LayoutsBody, PlanLayoutBody, ProcessBody, QuotasBody, WorkersBody, WorkspacesBody,
 };
 use acquaint_consensus::NodeId;
 use acquaint_error::Error;
@@ -135,7 +135,7 @@ impl ClusterAccess {
     }
 
     /// Reads the configuration of this node again.
-    pub fn reload(&self) -> Running<'_, ReloadBody> {
+    pub fn reload(&self) -> Running<'_, ReloadReport> {
         self.change(Action::ReloadConfiguration, async { self.node.reload() })
     }
 

@@ -5,7 +5,7 @@ use acquaint_api::changes::{ChangesBody, ChangesQuery};
 use acquaint_api::experience::{TransitionsBody, TransitionsQuery};
 use acquaint_api::profiles::{ProfileChangesBody, SubjectQuery};
 use acquaint_error::Error;
-use acquaint_query::AuditFilters;
+use acquaint_query::{AuditFilters, Safeguards};
 use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
@@ -52,8 +52,12 @@ impl Authorized<Export> {
     }
 
     /// All data of the workspace.
-    pub fn export<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, Chunks> {
-        self.read(at, self.node.query.export(&self.caller))
+    pub fn export<'a>(
+        &'a self,
+        safeguards: Safeguards,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Chunks> {
+        self.read(at, self.node.query.export(&self.caller, safeguards))
     }
 
     /// All data of one person.

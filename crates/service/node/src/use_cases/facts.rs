@@ -1,6 +1,5 @@
 //! The use cases that review and correct identity.
 
-use acquaint_api::ExportedFact;
 use acquaint_api::profiles::{
     DoctorBody, FactBody, FactRequest, FactStatement, FactsBody, RulesBody, RulesTextBody,
 };
@@ -9,6 +8,7 @@ use acquaint_api::review::duplicates::{
 };
 use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
 use acquaint_api::tracking::SourcesBody;
+use acquaint_api::{DoctorReport, ExportedFact};
 use acquaint_replica::ReadGuarantee;
 
 use super::Authorized;
@@ -96,6 +96,16 @@ impl Authorized<FactsRead> {
     /// The problems that keep customers apart.
     pub fn doctor(&self) -> Running<'_, DoctorBody> {
         Box::pin(self.node.query.examine_identity(&self.caller))
+    }
+
+    /// The same, with the warnings about the secrets of the workspace.
+    pub fn doctor_report(&self) -> Running<'_, DoctorReport> {
+        Box::pin(async {
+            let check = self.doctor().await?;
+            let workspace = self.node.local.workspace(self.caller.workspace)?;
+            let warnings = self.node.secret_warnings(&[workspace]);
+            Ok(DoctorReport::new(check, warnings))
+        })
     }
 
     /// The epochs of the identity rules.

@@ -37,11 +37,13 @@ use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBod
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
-use acquaint_api::{ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError, experience as cx};
+use acquaint_api::{
+    DoctorReport, ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError, experience as cx,
+};
 use acquaint_error::Error;
 use acquaint_ingest::{IngestOptions, Messages};
 use acquaint_query::{
-    AuditFilters, LookupOptions, StoryPart, TimelineOptions, parsed, profile_key,
+    AuditFilters, LookupOptions, Safeguards, StoryPart, TimelineOptions, parsed, profile_key,
 };
 use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
@@ -186,6 +188,7 @@ impl Service for NodeService {
         Erase kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
         FactsRead sources() -> SourcesBody;
         FactsRead doctor() -> DoctorBody;
+        FactsRead doctor_report() -> DoctorReport;
         FactsRead rules() -> RulesBody;
         FactsRead rules_text(epoch: u32) -> RulesTextBody;
         FactsWrite state_fact(fact: &FactRequest) -> FactBody;
@@ -368,7 +371,7 @@ impl Service for NodeService {
 
     async fn export(&self, at: &ReadOptions) -> Result<NdjsonStream, ServiceError> {
         let (reader, at) = self.reader::<Export>(at)?;
-        Ok(stream(reader.export(&at).await?.outcome?))
+        Ok(stream(reader.export(Safeguards::LeftOut, &at).await?.outcome?))
     }
 
     async fn export_subject(

@@ -96,7 +96,7 @@ pub(super) fn member_config(directory: &Path, anchors_groups: u16) -> Config {
 }
 
 /// Makes a new node a voter of every group.
-async fn join(member: &Node, config: Config) -> Arc<Node> {
+pub(super) async fn join(member: &Node, config: Config) -> Arc<Node> {
     let admission = member.admit_node(addresses(&config)).await.unwrap();
     let admitted = AdmittedNode::claim(&config, &admission).await.unwrap();
     UnjoinedNode::open(&config).unwrap().unwrap().join(admitted).unwrap();

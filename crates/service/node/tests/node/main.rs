@@ -44,6 +44,7 @@ mod revoke;
 mod rollups;
 mod rules;
 mod search;
+mod secrets;
 mod segments;
 mod slots;
 mod sources;

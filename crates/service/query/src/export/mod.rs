@@ -9,7 +9,7 @@
 //!   like others.
 //! - Lines contain no time of receipt and no position, so equal sets of messages give equal bytes.
 //! - An export can be imported into an empty workspace with the same settings, which then has the
-//!   same export. Facts are last, because they can refer to messages.
+//!   same export, if it has the [`Safeguards`]. Facts are last, because they can refer to messages.
 //! - Under a purpose, or with masked identifiers, lines contain only what is visible, and each says
 //!   what is missing. Such an export cannot be imported.
 //! - A profile is that of a lookup, so expired preferences and grants have ended. Their
@@ -51,15 +51,30 @@ const CACHED_BYTES_MAX: usize = 256 << 10;
 /// The share of a customer without identifiers in that size.
 const CUSTOMER_BYTES: usize = 64;
 
+/// Whether an export has the safeguards. A restore needs them, and a reader of released types
+/// cannot parse them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Safeguards {
+    /// They follow the facts of operators.
+    Included,
+    /// Each line is an `ExportLine`.
+    LeftOut,
+}
+
 /// An export. It ends early if the receiver is gone, or does not read.
 pub(crate) struct Export<'a> {
     context: ReadContext<'a>,
     chunks: Chunks<'a>,
+    safeguards: Safeguards,
 }
 
 impl<'a> Export<'a> {
-    pub(crate) fn new(context: ReadContext<'a>, chunks: Chunks<'a>) -> Self {
-        Self { context, chunks }
+    pub(crate) fn new(
+        context: ReadContext<'a>,
+        chunks: Chunks<'a>,
+        safeguards: Safeguards,
+    ) -> Self {
+        Self { context, chunks, safeguards }
     }
 
     /// Writes the whole export. It blocks, so it needs a thread of its own.
@@ -109,7 +124,7 @@ impl<'a> Export<'a> {
     /// Writes the interactions, one after the other, as a single one can have a quarter of a
     /// megabyte.
     fn interactions(&mut self) -> Result<(), Ended> {
-        let Self { context, chunks } = self;
+        let Self { context, chunks, .. } = self;
         let mut customers = Customers::default();
         for slot in (0..Slot::COUNT).filter_map(Slot::new) {
             let range = KeyRange::workspace_interactions(slot, context.workspace.id);
@@ -137,6 +152,10 @@ impl<'a> Export<'a> {
             };
             after = Some(last.fact.id);
             for row in page.iter().filter(|row| row.undone.is_none()) {
+                let is_safeguard = matches!(row.fact.statement, Statement::Safeguard(_));
+                if is_safeguard && self.safeguards == Safeguards::LeftOut {
+                    continue;
+                }
                 if let Some(fact) = exported_fact(&self.context, row)? {
                     self.chunks.line(&FactLine { fact })?;
                 }

@@ -2,7 +2,7 @@
 
 use acquaint_api::profiles::{FindingBody, FindingCode};
 use acquaint_api::tracking::{ConnectorBody, RemarkBody, SourceBody};
-use acquaint_api::{Service, ServiceError};
+use acquaint_api::{DoctorReport, Service, ServiceError};
 use maud::{Markup, html};
 
 use crate::layout::{Area, Page};
@@ -112,8 +112,11 @@ fn remark(badge: Markup, remark: &RemarkBody) -> Markup {
 }
 
 pub(super) async fn doctor(service: &impl Service) -> Result<Page, ServiceError> {
-    let report = service.doctor().await?;
+    let DoctorReport { check: report, warnings, .. } = service.doctor_report().await?;
     let content = html! {
+        @for one in &warnings {
+            p.notice { (sentence(&format!("{} {}", one.message, one.advice))) }
+        }
         p.notice.good[report.findings.is_empty()] {
             (counted(report.findings.len() as u64, "finding")) " in "
             @if !report.complete { "a random sample of " }

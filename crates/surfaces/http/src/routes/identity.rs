@@ -1,7 +1,7 @@
 //! The identity data of a workspace: evidence, findings and changes of profile ids.
 
-use acquaint_api::ErrorBody;
-use acquaint_api::profiles::{DoctorBody, ProfileChangesBody, RebuildBody, RebuildRequest};
+use acquaint_api::profiles::{ProfileChangesBody, RebuildBody, RebuildRequest};
+use acquaint_api::{DoctorReport, ErrorBody};
 use acquaint_node::Authorized;
 use acquaint_node::scopes::{Admin, Export, FactsRead};
 use axum::Json;
@@ -61,17 +61,17 @@ pub(crate) async fn evidence(
     path = "/v1/identity/doctor",
     tag = "identity",
     responses(
-        (status = 200, description = "The findings.", body = DoctorBody),
+        (status = 200, description = "The findings and warnings.", body = DoctorReport),
         (status = 503, description = "Too many exports or checks are running.", body = ErrorBody),
     ),
 )]
 pub(crate) async fn doctor(
     caller: Authorized<FactsRead>,
     State(app): State<App>,
-) -> Result<Json<DoctorBody>, Failure> {
+) -> Result<Json<DoctorReport>, Failure> {
     // It reads as many rows as an export.
     let _place = app.begin_export(caller.workspace.0)?;
-    Ok(Json(caller.doctor().await?))
+    Ok(Json(caller.doctor_report().await?))
 }
 
 /// The page of changes of profile ids to return.

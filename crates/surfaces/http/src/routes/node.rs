@@ -1,7 +1,7 @@
 //! The process of the node that responds: its version, its configuration, its latest problems.
 
-use acquaint_api::ErrorBody;
-use acquaint_api::cluster::{ProcessBody, ReloadBody};
+use acquaint_api::cluster::ProcessBody;
+use acquaint_api::{ErrorBody, ReloadReport};
 use acquaint_node::ClusterAccess;
 use axum::Json;
 
@@ -26,10 +26,10 @@ pub(crate) async fn report(cluster: ClusterAccess) -> Result<Json<ProcessBody>, 
     operation_id = "reload_configuration",
     tag = "cluster",
     responses(
-        (status = 200, description = "The differences that the file had.", body = ReloadBody),
+        (status = 200, description = "The differences that the file had.", body = ReloadReport),
         (status = 400, description = "The file is invalid. Nothing has changed.", body = ErrorBody),
     ),
 )]
-pub(crate) async fn reload(cluster: ClusterAccess) -> Result<Json<ReloadBody>, Failure> {
+pub(crate) async fn reload(cluster: ClusterAccess) -> Result<Json<ReloadReport>, Failure> {
     Ok(Json(cluster.reload().await?))
 }
