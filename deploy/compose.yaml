@@ -41,12 +41,12 @@ x-environment: &environment
   ACQUAINT_CONFIG: /etc/acquaint/acquaint.toml
   ACQUAINT_URL: https://127.0.0.1:8080
   ACQUAINT_CA_FILE: /etc/acquaint/tls/ca.crt
-  ACQUAINT_TOKEN: &token ${ACQUAINT_TOKEN:-operator-0000-change-me}
-  ACQUAINT_WRITE_KEY: ${ACQUAINT_WRITE_KEY:-server-0000-change-me}
+  ACQUAINT_TOKEN_FILE: /etc/acquaint/secrets/token
   ACQUAINT_BACKUP__URL: ${BACKUP_URL:-}
 
 services:
-  # The only service with the key of the authority. It runs as root, which owns new volumes.
+  # Creates certificates and secrets. It is the only service with the key of the authority, and runs
+  # as root, which owns new volumes.
   certificates:
     <<: *acquaint
     build:
@@ -60,10 +60,17 @@ services:
     working_dir: /
     cap_add: [CHOWN]
     network_mode: none
+    # A variable with a value takes the place of the generated secret.
+    environment:
+      TOKEN: ${ACQUAINT_TOKEN:-}
+      WRITE_KEY: ${ACQUAINT_WRITE_KEY:-}
+      GRAFANA_PASSWORD: ${GRAFANA_PASSWORD:-}
     healthcheck: {disable: true}
     volumes:
       - ./compose/certificates.sh:/certificates.sh:ro
       - authority:/authority
+      - secrets:/secrets/acquaint
+      - grafana-secrets:/secrets/grafana
       - tls-public:/tls/public
       - tls-1:/tls/node-1
       - tls-2:/tls/node-2
@@ -78,6 +85,7 @@ services:
     volumes:
       - ./compose/acquaint.toml:/etc/acquaint/acquaint.toml:ro
       - tls-1:/etc/acquaint/tls:ro
+      - secrets:/etc/acquaint/secrets:ro
       - data-1:/var/lib/acquaint
       - backup:/backup
     ports: ["127.0.0.1:8081:8080"]
@@ -91,6 +99,7 @@ services:
     volumes:
       - ./compose/acquaint.toml:/etc/acquaint/acquaint.toml:ro
       - tls-2:/etc/acquaint/tls:ro
+      - secrets:/etc/acquaint/secrets:ro
       - data-2:/var/lib/acquaint
       - backup:/backup
     ports: ["127.0.0.1:8082:8080"]
@@ -104,6 +113,7 @@ services:
     volumes:
       - ./compose/acquaint.toml:/etc/acquaint/acquaint.toml:ro
       - tls-3:/etc/acquaint/tls:ro
+      - secrets:/etc/acquaint/secrets:ro
       - data-3:/var/lib/acquaint
       - backup:/backup
     ports: ["127.0.0.1:8083:8080"]
@@ -115,9 +125,10 @@ services:
     command: ["https://node-1:8080", "https://node-2:8080", "https://node-3:8080"]
     environment:
       ACQUAINT_CA_FILE: /etc/acquaint/tls/ca.crt
-      ACQUAINT_TOKEN: *token
+      ACQUAINT_TOKEN_FILE: /etc/acquaint/secrets/token
     healthcheck: {disable: true}
     volumes:
+      - secrets:/etc/acquaint/secrets:ro
       - tls-public:/etc/acquaint/tls:ro
     depends_on: [node-1, node-2, node-3]
 
@@ -140,7 +151,7 @@ services:
     image: docker.io/grafana/grafana:12.1.0
     restart: unless-stopped
     environment:
-      GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin-0000-change-me}
+      GF_SECURITY_ADMIN_PASSWORD__FILE: /etc/grafana/secrets/password
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/overview.json
@@ -148,12 +159,15 @@ services:
       - ./compose/grafana-source.yml:/etc/grafana/provisioning/datasources/acquaint.yml:ro
       - ./compose/grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/acquaint.yml:ro
       - ./grafana:/etc/grafana/dashboards:ro
+      - grafana-secrets:/etc/grafana/secrets:ro
       - grafana:/var/lib/grafana
     ports: ["127.0.0.1:3000:3000"]
     depends_on: [prometheus]
 
 volumes:
   authority:
+  secrets:
+  grafana-secrets:
   tls-public:
   tls-1:
   tls-2:

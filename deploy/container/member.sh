@@ -89,9 +89,17 @@ make_member() {
     fi
 }
 
+# has_other_token URL: whether the node serves, and refuses our token. Its cluster was then formed
+# with another token, or has replaced it, and that must not fail a start.
+has_other_token() {
+    ! read_status "$1" && has "$response" ACQUAINT_TOKEN &&
+        timeout 5 acquaint status --url "$1" >/dev/null 2>&1 &&
+        log "$1 is ready, but refuses the token"
+}
+
 form() {
     for url in "$@"; do
-        until make_member "$url" "$@"; do sleep 1; done
+        until make_member "$url" "$@" || has_other_token "$url"; do sleep 1; done
     done
     log "all $# nodes have joined"
 }

@@ -2,6 +2,7 @@
 
 import json
 import re
+import secrets
 import unittest
 from pathlib import Path
 
@@ -11,7 +12,8 @@ from support import DEPLOY, PROGRAM, ROOT, run, temporary, until
 HERE = Path(__file__).parent
 IMAGE = "acquaint:local"
 DATA = "/var/lib/acquaint/data"
-TOKEN = "operator-0000-change-me"
+TOKEN = secrets.token_hex(32)
+TOKEN_FILE = "/etc/acquaint/secrets/token"
 ERASED, KEPT, LATE = "Augustina", "Gracielle", "Hedwigis"
 
 
@@ -69,7 +71,7 @@ class Engine(unittest.TestCase):
         [commands] = re.findall(r"```sh\n(docker run .*?)```", page, re.DOTALL)
         folder = temporary(self)
         config = folder / "acquaint.toml"
-        config.write_text((HERE / "node.toml").read_text())
+        config.write_text((HERE / "node.toml").read_text().replace("@TOKEN@", TOKEN))
         config.chmod(0o644)
         once = ["podman", "run", "--rm", "--volume=acquaint:/var/lib/acquaint"]
         run(*once, IMAGE, "backup", "key", "backup.key")
@@ -127,6 +129,7 @@ class Engine(unittest.TestCase):
         up()
         compose("cp", "node-1:/etc/acquaint/tls/ca.crt", authority)
         for node in nodes:
+            node.variables["ACQUAINT_TOKEN"] = node.inside("cat", TOKEN_FILE).strip()
             self.check_privileges(node)
         first.send(ERASED)
         first.send(KEPT)

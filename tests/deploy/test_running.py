@@ -220,6 +220,9 @@ class Vendors(Running):
         pod.node.execute("acquaint", "erase", "user_id:ada", "--yes", "--wait")
 
 
+SECRET_FILES = ["secrets/token", "secrets/write-key", "grafana-secrets/password"]
+
+
 class Compose(Running):
     def test_the_services_form_one_cluster_that_prometheus_scrapes(self):
         self.services = compose_services()
@@ -238,6 +241,14 @@ class Compose(Running):
         until_found(nodes[2])
         files = nodes[0].execute("ls", "/etc/acquaint/tls").split()
         self.assertEqual(files, ["backup.key", "ca.crt", "tls.crt", "tls.key"])
+        secrets = [self.work / name for name in SECRET_FILES]
+        for file in secrets:
+            self.assertRegex(file.read_text(), r"^[0-9a-f]{64}$")
+            self.assertEqual(file.stat().st_mode & 0o777, 0o600)
+        self.assertEqual(len({file.read_text() for file in secrets}), len(secrets))
+        # A cluster that was formed with another token starts, too.
+        secrets[0].write_text("not-the-token-of-the-cluster")
+        self.assertEqual(self.start("cluster").wait(), 0)
 
         provisioned = yaml.safe_load((DEPLOY / "compose/grafana-source.yml").read_text())
         [source] = provisioned["datasources"]
