@@ -1,7 +1,6 @@
 //! PostgreSQL, Redis and etcd as contenders of the load generator.
 
 use std::path::Path;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_bench::{
@@ -17,7 +16,6 @@ use crate::peers::{
     Etcd, EtcdSession, PeerError, PeerMessage, Postgres, PostgresSession, Redis, RedisSession,
 };
 
-const LOAD_BATCH: usize = 500;
 const LOAD_CONNECTIONS: usize = 8;
 /// The size of a value in etcd, equal to that of a message in a log.
 const ETCD_VALUE_BYTES: usize = 400;
@@ -177,27 +175,16 @@ pub(crate) async fn postgres(
     let peer =
         if_installed(Postgres::start_with(dir, &[("shared_buffers", buffers.as_str())]).await)?;
     let Ok(postgres) = &peer else { return Ok(peer) };
-    let all = Arc::new(std::sync::atomic::AtomicUsize::new(0));
     let additions = Additions::new(Population::EMPTY, population);
     let mut tasks = tokio::task::JoinSet::new();
     for _ in 0..LOAD_CONNECTIONS {
         let session = postgres.session().await.map_err(peer_reason)?;
-        let next = Arc::clone(&all);
+        let additions = additions.clone();
         tasks.spawn(async move {
-            let mut waiting: Vec<PeerMessage> = Vec::new();
-            loop {
-                let place = next.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
-                let messages = additions.messages(place);
-                let is_over = messages.is_none();
-                waiting.extend(peer_messages(&messages.unwrap_or_default()));
-                if waiting.len() >= LOAD_BATCH || (is_over && !waiting.is_empty()) {
-                    session.resolve_and_merge(&waiting).await.map_err(peer_reason)?;
-                    waiting.clear();
-                }
-                if is_over {
-                    return Ok::<(), String>(());
-                }
+            for batch in additions {
+                session.resolve_and_merge(&peer_messages(&batch)).await.map_err(peer_reason)?;
             }
+            Ok::<(), String>(())
         });
     }
     while let Some(done) = tasks.join_next().await {

@@ -1,28 +1,38 @@
 //! The customers that a population adds to a smaller one, in one sequence.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use super::customers::{Customer, Talker};
 use super::marker::Population;
 use super::regular::Regular;
 use crate::client::Message;
 
-/// The customers of a load: the plain ones, then the talkers, then the regulars.
-#[derive(Clone, Copy, Debug)]
+/// A batch ends when it has this many messages. Its last customer can add many more.
+const BATCH_MESSAGES: usize = 500;
+
+/// The messages of a load in batches: those of the plain customers, then of the talkers, then of
+/// the regulars. Clones share the sequence, so each customer goes to one of them.
+#[derive(Clone, Debug)]
 pub struct Additions {
     stored: Population,
     wanted: Population,
     /// The time at which histories end.
     now_millis: i64,
+    /// The place of the next customer.
+    next: Arc<AtomicUsize>,
 }
 
 impl Additions {
     /// The customers of `wanted` that `stored` lacks.
     pub fn new(stored: Population, wanted: Population) -> Self {
-        Self { stored, wanted, now_millis: jiff::Timestamp::now().as_millisecond() }
+        let now_millis = jiff::Timestamp::now().as_millisecond();
+        Self { stored, wanted, now_millis, next: Arc::default() }
     }
 
     /// The messages of the customer at this place, or `None` after the last one.
-    pub fn messages(&self, place: usize) -> Option<Vec<Message>> {
-        let Self { stored, wanted, now_millis } = *self;
+    fn messages(&self, place: usize) -> Option<Vec<Message>> {
+        let Self { stored, wanted, now_millis, .. } = *self;
         let mut customers = stored.profiles..wanted.profiles;
         let mut talkers = stored.talkers..wanted.talkers;
         let mut regulars = stored.regulars..wanted.regulars;
@@ -38,6 +48,20 @@ impl Additions {
     }
 }
 
+impl Iterator for Additions {
+    type Item = Vec<Message>;
+
+    fn next(&mut self) -> Option<Vec<Message>> {
+        let mut batch = Vec::new();
+        while batch.len() < BATCH_MESSAGES
+            && let Some(messages) = self.messages(self.next.fetch_add(1, Ordering::Relaxed))
+        {
+            batch.extend(messages);
+        }
+        (!batch.is_empty()).then_some(batch)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -50,5 +74,8 @@ mod tests {
         let user = |place| additions.messages(place)?.remove(0).user_id;
         let users: Vec<String> = (0..).map_while(user).collect();
         assert_eq!(users, ["user-2", "user-3", "regular-1"]);
+        let all: usize = (0..).map_while(|place| additions.messages(place)).flatten().count();
+        assert_eq!(additions.clone().flatten().count(), all);
+        assert_eq!(additions.count(), 0, "a clone has taken the customers");
     }
 }

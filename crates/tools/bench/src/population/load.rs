@@ -1,7 +1,5 @@
 //! Loads a population. Safe to run twice, and to run again for a larger one.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
@@ -15,8 +13,6 @@ use crate::client::{HttpSession, Message, Target};
 use crate::error::BenchError;
 
 const CONNECTIONS: usize = 8;
-/// A batch is sent when it has this many messages. Its last customer can add many more.
-const BATCH_MESSAGES: usize = 500;
 const BATCH_MESSAGES_MAX: usize = 1_000;
 /// A busy node is asked again this often.
 const ATTEMPTS_MAX: usize = 200;
@@ -83,32 +79,23 @@ async fn define(target: &Target) -> Result<(), BenchError> {
 
 /// Sends the messages of all customers that are not there yet.
 async fn send_all(target: &Target, additions: Additions) -> Result<usize, BenchError> {
-    let (next, sent) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
     let mut tasks = JoinSet::new();
     for connection in 0..CONNECTIONS {
-        let (next, sent, target) = (Arc::clone(&next), Arc::clone(&sent), target.clone());
+        let (additions, target) = (additions.clone(), target.clone());
         tasks.spawn(async move {
-            let mut session = HttpSession::new(target.node_of(connection));
-            let mut waiting: Vec<Message> = Vec::new();
-            loop {
-                let messages = additions.messages(next.fetch_add(1, Ordering::Relaxed));
-                let is_over = messages.is_none();
-                waiting.extend(messages.into_iter().flatten());
-                if waiting.len() >= BATCH_MESSAGES || (is_over && !waiting.is_empty()) {
-                    send_messages(&mut session, &target, &waiting).await?;
-                    sent.fetch_add(waiting.len(), Ordering::Relaxed);
-                    waiting.clear();
-                }
-                if is_over {
-                    return Ok::<_, BenchError>(());
-                }
+            let (mut session, mut sent) = (HttpSession::new(target.node_of(connection)), 0);
+            for batch in additions {
+                send_messages(&mut session, &target, &batch).await?;
+                sent += batch.len();
             }
+            Ok::<_, BenchError>(sent)
         });
     }
+    let mut sent = 0;
     while let Some(done) = tasks.join_next().await {
-        done??;
+        sent += done??;
     }
-    Ok(sent.load(Ordering::Relaxed))
+    Ok(sent)
 }
 
 /// Sends any number of messages, in batches that a node takes.
