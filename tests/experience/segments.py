@@ -44,7 +44,7 @@ CONDITIONS: list[tuple[Json, str]] = [
     ),
     ({"preference": "size", "is": "M"}, of("Preference%", "arg_max(x->>'value', t) = 'M'")),
     (
-        {"group": "plan", "is": "pro"},
+        {"group": "plan", "is": "pro", "claims": True},
         of("group", "bool_or((traits->>'plan') = 'pro')", table="messages"),
     ),
     (

@@ -71,6 +71,7 @@ CREATE TABLE orders AS FROM placements WHERE counts;
 
 CREATE TABLE refunds AS
 SELECT r.p, r.t, r.place, x->>'currency' currency, coalesce(counts, true) counts,
+    coalesce(placed, min(r.t) OVER of_order) began,
     least(abs(r.amount), o.amount + abs(r.amount) - sum(abs(r.amount)) OVER of_order) refunded
 FROM ledger r LEFT JOIN placements o ON (o.p, o.id, o.t) = (r.p, r.id, placed)
 WHERE is_refund WINDOW of_order AS (PARTITION BY r.p, r.id, placed ORDER BY r.t)

@@ -14,7 +14,7 @@ from tables import load_tables
 
 SEED = int(os.environ.get("SEED") or 1)
 START = datetime.fromisoformat("2024-02-29T12:30:00Z")
-CUSTOMERS = 30
+CUSTOMERS = 60
 ACCOUNTS = [f"account-{number}" for number in range(6)]
 PLANS = ["gold", "free"]
 TRAITS = {"plan": PLANS, "seats": [1, 2, None], "site": [{"a": 1}, {"b": [2]}]}
@@ -77,8 +77,8 @@ class Accounts(unittest.TestCase):
                 scores.append((key, *(account["nps"][name] for name in NPS)))
         self.assert_rows(
             counts,
-            """SELECT account, count(DISTINCT p), count(overdue)
-            FROM memberships LEFT JOIN open_matters USING (p) GROUP BY ALL""",
+            """SELECT account, count(*), (SELECT count(*) FROM open_matters WHERE account = m.account)
+            FROM memberships m GROUP BY account""",
         )
         self.assert_rows(traits, "SELECT account, name, newest, iso(stated) FROM account_traits")
         self.assert_rows(orders, "FROM account_orders")
@@ -93,7 +93,8 @@ class Accounts(unittest.TestCase):
                 matters += [(key, one["id"], matter["overdue"]) for matter in one["openMatters"]]
         self.assert_rows(members, "SELECT account, p, iso(since) FROM memberships")
         self.assert_rows(
-            matters, "SELECT account, p, overdue FROM memberships JOIN open_matters USING (p)"
+            matters,
+            "SELECT account, p, overdue FROM memberships JOIN open_matters USING (account, p)",
         )
 
     def check_customers(self) -> None:
@@ -126,10 +127,6 @@ class Accounts(unittest.TestCase):
         history = [one for one in history if one["type"] != "group"] + statements("server", 120)
         claims = Stream(-SEED - 1, CUSTOMERS // 3, 0, START).messages + statements("web", 30)
         claims = [one | {"messageId": f"claim-{one['messageId']}"} for one in claims]
-        # A condition reads the customer's own claim, so no segment has its plan.
-        for claim in claims:
-            if claim["type"] == "group" and claim["traits"].get("plan"):
-                claim["traits"]["plan"] = "claimed"
         with shop.running(START.isoformat()):
             for plan in PLANS:
                 shop.ok(f"PUT /v1/segments/{plan}", {"when": {"group": "plan", "is": plan}})

@@ -75,10 +75,10 @@ pub struct AccountBody {
     pub origins: BTreeMap<String, AccountTraitOriginBody>,
     /// The number of members.
     pub member_count: u64,
-    /// The number of their open matters.
+    /// The number of the open matters that belong to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub open_matters: Option<u64>,
-    /// Their orders by currency.
+    /// The orders that belong to it, by currency.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub orders: Option<BTreeMap<String, MoneyBody>>,
     /// The NPS of the last answer of each. Absent without an answer.

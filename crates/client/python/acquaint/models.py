@@ -21,8 +21,8 @@ class AccountBody(_AccountBody, total=False):
     name: Optional[str]  # The trait `name`.
     next: Optional[str]  # The token of the next page of members.
     nps: Optional[AccountNpsBody]
-    openMatters: Optional[int]  # The number of their open matters.
-    orders: Optional[dict[str, MoneyBody]]  # Their orders by currency.
+    openMatters: Optional[int]  # The number of the open matters that belong to it.
+    orders: Optional[dict[str, MoneyBody]]  # The orders that belong to it, by currency.
     truncated: list[str]  # The parts that have reached a limit: `traits`, `totals` or `members`.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 

@@ -24,10 +24,10 @@ export interface components {
             nps?: components["schemas"]["AccountNpsBody"] | null;
             /**
              * Format: int64
-             * @description The number of their open matters.
+             * @description The number of the open matters that belong to it.
              */
             openMatters?: number | null;
-            /** @description Their orders by currency. */
+            /** @description The orders that belong to it, by currency. */
             orders?: {
                 [key: string]: components["schemas"]["MoneyBody"];
             } | null;

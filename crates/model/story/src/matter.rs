@@ -69,7 +69,10 @@ pub struct Matter {
     pub topic: Option<Arc<Topic>>,
     /// The other properties.
     pub details: Details,
-    link: Option<String>,
+    /// The last account that a server has named in a step, without any mask.
+    pub account: Option<String>,
+    /// The ticket or conversation that its first message names, without any mask.
+    pub link: Option<String>,
     /// Whether a server has reported a step. Public keys then change nothing.
     has_server: bool,
 }
@@ -179,6 +182,7 @@ impl Matter {
             topic: None,
             channel: first.channel.clone(),
             details: Details::new(),
+            account: None,
             link: first.link.clone(),
             has_server: false,
         }
@@ -240,6 +244,7 @@ impl Matter {
         self.subject = report.subject.or(self.subject.take());
         self.agent = report.agent.or(self.agent.take());
         self.due = report.due.or(self.due);
+        self.account = report.account.filter(|_| !report.sender.public).or(self.account.take());
         extend(&mut self.details, report.details);
     }
 }

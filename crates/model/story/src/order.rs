@@ -46,6 +46,8 @@ pub struct Order {
     pub parcels: Vec<Parcel>,
     /// The latest steps, oldest first.
     pub steps: Vec<Step>,
+    /// The last account that a step has named, without any mask.
+    pub account: Option<String>,
 }
 
 /// A step of an order.
@@ -85,6 +87,12 @@ fn orders(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Vec<Order> {
         let earlier = reports.partition_point(|one| Some(one.time) < settlement.renewed);
         orders.extend(order(reports.split_off(earlier), settlement, rules));
     }
+    // A renewal that names no account has that of the payment before it.
+    let mut account = None;
+    for order in orders.iter_mut().rev() {
+        account = order.account.take().or(account);
+        order.account.clone_from(&account);
+    }
     orders
 }
 
@@ -93,6 +101,7 @@ fn order(
     settlement: Settlement,
     rules: &OrderRules<'_>,
 ) -> Option<Order> {
+    let account = named_account(&reports, rules);
     // A warehouse or a carrier is a server whose orders need not count.
     reports.retain(|report| {
         settlement.follows(&report.sender, rules)
@@ -111,10 +120,18 @@ fn order(
         products: Vec::new(),
         parcels: Vec::new(),
         steps: Vec::new(),
+        account,
     };
     reports.into_iter().for_each(|report| order.add(report));
     order.steps.drain(..order.steps.len().saturating_sub(LIST_MAX));
     Some(order)
+}
+
+/// The last account in sorted reports. A public key moves no order of which a server has spoken.
+fn named_account(reports: &[&Report], rules: &OrderRules<'_>) -> Option<String> {
+    let has_server = reports.iter().any(|one| !one.sender.public);
+    let counts = |sender: &Sender| !sender.public || !has_server && rules.counts(sender);
+    reports.iter().rev().filter(|one| counts(&one.sender)).find_map(|one| one.account.clone())
 }
 
 /// The state after sorted reports. Cancellation and refunds go before the way of the parcel.

@@ -4,17 +4,21 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use acquaint_profile::reading::{
-    AMOUNTS, CONVERSATION_IDS, MatterKind, MatterStep, ORDER_IDS, OrderEntry, Reading, Role, Side,
-    WORDS,
+    ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, AMOUNTS, CONVERSATION_IDS, MatterKind, MatterStep, ORDER_IDS,
+    OrderEntry, Reading, Role, Side, WORDS, id_of,
 };
 use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp};
+use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp, Value};
 
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, short};
 use crate::{Details, Due, Parcel, Product, Topic, made_matter_id, waiting};
 
 const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
+/// The members of the context that name an account, best first.
+const ACCOUNT_MEMBERS: &[&str] = &[ACCOUNT_IN_CONTEXT, "group_id", "accountId", "account_id"];
+/// The properties that name one after those of a removal.
+const COMPANY_IDS: &[&str] = &["company_id", "organization_id", "organisation_id"];
 /// Properties with the name or the id of an agent, best first.
 pub const AGENTS: &[&str] = &["agent_name", "agent", "assignee", "agent_username", "agent_id"];
 /// Further properties with words, in events that are known to have some.
@@ -81,6 +85,8 @@ pub struct Report {
     /// Whether it is a step of a ticket that the customer does not see.
     pub is_internal: bool,
     pub(crate) due: Option<Due>,
+    /// The id of the account that it names, without any mask.
+    pub account: Option<String>,
 }
 
 impl Report {
@@ -129,6 +135,7 @@ impl Report {
             is_reply: waiting::is_reply(sent, side),
             is_internal: is_matter && waiting::is_internal(sent),
             due: Due::of(sent).ok().flatten(),
+            account: named_account(sent),
         };
         if let Some(entry) = &report.entry {
             (report.products, report.parcels) = (fields.products(), fields.parcels());
@@ -166,6 +173,22 @@ impl Report {
             }
         }
     }
+}
+
+/// The id of the account in a step of an order or a matter, or in an answer.
+fn named_account(reading: &Reading<'_>) -> Option<String> {
+    if !matches!(reading.role, Role::Order(_) | Role::Matter(..) | Role::Answer) {
+        return None;
+    }
+    let in_context =
+        ACCOUNT_MEMBERS.iter().filter_map(|name| reading.interaction.context.get(*name));
+    let properties =
+        ACCOUNT_IDS.iter().chain(COMPANY_IDS).filter_map(|name| reading.value(&[name]));
+    in_context.chain(properties).find_map(|value| match value {
+        // Unlike the id of an order, a `groupId` keeps its `#`.
+        Value::String(id) => id_of(value).map(|_| id.clone()),
+        number => id_of(number).map(Into::into),
+    })
 }
 
 fn is_reported(reading: &Reading<'_>, side: Option<Side>) -> bool {

@@ -11,11 +11,14 @@ use acquaint_api::experience::{
     ExperienceBody, SegmentBody, SegmentRequest, SegmentState, SegmentsBody, TriggerBody,
 };
 use acquaint_api::limits::{DEFINITIONS_BYTES_MAX, SEGMENT_NAME_BYTES_MAX};
+use acquaint_cx::account::exclude_claims;
 use acquaint_cx::{Condition, Definitions, Invalid, SEGMENTS_MAX, Settings, stock};
 use acquaint_error::Error;
 use acquaint_query::ReadContext;
 use acquaint_replica::proposals;
-use acquaint_storage::command::{EDITION_COMMANDS, RegistryCommand, RegistryOutcome};
+use acquaint_storage::command::{
+    CLAIMS_COMMANDS, EDITION_COMMANDS, RegistryCommand, RegistryOutcome,
+};
 use acquaint_storage::row::{ExperienceRow, SegmentRow};
 use serde_json::Value;
 
@@ -72,7 +75,13 @@ impl Segments {
     ) -> Result<SegmentBody, Error> {
         let workspace = self.local.workspace(caller.workspace)?;
         check_namespaces(&workspace, request.when.as_ref().unwrap_or(&Value::Null), "/when")?;
-        let put = |known: &Experience, next: &mut ExperienceRow| put(known, next, name, request);
+        let put = |known: &Experience, next: &mut ExperienceRow| {
+            let mut request = request.clone();
+            if let Some(when) = &mut request.when {
+                self.complete(when, &stored_condition(known, name))?;
+            }
+            put(known, next, name, &request)
+        };
         let stored = self.define(caller, Action::PutSegment.on(name), put).await?;
         let row = find(&stored, name)?;
         self.catch_up(caller.workspace, Some(row.revision)).await?;
@@ -122,12 +131,14 @@ impl Segments {
         caller: &Caller,
         settings: &Value,
     ) -> Result<ExperienceBody, Error> {
-        let parsed = Settings::parse(settings).map_err(invalid)?;
+        Settings::parse(settings).map_err(invalid)?;
         if settings.get("time_zone").is_some() {
             // An earlier program would refuse the whole document, and use the defaults.
             proposals::check_allowed(self.local.store(), EDITION_COMMANDS)?;
         }
         let set = |known: &Experience, next: &mut ExperienceRow| {
+            let settings = self.complete_stages(settings.clone(), known)?;
+            let parsed = Settings::parse(&settings).map_err(invalid)?;
             let segments = known.definitions.segments();
             let after = Definitions::new(parsed.clone(), None, segments.clone())
                 .computing(known.definitions.computed().clone());
@@ -149,6 +160,25 @@ impl Segments {
         };
         self.define(caller, Action::SetExperience.into(), set).await?;
         Ok(experience_body(&self.local.workspace(caller.workspace)?.experience))
+    }
+
+    /// Gives a condition that replaces the `stored` one the defaults of new leaves.
+    fn complete(&self, when: &mut Value, stored: &Value) -> Result<(), Error> {
+        if exclude_claims(when, stored) {
+            // An earlier program would give the segment no members, or use the default stages.
+            proposals::check_allowed(self.local.store(), CLAIMS_COMMANDS)?;
+        }
+        Ok(())
+    }
+
+    /// The same for each stage in valid settings.
+    fn complete_stages(&self, mut settings: Value, known: &Experience) -> Result<Value, Error> {
+        let stored = known.stored.measures.get("stage").and_then(Value::as_array);
+        for stage in settings.get_mut("stage").and_then(Value::as_array_mut).into_iter().flatten() {
+            let same = stored.into_iter().flatten().find(|one| one["name"] == stage["name"]);
+            self.complete(&mut stage["when"], same.map_or(&Value::Null, |one| &one["when"]))?;
+        }
+        Ok(settings)
     }
 
     /// Stores the next revision of the definitions, and returns it.
@@ -341,6 +371,12 @@ pub(crate) fn readable(context: &ReadContext<'_>, name: &str) -> Result<SegmentR
     disclosure
         .require_data(experience.shows(name, disclosure), &format!("the segment `{name}`"))?;
     Ok(row)
+}
+
+/// The condition of a segment as it is stored, or null.
+pub(crate) fn stored_condition(known: &Experience, name: &str) -> Value {
+    let row = known.row.segments.get(name);
+    row.and_then(|row| serde_json::from_str(&row.when).ok()).unwrap_or_default()
 }
 
 pub(crate) fn condition(row: &SegmentRow) -> Result<Condition, Error> {

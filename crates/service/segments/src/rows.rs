@@ -31,7 +31,7 @@ use crate::postponed::Postponed;
 use crate::queues::{QueueSizes, Queued};
 
 /// The version of these rows and of their meaning. With another one, they are built again.
-pub(crate) const FORMAT: u32 = 6;
+pub(crate) const FORMAT: u32 = 7;
 pub(crate) const HEAD: &[u8] = b"h";
 
 /// A key with its new value, or with none to delete it.

@@ -352,7 +352,7 @@ pub struct AuditLimits {
 /// The newest command version that this program can apply. New commands are proposed only when
 /// every node of the cluster can apply them: see [`Command::since`] and
 /// [`RegistryCommand::AllowCommands`].
-pub const COMMANDS: u16 = 10;
+pub const COMMANDS: u16 = 11;
 /// The first command version with layouts.
 pub const LAYOUT_COMMANDS: u16 = 5;
 /// The first command version with the audiences of segments.
@@ -367,6 +367,8 @@ pub const CONNECTOR_COMMANDS: u16 = 9;
 pub const COMPUTED_COMMANDS: u16 = 10;
 /// The first command version with rules for traits.
 pub const TRAIT_RULE_COMMANDS: u16 = 10;
+/// The first command version with `claims` in conditions.
+pub const CLAIMS_COMMANDS: u16 = 11;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 

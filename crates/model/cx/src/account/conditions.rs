@@ -16,7 +16,7 @@ impl Definitions {
         let leaves = self.segments().values().chain(stages).flat_map(|one| &one.leaves);
         leaves
             .filter_map(|leaf| match &leaf.source {
-                Source::Group(path) => Some(path.head()),
+                Source::Group { path, .. } => Some(path.head()),
                 _ => None,
             })
             .collect()
@@ -29,15 +29,22 @@ impl Customer<'_> {
     }
 
     /// The groups that no server has stated. Their values are the customer's own.
-    fn claimed_groups(&self) -> impl Iterator<Item = (&str, &Entry<Map>)> {
-        self.profile.groups().filter(|(id, _)| !self.history.accounts.contains_key(*id))
+    fn claimed_groups(&self, are_read: bool) -> impl Iterator<Item = (&str, &Entry<Map>)> {
+        self.profile
+            .groups()
+            .filter(move |(id, _)| are_read && !self.history.accounts.contains_key(*id))
     }
 
     /// The values at a path in each group, with the time from which the customer has them.
-    pub(crate) fn group_values(&self, path: &Path) -> Vec<(Timestamp, Vec<Value>)> {
+    pub(crate) fn group_values(
+        &self,
+        path: &Path,
+        reads_claims: bool,
+    ) -> Vec<(Timestamp, Vec<Value>)> {
         if &*path.0 == "id" {
             let joined = self.memberships().map(|(id, one)| (id, one.since));
-            let all = joined.chain(self.claimed_groups().map(|(id, one)| (id, one.time)));
+            let all =
+                joined.chain(self.claimed_groups(reads_claims).map(|(id, one)| (id, one.time)));
             return all.map(|(id, time)| (time, vec![Value::String(id.to_owned())])).collect();
         }
         let of_accounts = self.memberships().filter_map(|(_, one)| {
@@ -45,24 +52,24 @@ impl Customer<'_> {
             Some((entry.time.max(one.since), path.below(&entry.value)))
         });
         let claimed = self
-            .claimed_groups()
+            .claimed_groups(reads_claims)
             .map(|(_, entry)| (entry.time, path.within(&Value::Map(entry.value.clone()))));
         of_accounts.chain(claimed).collect()
     }
 
     /// The size of what [`group_values`](Self::group_values) reads.
-    pub(crate) fn group_bytes(&self, path: &Path) -> usize {
+    pub(crate) fn group_bytes(&self, path: &Path, reads_claims: bool) -> usize {
         let of_accounts = self.memberships().map(|(id, one)| {
             id.len() + one.traits.get(path.head()).map_or(0, |entry| entry.value.size_bytes())
         });
-        let claimed = self.claimed_groups().map(|(_, one)| Value::Map(one.value.clone()));
+        let claimed =
+            self.claimed_groups(reads_claims).map(|(_, one)| Value::Map(one.value.clone()));
         of_accounts.chain(claimed.map(|traits| traits.size_bytes())).sum()
     }
 
-    /// The traits of all groups.
+    /// The traits of all accounts.
     pub(crate) fn group_traits(&self) -> impl Iterator<Item = (&str, Value)> {
         let of_accounts = self.memberships().flat_map(|(_, one)| &one.traits);
-        let claimed = self.claimed_groups().flat_map(|(_, one)| one.value.iter());
-        of_accounts.map(|(name, entry)| (name.as_str(), entry.value.clone())).chain(claimed)
+        of_accounts.map(|(name, entry)| (name.as_str(), entry.value.clone()))
     }
 }

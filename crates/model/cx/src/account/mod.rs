@@ -3,7 +3,9 @@
 //! Only the messages of servers count. A proven login does not, because it says nothing about the
 //! account that its message names.
 
+mod claims;
 mod conditions;
+mod owners;
 mod ties;
 mod totals;
 
@@ -12,6 +14,8 @@ use std::collections::BTreeMap;
 use acquaint_profile::rollup::Entry;
 use acquaint_profile::{Timestamp, Value};
 
+pub use claims::{CLAIMS, exclude_claims};
+pub use owners::Owners;
 pub use ties::{AccountTrait, Tie, Ties, TiesBuilder};
 pub use totals::{OrderTotals, Share, Totals};
 

@@ -1,6 +1,7 @@
 //! Ties: the statements of servers about one customer and each of its accounts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Bound, Range};
 
 use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::rollup::{Entry, FACT_BYTES_MAX, FACT_NAME_BYTES_MAX};
@@ -25,12 +26,25 @@ pub struct AccountTrait {
 /// The tie of a customer to one account.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tie {
-    /// Whether the customer has ever been a member.
-    pub has_joined: bool,
+    /// The memberships that have ended, oldest first.
+    pub ended: Vec<Range<Timestamp>>,
     /// The start of the present membership.
     pub since: Option<Timestamp>,
     /// The newest values in the customer's own messages. They outlast the membership.
     pub traits: BTreeMap<String, AccountTrait>,
+}
+
+impl Tie {
+    /// Whether the customer has ever been a member.
+    pub fn has_joined(&self) -> bool {
+        self.since.is_some() || !self.ended.is_empty()
+    }
+
+    /// Whether the customer was a member at a time.
+    pub(super) fn holds_at(&self, time: Timestamp) -> bool {
+        let next = self.ended.get(self.ended.partition_point(|period| period.end <= time));
+        next.map(|period| period.start).or(self.since).is_some_and(|start| start <= time)
+    }
 }
 
 /// All ties of a customer.
@@ -40,6 +54,8 @@ pub struct Ties {
     pub accounts: BTreeMap<String, Tie>,
     /// Whether a limit has left a statement out.
     pub truncated: bool,
+    /// Whether that can be a joining or a removal.
+    pub lacks_memberships: bool,
 }
 
 /// A collector of ties. Below its limits, the order of the interactions does not matter. At a
@@ -47,16 +63,17 @@ pub struct Ties {
 #[derive(Default)]
 pub struct TiesBuilder {
     accounts: BTreeMap<String, Statements>,
-    /// The last removal that names no account.
-    left_all: Option<Timestamp>,
+    /// The removals that name no account.
+    left_all: BTreeSet<Timestamp>,
     bytes: usize,
-    truncated: bool,
+    lacks_traits: bool,
+    lacks_accounts: bool,
 }
 
 #[derive(Default)]
 struct Statements {
-    joins: Vec<Timestamp>,
-    left: Option<Timestamp>,
+    joins: BTreeSet<Timestamp>,
+    left: BTreeSet<Timestamp>,
     traits: BTreeMap<String, AccountTrait>,
 }
 
@@ -77,7 +94,7 @@ impl TiesBuilder {
 
     fn admits(&mut self, id: &str) -> bool {
         let has_room = self.accounts.len() < ACCOUNTS_MAX || self.accounts.contains_key(id);
-        self.truncated |= !has_room;
+        self.lacks_accounts |= !has_room;
         has_room && id.len() <= Interaction::EVENT_BYTES_MAX
     }
 
@@ -86,7 +103,7 @@ impl TiesBuilder {
             return;
         }
         let account = self.accounts.entry(id.to_owned()).or_default();
-        account.joins.push(message.time);
+        account.joins.insert(message.time);
         for (name, value) in &message.traits {
             let known = account.traits.get(name);
             if known.is_some_and(|known| known.entry.time > message.time) {
@@ -94,7 +111,7 @@ impl TiesBuilder {
             }
             let is_large = name.len() > FACT_NAME_BYTES_MAX || value.size_bytes() > FACT_BYTES_MAX;
             if is_large || self.bytes >= BYTES_MAX {
-                self.truncated = true;
+                self.lacks_traits = true;
                 continue;
             }
             let entry = Entry {
@@ -118,17 +135,29 @@ impl TiesBuilder {
             Some(id) if self.admits(&id) => &mut self.accounts.entry(id).or_default().left,
             Some(_) => return,
         };
-        *left = Some(time).max(*left);
+        left.insert(time);
     }
 
     /// The ties. At the time of a `group` message, only a removal that names its account wins.
     /// One batch can therefore leave all accounts and join another.
     pub fn finish(self) -> Ties {
         let accounts = self.accounts.into_iter().map(|(id, Statements { joins, left, traits })| {
-            let holds = |time: &Timestamp| Some(*time) > left && Some(*time) >= self.left_all;
-            let since = joins.iter().copied().filter(holds).min();
-            (id, Tie { has_joined: !joins.is_empty(), since, traits })
+            let mut tie = Tie { traits, ..Tie::default() };
+            for start in joins {
+                let of_all = self.left_all.range((Bound::Excluded(start), Bound::Unbounded)).next();
+                match left.range(start..).next().into_iter().chain(of_all).min() {
+                    None => tie.since = tie.since.or(Some(start)),
+                    // The message repeats a membership that had not ended yet.
+                    Some(end) if tie.ended.last().is_some_and(|last| last.end == *end) => {}
+                    Some(end) => tie.ended.push(start..*end),
+                }
+            }
+            (id, tie)
         });
-        Ties { accounts: accounts.collect(), truncated: self.truncated }
+        Ties {
+            accounts: accounts.collect(),
+            truncated: self.lacks_traits || self.lacks_accounts,
+            lacks_memberships: self.lacks_accounts,
+        }
     }
 }

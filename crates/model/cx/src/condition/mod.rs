@@ -55,7 +55,10 @@ pub(crate) struct Leaf {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Source {
     Trait(Path),
-    Group(Path),
+    Group {
+        path: Path,
+        reads_claims: bool,
+    },
     Preference {
         topic: String,
         scope: Option<String>,

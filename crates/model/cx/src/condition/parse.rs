@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 use super::comparison::{OF_NUMBERS, OPERATORS, Type};
 use super::named::{NAMED, Named, customer_measures};
 use super::{Comparison, Condition, Events, Leaf, Node, Path, Source};
+use crate::account::CLAIMS;
 use crate::invalid::{Cursor, Invalid};
 use crate::settings::Tone;
 use crate::span::Span;
@@ -37,8 +38,9 @@ const KINDS: &[&str] = &[
     "channel",
 ];
 /// The fields that are neither a kind nor an operator.
-const FURTHER: &[&str] =
-    &["where", "times", "within", "between", "sum", "then", "then_not", "scope", "currency"];
+const FURTHER: &[&str] = &[
+    "where", "times", "within", "between", "sum", "then", "then_not", "scope", "currency", CLAIMS,
+];
 
 impl Condition {
     /// Parses the field `when` of a definition.
@@ -109,7 +111,12 @@ fn leaf(kind: &str, head: &Cursor<'_>, at: &Cursor<'_>) -> Result<(Source, Compa
             let test = compared(&[], Type::Any)?.of(&path);
             (Source::Trait(path), test)
         }
-        "group" => (Source::Group(Path(head.name()?.into())), compared(&[], Type::Any)?),
+        "group" => {
+            let path = Path(head.name()?.into());
+            // Only a leaf that was stored before the field existed lacks it.
+            let reads_claims = at.optional(CLAIMS, Cursor::boolean)?.unwrap_or(true);
+            (Source::Group { path, reads_claims }, compared(&[CLAIMS], Type::Any)?)
+        }
         "preference" => {
             let (topic, scope) = (head.name()?, at.optional("scope", Cursor::name)?);
             (Source::Preference { topic, scope }, compared(&["scope"], Type::Any)?)

@@ -45,7 +45,7 @@ impl Leaf {
     pub(crate) fn reads(&self) -> Vec<Data> {
         match &self.source {
             Source::Trait(path) => vec![Data::Trait(path.head().to_owned()), Data::Texts],
-            Source::Group(_) => vec![Data::Groups, Data::Texts],
+            Source::Group { .. } => vec![Data::Groups, Data::Texts],
             Source::Preference { topic, .. } => vec![Data::Preference(topic.clone()), Data::Texts],
             Source::Identifier(namespace) => vec![Data::Identifier(namespace.clone()), Data::Texts],
             Source::Consent(purpose) => vec![Data::Consent(purpose.clone())],

@@ -65,7 +65,7 @@ impl History {
         self.events().map(Event::size_bytes).sum()
     }
 
-    pub(super) fn events(&self) -> impl Iterator<Item = &Event> {
+    pub(crate) fn events(&self) -> impl Iterator<Item = &Event> {
         self.shelves.values().flatten()
     }
 }

@@ -102,7 +102,7 @@ impl<'c> Field<'c> {
     fn all_of(leaf: &'c Leaf) -> Vec<Self> {
         match &leaf.source {
             Source::Trait(path) => vec![Self::Trait(leaf, path)],
-            Source::Group(path) => vec![Self::Group(leaf, path)],
+            Source::Group { path, .. } => vec![Self::Group(leaf, path)],
             Source::Preference { topic, .. } => vec![Self::Preference(leaf, topic)],
             Source::Computed(name) => vec![Self::Computed(leaf, name)],
             Source::Consent(purpose) => vec![Self::Consent(purpose)],

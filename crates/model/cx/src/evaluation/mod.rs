@@ -154,7 +154,7 @@ impl Moment<'_> {
                 let named = profile.traits().find(|(name, _)| *name == path.head());
                 named.map_or(0, |(_, entry)| entry.value.size_bytes())
             }
-            Source::Group(path) => self.customer.group_bytes(path),
+            Source::Group { path, reads_claims } => self.customer.group_bytes(path, *reads_claims),
             Source::Measure(Named::Orders | Named::DaysSinceOrder | Named::Cancelled, ..) => 0,
             Source::Measure(Named::WaitingCases, ..) => self.customer.cases.len() * ITEM_WORK / 4,
             Source::Channel(..) | Source::Emotion(..) | Source::Measure(..) => {
@@ -173,7 +173,9 @@ impl Moment<'_> {
                 let named = profile.traits().find(|(name, _)| *name == path.head());
                 self.stated(named.map(|(_, entry)| (entry.time, path.below(&entry.value))))
             }
-            Source::Group(path) => self.stated(customer.group_values(path)),
+            Source::Group { path, reads_claims } => {
+                self.stated(customer.group_values(path, *reads_claims))
+            }
             Source::Preference { topic, scope } => self.preference(topic, scope.as_deref()),
             Source::Identifier(namespace) => {
                 let own = customer.identifiers.iter();

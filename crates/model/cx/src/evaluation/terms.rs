@@ -147,7 +147,8 @@ impl Moment<'_> {
         for (name, entry) in profile.traits() {
             Term::new(TermKind::Trait, "").member(name, &entry.value, visit);
         }
-        let ids = customer.group_values(&Path("id".into())).into_iter().flat_map(|(_, ids)| ids);
+        let ids =
+            customer.group_values(&Path("id".into()), false).into_iter().flat_map(|(_, ids)| ids);
         let traits = customer.group_traits().filter(|(name, _)| *name != "id");
         for (name, value) in traits.chain(ids.map(|id| ("id", id))) {
             Term::new(TermKind::Group, "").member(name, &value, visit);

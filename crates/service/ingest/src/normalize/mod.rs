@@ -26,7 +26,7 @@ use acquaint_access::Workspace;
 use acquaint_api::imports::ImportRun;
 use acquaint_api::tracking::{Message, MessageKind, Note, Recorded, RejectReason, Rejection};
 use acquaint_identity::Trust;
-use acquaint_profile::reading::Reading;
+use acquaint_profile::reading::{ACCOUNT_IN_CONTEXT, Reading};
 use acquaint_profile::rollup::{self, FactNotTaken};
 use acquaint_profile::{
     Channel, Error as ValueError, Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind,
@@ -112,6 +112,9 @@ impl Normalizer<'_> {
             properties.entry("category".to_owned()).or_insert(Value::String(category));
         }
         let is_recorded = message.recorded.is_some();
+        if let (MessageKind::Track, Some(id)) = (message.kind, message.group_id) {
+            message.context.entry(ACCOUNT_IN_CONTEXT).or_insert(id.into());
+        }
         let annotation = message.context.remove(Recorded::ANNOTATION);
         let mut interaction = Interaction {
             message_id,

@@ -1,18 +1,21 @@
 //! The members of an account, as a caller may see them.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
-use acquaint_access::{Disclosed, now};
+use acquaint_access::{Disclosed, Disclosure, now};
 use acquaint_api::accounts::{AccountMatterBody, AccountMemberBody};
 use acquaint_api::story::{MatterBody, MatterKind};
+use acquaint_cx::account::{Owners, Ties};
 use acquaint_error::Error;
-use acquaint_identity::IdentifierId;
+use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Timestamp, Value};
+use acquaint_story::{Matter, Report, Story};
 
 use super::masks::identifying_words;
 use super::rows::{AccountRows, MemberRow, Table, decode, member_of};
-use crate::{Depth, ReadContext, render};
+use crate::{Depth, Folded, ReadContext, render};
 
 const MATTERS_MAX: usize = 10;
 const IDENTIFIERS_MAX: usize = 3;
@@ -80,17 +83,17 @@ fn member(
     let Some(view) = context.customer(id)? else { return Ok(None) };
     let (folded, at) = (context.fold(&view)?, now());
     let disclosed = context.disclosed_of(&view, &folded);
-    let since = context.ties(&view, &folded)?.all.accounts.get(account).and_then(|tie| tie.since);
+    let ties = &context.ties(&view, &folded)?.all;
+    let since = ties.accounts.get(account).and_then(|tie| tie.since);
     let Some(since) = since.filter(|_| disclosed.has_consent()) else { return Ok(None) };
 
-    let told = context.story(&view, &folded, &disclosed, Depth::Shelf(Shelf::Matters))?;
+    let mut open = open_matters(context, (&view, &folded), &disclosed, ties, account)?;
     if let Some(dependencies) = &mut *context.dependencies.borrow_mut() {
-        let ends = [dependencies.valid_until, told.next_due(at), folded.profile.valid_until(at)];
+        let due = open.iter().filter_map(|one| Some(one.due?.end())).filter(|end| *end > at).min();
+        let ends = [dependencies.valid_until, due, folded.profile.valid_until(at)];
         dependencies.valid_until = ends.into_iter().flatten().min();
         dependencies.members.push(id);
     }
-    let mut open = told.story.matters;
-    open.retain(|matter| matter.is_open() && !matter.sender.public);
     open.sort_by_key(|matter| Reverse(matter.updated));
     let matters_left_out = open.len().saturating_sub(MATTERS_MAX) as u64;
     let latest = open.into_iter().take(MATTERS_MAX);
@@ -102,12 +105,41 @@ fn member(
     identifiers.truncate(IDENTIFIERS_MAX);
     Ok(Some(AccountMemberBody {
         id: render::profile_id(context.noted(id)),
-        name: render::customer_name(&folded.profile, &disclosed),
+        name: render::stated_name(context.workspace, &folded.profile, &disclosed),
         identifiers,
         since: since.to_string(),
         open_matters,
         matters_left_out,
     }))
+}
+
+/// The open matters of a member that belong to the account, from the messages of servers alone.
+fn open_matters(
+    context: &ReadContext<'_>,
+    (view, folded): (&ProfileView, &Folded),
+    disclosed: &Disclosed<'_>,
+    ties: &Ties,
+    account: &str,
+) -> Result<Vec<Matter>, Error> {
+    let story = |disclosed: &Disclosed<'_>| {
+        let depth = Depth::Shelf(Shelf::Matters);
+        let (mut reports, _) = context.reports(view, folded, disclosed, depth, Report::of)?;
+        reports.retain(|report| !report.sender.public);
+        Ok::<_, Error>(Story::of(reports, &context.workspace.order_rules()))
+    };
+    let shown = story(disclosed)?;
+    // A step that the purpose hides can name another account.
+    let everything = Disclosure::everything();
+    let is_partial = disclosed.hides_interactions() && !shown.matters.is_empty();
+    let whole = is_partial.then(|| story(&everything.of_customer(context.workspace, [], true)));
+    let whole = whole.transpose()?;
+    let whole = whole.as_ref().unwrap_or(&shown);
+    let owners = Owners::new(ties, whole);
+    let own = whole.matters.iter().filter(|one| owners.of_matter(one) == Some(account));
+    let own = BTreeSet::from_iter(own.map(|one| (one.kind, &one.key)));
+    let open =
+        shown.matters.iter().filter(|one| one.is_open() && own.contains(&(one.kind, &one.key)));
+    Ok(open.cloned().collect())
 }
 
 /// Removes the identifiers of other customers, such as the one in whose context a subject stands.
@@ -125,11 +157,7 @@ fn mask_others(context: &ReadContext<'_>, matters: &mut [AccountMatterBody]) -> 
     Ok(())
 }
 
-fn without_words(
-    matter: acquaint_story::Matter,
-    disclosed: &Disclosed<'_>,
-    at: Timestamp,
-) -> AccountMatterBody {
+fn without_words(matter: Matter, disclosed: &Disclosed<'_>, at: Timestamp) -> AccountMatterBody {
     let MatterBody { id, kind, subject, text, mut details, overdue, updated_at, .. } =
         render::story::matter(matter, disclosed, at);
     let subject = match kind {

@@ -14,7 +14,7 @@ use serde_json::Number;
 
 use super::masks::identifying_words;
 use super::member::Members;
-use super::rows::{AccountRow, AccountRows};
+use super::rows::{AccountRow, AccountRows, Table};
 use crate::ReadContext;
 use crate::disclosed::identifiers;
 
@@ -40,7 +40,11 @@ pub(super) fn body(
     };
     add_traits(&mut body, row, &disclosed);
     let Some(rows) = rows.filter(|_| context.disclosure.needs_consent()) else {
-        add_totals(&mut body, &row.totals, context);
+        let others =
+            rows.map(|rows| rows.get(Table::NonMembers, &rows.pseudonym(id))).transpose()?;
+        let mut totals: Totals = others.flatten().unwrap_or_default();
+        totals.add(&row.totals, 1);
+        add_totals(&mut body, &totals, false, context);
         return Ok(body);
     };
     let mut totals = Totals::default();
@@ -49,9 +53,8 @@ pub(super) fn body(
         totals.add(&member.share.totals, 1);
         Ok(true)
     })?;
-    body.truncated.extend(rest.map(|_| "totals".to_owned()));
     body.withheld.push(WithheldBody { field: "members".into(), reason: WithheldReason::Consent });
-    add_totals(&mut body, &totals, context);
+    add_totals(&mut body, &totals, rest.is_some(), context);
     Ok(body)
 }
 
@@ -101,7 +104,15 @@ fn add_traits(body: &mut AccountBody, row: &AccountRow, disclosed: &Disclosed<'_
     }
 }
 
-fn add_totals(body: &mut AccountBody, totals: &Totals, context: &ReadContext<'_>) {
+fn add_totals(
+    body: &mut AccountBody,
+    totals: &Totals,
+    lacks_members: bool,
+    context: &ReadContext<'_>,
+) {
+    if lacks_members || totals.truncated_customers > 0 {
+        body.truncated.push("totals".to_owned());
+    }
     let mut shows = |field: &str, data| {
         let is_shown = context.disclosure.shows_data(&[data]);
         let withheld = WithheldBody { field: field.to_owned(), reason: WithheldReason::Purpose };

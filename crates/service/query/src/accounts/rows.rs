@@ -7,6 +7,7 @@
 //! | `a` account | [`AccountRow`] |
 //! | `m` account, profile id | [`MemberRow`] |
 //! | `o` account, age of the latest open matter, profile id | the same |
+//! | `n` account | the [`Totals`] of the customers who are no members |
 //! | `v` account, trait, age, profile id | [`Candidate`] |
 //! | `u` account | the progress of the evaluation of its members after a change |
 //!
@@ -38,6 +39,7 @@ pub enum Table {
     Accounts = b'a',
     Members = b'm',
     OpenMembers = b'o',
+    NonMembers = b'n',
     Candidates = b'v',
     Updates = b'u',
 }
@@ -47,8 +49,10 @@ pub enum Table {
 pub struct Affiliation {
     /// The accounts.
     pub ties: SignedTies,
-    /// The row in each of which the customer is a member.
-    pub member: MemberRow,
+    /// The figures by account, also of one of which the customer is no member.
+    pub shares: BTreeMap<String, Share>,
+    /// The granted consents.
+    pub consents: Vec<String>,
 }
 
 /// Ties, with a hash of the sums that change when they can.

@@ -119,7 +119,8 @@ impl ReadContext<'_> {
             page = self.apart(|| timeline::visit(self, &disclosed, parts, &options, &mut add))?;
         }
         let mut ties = builder.finish();
-        ties.truncated |= page.is_some() || !is_complete(view, folded);
+        ties.lacks_memberships |= page.is_some() || !is_complete(view, folded);
+        ties.truncated |= ties.lacks_memberships;
         Ok(ties)
     }
 

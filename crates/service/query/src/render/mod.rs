@@ -23,6 +23,7 @@ use acquaint_profile::{Day, IdentifierId, ProfileId};
 pub(crate) use identifiers::identifiers;
 pub(crate) use interaction::{exported, interaction, stored_interaction, traits};
 pub use name::customer_name;
+pub(crate) use name::stated_name;
 pub(crate) use profile::{ExperienceJson, ProfileJson, ProfileLine};
 
 /// The text of a profile id.

@@ -3,11 +3,12 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
+use acquaint_cx::account::Totals;
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 use acquaint_query::accounts::rows::{
-    AccountRow, AccountRows, Affiliation, Candidate, Table, age, encode,
+    AccountRow, AccountRows, Affiliation, Candidate, MemberRow, Table, age, encode,
 };
 
 use super::AccountProgress;
@@ -22,6 +23,8 @@ pub(crate) struct AccountChanges<'a> {
     pub(super) rows: AccountRows<'a>,
     pub(crate) progress: AccountProgress,
     changed: BTreeMap<String, AccountRow>,
+    /// The changed sums of the customers who are no members. Their account need not exist yet.
+    non_members: BTreeMap<String, Totals>,
     passing: BTreeMap<String, Passing>,
     pub(super) writes: Writes,
 }
@@ -40,6 +43,7 @@ impl<'a> AccountChanges<'a> {
             rows,
             progress,
             changed: BTreeMap::new(),
+            non_members: BTreeMap::new(),
             passing: BTreeMap::new(),
             writes: Writes::new(),
         }
@@ -65,10 +69,16 @@ impl<'a> AccountChanges<'a> {
 
         let (old, new) = (old.unwrap_or_default(), new.unwrap_or_default());
         let (old_ties, new_ties) = (&old.ties.all, &new.ties.all);
-        let is_same_member = old.member == new.member && old_ties.truncated == new_ties.truncated;
+        let is_same_member =
+            old.consents == new.consents && old_ties.truncated == new_ties.truncated;
         let accounts = old_ties.accounts.keys().chain(new_ties.accounts.keys());
-        for account in BTreeSet::from_iter(accounts) {
-            if is_same_member && old_ties.accounts.get(account) == new_ties.accounts.get(account) {
+        for account in
+            BTreeSet::from_iter(accounts.chain(old.shares.keys()).chain(new.shares.keys()))
+        {
+            if is_same_member
+                && old.shares.get(account) == new.shares.get(account)
+                && old_ties.accounts.get(account) == new_ties.accounts.get(account)
+            {
                 continue;
             }
             let mut before = self.count(account, id, &old, -1)?;
@@ -87,13 +97,18 @@ impl<'a> AccountChanges<'a> {
         &mut self,
         account: &str,
         id: IdentifierId,
-        Affiliation { ties, member }: &Affiliation,
+        Affiliation { ties, shares, consents }: &Affiliation,
         sign: i64,
     ) -> Result<BTreeMap<Vec<u8>, Vec<u8>>, Error> {
         let (rows, mut own) = (self.rows, BTreeMap::new());
-        let Some(tie) = ties.all.accounts.get(account).filter(|tie| tie.has_joined) else {
+        let share = shares.get(account);
+        if let Some(share) = share.filter(|share| share.totals.members == 0) {
+            self.non_members_of(account)?.add(&share.totals, sign);
+        }
+        let Some(tie) = ties.all.accounts.get(account).filter(|tie| tie.has_joined()) else {
             return Ok(own);
         };
+        debug_assert_eq!(tie.since.is_some(), share.is_some_and(|one| one.totals.members == 1));
         let row = match self.changed.entry(account.to_owned()) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
@@ -107,7 +122,8 @@ impl<'a> AccountChanges<'a> {
         if ties.all.truncated {
             row.truncated_customers = row.truncated_customers.saturating_add_signed(sign);
         }
-        if tie.since.is_some() {
+        if let Some(share) = share.filter(|_| tie.since.is_some()) {
+            let member = &MemberRow { share: share.clone(), consents: consents.clone() };
             row.totals.add(&member.share.totals, sign);
             own.insert(rows.key_within(Table::Members, account, &id.0), encode(member)?);
             if let Some(time) = member.share.last_open {
@@ -125,6 +141,16 @@ impl<'a> AccountChanges<'a> {
             own.insert(key, encode(&candidate)?);
         }
         Ok(own)
+    }
+
+    fn non_members_of(&mut self, account: &str) -> Result<&mut Totals, Error> {
+        Ok(match self.non_members.entry(account.to_owned()) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(place) => {
+                let stored = self.rows.get(Table::NonMembers, &self.rows.pseudonym(account))?;
+                place.insert(stored.unwrap_or_default())
+            }
+        })
     }
 
     /// Finds the traits of the changed accounts, and begins the updates of their members.
@@ -145,6 +171,11 @@ impl<'a> AccountChanges<'a> {
                 self.progress.accounts = self.progress.accounts.saturating_add_signed(sign);
             }
             self.writes.insert(key, exists.then(|| encode(&row)).transpose()?);
+            ids.push(id);
+        }
+        for (id, totals) in std::mem::take(&mut self.non_members) {
+            let value = (totals != Totals::default()).then(|| encode(&totals)).transpose()?;
+            self.writes.insert(self.rows.key_within(Table::NonMembers, &id, &[]), value);
             ids.push(id);
         }
         let since = self.progress.updating_since.unwrap_or(at);

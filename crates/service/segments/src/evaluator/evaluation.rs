@@ -14,7 +14,7 @@ use acquaint_error::Error;
 use acquaint_follower::{ChangedProfile, Customer, WorkspaceChanges};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::{Interaction, MessageId, Timestamp};
-use acquaint_query::accounts::rows::{AccountRows, Affiliation, MemberRow, Table};
+use acquaint_query::accounts::rows::{AccountRows, Affiliation, Table};
 use acquaint_query::{Depth, ReadContext, is_complete};
 use acquaint_replica::STOPPING;
 use acquaint_storage::DerivedStore;
@@ -463,10 +463,10 @@ impl Evaluation<'_> {
         };
         before.explain(&mut row, &experience.row, cause);
         let bytes = Encoded::write(&row, &contribution)?;
-        let affiliation = folded.has_groups().then(|| {
-            let share = customer.share(self.context.workspace.order_rules());
+        let shares = customer.shares(&ties.all, self.context.workspace.order_rules());
+        let affiliation = (folded.has_groups() || !shares.is_empty()).then(|| {
             let consents = row.consents.iter().map(|(purpose, _)| purpose.clone()).collect();
-            Affiliation { ties: ties.clone(), member: MemberRow { share, consents } }
+            Affiliation { ties: ties.clone(), shares, consents }
         });
         Ok(NewRow { row, bytes, affiliation })
     }

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, with_sections};
 use acquaint_api::experience::{EvaluationBound, FieldCoverageBody, MembersBody, SegmentRequest};
+use acquaint_cx::account::exclude_claims;
 use acquaint_cx::{Condition, Coverage, FieldCoverage};
 use acquaint_error::Error;
-use serde_json::Value;
 
 use crate::Segments;
-use crate::definitions::{check_namespaces, invalid_segment};
+use crate::definitions::{check_namespaces, invalid_segment, stored_condition};
 use crate::population::Population;
 
 /// The customers that a preview evaluates, and the members that it lists.
@@ -23,9 +23,13 @@ impl Segments {
         caller: &Caller,
         request: &SegmentRequest,
     ) -> Result<MembersBody, Error> {
-        let when = request.when.as_ref().unwrap_or(&Value::Null);
-        check_namespaces(&*self.local.workspace(caller.workspace)?, when, "/when")?;
-        let condition = Condition::parse(when).map_err(invalid_segment)?;
+        let workspace = self.local.workspace(caller.workspace)?;
+        let mut when = request.when.clone().unwrap_or_default();
+        check_namespaces(&workspace, &when, "/when")?;
+        let stored =
+            request.name.as_ref().map(|name| stored_condition(&workspace.experience, name));
+        exclude_claims(&mut when, &stored.unwrap_or_default());
+        let condition = Condition::parse(&when).map_err(invalid_segment)?;
         let name = request.name.clone().unwrap_or_else(|| "preview".to_owned());
         let read = move |population: &Population<'_>| {
             let context = population.context;

@@ -18,6 +18,8 @@ async fn a_public_key_neither_changes_nor_reveals_an_account() {
     let shop = Shop::with_acme().await;
     shop.watch("enterprise").await;
     shop.watch("own").await;
+    let claimed = json!({"when": {"group": "plan", "is": "own", "claims": true}});
+    shop.put("claimed", claimed).await.unwrap();
     let before = account(&shop.service, "acme").await;
     for (trust, intruder) in [(Trust::Public, "eve"), (Trust::Verified, "mallory")] {
         let messages = [
@@ -33,7 +35,7 @@ async fn a_public_key_neither_changes_nor_reveals_an_account() {
         assert_eq!(account(&shop.service, "acme").await, before);
         assert_eq!(account(&shop.service, "invented").await, Value::Null);
         let profile = own(&shop.service, intruder).await;
-        assert_eq!(json!([profile["accounts"], profile["segments"]]), json!([[], ["own"]]));
+        assert_eq!(json!([profile["accounts"], profile["segments"]]), json!([[], ["claimed"]]));
         let text = card(&shop.service, intruder).await;
         assert!(text.contains("unverified company or group: acme, plan own"), "{text}");
         assert!(!text.contains("Bob") && !text.contains("enterprise"), "{text}");

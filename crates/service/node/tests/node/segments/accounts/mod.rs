@@ -1,7 +1,9 @@
 //! Accounts: one record for all members.
 
 mod access;
+mod claims;
 mod laws;
+mod owners;
 
 use acquaint_access::Caller;
 use acquaint_api::context::ContextQuery;
@@ -132,7 +134,7 @@ async fn members_share_one_record_and_cached_answers_follow_it() {
     }
     assert!(!card(&shop.service, "annabel").await.contains("Acme"));
     let acme = account(&shop.service, "acme").await;
-    assert_eq!(json!([acme["name"], acme["orders"]["EUR"]["orders"]]), json!(["Acme", 1]));
+    assert_eq!(json!([acme["name"], acme["orders"]["EUR"]["orders"]]), json!(["Acme", 2]));
 
     let time = now();
     let leave_all = event("bobby-7", "Account Removed User", time, json!({}));

@@ -23,7 +23,7 @@ const TEXTS: &[Type] = &[Any, Text];
 const TIMES: &[Type] = &[Any, Time];
 const OPTIONAL: &[Type] = &[Any, Number, Text, Time];
 
-pub(crate) static TESTS: [Test; 23] = [
+pub(crate) static TESTS: [Test; 25] = [
     Test::IS,
     Test::new("is not", "is_not", One(Any), EQUALS),
     Test::new("is one of", "in", List(Any), EQUALS),
@@ -47,6 +47,8 @@ pub(crate) static TESTS: [Test; 23] = [
     Test::new("has the same capitals", "fold", Fixed(false), &[]),
     Test::new("recurs each year", "yearly", Fixed(true), &[Any]),
     Test::new("does not recur", "yearly", Fixed(false), &[]),
+    Test::new("is stated by a server", "claims", Fixed(false), &[]),
+    Test::new("may be unverified", "claims", Fixed(true), &[]),
 ];
 
 impl Test {

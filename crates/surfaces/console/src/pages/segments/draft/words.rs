@@ -206,6 +206,8 @@ mod tests {
         who have not abandoned a cart
         {"trait": "address.country", "in": ["CH", 7], "fold": true}
         whose address country is one of “CH”, 7 and may differ in capitals
+        {"group": "plan", "is": "pro", "claims": false}
+        whose account’s plan is “pro” and is stated by a server
         {"did": "A", "unheard_of": 1}
         who meet the condition did "A" unheard of 1
     "#;

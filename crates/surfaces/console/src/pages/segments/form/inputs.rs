@@ -170,7 +170,7 @@ fn tests(row: &Row, line: &Line, place: &str) -> Option<Markup> {
     let is_counted = compared == Type::Number && row.kind.family != Family::Measure;
     let offered = TESTS.iter().filter(|test| {
         let suits = test.suits.contains(&compared) && !(is_counted && test.field == "exists");
-        suits || test.words == chosen
+        suits || test.words == chosen || test.field == "claims" && row.kind.id == "group"
     });
     let labeled = offered.map(|test| match compared {
         Type::Flag => (test.words, test.words.strip_prefix("is ").unwrap_or(test.words)),
