@@ -63,6 +63,34 @@ fn the_columns_and_their_values_decide_the_kind() {
 }
 
 #[test]
+fn contacts_become_members_of_accounts_on_request() {
+    let rows = "Ida,ida@a.example,A1,Acme\nTom,tom@a.example,N/A,\nUna,una@b.example,0,";
+    let table = |id, name| format!("Name,Email,{id},{name}\n{rows}");
+    let groups =
+        |file| Vec::from_iter(messages(file).into_iter().filter(|one| one["type"] == "group"));
+    for (id, name) in
+        [("Account ID", "Account Name"), ("companyId", "Company"), ("Firmen-Nr.", "Firma")]
+    {
+        let (mut settings, table) = (proposing(), table(id, name));
+        let file = open(&table, &settings);
+        let warnings = file.warnings.all().join("\n");
+        let advice = format!("map it to groupId, and `{name}` to account.name");
+        assert!(warnings.contains(&advice), "{warnings}");
+        assert!(groups(file).is_empty());
+
+        for target in [format!("{id}=groupId"), format!("{name}=account.name")] {
+            settings.answer(&("--map", target)).unwrap();
+        }
+        let file = open(&table, &settings);
+        assert!(!file.warnings.all().join("\n").contains("groupId"));
+        let [group] = &groups(file)[..] else { panic!("{table}") };
+        let members = [&group["groupId"], &group["traits"], &group["context"]["traits"]["email"]];
+        assert_eq!(json!(members), json!(["A1", {"name": "Acme"}, "ida@a.example"]));
+        assert_eq!(group["anonymousId"], messages(open(&table, &settings))[0]["anonymousId"]);
+    }
+}
+
+#[test]
 fn money_is_read_or_asked() {
     for (columns, rows, answers, expected) in [
         ("Item,Total", "1,Cup,30.00 1,Pot,30 2,Cup,8 2,Pot,8", [].as_slice(), "2 38.00 0.00"),

@@ -129,6 +129,10 @@ impl Mapping<'_> {
                 "ticket.<name> needs an event: is --constant 'event=Ticket Opened' missing?";
             return Err(Error::Invalid(message.to_owned()));
         }
+        if has("account") && (is_events || !has("groupId")) {
+            let message = "account.<name> needs a table of contacts with a column for groupId";
+            return Err(Error::Invalid(message.to_owned()));
+        }
         let formats = self.formats.clone();
         Ok(Columns {
             targets,

@@ -31,8 +31,8 @@ const MEMBERS: [&str; 10] = [
 ];
 pub(crate) const EXPECTED: &str = "type, event, name, messageId, timestamp, userId, anonymousId, previousId, \
     groupId, channel, traits.<name>, properties.<name>, context.<name>, consent.<purpose>, \
-    optout.<purpose>, item.<name> or id.<namespace>, with :number, :bool, :date, :time, :list or \
-    :json for values other than text, or - to leave the column out";
+    optout.<purpose>, item.<name>, account.<name> or id.<namespace>, with :number, :bool, :date, \
+    :time, :list or :json for values other than text, or - to leave the column out";
 
 /// The members of orders and items from which totals are computed.
 const AMOUNTS: [&str; 6] = ["revenue", "total", "value", "amount", "price", "quantity"];
@@ -125,7 +125,7 @@ impl FromStr for Target {
             ["item", "price" | "quantity" | "total"]
             | ["order", "refunded"]
             | ["ticket", "score" | "minutes" | "hours" | "days"] => (at(&parts), Kind::Number),
-            ["traits" | "properties" | "context" | "item", _, ..]
+            ["traits" | "properties" | "context" | "item" | "account", _, ..]
             | ["order", "status" | "outcome"]
             | ["ticket", "status"] => (at(&parts), Kind::Text),
             ["id", namespace] => (Destination::Identifier(namespace.into()), Kind::Text),
@@ -232,7 +232,8 @@ impl Target {
 
     /// Whether a message is of use also if the value does not have its type.
     pub(crate) fn is_free(&self) -> bool {
-        ["traits", "properties", "item"].iter().any(|root| self.is_at(&[root])) && !self.is_amount()
+        ["traits", "properties", "item", "account"].iter().any(|root| self.is_at(&[root]))
+            && !self.is_amount()
             || self.is_delivery()
     }
 

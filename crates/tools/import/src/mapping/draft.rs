@@ -14,7 +14,7 @@ pub(crate) struct Draft {
     pub(crate) message: Members,
     /// Whether the table has events.
     pub(crate) is_event: bool,
-    /// Dated consents, and later steps of an order.
+    /// Dated consents, later steps of an order, and a membership.
     pub(crate) further: Vec<Members>,
     /// The id of the customer in the system whose export the table is.
     pub(crate) vendor_id: Option<String>,
@@ -25,6 +25,26 @@ pub(crate) struct Draft {
 impl Draft {
     /// Adds an event of the same customer.
     pub(crate) fn add_event(&mut self, event: &str, time: Option<&Value>, properties: Value) {
+        let mut further = self.customer();
+        let own = [("type", json!("track")), ("event", json!(event)), ("properties", properties)];
+        let own = own.into_iter().chain(time.map(|time| ("timestamp", time.clone())));
+        further.extend(own.map(|(name, value)| (name.to_owned(), value)));
+        self.further.push(further);
+    }
+
+    /// Adds a `group` message of the same customer.
+    pub(crate) fn add_group(&mut self, id: Value, traits: Value) {
+        let mut further = self.customer();
+        // Its `traits` are those of the account.
+        if let Some(own) = further.insert("traits".to_owned(), traits) {
+            further.entry("context").or_insert_with(|| json!({}))["traits"] = own;
+        }
+        further.extend([("type".to_owned(), json!("group")), ("groupId".to_owned(), id)]);
+        self.further.push(further);
+    }
+
+    /// The members of a further message that name the customer and the time.
+    fn customer(&self) -> Members {
         let only = |members: &Members, names: &[&str]| -> Members {
             let found = names.iter().filter_map(|name| members.get_key_value(*name));
             found.map(|(name, value)| (name.clone(), value.clone())).collect()
@@ -37,10 +57,7 @@ impl Draft {
                 further.insert(part.to_owned(), only(members, names).into());
             }
         }
-        let own = [("type", json!("track")), ("event", json!(event)), ("properties", properties)];
-        let own = own.into_iter().chain(time.map(|time| ("timestamp", time.clone())));
-        further.extend(own.map(|(name, value)| (name.to_owned(), value)));
-        self.further.push(further);
+        further
     }
 }
 

@@ -1,5 +1,6 @@
 //! The mapping of a table: the targets of its columns, and the message of a row or an order.
 
+pub(crate) mod accounts;
 mod column_names;
 mod columns;
 pub(crate) mod consents;

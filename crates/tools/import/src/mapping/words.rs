@@ -64,6 +64,8 @@ pub(crate) struct Patterns {
     pub(crate) about_secret: Pattern,
     pub(crate) stranger: Pattern,
     pub(crate) person: Pattern,
+    pub(crate) account_id: Pattern,
+    pub(crate) account_name: Pattern,
     pub(crate) status: Pattern,
     pub(crate) payment: Pattern,
     pub(crate) parcel: Pattern,

@@ -8,7 +8,7 @@ use super::entries::Entries;
 use super::entry::Reject;
 use crate::error::Error;
 use crate::mapping::vendor_ids::VendorColumn;
-use crate::mapping::{Columns, Draft, Mapping, consents, orders, tickets};
+use crate::mapping::{Columns, Draft, Mapping, accounts, consents, orders, tickets};
 use crate::tables::kept_rows::KeptRows;
 use crate::tables::{OrderRows, Table};
 use crate::text::Row;
@@ -106,6 +106,7 @@ impl TableLines {
         };
         tickets::add_steps(&mut draft).map_err(invalid)?;
         consents::date(&mut draft).map_err(invalid)?;
+        accounts::add_membership(&mut draft);
         if let Some(vendor) = &self.vendor {
             let mut cells = rows.iter().flat_map(|row| &row.cells);
             draft.vendor_id = cells.find_map(|cells| vendor.id(&self.columns, cells));

@@ -38,6 +38,7 @@ impl<'a> Planner<'a> {
         if let Some(times) = self.column("timestamp").filter(|_| self.kind != Kind::Contacts) {
             self.warn_of_gap(times, "count for today");
         }
+        self.advise_on_accounts();
         self.map_rest();
         self.redact_secrets();
     }

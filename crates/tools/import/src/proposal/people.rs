@@ -38,6 +38,29 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// Says how contacts become members. It does not guess: members see each other's tickets, and
+    /// such a column can also have the customers' own numbers, or one id for all private ones.
+    pub(super) fn advise_on_accounts(&self) {
+        let named = |is_in: fn(&str) -> bool| {
+            let mut columns = self.sample.columns.iter().enumerate().filter(|(index, column)| {
+                let is_trait =
+                    self.targets[*index].as_ref().is_none_or(|one| one.starts_with("traits."));
+                is_trait && !self.is_given[*index] && column.values().next().is_some()
+            });
+            columns.find_map(|(_, column)| is_in(&column.name).then_some(&column.name))
+        };
+        let id = named(|name| WORDS.patterns.account_id.is_in(name));
+        let Some(id) = id.filter(|_| self.kind == Kind::Contacts && !self.has("groupId")) else {
+            return;
+        };
+        let name = named(|name| WORDS.patterns.account_name.is_in(name));
+        let name = name.map(|name| format!(", and `{name}` to account.name")).unwrap_or_default();
+        self.warnings.add(&format!(
+            "`{id}` becomes a trait; to make the contacts members of accounts, map it to \
+             groupId{name}"
+        ));
+    }
+
     /// A column such as `Customer` has addresses, numbers or names.
     fn map_customer(&mut self, index: usize, column: &Column) {
         let is_number =

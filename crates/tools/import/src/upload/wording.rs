@@ -9,7 +9,7 @@ use crate::Reject;
 use crate::mapping::{Kind, member};
 
 /// Advice for the command line, and the same for the form.
-const PHRASES: [(&str, &str); 26] = [
+const PHRASES: [(&str, &str); 27] = [
     ("without --date-order dmy or --date-order mdy", "until you set the order of day and month"),
     ("is --date-order missing, dmy or mdy?", "set the order of day and month"),
     ("without --timezone, for example --timezone Europe/Berlin", "until you set a time zone"),
@@ -42,6 +42,7 @@ const PHRASES: [(&str, &str); 26] = [
     ("a header: ", "the table needs a header: "),
     ("as userId, map it to", "as logins, import it as"),
     ("consent.<purpose> or optout.<purpose>", "a consent or a refusal"),
+    (" to account.name", " as account.name"),
     ("map the column to -", "leave the column out"),
     ("the purpose ", "the consent "),
     ("the row has no identifier", NO_IDENTIFIER),
@@ -65,6 +66,8 @@ const COMMON: [(&str, &str); 14] = [
     ("consent.phone_marketing", ""),
     ("optout.phone_marketing", ""),
 ];
+const OF_CONTACTS: [(&str, &str); 2] =
+    [("groupId", "id of the account"), ("account.name", "name of the account")];
 const OF_ORDERS: [(&str, &str); 9] = [
     ("properties.order_id", "order number"),
     ("properties.revenue:number", "amount of the order"),
@@ -90,8 +93,9 @@ const OF_EVENTS: [(&str, &str); 3] = [
 ];
 
 static TARGET: LazyLock<Regex> = LazyLock::new(|| {
-    let dotted = r"(traits|properties|context|item|order|ticket|consent|optin|optout)(\.\w+)+";
-    pattern(&format!(r"\b({dotted}(:\w+)?|userId|anonymousId|messageId|timestamp)\b"))
+    let dotted =
+        r"(traits|properties|context|item|order|ticket|account|consent|optin|optout)(\.\w+)+";
+    pattern(&format!(r"\b({dotted}(:\w+)?|userId|groupId|anonymousId|messageId|timestamp)\b"))
 });
 static ADVICE: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"\bmap (it|a column|the refunded amount) to\b"));
@@ -122,7 +126,7 @@ fn reworded(part: &str) -> String {
 /// The targets that a form offers for a column.
 pub fn targets(kind: Option<Kind>, column: &str) -> Vec<String> {
     let (root, own): (_, &[_]) = match kind {
-        None | Some(Kind::Contacts) => ("traits", &[]),
+        None | Some(Kind::Contacts) => ("traits", &OF_CONTACTS),
         Some(Kind::Orders | Kind::Items | Kind::Payments) => ("properties", &OF_ORDERS),
         Some(Kind::Tickets) => ("properties", &OF_TICKETS),
         Some(Kind::Answers) => ("properties", &OF_ANSWERS),
@@ -143,7 +147,8 @@ fn path(target: &str) -> &str {
 /// A target in words.
 pub fn meaning(target: &str) -> String {
     let (own_path, kind) = target.split_once(':').unwrap_or((target, ""));
-    let all = [&COMMON[..], &OF_ORDERS, &OF_TICKETS, &OF_ANSWERS, &OF_EVENTS].concat();
+    let all =
+        [&COMMON[..], &OF_CONTACTS, &OF_ORDERS, &OF_TICKETS, &OF_ANSWERS, &OF_EVENTS].concat();
     let known = all.iter().find(|(one, label)| path(one) == own_path && !label.is_empty());
     let (root, name) = own_path.split_once('.').unwrap_or(("", own_path));
     let name = spaced(name);
@@ -163,7 +168,7 @@ pub fn meaning(target: &str) -> String {
         (_, "consent_time" | "optin_time") => format!("{name}: time of the decision"),
         (_, "id" | "record" | "vendor") => format!("identifier: {name}"),
         (_, "traits") => format!("trait: {name}{form}"),
-        (_, "item" | "order" | "ticket") => format!("{root}: {name}{form}"),
+        (_, "item" | "order" | "ticket" | "account") => format!("{root}: {name}{form}"),
         _ => format!("detail: {name}{form}"),
     }
 }
