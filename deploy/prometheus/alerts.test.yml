@@ -522,6 +522,28 @@ tests:
       - eval_time: 35m
         expr: 'count(ALERTS{alertname="AcquaintRetentionPaused", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintClockDiffers
+    interval: 1m
+    input_series:
+      - {series: "acquaint_clock_differs{instance=\"n1\"}", values: "0x40"}
+      - {series: "acquaint_clock_differs{instance=\"n2\"}", values: "0x9 1x9 0x20"}
+      - {series: "acquaint_clock_jump_seconds{instance=\"n1\"}", values: "0x19 -7200x9 0x10"}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: 'count(ALERTS{alertname="AcquaintClockDiffers", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 15m
+        expr: 'count(ALERTS{alertname="AcquaintClockDiffers", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 15m
+        expr: 'count(ALERTS{alertname="AcquaintClockDiffers", alertstate="firing", instance="n2"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 25m
+        expr: 'count(ALERTS{alertname="AcquaintClockDiffers", alertstate="firing", instance="n1"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 35m
+        expr: 'count(ALERTS{alertname="AcquaintClockDiffers", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintMoveStalls
     interval: 1m
     input_series:

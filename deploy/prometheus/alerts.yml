@@ -199,6 +199,13 @@ groups:
         annotations:
           summary: "{{ $labels.group }} has elected {{ $value }} leaders in ten minutes."
           runbook: docs/runbooks/many-elections.md
+      - alert: AcquaintClockDiffers
+        expr: "acquaint_clock_differs > 0 or acquaint_clock_jump_seconds != 0"
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the other nodes, or has jumped."
+          runbook: docs/runbooks/clock-differs.md
       - alert: AcquaintMoveStalls
         expr: "sum(acquaint_layout_moves) > 0 and sum(changes(acquaint_layout_moves[10m]) + changes(acquaint_layout_copied_bytes[10m])) == 0"
         for: 20m

@@ -19,5 +19,5 @@ fi
 
 export ACQUAINT_TEST_BIN="$1" PYTHONPATH="$here:$here/../releases"
 shift
-[ $# -gt 0 ] || set -- test_oracle test_accounts test_cdnow test_trait_rules
+[ $# -gt 0 ] || set -- test_oracle test_accounts test_cdnow test_trait_rules test_clocks
 exec "$dir/bin/python" -B -m unittest "$@"

@@ -24,7 +24,7 @@ write_key = [
 [[workspace.token]]
 name = "admin"
 token = "{ADMIN}"
-scopes = ["ingest", "profiles:read", "facts:read", "facts:write", "export", "admin"]
+scopes = ["ingest", "profiles:read", "facts:read", "facts:write", "export", "admin", "audit:read"]
 """
 
 

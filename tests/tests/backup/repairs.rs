@@ -60,6 +60,26 @@ async fn interrupted_uploads_are_deleted_before_a_receipt_is_complete() {
 
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
+async fn a_wrong_clock_prunes_nothing() {
+    let (target, clock) = (Target::new(), acquaint_testing::faults::WrongClock::build());
+    let mut server = target.start().await;
+    next_point(&server).await;
+    succeeds(at(&server, "backup create"));
+    let bases = target.objects("bases");
+    for days in [400, -400, 0] {
+        server.stop().await;
+        let offset = clock.environment(days * 86_400);
+        server.set_environment([target.variables.clone(), offset].concat());
+        server.restart().await;
+        // The pruning follows each base, and comes before the next one.
+        succeeds(at(&server, "backup create"));
+        succeeds(at(&server, "backup create"));
+        assert!(bases.iter().all(|base| base.exists()), "{days}");
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
 async fn a_base_from_a_fast_clock_does_not_stop_the_pruning() {
     let (mut target, clock) = (Target::new(), acquaint_testing::faults::WrongClock::build());
     target.set("ACQUAINT_BACKUP__KEEP_S", 1);

@@ -29,6 +29,8 @@ pub enum Topic {
     Rows,
     /// Log entries, for the backup.
     Log,
+    /// The wall clock of the node.
+    Clock,
 }
 
 /// A part of a node that answers questions of other nodes about its replicas.

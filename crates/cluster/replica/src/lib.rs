@@ -14,6 +14,7 @@
 //!   continues from the stored rows.
 
 mod any_value;
+mod clock;
 mod erasures;
 mod fair_queue;
 mod local;
@@ -33,6 +34,8 @@ mod worker;
 mod workspaces;
 
 pub use any_value::AnyValue;
+pub use clock::Clock;
+pub use clock::watcher::ClockWatcher;
 pub use erasures::{ErasurePlace, Erasures, WorkspaceErasures};
 pub use fair_queue::FairQueue;
 pub use local::derived::{DerivedRows, Stamp};

@@ -284,8 +284,8 @@ impl Workspaces {
         }
         let hour = now - now.rem_euclid(HOUR_MS);
         // A plain load first: the hour rarely changes, and many threads read it.
-        if holder.used_ms.load(Ordering::Relaxed) < hour {
-            holder.used_ms.fetch_max(hour, Ordering::Relaxed);
+        if holder.used_ms.load(Ordering::Relaxed) != hour {
+            holder.used_ms.store(hour, Ordering::Relaxed);
         }
         Some(holder.caller.clone())
     }

@@ -20,7 +20,7 @@ use crate::question::Question;
 const PATH: &str = "/chat/completions";
 const RESPONSE_BYTES_MAX: usize = 256 << 10;
 const MESSAGE_CHARACTERS_MAX: usize = 200;
-const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
+pub(crate) const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 /// A text of no customer, which every working endpoint answers.
 const PROBE: &str = "Thank you, the parcel has arrived.";
 

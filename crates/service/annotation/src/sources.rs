@@ -8,6 +8,7 @@ use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_profile::{Timestamp, WorkspaceId};
+use acquaint_replica::Clock;
 use acquaint_storage::Key;
 use acquaint_storage::command::{AnnotatorReport, HistoryPass};
 use tokio::sync::watch;
@@ -101,7 +102,12 @@ impl NewTexts {
         // Before the rows are read: later news begin the next search.
         self.news.mark_unchanged();
         self.read_at = Instant::now();
-        let (time, Position { cursor, received_from }) = (now(), self.queued.clone());
+        let time = assignment.local.clock().steady();
+        // A start in the future is that of a fast clock, and would make every text history.
+        if self.queued.received_from.0 - time.0 > Clock::TOLERANCE_MS {
+            self.queued.received_from = Timestamp(time.0 - ARRIVAL_MS_MAX);
+        }
+        let Position { cursor, received_from } = self.queued.clone();
         let from = Timestamp(time.0 - AGE_MS_MAX);
         let period = Period { from, received: received_from..=Timestamp::MAX };
         let changes = assignment.read(move |Assignment { local, .. }, context| {

@@ -17,7 +17,7 @@ use acquaint_storage::command::{
 use tokio::task::JoinSet;
 
 use crate::attempt::{Assignment, Attempt, Outcome};
-use crate::endpoint::Failure;
+use crate::endpoint::{Failure, RETRY_AFTER_MAX};
 use crate::pace::Pace;
 use crate::queue::Ticket;
 use crate::sources::{NewTexts, StoredTexts};
@@ -71,8 +71,9 @@ impl Task {
         let mut report = row.report.unwrap_or_else(|| model.first_report.clone());
         let mut pace = Pace::new(model.endpoint.config.requests_per_minute, Instant::now());
         let pause_ms = report.retry_at.and_then(|end| u64::try_from(end.0 - now().0).ok());
-        match pause_ms {
-            Some(pause_ms) => pace.fail(Some(Duration::from_millis(pause_ms)), Instant::now()),
+        // Only a wrong clock makes a pause longer than any that the model can ask for.
+        match pause_ms.map(Duration::from_millis).filter(|pause| *pause <= RETRY_AFTER_MAX) {
+            Some(pause) => pace.fail(Some(pause), Instant::now()),
             None => report.retry_at = None,
         }
         let (new, running) = (NewTexts::new(&assignment, &report), JoinSet::new());
@@ -102,9 +103,10 @@ impl Task {
     async fn step(&mut self) -> Result<Duration, Error> {
         let Assignment { local, workspace, .. } = &*self.assignment;
         let row = AnnotatorRow::read(*workspace, &local.store().view())?;
+        let today = local.clock().steady().day();
         self.follow_history(&row);
-        if self.report.day != now().day() {
-            (self.report.day, self.report.tokens) = (now().day(), 0);
+        if self.report.day != today {
+            (self.report.day, self.report.tokens) = (today, 0);
         }
         self.write_report(&row).await?;
 

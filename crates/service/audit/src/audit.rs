@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_access::{Action, now};
+use acquaint_access::{Action, Caller, Operation};
 use acquaint_config::{AuditConfig, AuditReadsConfig};
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use acquaint_replica::{LocalReplica, signed};
 use acquaint_storage::AuditClass;
-use acquaint_storage::command::AuditLimits;
+use acquaint_storage::command::{AuditLimits, AuditRecord};
 use rand::Rng;
 
 use crate::buffer::AuditBuffer;
@@ -65,12 +65,21 @@ impl Audit {
         is_recorded.then_some(fail_closed && !action.is_status())
     }
 
+    /// The record of an operation. With the time of a slow clock, it would expire at once.
+    pub(crate) fn record_of(&self, operation: Operation, caller: &Caller) -> AuditRecord {
+        let (record, clock) = (operation.into_record(caller), self.local.clock());
+        match clock.is_confirmed() {
+            true => record,
+            false => AuditRecord { time: clock.likely().max(clock.steady()), ..record },
+        }
+    }
+
     /// The limits of each class of records, as of now.
     pub(crate) fn limits(&self) -> AuditLimits {
         let kept = DAY.saturating_mul(self.limits.retention_days);
         let kept_ms = i64::try_from(kept.as_millis()).unwrap_or(i64::MAX);
         AuditLimits {
-            since: Timestamp(now().0.saturating_sub(kept_ms)),
+            since: Timestamp(self.local.clock().steady().0.saturating_sub(kept_ms)),
             bytes_max: self.limits.bytes_max,
         }
     }

@@ -26,7 +26,7 @@ impl Audit {
         if is_required {
             self.buffer.check().map_err(unavailable)?;
         }
-        let (mut record, trail) = (operation.into_record(caller), Trail::default());
+        let (mut record, trail) = (self.record_of(operation, caller), Trail::default());
         let answer = read(Some(trail.clone())).await;
         record.row.customers.extend(trail.take());
         record.row.outcome = Some(outcome(&answer));
@@ -60,7 +60,7 @@ impl Audit {
         operation: impl Into<Operation>,
         change: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, Error> {
-        let mut record = operation.into().into_record(caller);
+        let mut record = self.record_of(operation.into(), caller);
         self.write_required(record.clone()).await?;
         let done = change.await;
         record.row.outcome = Some(outcome(&done));

@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_access::now;
 use acquaint_feed::FeedCursor;
 use acquaint_follower::{ChangedProfile, Companion, FeedPart, SharedPart, thread_time};
 use acquaint_query::ReadContext;
@@ -106,7 +105,7 @@ impl SharedPart for Part<'_> {
         match profile {
             ChangedProfile::Ended(id) => handover.add((workspace, *id), None),
             ChangedProfile::Customer(customer) => {
-                match document(context, customer, &search.stories, now()) {
+                match document(context, customer, &search.stories, search.local.clock().steady()) {
                     Ok(document) => {
                         search.metrics.shared_reads.inc();
                         handover.add((workspace, document.id), Some(document));

@@ -19,7 +19,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use acquaint_access::{Workspace, now};
+use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_follower::{ChangedProfile, Companion, Customer, FeedPart, Followed, Follower};
@@ -317,7 +317,8 @@ fn add_changes(
             progress.scan_again(id);
         }
         let (workspace, edition) = (workspace(search, id)?, progress.edition(id));
-        let (context, at) = (ReadContext::for_derived_data(&search.local, &workspace)?, now());
+        let context = ReadContext::for_derived_data(&search.local, &workspace)?;
+        let at = search.local.clock().steady();
         changes.for_each_profile(&context, |profile| {
             match profile {
                 ChangedProfile::Customer(customer) => {
@@ -353,7 +354,7 @@ fn add_scan(
     let (workspace, edition) = (workspace(search, id)?, progress.edition(id));
     let context = ReadContext::for_derived_data(&search.local, &workspace)?;
     let page = context.resolve(|resolver| resolver.profiles(after, SCAN_PROFILES))?;
-    let at = now();
+    let at = search.local.clock().steady();
     let mut bytes: usize = update.documents.iter().map(ProfileDocument::memory_bytes).sum();
     let (bytes_max, mut last) = (search.documents_bytes_max, None);
     for view in page {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use acquaint_access::{Action, Caller, Scope, now};
+use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::Position;
 use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictKind};
 use acquaint_audit::Audit;
@@ -169,7 +169,7 @@ impl Ingest {
             origin,
             may_restore: caller.may(Scope::Restore),
             email_in_properties: self.has_email_in_properties(&workspace.name),
-            received: now(),
+            received: self.local.clock().of_receipt(),
             delivery: &delivery,
             import_run: options.import_run.filter(|_| self.marks_imports(caller)),
             rollup_version: rollups::version_of_new(self.local.store())?,

@@ -56,6 +56,7 @@ impl Node {
         if is_low {
             problems.push(low(free_bytes, free_bytes_min).to_string());
         }
+        problems.extend(self.local.clock().problems());
         HealthBody {
             ready: serves && !self.local.is_stopping(),
             writable: serves && reach.takes_messages() && !is_low,

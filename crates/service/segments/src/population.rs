@@ -80,6 +80,8 @@ impl<'a> Population<'a> {
         mut visit: impl FnMut(IdentifierId, Encoded<'_>) -> Result<bool, Error>,
     ) -> Result<(), Error> {
         let (consent, view) = (self.context.disclosure().consent(), &self.context.view);
+        // While a jump of the clock is unconfirmed, a consent ends by the later of the two times.
+        let at = self.at.max(acquaint_access::now());
         self.rows.customers(after, |id, encoded| {
             // Each customer has the whole budget. The read ends here if its caller has gone.
             view.refund(view.spent());
@@ -87,7 +89,7 @@ impl<'a> Population<'a> {
             if consent.is_some() || self.segment.is_some() {
                 let row = encoded.row()?;
                 if self.segment.as_ref().is_some_and(|segment| !row.is_in(segment))
-                    || consent.is_some_and(|consent| !row.has_granted(consent, self.at))
+                    || consent.is_some_and(|consent| !row.has_granted(consent, at))
                 {
                     return Ok(true);
                 }
@@ -122,7 +124,7 @@ impl<'a> Population<'a> {
 }
 
 impl Segments {
-    /// Stops the clock of segments and measures at a time, for tests. It must not go back.
+    /// Stops the clock of segments and measures at a time, for tests.
     pub fn simulate_time(&self, time: Timestamp) {
         *self.results.simulated.lock() = Some(time);
         self.local.wake_followers();
@@ -134,7 +136,7 @@ impl Segments {
     }
 
     pub(crate) fn now(&self) -> Timestamp {
-        self.results.simulated.lock().unwrap_or_else(acquaint_access::now)
+        self.results.simulated.lock().unwrap_or_else(|| self.local.clock().likely())
     }
 
     /// Runs a read of a population in the pool.
@@ -191,6 +193,7 @@ impl Segments {
             done.cursor.covers(&end.groups)
                 && done.workspaces.get(&workspace).is_some_and(|progress| {
                     !progress.is_due(at)
+                        && !progress.is_ahead_of(at)
                         && progress.postponed.is_empty()
                         && revision.and_then(|own| progress.building(own)).is_none()
                 })

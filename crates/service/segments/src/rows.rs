@@ -22,6 +22,7 @@ use acquaint_feed::FeedCursor;
 use acquaint_identity::{IdentifierId, KeyId};
 use acquaint_profile::{Timestamp, WorkspaceId};
 pub(crate) use acquaint_query::accounts::rows::{FOLDER, damaged, decode, encode};
+use acquaint_replica::Clock;
 use acquaint_storage::DerivedView;
 use acquaint_storage::row::{MembershipCause, SegmentRow};
 use serde::{Deserialize, Serialize};
@@ -65,6 +66,8 @@ pub(crate) struct WorkspaceProgress {
     /// The start of the last step that has reached the end of the feed, in milliseconds since 1970.
     /// It rests while rows are stale.
     pub(crate) current_ms: i64,
+    /// No row was evaluated for a later time, except before the present scan.
+    pub(crate) latest_ms: i64,
     pub(crate) scan: Option<Scan>,
     /// The number of scans so far.
     pub(crate) edition: u32,
@@ -112,6 +115,22 @@ impl WorkspaceProgress {
     pub(crate) fn is_due(&self, at: Timestamp) -> bool {
         self.accounts.updates > 0
             || self.timer.into_iter().chain(self.backlog).any(|time| time <= at)
+    }
+
+    /// Notes the start of a step, and the time for which it evaluates. Returns whether the clock
+    /// has gone back, so that all customers need a new evaluation.
+    pub(crate) fn begin_step(&mut self, began: Timestamp, at: Timestamp) -> bool {
+        let has_returned = self.is_ahead_of(at);
+        self.latest_ms = if has_returned { at.0 } else { self.latest_ms.max(at.0) };
+        // Only later messages are news, so a start in the future would silence all triggers.
+        self.began_ms = if self.began_ms == 0 { began.0 } else { self.began_ms.min(began.0) };
+        self.current_ms = self.current_ms.min(began.0);
+        has_returned
+    }
+
+    /// Whether the clock has gone back since rows were evaluated. Timers only lead forward.
+    pub(crate) fn is_ahead_of(&self, at: Timestamp) -> bool {
+        self.latest_ms.saturating_sub(at.0) > Clock::TOLERANCE_MS
     }
 
     /// The bounds that the results of a segment, or of all customers, have reached.

@@ -104,6 +104,7 @@ impl Webhooks {
         id: &str,
         rotation: &RotateKeyBody,
     ) -> Result<WebhookSecretBody, Error> {
+        self.local.clock().check("rotate the secret of a webhook")?;
         let (workspace, secret, at) = (caller.workspace, rand::rng().random(), now());
         let until = Timestamp(at.0 + i64::from(rotation.overlap_seconds) * 1_000);
         let change = DeliveryChange::Rotate { secret: WebhookSecret(secret), at, until };

@@ -304,7 +304,7 @@ impl Delivery {
         webhook: &WebhookRow,
         refused: &Refused,
     ) -> Result<bool, Error> {
-        let disable = DeliveryChange::Disable(failure(webhook, refused));
+        let disable = DeliveryChange::Disable(failure(webhooks, webhook, refused));
         let is_disabled =
             refused.is_gone && webhooks.try_change(self.workspace, self.id, disable).await?;
         if is_disabled {
@@ -327,9 +327,10 @@ impl Delivery {
     ) -> Result<Next, Error> {
         self.attempts += 1;
         let next = Next::After(pause(self.attempts, refused.retry_after, rand::random()));
-        let failure = failure(webhook, &refused);
+        let failure = failure(webhooks, webhook, &refused);
         let mut report = WebhookReport::default();
-        if now().0.saturating_sub(failure.since.0) > GIVE_UP_MS && self.has_room(webhooks)? {
+        let failed_ms = webhooks.local.clock().steady().0.saturating_sub(failure.since.0);
+        if failed_ms > GIVE_UP_MS && self.has_room(webhooks)? {
             webhooks.count("given_up");
             let Message { id, body } = message;
             let letter = DeadLetterRow { id, time: now(), error: refused.reason, body };
@@ -388,7 +389,7 @@ impl Delivery {
         {
             return Ok(Next::Now);
         }
-        let failure = failure.map(|refused| self::failure(webhook, &refused));
+        let failure = failure.map(|refused| self::failure(webhooks, webhook, &refused));
         let report = WebhookReport { failure, replayed: Some(number), ..WebhookReport::default() };
         self.report(webhooks, report, Next::Now).await
     }
@@ -448,7 +449,8 @@ impl Delivery {
     }
 }
 
-fn failure(webhook: &WebhookRow, refused: &Refused) -> WebhookFailure {
-    let since = webhook.failure.as_ref().map_or_else(now, |failure| failure.since);
+fn failure(webhooks: &Webhooks, webhook: &WebhookRow, refused: &Refused) -> WebhookFailure {
+    let now = webhooks.local.clock().steady();
+    let since = webhook.failure.as_ref().map_or(now, |failure| failure.since);
     WebhookFailure { since, error: refused.reason.clone() }
 }

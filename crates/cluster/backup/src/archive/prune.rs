@@ -8,6 +8,7 @@
 use std::ops::Range;
 
 use acquaint_profile::Timestamp;
+use acquaint_replica::Clock;
 
 use super::objects::Base;
 use super::{Archive, number, whole};
@@ -22,12 +23,15 @@ impl Archive {
         window: Range<Timestamp>,
         pruned: &mut Option<Base>,
     ) -> Result<(), Error> {
-        let (bases, mut kept) = (self.bases().await?, None);
+        let (bases, mut kept) = (self.bases().await?, None::<Base>);
         for &candidate in &bases {
             match unless_lost(self.base(candidate).await)? {
                 // A fast clock has dated it, so its time says nothing about the later ones.
-                Some(base) if base.point.time > window.end => {}
+                Some(base) if base.point.time.0 - window.end.0 > Clock::TOLERANCE_MS => {}
                 Some(base) if base.point.time > window.start => break,
+                // A slow clock has dated it, so it can be of any time in the window.
+                Some(base) if kept.as_ref().is_some_and(|one| base.point.time < one.point.time) => {
+                }
                 base => kept = base.or(kept),
             }
         }

@@ -11,9 +11,9 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_access::now;
 use acquaint_api::cluster::BaseProgressBody;
 use acquaint_config::BackupConfig;
+use acquaint_profile::Timestamp;
 use acquaint_storage::KeyRange;
 use acquaint_storage::row::FeedCursor;
 use bytes::Bytes;
@@ -28,11 +28,16 @@ use crate::{Error, OUTAGE_MAX, Patience, Target};
 const REPLAY_BYTES_MIN: u64 = 256 << 20;
 
 /// Whether the backup needs a new base: after a gap, an upgrade, the interval, or a long log.
-pub(super) fn is_due(newest: Option<&Base>, last: &Point, config: &BackupConfig) -> bool {
+pub(super) fn is_due(
+    newest: Option<&Base>,
+    last: &Point,
+    config: &BackupConfig,
+    now: Timestamp,
+) -> bool {
     newest.is_none_or(|Base { point, bytes, .. }| {
         point.chain != last.chain
             || point.commands < last.commands
-            || now().0.abs_diff(point.time.0) / 1_000 >= config.base_interval_s
+            || now.0.abs_diff(point.time.0) / 1_000 >= config.base_interval_s
             || last.chain_bytes.saturating_sub(point.chain_bytes) > REPLAY_BYTES_MIN.max(*bytes)
     })
 }

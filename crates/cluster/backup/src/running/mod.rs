@@ -19,7 +19,6 @@ pub(crate) mod workers;
 use std::sync::Arc;
 use std::time::Duration;
 
-use acquaint_access::now;
 use acquaint_api::cluster::{BackupBody, BaseProgressBody};
 use acquaint_config::{BackupConfig, Config};
 use acquaint_consensus::{LogHold, Topic};
@@ -118,7 +117,7 @@ impl Backup {
             url: self.config.url.clone(),
             key_file: self.config.key_file.clone(),
             paused: state.is_paused,
-            time: now().to_string(),
+            time: self.local.clock().likely().to_string(),
             restore_point: state.restorable.map(|time| time.to_string()),
             base: state.base.map(|time| time.to_string()),
             writing: state.writing.or(state.is_requested.then(BaseProgressBody::default)),
@@ -243,7 +242,8 @@ impl Backup {
         let seconds = |time: Option<Timestamp>| time.map_or(0, |time| time.0 / 1_000);
         self.metrics.point_time.set(seconds(state.restorable));
         self.metrics.base_time.set(seconds(state.base));
-        let is_due = |point| base::is_due(end.base.as_ref(), point, &self.config);
+        let time = self.local.clock().likely();
+        let is_due = |point| base::is_due(end.base.as_ref(), point, &self.config, time);
         state.is_base_due = state.loss.is_some() || end.point.as_ref().is_some_and(is_due);
         if state.is_base_due {
             self.wake.notify_one();

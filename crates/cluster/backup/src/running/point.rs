@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use acquaint_access::now;
 use acquaint_replica::proposals;
 use acquaint_storage::row::{AccessKeyRow, FeedCursor};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, codec};
@@ -26,7 +25,7 @@ impl Backup {
     /// A busy leader can always come first, so its points serve too.
     pub(super) async fn claim_point(self: &Arc<Self>) -> Result<Point, Error> {
         let _turn = self.turn.lock().await;
-        let (archive, began) = (self.archive()?, now());
+        let (archive, began) = (self.archive()?, self.local.clock().likely());
         // The next point may have begun already.
         let mut unusable = self.read_end().await?.number + 1;
         for _ in 0..ATTEMPTS_MAX {
@@ -52,7 +51,7 @@ impl Backup {
         end: End,
         is_forced: bool,
     ) -> Result<Option<Point>, Error> {
-        let (archive, time) = (self.archive()?, now());
+        let (archive, time) = (self.archive()?, self.local.clock().likely());
         // Before the cut, so that the point has the plans in these objects.
         let last = self.last_erasures().await?;
         let indexes = self.cut().await?;

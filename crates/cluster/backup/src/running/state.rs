@@ -1,6 +1,5 @@
 //! The state of the backup as a node knows it, and the problem that follows from it.
 
-use acquaint_access::now;
 use acquaint_api::cluster::BaseProgressBody;
 use acquaint_config::BackupConfig;
 use acquaint_profile::Timestamp;
@@ -72,7 +71,8 @@ pub(super) fn problem(state: &Mutex<State>, local: &LocalReplica) -> Option<Stri
         return BackupRow::read(&local.store().view()).ok()?.map(|_| NOT_SET.to_owned());
     };
     let state = state.lock();
-    let is_late = |time: &Timestamp| now().0.abs_diff(time.0) > interval_ms + LATE_MS_MAX;
+    let now = local.clock().likely();
+    let is_late = |time: &Timestamp| now.0.abs_diff(time.0) > interval_ms + LATE_MS_MAX;
     if let Some(loss) = &state.loss {
         Some(format!("{loss}: the last point cannot be restored until a new base is complete"))
     } else if state.is_ledger_incomplete {

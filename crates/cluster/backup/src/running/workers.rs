@@ -108,7 +108,8 @@ impl BaseWriter {
     }
 
     async fn prune(&mut self) -> Result<(), Error> {
-        let (backup, now) = (&self.backup, now());
+        // The earlier of the two times deletes less.
+        let (backup, now) = (&self.backup, now().min(self.backup.local.clock().steady()));
         if !backup.leads() {
             backup.state.lock().oldest = None;
             return Ok(());

@@ -7,7 +7,7 @@
 //! | confirmed | the leader or a voter of the group |
 //! | propose, change, compare | a member of the group, or a node of its layout |
 //! | call | the same, on any node |
-//! | reads of indexes and digests, snapshot parts, probes | every node of the cluster |
+//! | reads of indexes and digests, snapshot parts, probes, clocks | every node of the cluster |
 //!
 //! The transport has authenticated the sender. These checks bound the damage of a removed node, and
 //! of a node that sends requests for another one.
@@ -15,6 +15,7 @@
 use acquaint_transport::NodeId;
 
 use crate::group::Group;
+use crate::placement::Topic;
 use crate::rpc::protocol::Request;
 use crate::runtime::Runtime;
 
@@ -49,7 +50,7 @@ pub(crate) fn refusal_of<R: Runtime>(
         Request::Propose { .. } | Request::Change { .. } | Request::Compare { .. } => {
             !group.is_leader() || is_known()
         }
-        Request::Call { .. } => is_known(),
+        Request::Call { topic, .. } => *topic == Topic::Clock || is_known(),
         Request::ReadIndexes { .. }
         | Request::Digest { .. }
         | Request::Offer { .. }

@@ -26,6 +26,7 @@ use tokio_util::task::TaskTracker;
 
 use self::derived::DerivedRows;
 use crate::any_value::AnyValue;
+use crate::clock::Clock;
 use crate::metrics::Metrics;
 use crate::remote::views::Views;
 use crate::replica::Replica;
@@ -45,6 +46,7 @@ pub struct LocalReplica {
     /// The background work that a shutdown waits for.
     background: TaskTracker,
     derived: DerivedRows,
+    clock: Clock,
 }
 
 impl LocalReplica {
@@ -53,6 +55,7 @@ impl LocalReplica {
         let replica = Arc::new(replica);
         Views::connect(&replica);
         Self {
+            clock: Clock::open(&config.data_dir),
             config: ArcSwap::from_pointee(config),
             row,
             replica,
@@ -116,6 +119,11 @@ impl LocalReplica {
     /// The store and the groups.
     pub fn replica(&self) -> &Arc<Replica<TokioRuntime>> {
         &self.replica
+    }
+
+    /// The time, guarded against a wrong wall clock.
+    pub fn clock(&self) -> &Clock {
+        &self.clock
     }
 
     /// The rows of accounts, which this node derives.

@@ -3,7 +3,6 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_feed::FeedBounds;
 
@@ -55,5 +54,5 @@ fn trim(local: &LocalReplica) -> Result<bool, Error> {
         age_ms_max: i64::from(config.keep_hours) * 3_600_000,
         rows_max: config.entries_max,
     };
-    Ok(replica.feed.trim(local.store(), &bounds, now())?)
+    Ok(replica.feed.trim(local.store(), &bounds, local.clock().steady())?)
 }

@@ -14,7 +14,7 @@ mod refusals;
 
 use std::sync::Arc;
 
-use acquaint_access::{Caller, Scope, now};
+use acquaint_access::{Caller, Scope};
 use acquaint_api::profiles::{PreferenceBody, PreferencesBody, StatedBody, StatementRequest};
 use acquaint_api::tracking::{Message, Note, RejectReason, Report, Verdict, VerdictKind};
 use acquaint_api::{ErrorCode, ProfileKey};
@@ -76,7 +76,7 @@ impl Ingest {
             origin: Origin::Api,
             may_restore: false,
             email_in_properties: false,
-            received: now(),
+            received: self.local.clock().of_receipt(),
             delivery: &Delivery::new(None),
             import_run: None,
             rollup_version: rollups::version_of_new(self.local.store())?,

@@ -101,6 +101,8 @@ impl Lifecycle {
         let begin = async {
             self.local.check_space()?;
             if self.stored(workspace, id).await?.is_none() {
+                // Its time decides for ever which messages are from before it.
+                self.local.clock().check("begin an erasure")?;
                 let Person { plan, time, .. } = self.person(caller, keys).await?;
                 let row = ErasureRow {
                     workspace,

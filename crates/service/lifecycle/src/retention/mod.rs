@@ -17,6 +17,7 @@ use acquaint_api::retention::{
 };
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
+use acquaint_replica::Clock;
 use acquaint_storage::Slot;
 use acquaint_storage::command::LifecycleCommand;
 use acquaint_storage::row::RetentionRow;
@@ -26,8 +27,6 @@ use crate::Lifecycle;
 
 /// The time between the starts of two sweeps.
 const INTERVAL_MS: i64 = 86_400_000;
-/// The longest step of the horizon without a confirmation. A wrong clock must not empty the store.
-const STEP_MS_MAX: i64 = 3 * INTERVAL_MS;
 /// The time after which a preview extrapolates.
 const PREVIEW_TIME: Duration = Duration::from_secs(10);
 /// The attempts to store a policy while a sweep records its progress.
@@ -50,6 +49,9 @@ impl Lifecycle {
         policy: RetentionPolicy,
     ) -> Result<RetentionBody, Error> {
         let mut row = new_row(policy)?;
+        if is_on(&row) {
+            self.local.clock().check("begin a sweep of retention")?;
+        }
         let set = async {
             for _ in 0..SET_ATTEMPTS {
                 let known = self.local.workspace(caller.workspace)?.retention;
@@ -122,9 +124,10 @@ fn is_on(row: &RetentionRow) -> bool {
     row.interactions_days.or(row.orders_days).or(row.anonymous_days).is_some()
 }
 
-/// Whether sweeps wait until the policy is set again.
+/// Whether sweeps wait until the policy is set again. A wrong clock must not empty the store.
 pub(crate) fn is_paused(row: &RetentionRow, now: Timestamp) -> bool {
-    is_on(row) && (row.is_paused || row.slot == Slot::COUNT && now.0 - row.as_of.0 > STEP_MS_MAX)
+    let has_gap = row.slot == Slot::COUNT && now.0 - row.as_of.0 > Clock::GAP_MS_MAX;
+    is_on(row) && (row.is_paused || has_gap)
 }
 
 fn body(row: RetentionRow) -> RetentionBody {

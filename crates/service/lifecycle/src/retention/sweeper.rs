@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use acquaint_access::now;
 use acquaint_error::Error;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::{Progress, Worker};
@@ -72,8 +71,11 @@ impl Worker for RetentionSweeper {
             return Ok(Progress::Standby);
         }
         let mut result = Ok(Progress::Idle);
+        if !self.lifecycle.local.clock().is_confirmed() {
+            return result;
+        }
         for workspace in self.lifecycle.local.workspaces().all() {
-            let as_of = now();
+            let as_of = self.lifecycle.local.clock().steady();
             let Some(row) = workspace.retention.filter(|row| is_on(row) && !is_paused(row, as_of))
             else {
                 continue;
@@ -81,7 +83,8 @@ impl Worker for RetentionSweeper {
             if row.slot < Slot::COUNT {
                 result = result
                     .and(Box::pin(self.turn(workspace.id, row)).await.map(|()| Progress::More));
-            } else if as_of.0 - row.as_of.0 >= INTERVAL_MS {
+            } else if (as_of.0 - row.as_of.0).abs() >= INTERVAL_MS {
+                // A sweep of the future is that of a wrong clock, and must not stop the schedule.
                 let next = RetentionRow {
                     revision: row.revision + 1,
                     as_of,

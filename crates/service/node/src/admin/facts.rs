@@ -28,7 +28,8 @@ impl Node {
         caller: &Caller,
         request: &FactRequest,
     ) -> Result<FactBody, Error> {
-        let at = now();
+        // The time ranks facts, and an erasure undoes only earlier ones.
+        let at = self.local.clock().steady();
         let id = new_fact_id(at);
         let operation =
             self.operation_of_fact(caller, Action::StateFact, id, &request.statement)?;

@@ -54,7 +54,11 @@ impl Node {
         caller: &Caller,
         request: &NewKeyBody,
     ) -> Result<KeySecretBody, Error> {
-        let now = now().0;
+        if request.valid_seconds.is_some() {
+            self.local.clock().check("create a key that expires")?;
+        }
+        // A rotation takes the secret with the latest time for the present one.
+        let now = self.local.clock().steady().0;
         let secret = match &request.secret {
             Some(secret) => checked_secret(request.kind, secret)?,
             None => new_secret(request.kind),
@@ -89,6 +93,7 @@ impl Node {
     ) -> Result<KeySecretBody, Error> {
         let known = self.key(caller, id)?;
         self.check_grant(caller, &known)?;
+        self.local.clock().check("rotate a key")?;
         let secret = new_secret(known.kind);
         let at_ms = now().0;
         let rotation = RegistryCommand::RotateAccessKey {

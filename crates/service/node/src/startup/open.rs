@@ -15,7 +15,7 @@ use acquaint_error::Error;
 use acquaint_indexer::SearchIndexer;
 use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
-use acquaint_replica::{FeedTrimmer, Refolder, Replica};
+use acquaint_replica::{ClockWatcher, FeedTrimmer, Refolder, Replica};
 use acquaint_segments::{MeasureGauges, SegmentEvaluator};
 use acquaint_storage::GroupId;
 use acquaint_storage::row::NodeRow;
@@ -88,6 +88,7 @@ impl Node {
     }
 
     async fn start(node: &Arc<Self>) -> Result<(), Error> {
+        node.start_worker(ClockWatcher::new(&node.local)?);
         if node.is_only_voter() {
             node.provision().await?;
         } else {

@@ -11,6 +11,7 @@ use acquaint_feed::{Feed, NextChange};
 use acquaint_identity::{Cause, IdentifierId};
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;
+use acquaint_replica::Clock;
 use acquaint_storage::row::{ExperienceRow, FeedChange, MembershipCause, SegmentRow};
 use serde::{Deserialize, Serialize};
 
@@ -252,7 +253,11 @@ impl Before<'_> {
     ) -> bool {
         match (self.rows().map(|row| row.revision).min(), self.progress.built) {
             (Some(revision), _) => revision < segment.revision,
-            _ if cause == MembershipCause::Message => new.live.1 <= segment.changed_ms,
+            // A change of the future is that of a fast clock, and came before this message.
+            _ if cause == MembershipCause::Message => {
+                let ahead_ms = segment.changed_ms.saturating_sub(new.known_ms);
+                new.live.1 <= segment.changed_ms && ahead_ms <= Clock::TOLERANCE_MS
+            }
             (None, Some(built)) => built < segment.revision,
             (None, None) => self.progress.began_ms <= segment.changed_ms,
         }

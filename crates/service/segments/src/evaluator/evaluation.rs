@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use acquaint_access::{Workspace, now};
+use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_follower::{ChangedProfile, Customer, WorkspaceChanges};
 use acquaint_identity::IdentifierId;
@@ -79,7 +79,7 @@ pub(crate) fn step(
     is_end_of_feed: bool,
     pass_on: &mut dyn FnMut(&ReadContext<'_>, &ChangedProfile),
 ) -> Result<(WorkspaceProgress, BTreeSet<IdentifierId>), Error> {
-    let began = now();
+    let (began, at) = (segments.local.clock().likely(), segments.now());
     let context = &ReadContext::for_derived_data(&segments.local, workspace)?;
     let rows = Rows { view: store.view(), workspace: workspace.id };
     let (mut progress, revision) = (rows.progress()?, workspace.experience.row.evaluated);
@@ -87,9 +87,7 @@ pub(crate) fn step(
         let end = segments.local.replica().feed.end(&context.view)?;
         progress.lineage = end.at(workspace.identity_group);
     }
-    if progress.began_ms == 0 {
-        progress.began_ms = began.0;
-    }
+    changes.all |= progress.begin_step(began, at);
     let was_built = progress.edition > 0 && !progress.is_stale;
     let is_stale = std::mem::take(&mut changes.all) || progress.edition == 0;
     if is_stale || progress.revision != revision {
@@ -113,7 +111,7 @@ pub(crate) fn step(
         lineage: Lineage::read(context, &mut progress.lineage, is_being_erased)?,
         has_backlog: progress.backlog.is_some(),
         progress,
-        at: segments.now(),
+        at,
         history_ms: i64::from(segments.local.config().experience.history_seconds) * 1_000,
         news,
         began,

@@ -13,7 +13,6 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use acquaint_access::now;
 use acquaint_cx::Measure;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
@@ -226,7 +225,7 @@ impl State {
         segments: &Segments,
         companion: Option<&dyn Companion>,
     ) -> Result<bool, Error> {
-        let began = now();
+        let began = segments.local.clock().likely();
         let mut shared = None;
         let (mut changed, cursor, more, is_lost) = match self.follower.next(&segments.local)? {
             Followed::Changes(part) => {
@@ -263,6 +262,7 @@ impl State {
                 known.scan.is_none()
                     && known.revision == definitions.evaluated
                     && !known.is_due(at)
+                    && !known.is_ahead_of(at)
                     && known.postponed.is_empty()
             });
             let maintenance = self.maintenance.entry(workspace.id).or_default();
@@ -272,6 +272,12 @@ impl State {
                     maintenance.catch_up(began);
                 }
                 continue;
+            }
+            let has_returned =
+                self.workspaces.get(&workspace.id).is_some_and(|known| known.is_ahead_of(at));
+            if let Some(recorder) = self.recorders.get_mut(&workspace.id).filter(|_| has_returned) {
+                // A new one waits for the end of the scan.
+                *recorder = Recorder::default();
             }
             let mut changes = changes.unwrap_or_default();
             changes.all |= is_lost;

@@ -2,6 +2,7 @@
 //!
 //! - A recorder that is new, or whose command has failed, compares all customers once. It first
 //!   waits until its rows include all that the last transitions did, so it takes none of them back.
+//! - Nothing is recorded from rows that follow an unconfirmed jump of the clock.
 //! - Transitions and standings are one command, which names the last transitions before it.
 
 use std::collections::BTreeSet;
@@ -11,9 +12,9 @@ use acquaint_api::Position;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
-use acquaint_profile::WorkspaceId;
+use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
-use acquaint_replica::{last_transitions, proposals};
+use acquaint_replica::{Clock, last_transitions, proposals};
 use acquaint_storage::command::{AUDIENCE_COMMANDS, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{CustomerTransitions, TransitionsRow};
 use acquaint_storage::{DerivedStore, Key, KeyRange, Order, View};
@@ -106,16 +107,24 @@ impl Recorder {
         if self.number == Some(number) && self.has_audiences == has_audiences {
             return Ok(());
         }
+        // In this order: a clock that returns meanwhile must not find the rows right.
+        let (is_provisional, now) = (segments.local.clock().is_provisional(), segments.now());
         let progress = rows.progress()?;
+        let is_of_now = !is_provisional
+            && !progress.is_ahead_of(now)
+            && progress.timer.is_none_or(|timer| now.0 - timer.0 <= Clock::TOLERANCE_MS);
+        // A leader with a fast clock must not stop its successors until its time has come.
+        let reachable =
+            |time: Timestamp| if time.0 - now.0 > Clock::TOLERANCE_MS { now } else { time };
         let is_included = last.is_none_or(|last| {
             let position = last.position.parse::<Position>().ok();
             let position = position.filter(|position| position.origin == segments.local.origin());
             position.is_none_or(|position| cursor.covers(&position.groups))
                 && progress.revision >= last.revision
-                && !progress.is_due(last.time)
+                && !progress.is_due(reachable(last.time))
         });
         *self = Self {
-            number: (is_included && !progress.is_stale).then_some(number),
+            number: (is_included && is_of_now && !progress.is_stale).then_some(number),
             has_audiences,
             ..Self::default()
         };

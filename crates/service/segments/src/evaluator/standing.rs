@@ -178,7 +178,8 @@ impl Comparison<'_> {
         let pause = segment.cooldown.as_ref().map_or(i64::MIN, |(_, ms)| *ms);
         let muted = standing.fired.and_then(|last| match segment.once {
             true => Some(Silence::Once),
-            false => (self.at.0 - last.0 < pause).then_some(Silence::Cooldown),
+            // A fast clock can have dated the last trigger.
+            false => ((self.at.0 - last.0).abs() < pause).then_some(Silence::Cooldown),
         });
         let silence = muted.or(silence_of(segment, cause));
         standing.audience = match silence {

@@ -5,6 +5,7 @@ mod annotations;
 mod audiences;
 mod bounds;
 mod catalog;
+mod clocks;
 mod computed;
 mod deliveries;
 mod figures;

@@ -11,6 +11,7 @@ const TASKS: &[(&str, &str)] = &[
     ("backup-bases", "Make full backups"),
     ("backup-inspector", "Check the backup"),
     ("backup-points", "Back up recent changes"),
+    ("clock", "Check the clocks of the servers"),
     ("comparison", "Compare the copies of the data"),
     ("eraser", "Erase customers"),
     ("erasure-tracker", "Follow the progress of erasures"),
