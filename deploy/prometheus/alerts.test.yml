@@ -76,6 +76,23 @@ tests:
       - eval_time: 35m
         expr: 'count(ALERTS{alertname="AcquaintReplicasDiffer", alertstate="firing"}) or vector(0)'
         exp_samples: [{labels: '{}', value: 0}]
+  - name: AcquaintStoreDamaged
+    interval: 1m
+    input_series:
+      - {series: "acquaint_store_damaged{instance=\"n1\"}", values: "0x9 1x4 stale _ 1x3 0x20"}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count(ALERTS{alertname="AcquaintStoreDamaged", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
+      - eval_time: 11m
+        expr: 'count(ALERTS{alertname="AcquaintStoreDamaged", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 16m
+        expr: 'count(ALERTS{alertname="AcquaintStoreDamaged", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 1}]
+      - eval_time: 30m
+        expr: 'count(ALERTS{alertname="AcquaintStoreDamaged", alertstate="firing"}) or vector(0)'
+        exp_samples: [{labels: '{}', value: 0}]
   - name: AcquaintDiskFull
     interval: 1m
     input_series:

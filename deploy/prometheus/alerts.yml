@@ -13,7 +13,7 @@ groups:
         expr: "max by (instance) (acquaint_outbox_waiting_rows) / max by (instance) (acquaint_outbox_limit_rows)"
       # Nodes with a fault that has an alert of its own. Alerts about its symptoms leave them out.
       - record: instance:acquaint_known_cause:recent5m
-        expr: "group by (instance) (max_over_time(acquaint_disk_stall_seconds[5m]) > 0 or min_over_time(instance:acquaint_outbox_fill:ratio[5m]) > 0.1 and max_over_time(instance:acquaint_outbox_fill:ratio[5m]) >= 1)"
+        expr: "group by (instance) (max_over_time(acquaint_disk_stall_seconds[5m]) > 0 or acquaint_store_damaged > 0 or min_over_time(instance:acquaint_outbox_fill:ratio[5m]) > 0.1 and max_over_time(instance:acquaint_outbox_fill:ratio[5m]) >= 1)"
       - alert: AcquaintNodeDown
         expr: "up{job=\"acquaint\"} == 0"
         for: 2m
@@ -43,6 +43,14 @@ groups:
         annotations:
           summary: "The replicas of a group differ."
           runbook: docs/runbooks/replicas-differ.md
+      # The range keeps it firing while a node that stops at the damage is restarted.
+      - alert: AcquaintStoreDamaged
+        expr: "last_over_time(acquaint_store_damaged[5m]) > 0"
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: "The data of {{ $labels.instance }} is damaged: replace the node."
+          runbook: docs/runbooks/store-damaged.md
       - alert: AcquaintDiskFull
         expr: "increase(acquaint_disk_refusals_total[5m]) > 0"
         for: 0m

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use acquaint_api::profiles::HealthBody;
 use acquaint_api::{ErrorBody, ErrorCode, ServiceError, Successors};
 use reqwest::{StatusCode, Url};
 use serde::Deserialize;
@@ -182,6 +183,9 @@ pub(crate) fn refused(
         (Some(body.error.code), body.error.message)
     } else if let Ok(body) = serde_json::from_slice::<TrackingBody>(body) {
         (Some(body.code), body.message)
+    } else if let Ok(HealthBody { problems, .. }) = serde_json::from_slice(body) {
+        // A quote would end before the remedy.
+        (None, format!("status {status}: {}", problems.join("; ")))
     } else {
         (None, format!("status {status}: {}", quote(body)))
     };
@@ -211,6 +215,16 @@ mod tests {
         let tracking = r#"{"success":false,"code":"unauthorized","message":"no key","error":"x"}"#;
         check(401, tracking, Some(ErrorCode::Unauthorized), "no key");
         check(502, "<html>", None, "status 502 Bad Gateway: <html>");
+    }
+
+    #[test]
+    fn a_node_that_is_not_ready_is_described_by_its_whole_problems() {
+        let long = "x".repeat(QUOTE_CHARS_MAX);
+        let health = serde_json::json!({"ready": false, "writable": false, "nodeId": 1,
+            "problems": [long, "replace it"], "groups": [],
+            "disk": {"freeBytes": 1, "freeBytesMin": 1}});
+        let error = refused(StatusCode::SERVICE_UNAVAILABLE, None, health.to_string().as_bytes());
+        assert!(error.to_string().ends_with(&format!(": {long}; replace it")), "{error}");
     }
 
     #[test]

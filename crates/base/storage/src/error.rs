@@ -2,6 +2,7 @@
 //!
 //! - `Engine`, `Io` and `Stopped` are failures of the machine. They stop the node; nothing is
 //!   retried here.
+//! - `Corrupt` reports damaged files. An open store is marked then, see [`crate::Store::damage`].
 //! - `Decode`, `MissingRow`, `BadKey`, `LogHole` and `Snapshot` report damaged or inconsistent data
 //!   and name it.
 //! - `ReadTooLarge`, `NotInMemory` and `ReadCancelled` end a read at the limits of its view.

@@ -66,7 +66,7 @@ impl Store {
             let mut options = ReadOptions::default();
             options.set_total_order_seek(true);
             let records = self.db().raw_iterator_cf_opt(family(self.db(), name)?, options);
-            for_each(records, Order::Ascending, |_, _| {
+            for_each(records, Order::Ascending, self.read_error("read a range"), |_, _| {
                 count += 1;
                 ControlFlow::Continue(())
             })?;
@@ -88,7 +88,7 @@ impl Store {
         options.set_iterate_lower_bound(prefix);
         let rows =
             self.db().raw_iterator_cf_opt(family(self.db(), family_to_show.name())?, options);
-        for_each(rows, Order::Ascending, |key, value| {
+        for_each(rows, Order::Ascending, self.read_error("read a range"), |key, value| {
             if key.starts_with(prefix) { row(key, value) } else { ControlFlow::Break(()) }
         })
     }

@@ -15,6 +15,7 @@
 //!   crash. If the purge of a log entry survives a crash, the state that the entry produced
 //!   survives too.
 //! - **Fail-stop.** After a failed write the store accepts no more writes.
+//! - **Damage is remembered.** The first wrong checksum marks the store for good.
 //! - **Frozen formats.** Keys are one enum ([`Key`]); values carry a version and a key id
 //!   ([`codec`]). Tests hold the bytes of every version, and [`describe`] prints any key and value
 //!   in readable form.
@@ -65,5 +66,5 @@ pub use store::remote::{RangeRead, RemoteRows, RemoteView, RowAnswer, RowQuestio
 pub use store::scrub::{FileScrub, ScrubStep};
 pub use store::{
     Batch, DiskSpace, DiskSpaceProbe, FORMAT, Footprint, InstallStep, Order, Read, ReadBudget,
-    RowBytes, Store, StoreOptions, StoreStatistics, View, wait_until_closed,
+    RowBytes, Store, StoreOptions, StoreStatistics, Verification, View, wait_until_closed,
 };

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod closing;
+mod damage;
 mod failures;
 mod frozen;
 mod frozen_annotations;

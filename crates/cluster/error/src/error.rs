@@ -92,7 +92,7 @@ pub enum Error {
 
     /// The feed failed.
     #[error(transparent)]
-    Feed(#[from] acquaint_feed::Error),
+    Feed(acquaint_feed::Error),
 
     /// The store failed.
     #[error(transparent)]
@@ -131,6 +131,18 @@ impl Error {
         }
     }
 
+    /// Whether the operation has met damaged files of the store, so that only another node can
+    /// complete it.
+    pub fn is_damage(&self) -> bool {
+        match self {
+            Self::Storage(error) | Self::Consensus(acquaint_consensus::Error::Storage(error)) => {
+                matches!(error, acquaint_storage::Error::Corrupt { .. })
+            }
+            Self::Together(error) => error.is_damage(),
+            _ => false,
+        }
+    }
+
     /// The stable code of the response.
     pub fn code(&self) -> ErrorCode {
         use acquaint_consensus::Error as Consensus;
@@ -141,6 +153,8 @@ impl Error {
             Self::ReadTooLarge { .. } => ErrorCode::TooLarge,
             Self::Part(part) => part.code,
             Self::Together(error) => error.code(),
+            // The request can be repeated, and another node can answer it.
+            _ if self.is_damage() => ErrorCode::Unavailable,
             Self::Barrier(error) if matches!(**error, Consensus::TooManyReaders { .. }) => {
                 ErrorCode::Overloaded
             }
@@ -187,6 +201,18 @@ impl From<acquaint_storage::Error> for Error {
         match error {
             acquaint_storage::Error::ReadTooLarge { bytes_max } => Self::ReadTooLarge { bytes_max },
             error => Self::Storage(error),
+        }
+    }
+}
+
+impl From<acquaint_feed::Error> for Error {
+    fn from(error: acquaint_feed::Error) -> Self {
+        match error {
+            // The message of the feed would hide the remedy.
+            acquaint_feed::Error::Storage(damage @ acquaint_storage::Error::Corrupt { .. }) => {
+                Self::Storage(damage)
+            }
+            error => Self::Feed(error),
         }
     }
 }

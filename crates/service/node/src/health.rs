@@ -30,6 +30,7 @@ impl Node {
         let stopped = self.local.store().stopped().map(str::to_owned);
         let failure = self.local.replica().consensus().failure().or(stopped);
         problems.extend(failure.map(|reason| format!("the node has failed and stops: {reason}")));
+        problems.extend(self.damage());
         let works = problems.is_empty();
         let groups = self.local.groups().map(|group| GroupBody {
             group: group.id().to_string(),
@@ -65,6 +66,22 @@ impl Node {
             groups: groups.collect(),
             disk: DiskBody { free_bytes, free_bytes_min },
         }
+    }
+
+    /// The problem of a node whose store is damaged, with the steps that replace it.
+    pub(crate) fn damage(&self) -> Option<String> {
+        let cause = self.local.store().damage()?;
+        let remedy = match self.is_only_voter() {
+            true => "stop it, and replace its data_dir: restore a backup into an empty one \
+                     (`acquaint restore`)"
+                .to_owned(),
+            false => format!(
+                "replace it: join a node with an empty data_dir (`acquaint cluster join`), and \
+                 remove this one (`acquaint cluster remove {}`)",
+                self.local.id()
+            ),
+        };
+        Some(format!("the data of this node is damaged ({cause}); {remedy}"))
     }
 
     /// Whether the other nodes refuse this one.

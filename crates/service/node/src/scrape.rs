@@ -54,6 +54,7 @@ impl Node {
             metrics.worker_retrying.with_label_values(&[worker.name]).set(is_retrying.into());
         }
         metrics.disk_stall_seconds.set(consensus.disk_stalled().unwrap_or_default().as_secs_f64());
+        metrics.store_damaged.set(self.local.store().damage().is_some().into());
         self.segments.read_metrics();
         self.lifecycle.read_metrics();
         self.query.read_metrics();

@@ -26,7 +26,11 @@ impl Segments {
         };
         let store = self.results.store.lock().clone();
         match store.filter(|_| is_current) {
-            Some(store) => Ok(store.scrub(scrub)?),
+            Some(store) => {
+                let step = store.scrub(scrub).map_err(Error::from);
+                // The evaluator replaces a damaged store, which no compaction gets through.
+                step.inspect_err(|error| self.local.derived().note(error))
+            }
             None => Ok(ScrubStep::Waits("segments and measures".to_owned())),
         }
     }

@@ -47,7 +47,7 @@ impl Store {
             }
             flat.next();
         }
-        flat.status().map_err(Error::engine(ACTION))?;
+        flat.status().map_err(self.read_error(ACTION))?;
         self.write(ACTION, conversion.writes, false)?;
         Ok(conversion.rows)
     }
@@ -106,7 +106,7 @@ impl<'a> Conversion<'a> {
             });
             self.put(PACKS, &pack, Pack::encode(spilled, &packed.collect::<Vec<_>>()).bytes())?;
         }
-        tables.iter().try_for_each(|flat| flat.status().map_err(Error::engine(ACTION)))
+        tables.iter().try_for_each(|flat| flat.status().map_err(self.store.read_error(ACTION)))
     }
 
     fn put_loose(&mut self, key: &[u8], value: &[u8]) -> Result<(), Error> {

@@ -9,9 +9,9 @@ use rocksdb::{DB, ReadOptions, ReadTier, Snapshot};
 use super::pack::Pack;
 use super::place::{Layout, ShortKey};
 use crate::Error;
+use crate::store::damage::Damage;
 use crate::store::engine::{FLAT, HISTORY, PACKS, ROWS, family};
 use crate::store::footprint::Changes;
-use crate::store::read_budget::read_error;
 use crate::store::row_cache::{CacheKey, Cached, RowCache};
 
 /// The maximum number of records that are read one by one. Batched reads have a fixed cost.
@@ -33,6 +33,7 @@ pub(crate) struct Records<'a> {
     pub(crate) layout: Layout,
     pub(crate) changes: &'a Changes,
     pub(crate) cache: &'a RowCache,
+    pub(crate) damage: &'a Damage,
 }
 
 impl Records<'_> {
@@ -116,7 +117,7 @@ impl<'a> Reader<'a> {
         }
         let family = family(records.db, layout.family(key))?;
         let found = records.db.get_pinned_cf_opt(family, key, self.options());
-        let row = found.map_err(read_error("read a row"))?;
+        let row = found.map_err(self.records.damage.read_error("read a row"))?;
         if let Some(key) = cached {
             records.add_to_cache(key, row.as_deref().map(Arc::from), at);
         }
@@ -143,7 +144,7 @@ impl<'a> Reader<'a> {
                 let (family, wanted) = (family(db, name)?, indexes().map(|index| &keys[index]));
                 let found = db.batched_multi_get_cf_opt(family, wanted, false, self.options());
                 for (index, row) in indexes().zip(found) {
-                    if let Some(row) = row.map_err(read_error("read rows"))? {
+                    if let Some(row) = row.map_err(self.records.damage.read_error("read rows"))? {
                         read(index, &row)?;
                     }
                 }
@@ -174,7 +175,11 @@ impl<'a> Reader<'a> {
         let wanted = missing.iter().map(|key| &**key);
         let found = db.batched_multi_get_cf_opt(family(db, PACKS)?, wanted, true, self.options());
         for (key, record) in missing.iter().zip(found) {
-            self.decode(*key, record.map_err(read_error("read rows"))?.as_deref(), at)?;
+            self.decode(
+                *key,
+                record.map_err(self.records.damage.read_error("read rows"))?.as_deref(),
+                at,
+            )?;
         }
         Ok(())
     }
@@ -185,7 +190,11 @@ impl<'a> Reader<'a> {
         }
         let (db, at) = (self.records.db, self.at());
         let found = db.get_pinned_cf_opt(family(db, PACKS)?, &*key, self.options());
-        self.decode(key, found.map_err(read_error("read a row"))?.as_deref(), at)
+        self.decode(
+            key,
+            found.map_err(self.records.damage.read_error("read a row"))?.as_deref(),
+            at,
+        )
     }
 
     fn in_memory(&self, key: ShortKey) -> Option<Pack> {

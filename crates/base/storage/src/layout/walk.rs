@@ -11,8 +11,8 @@ use super::pack::{Pack, PackedRow};
 use super::place::{Layout, Shape, table_at};
 use super::reader::Reader;
 use crate::keys::{hex, successor};
+use crate::store::damage::Damage;
 use crate::store::engine::{HISTORY, PACKS, ROWS, family, range_options, row_range_options};
-use crate::store::read_budget::read_error;
 use crate::{Error, KeyRange, Order};
 
 pub(crate) type Visit<'v> = &'v mut dyn FnMut(&[u8], &[u8]) -> ControlFlow<()>;
@@ -33,6 +33,7 @@ impl From<Error> for Stop {
 struct Cursor<'a> {
     records: DBRawIterator<'a>,
     order: Order,
+    damage: &'a Damage,
 }
 
 impl Cursor<'_> {
@@ -48,7 +49,7 @@ impl Cursor<'_> {
     fn check(&self) -> Result<(), Error> {
         match self.records.valid() {
             true => Ok(()),
-            false => self.records.status().map_err(read_error("read a range")),
+            false => self.records.status().map_err(self.damage.read_error("read a range")),
         }
     }
 }
@@ -119,7 +120,7 @@ impl<'w> Walk<'w> {
             Order::Ascending => records.seek_to_first(),
             Order::Descending => records.seek_to_last(),
         }
-        let cursor = Cursor { records, order };
+        let cursor = Cursor { records, order, damage: self.reader.records.damage };
         cursor.check().map(|()| cursor)
     }
 

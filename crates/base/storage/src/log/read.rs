@@ -98,6 +98,7 @@ impl Store {
         row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
         let options = range_options(ReadOptions::default(), keys);
-        for_each(self.db().raw_iterator_cf_opt(family(self.db(), LOG)?, options), order, row)
+        let entries = self.db().raw_iterator_cf_opt(family(self.db(), LOG)?, options);
+        for_each(entries, order, self.read_error("read the log"), row)
     }
 }

@@ -3,6 +3,7 @@
 use std::{
     fs,
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use rocksdb::{Cache, DB, Options, ReadOptions, SstFileWriter};
@@ -15,6 +16,7 @@ use crate::{
     Error, GroupId, KeyRange, SlotMap, Store,
     keys::Meta,
     store::{
+        damage::Damage,
         directory::remove_dir,
         engine::{self, FAMILIES, META, STATE, family, range_options},
         open_databases::OpenDatabase,
@@ -31,6 +33,8 @@ pub struct Checkpoint {
     dir: PathBuf,
     cache: Cache,
     sync: bool,
+    /// The mark of the store, whose tables these are.
+    damage: Arc<Damage>,
     /// The last field, so that it is dropped last.
     _open: OpenDatabase,
 }
@@ -71,7 +75,7 @@ impl Checkpoint {
 
     fn meta(&self, group: GroupId, meta: Meta) -> Result<Option<Vec<u8>>, Error> {
         let found = self.db.get_cf(family(&self.db, META)?, meta.key(group));
-        found.map_err(Error::engine("read the state of a group"))
+        found.map_err(self.damage.read_error("read the state of a group"))
     }
 
     /// Writes the records of a column family in whole sections to files of limited size.
@@ -92,7 +96,7 @@ impl Checkpoint {
             files.push(export_file(&mut rows, &file_options, dir, name)?);
         }
         // An iterator with an error looks like one at its end.
-        rows.status().map_err(Error::engine("read a checkpoint"))
+        rows.status().map_err(self.damage.read_error("read a checkpoint"))
     }
 }
 
@@ -142,7 +146,7 @@ impl Store {
         // With a log size of 0, RocksDB flushes memory first, so that the tables contain
         // everything.
         made.and_then(|checkpoint| checkpoint.create_checkpoint_with_log_size(&dir, 0))
-            .map_err(Error::engine("make a checkpoint"))?;
+            .map_err(self.read_error("make a checkpoint"))?;
         let open = OpenDatabase::count();
         let cache = self.cache().clone();
         let mut options = Options::default();
@@ -155,7 +159,8 @@ impl Store {
             engine::families(&FAMILIES, &cache),
             false,
         )
-        .map_err(Error::engine("open a checkpoint"))?;
-        Ok(Checkpoint { db, dir, cache, sync: self.is_synced(), _open: open })
+        .map_err(self.read_error("open a checkpoint"))?;
+        let damage = Arc::clone(self.damage_mark());
+        Ok(Checkpoint { db, dir, cache, sync: self.is_synced(), damage, _open: open })
     }
 }

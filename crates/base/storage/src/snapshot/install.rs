@@ -157,7 +157,7 @@ impl Store {
     fn installs(&self) -> Result<Vec<(GroupId, InstallRow)>, Error> {
         let mut found = Vec::new();
         let rows = self.db().raw_iterator_cf(family(self.db(), META)?);
-        for_each(rows, Order::Ascending, |key, value| {
+        for_each(rows, Order::Ascending, self.read_error("read a range"), |key, value| {
             if let Ok((group, Meta::Installing)) = Meta::parse(key) {
                 found.push((group, value.to_vec()));
             }

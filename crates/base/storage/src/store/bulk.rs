@@ -82,6 +82,6 @@ impl Store {
         let checkpoint = rocksdb::checkpoint::Checkpoint::new(self.db());
         checkpoint
             .and_then(|copy| copy.create_checkpoint_with_log_size(data_dir.join("db"), 0))
-            .map_err(Error::engine("copy the store"))
+            .map_err(self.read_error("copy the store"))
     }
 }

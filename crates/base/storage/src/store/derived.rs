@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use rocksdb::{Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, WriteBatch};
 
+use super::damage::is_corruption;
 use super::engine::{database_options, table_options};
 use super::open_databases::OpenDatabase;
 use crate::{Error, FileScrub, ScrubStep};
@@ -57,7 +58,12 @@ impl DerivedStore {
 
     /// Does a step of a scrub. It blocks for up to one compaction.
     pub fn scrub(&self, scrub: &mut FileScrub) -> Result<ScrubStep, Error> {
-        scrub.step(&self.db, None)
+        scrub.step(&self.db, None).map_err(|error| match error {
+            Error::Engine { message, .. } if is_corruption(&message) => {
+                Error::Derived { path: self.path.clone(), is_damaged: true, message }
+            }
+            error => error,
+        })
     }
 
     /// Writes rows in this order, and deletes those without a value.

@@ -14,7 +14,6 @@ use rocksdb::{
     SliceTransform,
 };
 
-use super::read_budget::read_error;
 use crate::{Error, KeyRange};
 
 /// The rows of format 1. It is empty, except during their conversion.
@@ -186,6 +185,7 @@ pub(crate) fn row_range_options(range: &KeyRange, order: Order) -> ReadOptions {
 pub(crate) fn for_each(
     mut rows: DBRawIterator<'_>,
     order: Order,
+    failed: impl FnOnce(rocksdb::Error) -> Error,
     mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
 ) -> Result<(), Error> {
     match order {
@@ -202,7 +202,7 @@ pub(crate) fn for_each(
         }
     }
     // An iterator with an error looks like one at its end.
-    rows.status().map_err(read_error("read a range"))
+    rows.status().map_err(failed)
 }
 
 /// The handle of a column family.

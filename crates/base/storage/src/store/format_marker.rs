@@ -80,7 +80,7 @@ pub(crate) fn families(path: &Path, db_path: &Path) -> Result<Vec<&'static str>,
 /// The layout that the marker names. `None` for an empty store without one.
 pub(crate) fn check(store: &Store) -> Result<Option<Layout>, Error> {
     let found = store.db().get_cf(family(store.db(), META)?, FORMAT_MARKER_KEY);
-    let Some(bytes) = found.map_err(Error::engine("read the format marker"))? else {
+    let Some(bytes) = found.map_err(store.read_error("read the format marker"))? else {
         if store.is_read_only() || !is_empty(store)? {
             return Err(wrong(store.path(), "no format marker".to_owned()));
         }
@@ -109,7 +109,7 @@ fn is_empty(store: &Store) -> Result<bool, Error> {
     for name in store.families() {
         let mut rows = store.db().raw_iterator_cf(family(store.db(), name)?);
         rows.seek_to_first();
-        rows.status().map_err(Error::engine("read the store"))?;
+        rows.status().map_err(store.read_error("read the store"))?;
         if rows.valid() {
             return Ok(false);
         }

@@ -5,6 +5,7 @@
 //!   share one write-ahead log.
 //! - The first failed write stops the store: later writes return [`Error::Stopped`]. After a failed
 //!   fsync it is unknown what is on disk, and a successful retry proves nothing. Reads still work.
+//! - The first wrong checksum marks the store as damaged ([`Store::damage`]).
 //!
 //! ```text
 //! data directory
@@ -16,6 +17,7 @@
 
 mod batch;
 mod bulk;
+pub(crate) mod damage;
 pub(crate) mod derived;
 pub(crate) mod directory;
 mod disk_space;
@@ -25,6 +27,7 @@ pub(crate) mod format_marker;
 pub(crate) mod held_view;
 mod hosting;
 pub(crate) mod open_databases;
+mod opening;
 mod options;
 mod read;
 pub(crate) mod read_budget;
@@ -36,12 +39,12 @@ mod shrink;
 mod statistics;
 mod torn_manifest;
 mod upgrade;
+mod verification;
 mod view;
 mod wal_sync_marker;
 mod writes;
 
 use std::{
-    fs,
     path::{Path, PathBuf},
     sync::{
         Arc, OnceLock,
@@ -63,17 +66,18 @@ pub use read::{Read, RowBytes};
 pub use read_budget::ReadBudget;
 pub use replacement::InstallStep;
 pub use statistics::StoreStatistics;
+pub use verification::Verification;
 pub use view::View;
 
 use self::{
-    directory::fsync,
+    damage::Damage,
     disk_space::DiskSpaceGuard,
     engine::{FAMILIES, LOG, META, family},
     footprint::Changes,
     open_databases::OpenDatabase,
+    opening::recover_db,
     replacement::Replacements,
     row_cache::RowCache,
-    torn_manifest::TornManifest,
     wal_sync_marker::WalSyncMarker,
     writes::Writes,
 };
@@ -114,6 +118,9 @@ struct Inner {
     /// `None` if the store is read-only.
     sync_marker: Option<WalSyncMarker>,
     stopped: OnceLock<String>,
+    damage: Arc<Damage>,
+    /// Whether RocksDB begins compactions by itself.
+    compacts: AtomicBool,
     fail_writes: AtomicBool,
     syncs: AtomicU64,
     sync_micros: AtomicU64,
@@ -146,7 +153,9 @@ impl Store {
         database.set_max_open_files(i32::try_from(options.open_files_max).unwrap_or(i32::MAX));
         database.enable_statistics();
         database.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
-        let db = recover_db(options, &database, &cache)?;
+        let damage = Arc::new(Damage::open(path, options.read_only));
+        let compacts = options.compacts && damage.cause().is_none();
+        let db = recover_db(options, &database, &cache, compacts)?;
         let sync_marker = match options.read_only {
             true => None,
             false => Some(WalSyncMarker::open(path)?),
@@ -171,6 +180,8 @@ impl Store {
             disk_space,
             sync_marker,
             stopped: OnceLock::new(),
+            damage,
+            compacts: AtomicBool::new(compacts),
             fail_writes: AtomicBool::new(false),
             syncs: AtomicU64::new(0),
             sync_micros: AtomicU64::new(0),
@@ -253,7 +264,7 @@ impl Store {
 
     pub(crate) fn node_bytes(&self) -> Result<Option<Vec<u8>>, Error> {
         let found = self.db().get_cf(family(self.db(), META)?, NODE_KEY);
-        found.map_err(Error::engine("read the node of the data directory"))
+        found.map_err(self.read_error("read the node of the data directory"))
     }
 
     pub(crate) fn remote_rows(&self) -> Option<&dyn remote::RemoteRows> {
@@ -351,8 +362,17 @@ impl Store {
     }
 
     pub(crate) fn records(&self) -> Records<'_> {
-        let Inner { db, layout, changes, row_cache, .. } = &*self.inner;
-        Records { db, layout: *layout, changes, cache: row_cache }
+        let Inner { db, layout, changes, row_cache, damage, .. } = &*self.inner;
+        Records { db, layout: *layout, changes, cache: row_cache, damage }
+    }
+
+    pub(crate) fn damage_mark(&self) -> &Arc<Damage> {
+        &self.inner.damage
+    }
+
+    /// Wraps an error of RocksDB during a read, and marks the store if it reports damage.
+    pub(crate) fn read_error(&self, action: &'static str) -> impl Fn(rocksdb::Error) -> Error {
+        self.inner.damage.read_error(action)
     }
 
     pub(crate) fn layout(&self) -> Layout {
@@ -383,7 +403,7 @@ impl Store {
 
     pub(crate) fn meta(&self, group: GroupId, meta: Meta) -> Result<Option<Vec<u8>>, Error> {
         let found = self.db().get_cf(family(self.db(), META)?, meta.key(group));
-        found.map_err(Error::engine("read the state of a group"))
+        found.map_err(self.read_error("read the state of a group"))
     }
 
     /// Writes a batch. All writes to the store pass through here.
@@ -436,9 +456,11 @@ impl Store {
 
     /// Stops accepting writes after a failure.
     pub(crate) fn stop(&self, action: &'static str, message: String) -> Error {
+        // A write returns the error of a compaction that has met damage.
+        let error = self.inner.damage.note(Error::Engine { action, message });
         // Only the first failure is kept.
-        let _ = self.inner.stopped.set(format!("cannot {action}: {message}"));
-        Error::Engine { action, message }
+        let _ = self.inner.stopped.set(error.to_string());
+        error
     }
 
     pub(crate) fn writable(&self) -> Result<(), Error> {
@@ -450,37 +472,4 @@ impl Store {
             None => Ok(()),
         }
     }
-}
-
-/// Opens the database, also after a power failure has torn its manifest.
-fn recover_db(options: &StoreOptions, database: &Options, cache: &Cache) -> Result<DB, Error> {
-    let open = || open_db(options, database, cache);
-    open().or_else(|error| match TornManifest::behind(&error, &options.path.join("db")) {
-        Some(torn) if options.read_only => Err(torn.into_error()),
-        Some(torn) => torn.recover(open),
-        None => Err(error),
-    })
-}
-
-fn open_db(options: &StoreOptions, database: &Options, cache: &Cache) -> Result<DB, Error> {
-    let (path, db_path) = (&options.path, options.path.join("db"));
-    let is_new = format_marker::is_new(path, &db_path)?;
-    let names = if is_new { FAMILIES.to_vec() } else { format_marker::families(path, &db_path)? };
-    let families = engine::families(&names, cache);
-    let opened = if options.read_only {
-        if is_new {
-            return Err(Error::NoStore { path: path.clone() });
-        }
-        DB::open_cf_descriptors_read_only(database, &db_path, families, false)
-    } else {
-        if is_new {
-            fs::create_dir_all(&db_path).map_err(Error::io("create", &db_path))?;
-        }
-        if is_new && options.sync {
-            // RocksDB syncs its own directory. The directories above it are new too.
-            db_path.ancestors().skip(1).take(2).filter(|dir| dir.exists()).try_for_each(fsync)?;
-        }
-        DB::open_cf_descriptors(database, &db_path, families)
-    };
-    opened.map_err(|error| engine::open_error(path, error))
 }

@@ -19,6 +19,8 @@ pub struct StoreOptions {
     pub sync: bool,
     /// Whether the store is opened read-only, which is possible while another process has it open.
     pub read_only: bool,
+    /// Whether compactions begin at once, and not only with [`crate::Store::set_compactions`].
+    pub compacts: bool,
     /// The function that finds the free disk space.
     pub disk_space_probe: DiskSpaceProbe,
 }
@@ -36,6 +38,7 @@ impl StoreOptions {
             open_files_max: Self::OPEN_FILES_MAX,
             sync: true,
             read_only: false,
+            compacts: true,
             disk_space_probe: DiskSpaceProbe::default(),
         }
     }

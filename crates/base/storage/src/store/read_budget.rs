@@ -74,7 +74,7 @@ impl Meter {
 }
 
 /// Wraps an error of RocksDB during a read. A row that is not in memory has an error of its own.
-pub(crate) fn read_error(action: &'static str) -> impl Fn(rocksdb::Error) -> Error {
+pub(super) fn read_error(action: &'static str) -> impl Fn(rocksdb::Error) -> Error {
     move |error| match error.kind() {
         ErrorKind::Incomplete => Error::NotInMemory,
         _ => Error::engine(action)(error),

@@ -129,11 +129,16 @@ impl Store {
     /// Does a step of a scrub. It blocks for up to one compaction.
     pub fn scrub(&self, scrub: &mut FileScrub) -> Result<ScrubStep, Error> {
         self.writable()?;
+        // No compaction gets past a damaged block, so the old tables would stay.
+        if self.damage().is_some() {
+            return Ok(ScrubStep::Waits("the replacement of this damaged node".to_owned()));
+        }
         self.check_disk_space()?;
         if let Stage::Views(sequence) = scrub.stage {
             self.inner.scrub_began.fetch_max(sequence, Ordering::Relaxed);
         }
-        scrub.step(self.db(), Some(&self.path().join("checkpoints")))
+        let step = scrub.step(self.db(), Some(&self.path().join("checkpoints")));
+        step.map_err(|error| self.inner.damage.note(error))
     }
 
     /// Whether a scrub waits for the end of a view with this sequence number.

@@ -23,7 +23,10 @@ impl Store {
         self.inner.shrunk_at.store(self.logged_bytes(), Ordering::Relaxed);
         // It is no write in progress: its duration says nothing about the health of the disk.
         self.flush_families()?;
-        self.db().compact_range_cf(family(self.db(), LOG)?, None::<&[u8]>, None::<&[u8]>);
+        // See `Store::set_compactions`.
+        if self.damage().is_none() {
+            self.db().compact_range_cf(family(self.db(), LOG)?, None::<&[u8]>, None::<&[u8]>);
+        }
         Ok(())
     }
 

@@ -27,6 +27,8 @@ impl Store {
             Some(Layout::Flat) => {
                 self.check_space_to_convert()?;
                 tracing::info!("converting the store to format {FORMAT}");
+                // It writes the whole store again.
+                self.set_compactions(true)?;
                 self.add_families()?;
                 let rows = self.convert(&all)?;
                 format_marker::write(self)?;

@@ -319,7 +319,7 @@ impl<'a> View<'a> {
         let key = Meta::from(fact).key(group);
         let (db, options) = (self.store.db(), self.rows.in_snapshot(ReadOptions::default()));
         let found = db.get_cf_opt(family(db, META)?, key, &options);
-        found.map_err(Error::engine("read the state of a group"))
+        found.map_err(self.store.read_error("read the state of a group"))
     }
 }
 

@@ -38,6 +38,10 @@ impl<R: Runtime> Group<R> {
         loop {
             R::sleep(heartbeat).await;
             Box::pin(self.yield_to_better_leader()).await;
+            if self.is_damaged() {
+                Box::pin(self.set_election_timer()).await;
+                Box::pin(self.yield_to_intact_voter()).await;
+            }
             let Some(leader) = self.disconnected_leader() else { continue };
             let Some(heard) = self.last_heard(leader).await else { continue };
             if handled.replace(heard) != Some(heard) {

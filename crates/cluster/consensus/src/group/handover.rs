@@ -3,7 +3,7 @@
 //! - A leader hands over to a voter with fewer broken links, and a node refuses a leadership while
 //!   such a voter exists. Each step lowers that number, so no leadership moves back.
 //! - A node that is down is silent for all, and so moves nothing.
-//! - A drained voter comes last, but is not left out: without it, writes would fail.
+//! - A drained or damaged voter comes last, but is not left out: without it, writes would fail.
 
 use acquaint_transport::NodeId;
 

@@ -1,6 +1,7 @@
 //! [`Group`]: a handle to one replicated group on this node.
 
 pub(crate) mod comparison;
+mod damage;
 mod departure;
 pub(crate) mod failover;
 mod handover;
@@ -346,6 +347,9 @@ impl<R: Runtime> Group<R> {
     pub(crate) fn leadership_refusal(&self) -> Option<String> {
         if self.is_disk_stalled() {
             return Some("its disk does not complete writes".to_string());
+        }
+        if self.is_damaged() {
+            return Some(damage::DAMAGED.to_string());
         }
         self.inner.leadership_refusal.lock().clone()
     }

@@ -67,7 +67,7 @@ pub(crate) async fn run<R: Runtime>(group: Group<R>, mut stopped: WatchReceiverO
         }
         group.set_closed(false);
         if group.dropped().is_some() {
-            group.raft().runtime_config().elect(group.may_campaign());
+            Box::pin(group.set_election_timer()).await;
         }
     }
 }

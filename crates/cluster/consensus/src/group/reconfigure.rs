@@ -7,8 +7,8 @@
 //!
 //! - A change is rejected if the group would lose its majority, or would be without a leader for
 //!   longer than a transfer takes. Nothing is changed then.
-//! - A node that is draining, about to stop or at the end of a cut link refuses to become a leader.
-//!   It is asked before each transfer.
+//! - A node that is draining, damaged, about to stop or at the end of a cut link refuses to become
+//!   a leader. It is asked before each transfer.
 //! - A transfer that does not end in time leads to an election.
 
 use std::collections::BTreeSet;
@@ -210,7 +210,10 @@ impl<R: Runtime> Group<R> {
     /// Transfers the leadership to another voter, and returns the error that redirects the caller
     /// to it.
     async fn transfer_away(&self, members: &Members) -> Result<Error, Error> {
-        let to = transfer_target(&self.status_as_leader()?, members, &BTreeSet::new());
+        let (status, unwilling) = (self.status_as_leader()?, self.links().connectivity().unwilling);
+        // The refusal of a voter may have ended since its last report.
+        let to = transfer_target(&status, members, &unwilling)
+            .or_else(|| transfer_target(&status, members, &BTreeSet::new()));
         let to =
             to.ok_or_else(|| self.rejected("no other voter can lead the group".to_string()))?;
         self.transfer_leadership(to).await?;

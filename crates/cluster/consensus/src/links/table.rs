@@ -23,7 +23,7 @@ pub(crate) enum Link {
 pub(crate) struct LinkReport {
     /// The links of the node. One whose state is not known yet is absent.
     pub(crate) links: BTreeMap<NodeId, Link>,
-    /// Whether the node is drained or about to stop.
+    /// Whether the node is drained, damaged or about to stop.
     pub(crate) refuses_to_lead: bool,
 }
 
@@ -36,6 +36,8 @@ pub struct Connectivity {
     pub cuts: BTreeSet<(NodeId, NodeId)>,
     /// The ends of the links that are cut, or were so lately.
     pub unsteady: BTreeSet<NodeId>,
+    /// The peers that refuse to lead, as they have last reported.
+    pub unwilling: BTreeSet<NodeId>,
 }
 
 /// The durations after which a state counts, in rounds.
@@ -133,10 +135,13 @@ impl Table {
 
     pub(super) fn connectivity(&self) -> Connectivity {
         let links = self.links().into_iter();
+        let refuses = |peer: &Peer| peer.report.as_ref().is_some_and(|one| one.refuses_to_lead);
+        let unwilling = self.peers.iter().filter(|(_, peer)| refuses(peer));
         Connectivity {
             answers: links.map(|(node, link)| (node, link != Link::Silent)).collect(),
             cuts: self.settled_cuts().collect(),
             unsteady: self.unsteady.keys().copied().collect(),
+            unwilling: unwilling.map(|(node, _)| *node).collect(),
         }
     }
 

@@ -39,6 +39,8 @@ pub struct Metrics {
     pub disk_free_bytes: IntGauge,
     /// Duration of a write that the disk does not complete.
     pub disk_stall_seconds: Gauge,
+    /// 1 if the store is marked as damaged, else 0.
+    pub store_damaged: IntGauge,
     /// Log entries after the position that a reader of the local feed has stored.
     pub feed_lag_entries: IntGaugeVec,
     /// 1 while a worker waits after an error or after work without progress, else 0.
@@ -121,6 +123,13 @@ impl Metrics {
                 Gauge::new(
                     "acquaint_disk_stall_seconds",
                     "Duration of a write that the disk does not complete, above disk_stall_s_max; else 0. The node leads no group meanwhile.",
+                )?,
+            )?,
+            store_damaged: registered(
+                &registry,
+                IntGauge::new(
+                    "acquaint_store_damaged",
+                    "1 if the files of the store are damaged, so that the node must be replaced; else 0.",
                 )?,
             )?,
             feed_lag_entries: registered(

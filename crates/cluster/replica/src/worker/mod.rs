@@ -10,6 +10,7 @@
 //!   after an error, reports its status and stops it.
 //! - A worker derives its work from stored rows. Hints only wake it earlier, so a lost or repeated
 //!   hint does no harm.
+//! - Work that has met damaged data is repeated only once a minute.
 //! - A stop drops the work in progress at its next await, so every piece of work can be repeated.
 //! - Workers wait on the timers of their runtime only, so that a simulation can drive them.
 

@@ -19,6 +19,8 @@ use crate::metrics::Metrics;
 
 /// The longest pause between two attempts.
 const BACKOFF_MAX: Duration = Duration::from_secs(1);
+/// The pause after work has met damaged data. Only a change that makes the row needless helps.
+const DAMAGE_PAUSE: Duration = Duration::from_secs(60);
 
 /// A running worker. It stops on request, or when this is dropped.
 pub struct RunningWorker<R: Runtime> {
@@ -125,6 +127,7 @@ async fn repeat<R: Runtime, W: Worker>(mut worker: W, status: &Status) {
             Ok(Progress::Standby) => Some(WorkerState::Standby),
             Ok(Progress::Finished) => return,
             unsuccessful => {
+                let is_damage = unsuccessful.as_ref().is_err_and(Error::is_damage);
                 if let Err(error) = unsuccessful {
                     status.failed(&error);
                     if !is_logged {
@@ -133,7 +136,7 @@ async fn repeat<R: Runtime, W: Worker>(mut worker: W, status: &Status) {
                     is_logged = true;
                 }
                 status.enter(WorkerState::Retrying);
-                R::sleep(backoff).await;
+                R::sleep(if is_damage { DAMAGE_PAUSE } else { backoff }).await;
                 backoff = (backoff * 2).min(BACKOFF_MAX);
                 continue;
             }
@@ -211,6 +214,33 @@ mod tests {
 
         tokio::time::timeout(Duration::from_secs(5), worker.stop()).await.unwrap();
         assert_eq!(worker.status().state, WorkerState::Stopped);
+    }
+
+    /// Meets damaged data at each attempt.
+    struct Damaged;
+
+    impl Worker for Damaged {
+        fn name(&self) -> String {
+            "damaged".to_owned()
+        }
+
+        async fn work(&mut self) -> Result<Progress, Error> {
+            let (path, message) = ("data".into(), "wrong checksum".to_owned());
+            let error = acquaint_storage::Error::Corrupt { path, message };
+            Err(acquaint_feed::Error::Storage(error).into())
+        }
+
+        async fn wait(&mut self) {}
+    }
+
+    #[tokio::test]
+    async fn a_worker_does_not_spin_on_damaged_data() {
+        let worker = RunningWorker::<TokioRuntime>::start(Damaged, &Metrics::new().unwrap());
+        reaches(&worker, WorkerState::Retrying).await;
+        tokio::time::sleep(Damaged::BACKOFF_MIN * 10).await;
+        let status = worker.status();
+        assert_eq!(status.errors, 1);
+        assert!(status.last_error.unwrap().message.contains("replace a member"));
     }
 
     #[tokio::test]

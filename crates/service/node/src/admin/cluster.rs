@@ -44,6 +44,10 @@ impl Node {
                 format!("node {node} does not answer this node: it is down or cut off")
             }),
         );
+        let damaged = self.local.group(GroupId::Registry)?.damaged_peers().await;
+        problems.extend(damaged.into_iter().map(|node| {
+            format!("the data of node {node} is damaged: replace it; its `/health/ready` says how")
+        }));
         problems.extend(proposals::waiting_upgrade(self.local.store())?);
         if cluster.read_replica && survey.votes(self.local.id()) > 0 {
             problems.push("this read replica still votes: plan and apply a layout".to_owned());
@@ -218,14 +222,17 @@ impl Node {
 
     /// Transfers the leaderships that this node has now, and to no draining node.
     pub(crate) async fn transfer_leaderships(&self, draining: &BTreeSet<NodeId>) {
-        let cuts = self.local.replica().consensus().connectivity().cuts;
-        let ends: BTreeSet<NodeId> = cuts.into_iter().flat_map(<[NodeId; 2]>::from).collect();
+        let links = self.local.replica().consensus().connectivity();
+        let ends: BTreeSet<NodeId> = links.cuts.into_iter().flat_map(<[NodeId; 2]>::from).collect();
         for group in self.local.groups().filter(|group| group.is_leader()) {
             let target = |unfit| transfer_target(&group.status(), &group.members(), unfit);
             let unfit = draining | &ends;
+            // A node that has refused lately comes last: its refusal may have ended since.
+            let unlikely = &unfit | &links.unwilling;
+            let best = target(&unlikely).or_else(|| target(&unfit));
             // The end of a cut link leads no better, unless this node is one too.
             let is_end = ends.contains(&self.local.id());
-            if let Some(to) = target(&unfit).or_else(|| target(draining).filter(|_| is_end)) {
+            if let Some(to) = best.or_else(|| target(draining).filter(|_| is_end)) {
                 let handed = group.change(Change::TransferLeader { to }).await;
                 if let Err(error) = handed {
                     tracing::warn!(group = %group.id(), to = to.0, %error, "cannot transfer the leadership");

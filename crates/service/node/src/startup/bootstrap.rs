@@ -185,7 +185,8 @@ pub(super) fn first(config: &Config) -> NodeRow {
 /// Opens the configured store.
 pub(super) fn open_store(config: &Config) -> Result<Store, Error> {
     acquaint_backup::check_start(config)?;
-    Ok(Store::open(&store_options(config))?)
+    // The verifier begins the compactions.
+    Ok(Store::open(&StoreOptions { compacts: false, ..store_options(config) })?)
 }
 
 pub(super) fn store_options(config: &Config) -> StoreOptions {

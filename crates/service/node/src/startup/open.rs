@@ -17,8 +17,8 @@ use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
 use acquaint_replica::{ClockWatcher, FeedTrimmer, Refolder, Replica};
 use acquaint_segments::{MeasureGauges, SegmentEvaluator};
-use acquaint_storage::GroupId;
 use acquaint_storage::row::NodeRow;
+use acquaint_storage::{Error as StorageError, GroupId, Store};
 use acquaint_transport::{ClusterId, NodeId, TcpOptions, TcpTransport};
 use acquaint_usage::SourceWriter;
 use acquaint_webhooks::WebhookSender;
@@ -34,6 +34,7 @@ use crate::worker::issuer_keys::IssuerKeys;
 use crate::worker::membership::{MembershipReconciler, allow_commands, announce};
 use crate::worker::startup::Startup;
 use crate::worker::story_rules::{StoryRulesWriter, configure_stories, index_stories};
+use crate::worker::verifier::Verifier;
 use crate::{Node, StartupError};
 
 /// Applied entries that a single node keeps in the log of a group. No follower needs them. They
@@ -60,6 +61,18 @@ impl Node {
 
     async fn open_unboxed(config: Config) -> Result<Arc<Self>, Error> {
         let store = open_converted(&config).await?;
+        let opened = Self::open_on(store.clone(), config).await;
+        match (opened, store.damage()) {
+            // A group that has met the damage reports only that it has ended.
+            (Err(error @ Error::Consensus(_)), Some(cause)) => {
+                let (path, message) = (store.path().to_owned(), format!("{cause}; {error}"));
+                Err(StorageError::Corrupt { path, message }.into())
+            }
+            (opened, _) => opened,
+        }
+    }
+
+    async fn open_on(store: Store, config: Config) -> Result<Arc<Self>, Error> {
         let row = node_row(&store, &config)?;
         let slot_map = slot_map(&store, &row)?;
         let transport = bind(&config, &row).await?;
@@ -89,6 +102,10 @@ impl Node {
 
     async fn start(node: &Arc<Self>) -> Result<(), Error> {
         node.start_worker(ClockWatcher::new(&node.local)?);
+        if let Some(problem) = node.damage() {
+            tracing::error!("{problem}");
+        }
+        node.start_worker(Verifier::new(&node.local));
         if node.is_only_voter() {
             node.provision().await?;
         } else {
@@ -130,7 +147,7 @@ impl Node {
     }
 
     /// Whether this node is the only voter of every group.
-    pub(super) fn is_only_voter(&self) -> bool {
+    pub(crate) fn is_only_voter(&self) -> bool {
         let me = BTreeSet::from([self.local.id()]);
         self.local.groups().all(|group| group.members().voters == me)
     }

@@ -178,7 +178,9 @@ fn known_by_all(members: &BTreeMap<NodeId, MemberRow>) -> Option<u16> {
 
 /// Moves one leadership, if some node leads two more than another one could.
 async fn balance(node: &Node, draining: &BTreeSet<NodeId>) -> Result<(), Error> {
-    let unfit = draining | &node.local.replica().consensus().connectivity().unsteady;
+    let links = node.local.replica().consensus().connectivity();
+    // A damaged node leads nothing, so every round would choose it, and be refused.
+    let unfit = &(draining | &links.unsteady) | &links.unwilling;
     let Some((group, to)) = next_transfer(&node.own_survey()?, &unfit) else {
         return Ok(());
     };

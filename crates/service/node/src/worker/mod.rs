@@ -6,3 +6,4 @@ pub(crate) mod issuer_keys;
 pub(crate) mod membership;
 pub(crate) mod startup;
 pub(crate) mod story_rules;
+pub(crate) mod verifier;

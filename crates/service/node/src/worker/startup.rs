@@ -58,7 +58,9 @@ impl Worker for Startup {
     async fn work(&mut self) -> Result<Progress, Error> {
         if let Some(node) = self.node.upgrade() {
             node.provision_without(&self.lost_groups(&node)).await?;
-            tracing::info!(node = node.local.row().node, "the node is ready");
+            if node.damage().is_none() {
+                tracing::info!(node = node.local.row().node, "the node is ready");
+            }
         }
         Ok(Progress::Finished)
     }

@@ -61,16 +61,7 @@ impl Cluster {
 
     /// Starts a node again with a program that knows the commands up to this version.
     pub(super) async fn restart(&mut self, index: usize, commands: u16) {
-        let stopped = self.nodes.remove(index);
-        stopped.shutdown().await;
-        let begun = Instant::now();
-        let local = Arc::clone(&stopped.local);
-        drop(stopped);
-        while Arc::strong_count(&local) > 1 {
-            assert!(begun.elapsed() < PATIENCE, "the node is still in use");
-            tokio::time::sleep(PAUSE).await;
-        }
-        drop(local);
+        stop(self.nodes.remove(index)).await;
         let config = &mut self.configs[index];
         config.cluster.commands = Some(commands);
         let node = Node::open(config.clone()).await.unwrap();
@@ -82,6 +73,18 @@ impl Cluster {
         for node in &self.nodes {
             node.shutdown().await;
         }
+    }
+}
+
+/// Stops a node, and waits until it has released its data directory.
+pub(super) async fn stop(node: Arc<Node>) {
+    node.shutdown().await;
+    let begun = Instant::now();
+    let local = Arc::clone(&node.local);
+    drop(node);
+    while Arc::strong_count(&local) > 1 {
+        assert!(begun.elapsed() < PATIENCE, "the node is still in use");
+        tokio::time::sleep(PAUSE).await;
     }
 }
 

@@ -13,6 +13,7 @@ mod changes;
 mod cluster;
 mod convergence;
 mod conversation;
+mod damage;
 mod doctor;
 mod epochs;
 mod every_node;

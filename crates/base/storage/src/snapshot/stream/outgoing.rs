@@ -5,7 +5,7 @@
 
 use rocksdb::{ReadOptions, Snapshot};
 
-use super::page::{PAGE_BYTES_MAX, Record, StreamPage, failed, parts};
+use super::page::{ACTION, PAGE_BYTES_MAX, Record, StreamPage, failed, parts};
 use crate::keys::Meta;
 use crate::store::engine::{META, family, range_options};
 use crate::{Error, GroupId, KeyRange, Manifest, SlotMap, Store};
@@ -38,8 +38,8 @@ impl OutgoingStream {
         slot_map.ranges(group).iter().try_for_each(|range| replaced.check_range(range))?;
         let meta = family(store.db(), META)?;
         let read = |fact: Meta| view.borrow_dependent().get_cf(meta, fact.key(group));
-        let applied = read(Meta::Applied).map_err(failed)?;
-        let membership = read(Meta::Membership).map_err(failed)?;
+        let applied = read(Meta::Applied).map_err(store.read_error(ACTION))?;
+        let membership = read(Meta::Membership).map_err(store.read_error(ACTION))?;
         let manifest = Manifest { group, slot_map, applied, membership, files: Vec::new() };
         Ok(Self { view, parts: parts(&manifest), manifest, part: 0, pending: Vec::new(), pages: 0 })
     }
@@ -82,7 +82,7 @@ impl OutgoingStream {
                 records.next();
             }
             // An iterator with an error looks like one at its end.
-            records.status().map_err(failed)?;
+            records.status().map_err(self.view.borrow_owner().read_error(ACTION))?;
             match records.key() {
                 Some(unread) => range.from = unread.to_vec(),
                 None => self.part += 1,

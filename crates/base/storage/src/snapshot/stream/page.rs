@@ -78,6 +78,9 @@ pub(super) fn parts(manifest: &Manifest) -> Vec<(&'static str, KeyRange)> {
     ranges.flat_map(|range| STATE.map(|name| (name, range.clone()))).collect()
 }
 
+/// The action in the errors of a stream.
+pub(super) const ACTION: &str = "stream a snapshot";
+
 pub(super) fn failed(reason: impl ToString) -> Error {
-    Error::Engine { action: "stream a snapshot", message: reason.to_string() }
+    Error::Engine { action: ACTION, message: reason.to_string() }
 }

@@ -32,6 +32,7 @@ const TASKS: &[(&str, &str)] = &[
     ("source-counts", "Count the messages of sources"),
     ("startup", "Apply the settings at the start"),
     ("story-rules", "Apply changed rules for profiles"),
+    ("verifier", "Check the files for damage"),
     ("webhook-sender", "Send webhooks"),
 ];
 
