@@ -4,6 +4,7 @@
 # without the permission to install, it lists the missing tools and exits with 1.
 #
 #   sh deploy/install-tools.sh build    compiler, make, libclang (RocksDB's bindings), curl
+#   sh deploy/install-tools.sh test     jq, with which a test compares the mappings
 #   sh deploy/install-tools.sh sdk      python3 with venv, node 20 or later, npm
 #   sh deploy/install-tools.sh openapi  the same, and Chromium
 #   sh deploy/install-tools.sh pictures pngquant and the font for the pictures of the console
@@ -76,6 +77,9 @@ build)
     have curl || want curl
     have_libclang || want libclang-dev
     ;;
+test)
+    have jq || want jq
+    ;;
 sdk)
     have python3 && python3 -c 'import venv, ensurepip' >/dev/null 2>&1 || want "python3 python3-venv"
     have npm || want npm
@@ -125,7 +129,7 @@ bench)
     have etcd || want etcd-server
     ;;
 *)
-    echo "install-tools: unknown purpose '$purpose' (build, sdk, openapi, pictures, observe, deploy, image, faults, bench)" >&2
+    echo "install-tools: unknown purpose '$purpose' (build, test, sdk, openapi, pictures, observe, deploy, image, faults, bench)" >&2
     exit 2
     ;;
 esac

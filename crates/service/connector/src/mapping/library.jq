@@ -85,13 +85,23 @@ def INDEX(key): INDEX(.[]; key);
 def getpath($path): reduce $path[] as $key (.; .[$key]);
 def paths(test): path(iterables[] | recurse | select(test));
 def paths: paths(true);
-def delpaths($paths): reduce ($paths | unique | reverse[]) as $path (.; _delete($path));
+# An index from the end would mean another item after the first deletion.
+def _absolute($path):
+  if all($path[]; type != "number" or . >= 0) then $path
+  else
+    ( $path[0] as $key
+      | if type == "array" and $key < 0 then $key + length | select(. >= 0) else $key end
+    ) as $key
+    | [$key] + (.[$key] | _absolute($path[1:]))
+  end;
+def delpaths($paths):
+  reduce ([_absolute($paths[])] | unique | reverse[]) as $path (.; _delete($path));
 def del(f): delpaths([path(f)]);
 def _assign(places; $value): reduce path(places) as $path (.; setpath($path; $value));
 def _update(places; f):
   reduce path(places) as $path ([., []];
     . as [$whole, $emptied]
-    | first($whole | [setpath($path; first(getpath($path) | f)), $emptied])
+    | first($whole | (getpath($path) | f) as $new | [setpath($path; $new), $emptied])
       // [$whole, $emptied + [$path]])
   | . as [$whole, $emptied]
   | $whole

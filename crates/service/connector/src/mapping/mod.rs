@@ -8,6 +8,8 @@
 //! memory. So only its parser is used, and every operation here pays for its work.
 
 mod budget;
+#[cfg(test)]
+mod comparison;
 mod compiler;
 mod functions;
 mod json;
