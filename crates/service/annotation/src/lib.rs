@@ -27,9 +27,9 @@ mod task;
 mod words;
 mod worker;
 
-pub use acquaint_access::without_contacts;
 pub use annotations::Annotations;
 pub use endpoint::{Blame, Endpoint, Failure, Reply};
 pub use pace::Pace;
 pub use question::{EMOTIONS, NO_EMOTION, NO_TOPIC};
+pub use words::without_contacts;
 pub use worker::Annotator;

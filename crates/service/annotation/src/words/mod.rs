@@ -1,5 +1,7 @@
 //! The words of an interaction in the form in which they may leave the cluster.
 
+mod secrets;
+
 use acquaint_access::Disclosure;
 use acquaint_error::Error;
 use acquaint_profile::Interaction;
@@ -10,9 +12,11 @@ use acquaint_storage::row::InteractionRow;
 use acquaint_storage::{Key, Read};
 use acquaint_story::own_words;
 
+pub use secrets::without_contacts;
+
 /// The words of an interaction.
 pub(crate) enum Words {
-    /// They may be sent, and have no identifiers.
+    /// They may be sent, and have no identifiers and no secrets.
     Masked(Original, String),
     /// The purpose or its consent forbids a request.
     Withheld,
@@ -74,6 +78,7 @@ impl Words {
         let sent = Reading::of(&interaction, aliases);
         let shown = disclosed.redacted(&interaction);
         let text = shown.and_then(|shown| own_words(&sent, &Reading::of(&shown, aliases)));
-        Ok(text.map_or(Self::Withheld, |text| Self::Masked(original, text)))
+        Ok(text
+            .map_or(Self::Withheld, |text| Self::Masked(original, secrets::without_secrets(&text))))
     }
 }
