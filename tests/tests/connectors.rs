@@ -185,6 +185,52 @@ async fn a_raw_mail_is_a_conversation() {
     assert!(conversations.contains("Where is it?"), "{conversations}");
 }
 
+#[tokio::test]
+async fn a_deletion_or_a_late_step_brings_no_erased_person_back() {
+    let workspace = r#"connector = [
+      { name = "store", preset = "shopify", secret = "url-secret", protocol.signature = "token" },
+      { name = "pay", preset = "stripe", secret = "url-secret", protocol.signature = "token" },
+      { name = "news", preset = "mailchimp", secret = "url-secret" },
+    ]"#;
+    let server = Server::start(&ServerOptions { workspace, ..Default::default() }).await;
+    let store = async |topic: &str, body: &Value| {
+        let url = server.url("/v1/connectors/tests/store?token=url-secret");
+        let request = server.http().post(url).header("x-shopify-topic", topic).json(body);
+        assert_eq!(request.send().await.unwrap().status(), 200, "{topic}");
+    };
+    let (email, key) = ("ada@example.com", "email:ada@example.com");
+    let mut order = json!({"id": 1, "name": "#1001", "created_at": "2025-03-01T09:00:00Z",
+        "total_price": "80.00", "currency": "EUR", "customer": {"id": 7, "email": email}});
+    let redaction = json!({"customer": {"id": 7, "email": email}});
+    store("orders/updated", &order).await;
+    store("customers/redact", &redaction).await;
+    assert!(page(&server, &format!("/v1/profiles/{key}/matters")).await.contains("Erase this"));
+    run_command(&server, &["erase", key, "--yes", "--wait"]).unwrap();
+
+    let later = jiff::Timestamp::now() + jiff::SignedDuration::from_secs(1);
+    let parcel = json!({"id": 8, "name": "#1001.1", "email": email, "status": "success",
+        "shipment_status": "delivered", "created_at": later.to_string(),
+        "updated_at": later.to_string()});
+    order["fulfillments"] = json!([parcel]);
+    order["customer"]["updated_at"] = later.to_string().into();
+    store("orders/updated", &order).await;
+    store("fulfillments/update", &parcel).await;
+    store("customers/update", &order["customer"]).await;
+    store("customers/redact", &json!({"customer": {"email": email}})).await;
+    let ended = json!({"id": "evt_1", "type": "customer.subscription.deleted",
+        "created": later.as_second(), "data": {"object": {"customer_email": email}}});
+    assert_eq!(post(&server, "pay", "url-secret", ended.to_string()).await.0, 200);
+    let deleted = format!("type=unsubscribe&data[action]=delete&data[email]={email}");
+    assert_eq!(post(&server, "news", "url-secret", deleted).await.0, 200);
+    let profile = format!("/v1/profiles/{key}");
+    assert_eq!(server.get(&profile).await.0, 404);
+
+    order["created_at"] = later.to_string().into();
+    order["id"] = 2.into();
+    store("orders/updated", &order).await;
+    assert_eq!(server.get(&profile).await.0, 200, "a new order begins a new profile");
+}
+
 #[test]
 fn a_preset_is_tried_without_a_node() {
     let file = tempfile::NamedTempFile::new().unwrap();

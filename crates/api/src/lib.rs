@@ -55,8 +55,8 @@ mod service_error;
 pub mod story;
 mod token;
 pub mod tracking;
-mod warning;
 
+pub use cluster::warning::{DoctorReport, ReloadReport, WarningBody};
 pub use error_code::{ErrorBody, ErrorCode, ErrorDetail, Successors};
 pub use exported_fact::{ExportedFact, SafeguardFactBody, SafeguardKind};
 pub use lifecycle::{erasure, imports, retention, scrub};
@@ -68,7 +68,6 @@ pub use read_options::ReadOptions;
 pub use service::{NdjsonStream, Reply, Service};
 pub use service_error::ServiceError;
 pub use token::{TokenError, TokenOrigin};
-pub use warning::{DoctorReport, ReloadReport, WarningBody};
 
 /// The earlier name of [`profiles::ProfileChangeCursor`].
 #[deprecated(note = "use `profiles::ProfileChangeCursor`")]

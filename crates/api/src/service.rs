@@ -21,9 +21,9 @@ use crate::erasure::{
 use crate::experience::{
     CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
     ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery,
-    QueuesBody, QueuesQuery, RankingBody, SegmentBody, SegmentRequest, SegmentsBody,
-    SubscriptionRequest, TransitionsBody, TransitionsQuery,
+    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery,
+    PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
+    SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use crate::imports::{
     ImportReport, ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
@@ -38,7 +38,9 @@ use crate::profiles::{
     TraitHistoryQuery,
 };
 use crate::review::duplicates::{DuplicatesBody, DuplicatesQuery};
-use crate::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
+use crate::review::{
+    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
+};
 use crate::search::{SearchBody, SearchRequest};
 use crate::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use crate::tracking::{Report, SourcesBody};
@@ -90,6 +92,17 @@ pub trait Service: Send + Sync {
 
     /// Returns the profile of a customer.
     fn profile(&self, key: &str, query: &ProfileQuery) -> impl Reply<ProfileBody>;
+
+    /// The same with the other profiles that claim the address in the key. By default there are
+    /// none.
+    fn profile_with_claimants(
+        &self,
+        key: &str,
+        query: &ProfileQuery,
+    ) -> impl Reply<crate::profiles::ClaimedProfileBody> {
+        let profile = self.profile(key, query);
+        async { Ok(profile.await?.into()) }
+    }
 
     /// Returns many profiles. An unknown key does not affect the others.
     fn profiles(&self, request: &LookupRequest) -> impl Reply<LookupBody>;
@@ -373,6 +386,10 @@ pub trait Service: Send + Sync {
         /// Returns the sizes of the queues, and a page of one of them.
         fn queues(&self, query: &QueuesQuery, at: &ReadOptions) -> QueuesBody else "read queues";
 
+        /// Returns the customers whose messages read like opt-outs, oldest first.
+        fn opt_outs(&self, query: &OptOutsQuery, at: &ReadOptions) -> OptOutsBody
+            else "read the queue of opt-outs";
+
         /// Returns the settings of journeys and measures, and the forecast.
         fn experience(&self) -> ExperienceBody else "read the settings";
 
@@ -402,6 +419,13 @@ pub trait Service: Send + Sync {
 
         /// Accepts new messages of a suppressed person again.
         fn lift_suppression(&self, id: &str) -> ErasureBody else "lift a suppression";
+
+        /// Declares the profiles that claim an address of an erased person to be other people.
+        fn dismiss_claimants(&self, id: &str) -> ErasureBody else "dismiss claimants";
+
+        /// Returns the effect that a fact would have, with the consents that it would change.
+        fn fact_effect(&self, statement: &FactStatement, at: &ReadOptions) -> FactEffectBody
+            else "preview the consents of a fact";
 
         /// Streams all that is held on one person: a [`SubjectBody`](crate::profiles::SubjectBody),
         /// or a page.

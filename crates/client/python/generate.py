@@ -48,6 +48,7 @@ ROUTES = (
     ("get", "/v1/journey"),
     ("get", "/v1/comments"),
     ("get", "/v1/queues"),
+    ("get", "/v1/queues/opt-outs"),
     ("get", "/v1/webhooks/{id}/deliveries"),
     ("get", "/v1/experience"),
     ("post", "/v1/experience/forecast"),

@@ -62,6 +62,15 @@ impl Client {
         self.read(self.profile_request(key, query)).await
     }
 
+    /// The same with the other profiles that claim the address in the key.
+    pub async fn profile_with_claimants(
+        &self,
+        key: &str,
+        query: &ProfileQuery,
+    ) -> Result<acquaint_api::profiles::ClaimedProfileBody, ClientError> {
+        self.read(self.profile_request(key, query)).await
+    }
+
     /// Returns the traits, preferences and consents at a time, RFC 3339.
     pub async fn profile_as_of(
         &self,

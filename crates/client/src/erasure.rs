@@ -41,6 +41,11 @@ impl Client {
         self.read(self.authorized(Method::DELETE, &["v1", "erasures", id, "suppression"])).await
     }
 
+    /// Declares the profiles that claim an address of an erased person to be other people.
+    pub async fn dismiss_claimants(&self, id: &str) -> Result<ErasureBody, ClientError> {
+        self.read(self.authorized(Method::DELETE, &["v1", "erasures", id, "claimants"])).await
+    }
+
     /// Returns the latest round of the scrub.
     pub async fn scrub(&self) -> Result<ScrubBody, ClientError> {
         self.read(self.authorized(Method::GET, &["v1", "erasures", "scrub"])).await

@@ -6,9 +6,9 @@ use acquaint_api::changes::WebhookSecretBody;
 use acquaint_api::experience::{
     CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
     ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery,
-    QueuesBody, QueuesQuery, RankingBody, SegmentBody, SegmentRequest, SegmentsBody,
-    SubscriptionRequest, TransitionsBody, TransitionsQuery,
+    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery,
+    PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
+    SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use reqwest::Method;
 
@@ -245,6 +245,16 @@ impl Client {
         at: &ReadOptions,
     ) -> Result<QueuesBody, ClientError> {
         let call = self.authorized(Method::GET, &["v1", "queues"]);
+        self.read(call.query(query).query(&parameters(at))).await
+    }
+
+    /// Returns the customers whose messages read like opt-outs, oldest first.
+    pub async fn opt_outs(
+        &self,
+        query: &OptOutsQuery,
+        at: &ReadOptions,
+    ) -> Result<OptOutsBody, ClientError> {
+        let call = self.authorized(Method::GET, &["v1", "queues", "opt-outs"]);
         self.read(call.query(query).query(&parameters(at))).await
     }
 

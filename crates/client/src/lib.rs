@@ -24,7 +24,6 @@ mod duplicates;
 mod erasure;
 mod error;
 mod experience;
-mod exports;
 mod imports;
 mod layout;
 mod retention;

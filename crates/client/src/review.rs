@@ -2,7 +2,9 @@
 
 use acquaint_api::ReadOptions;
 use acquaint_api::profiles::{FactStatement, ProfileChangesBody};
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
+use acquaint_api::review::{
+    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
+};
 use reqwest::{Method, RequestBuilder};
 
 use crate::client::parameters;
@@ -43,6 +45,15 @@ impl Client {
         statement: &FactStatement,
         at: &ReadOptions,
     ) -> Result<PreviewBody, ClientError> {
+        Ok(self.fact_effect(statement, at).await?.profiles)
+    }
+
+    /// The same with the consents that the fact would change.
+    pub async fn fact_effect(
+        &self,
+        statement: &FactStatement,
+        at: &ReadOptions,
+    ) -> Result<FactEffectBody, ClientError> {
         let request = self.authorized(Method::POST, &["v1", "identity", "preview"]);
         self.read(request.query(&parameters(at)).json(statement)).await
     }

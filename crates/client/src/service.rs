@@ -16,9 +16,9 @@ use acquaint_api::erasure::{
 use acquaint_api::experience::{
     CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
     ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery,
-    QueuesBody, QueuesQuery, RankingBody, SegmentBody, SegmentRequest, SegmentsBody,
-    SubscriptionRequest, TransitionsBody, TransitionsQuery,
+    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery,
+    PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
+    SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
 use acquaint_api::imports::{
     ImportReport, ImportRun, ImportUndoBody, ImportUndoRequest, KeptRefusalsBody, KeptRefusalsQuery,
@@ -33,7 +33,9 @@ use acquaint_api::profiles::{
     TraitHistoryQuery,
 };
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
+use acquaint_api::review::{
+    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
+};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Report, SourcesBody};
@@ -95,6 +97,7 @@ service! {
     fn state(key: &str, statement: &StatementRequest) -> StatedBody;
     fn sources() -> SourcesBody;
     fn profile(key: &str, query: &ProfileQuery) -> ProfileBody;
+    fn profile_with_claimants(key: &str, query: &ProfileQuery) -> acquaint_api::profiles::ClaimedProfileBody;
     fn profiles(request: &LookupRequest) -> LookupBody;
     fn timeline(key: &str, query: &TimelineQuery) -> TimelinePage;
     fn recall(key: &str, query: &RecallQuery) -> TimelinePage;
@@ -113,6 +116,7 @@ service! {
     fn state_fact(fact: &FactRequest) -> FactBody;
     fn undo_fact(id: &str) -> ();
     fn preview_fact(statement: &FactStatement, at: &ReadOptions) -> PreviewBody;
+    fn fact_effect(statement: &FactStatement, at: &ReadOptions) -> FactEffectBody;
     fn merge_candidates(query: &ReviewQuery) -> MergeCandidatesBody;
     fn duplicates(query: &DuplicatesQuery, at: &ReadOptions) -> DuplicatesBody;
     fn hubs(query: &ReviewQuery) -> HubsBody;
@@ -148,6 +152,7 @@ service! {
         -> RankingBody;
     fn journey(query: &PopulationQuery, at: &ReadOptions) -> JourneyBody;
     fn queues(query: &QueuesQuery, at: &ReadOptions) -> QueuesBody;
+    fn opt_outs(query: &OptOutsQuery, at: &ReadOptions) -> OptOutsBody;
     fn comments(query: &PopulationQuery, at: &ReadOptions) -> CommentsBody;
     fn experience() -> ExperienceBody;
     fn set_experience(request: &serde_json::Value) -> ExperienceBody;
@@ -171,6 +176,7 @@ service! {
     fn erasure(id: &str) -> ErasureBody;
     fn erasures(query: &ErasuresQuery) -> ErasuresBody;
     fn lift_suppression(id: &str) -> ErasureBody;
+    fn dismiss_claimants(id: &str) -> ErasureBody;
     fn undo_import(run: ImportRun, step: &ImportUndoRequest) -> ImportUndoBody;
     fn kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
     fn cluster() -> ClusterBody;

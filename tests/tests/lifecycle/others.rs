@@ -110,6 +110,18 @@ async fn only_an_export_that_asks_has_lines_that_released_programs_cannot_parse(
     assert_eq!(at(&server, "export").output().unwrap().stdout, whole.as_bytes());
 }
 
+/// The replay of a sample ensures that this program exports the same lines.
+#[test]
+fn no_other_line_of_a_released_sample_needs_a_parameter() {
+    for release in ["9af08902", "50c32ef0"] {
+        let path = acquaint_testing::repository().join("tests/releases").join(release);
+        for line in std::fs::read_to_string(path.join("export.ndjson")).unwrap().lines() {
+            let is_safeguard = line.contains(r#""kind":"safeguard""#);
+            assert_eq!(serde_json::from_str::<ExportLine>(line).is_err(), is_safeguard, "{line}");
+        }
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_states_the_safeguards_again() {
     let target = Target::new();

@@ -56,10 +56,24 @@ pub(super) async fn the_interactions_decide_the_accounts(server: &Server) {
         let listed = found["members"].as_array().unwrap().iter().map(|one| one["id"].as_str());
         assert_eq!(BTreeSet::from_iter(listed), members);
         assert_eq!(found["memberCount"], members.len());
-        let profiles =
-            lines.iter().filter(|line| members.contains(&line["profile"]["id"].as_str()));
-        assert_eq!(orders(&found), profiles.map(|line| orders(&line["profile"])).sum::<u64>());
+        let placed = interactions.iter().filter(|one| one["event"] == "Order Completed");
+        let own = placed.filter(|order| accounts_at(&interactions, order) == [id].into());
+        assert_eq!(orders(&found), own.count() as u64, "{found}");
     }
+}
+
+/// The accounts of the customer of an order at its time. The interactions are in order of time.
+fn accounts_at<'a>(interactions: &[&'a Value], order: &Value) -> BTreeSet<&'a str> {
+    let mut accounts = BTreeSet::new();
+    let own = interactions.iter().filter(|one| one["profileId"] == order["profileId"]);
+    for one in own.take_while(|one| one["time"].as_str() <= order["time"].as_str()) {
+        if one["type"] == "group" {
+            accounts.extend(one["event"].as_str());
+        } else if let Some(id) = one["context"]["groupId"].as_str() {
+            accounts.remove(id);
+        }
+    }
+    accounts
 }
 
 fn orders(of: &Value) -> u64 {

@@ -6,7 +6,7 @@
 //!          │                           │
 //!    messages, merges, undo,     the data decides the profiles; the erased stay erased;
 //!    erasure, retention, kill,   doubt grants nothing; maintenance is no news;
-//!    restore, replay             the receiver's audience is true
+//!    restore, replay, opt-outs   a refusal stays; the receiver's audience is true
 //! ```
 //!
 //! A further feature joins with a variant of [`Step`], and with a check of its promise.
@@ -18,6 +18,7 @@ mod accounts;
 mod checks;
 mod computed;
 mod people;
+mod refusals;
 mod run;
 mod trait_rules;
 
@@ -48,10 +49,14 @@ enum Step {
     Restore,
     /// Every message arrives again, in another order.
     Replay,
+    /// Subscribers opt out through a connector. Servers, pages and imports have their addresses.
+    OptOut,
+    /// Sign-ups, claims, facts and the undo of imports take these addresses away.
+    Disturb,
 }
 
 impl Step {
-    const OTHERS: [Self; 7] = [
+    const OTHERS: [Self; 9] = [
         Self::Merge,
         Self::Undo,
         Self::Erase,
@@ -59,11 +64,13 @@ impl Step {
         Self::Kill,
         Self::Restore,
         Self::Replay,
+        Self::OptOut,
+        Self::Disturb,
     ];
 
     /// Whether the step tells the store nothing new about a customer.
     fn is_maintenance(self) -> bool {
-        !matches!(self, Self::Live | Self::Merge | Self::Undo)
+        !matches!(self, Self::Live | Self::Merge | Self::Undo | Self::OptOut | Self::Disturb)
     }
 }
 
@@ -91,6 +98,7 @@ async fn check_history(seed: u64, further: usize) {
         accounts::the_interactions_decide_the_accounts(&run.server).await;
         computed::the_interactions_decide_the_values(&run.server).await;
         trait_rules::the_rules_decide(&run).await;
+        refusals::only_a_grant_lifts_a_refusal(&run.server, &run.subscribers).await;
         checks::doubt_grants_nothing(&run, &after);
         if step.is_maintenance() {
             checks::maintenance_is_no_news(step, &before, &after);

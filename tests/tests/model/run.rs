@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use super::Step;
 use super::checks::{is_in_audience, logins, profile};
 use super::people::{PURPOSE, People};
+use super::refusals::{self, Disturbance, Subscriber};
 use super::trait_rules;
 use crate::backup::{OPTIONS, Target, at, call, next_point, succeeds, until};
 
@@ -24,6 +25,8 @@ enum Input {
     Merge([String; 2]),
     Undo([String; 2]),
     Retention,
+    OptOut(Subscriber),
+    Disturb(Subscriber, Disturbance),
 }
 
 /// The node, and everything around it.
@@ -31,6 +34,7 @@ pub(super) struct Run {
     pub(super) server: Server,
     pub(super) receiver: RecordingProxy,
     pub(super) people: People,
+    pub(super) subscribers: Vec<Subscriber>,
     pub(super) random: StdRng,
     /// The profile ids of the audience at the last restore, after which a receiver reads it anew.
     pub(super) restored_audience: Vec<String>,
@@ -46,7 +50,7 @@ pub(super) struct Run {
 impl Run {
     pub(super) async fn start(mut random: StdRng) -> Self {
         let (mut target, receiver) = (Target::new(), RecordingProxy::start(None, &[]).await);
-        target.workspace = trait_rules::RULES;
+        target.workspace = [trait_rules::RULES, refusals::CONNECTOR].join("\n").leak();
         let server = target.start().await;
         let segment = json!({"when": {"trait": "member", "is": true},
             "trigger": {"purpose": PURPOSE, "backfill": true}});
@@ -62,6 +66,7 @@ impl Run {
             server,
             receiver,
             people,
+            subscribers: Vec::new(),
             random,
             restored_audience,
             target,
@@ -72,6 +77,7 @@ impl Run {
         };
         run.live(60).await;
         trait_rules::state(&run).await;
+        run.opt_out().await;
         run.mark_point().await;
         run
     }
@@ -93,6 +99,21 @@ impl Run {
             }
             Step::Restore => self.restore().await,
             Step::Replay => self.replay().await,
+            Step::OptOut => self.opt_out().await,
+            Step::Disturb => {
+                for subscriber in self.subscribers.clone() {
+                    let disturbance = subscriber.next_disturbance(&mut self.random);
+                    println!("{disturbance:?} for {subscriber:?}");
+                    self.tell(Input::Disturb(subscriber, disturbance)).await;
+                }
+            }
+        }
+    }
+
+    async fn opt_out(&mut self) {
+        for subscriber in Subscriber::all_kinds(self.subscribers.len()) {
+            self.subscribers.push(subscriber.clone());
+            self.tell(Input::OptOut(subscriber)).await;
         }
     }
 
@@ -220,6 +241,8 @@ impl Run {
                     succeeds(at(server, &format!("facts undo {}", fact["id"].as_str().unwrap())));
                 }
             }
+            Input::OptOut(subscriber) => subscriber.opt_out(server).await,
+            Input::Disturb(subscriber, what) => subscriber.disturb(server, *what).await,
             Input::Retention => {
                 succeeds(at(server, &format!("retention set {PERIODS} --yes --wait")));
             }

@@ -8,6 +8,7 @@ mod layout;
 mod node;
 mod process;
 mod replica;
+pub(crate) mod warning;
 mod worker;
 mod workspace;
 

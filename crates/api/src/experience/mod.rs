@@ -6,6 +6,7 @@ mod computed;
 mod csv;
 mod customer;
 mod measure;
+mod opt_out;
 mod queue;
 mod ranking;
 mod segment;
@@ -31,6 +32,7 @@ pub use measure::{
     IntervalBody, JourneyBody, JourneyStageBody, JourneyStepBody, MeasureBody, MeasureGroupBody,
     MeasureQuery, MeasuresBody, PopulationQuery, PreviousBody, TouchpointBody,
 };
+pub use opt_out::{OptOutEntryBody, OptOutsBody, OptOutsQuery};
 pub use queue::{QueueEntryBody, QueueName, QueueSizeBody, QueuesBody, QueuesQuery, TaskKind};
 pub use ranking::{RANKING_CSV_HEADER, RankedCustomerBody, RankingBody};
 pub use segment::{

@@ -1,6 +1,7 @@
 //! Profiles, timelines, explanations, facts, findings and identity rules.
 
 mod changes;
+mod claims;
 mod doctor;
 mod evidence;
 mod explanation;
@@ -24,6 +25,7 @@ mod trait_rule;
 mod withheld;
 
 pub use changes::{ProfileChangeBody, ProfileChangeCursor, ProfileChangesBody};
+pub use claims::ClaimedProfileBody;
 pub use doctor::{DoctorBody, FindingBody, FindingCode};
 pub use evidence::{EvidenceLine, PartitionBody};
 pub use explanation::{ExplanationBody, ExplanationVerdict, LinkBody, RefusalBody};

@@ -119,7 +119,7 @@ pub struct StatedBody {
     /// Whether the identifier was unknown. A public key is not told.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub created: bool,
-    /// The number of customers that a refusal by a shared address has reached.
+    /// The number of profiles that a refusal has reached, if its address is shared or claimed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customers: Option<u32>,
     /// The preferences that the statement has replaced or removed, if the caller may read them.

@@ -116,6 +116,51 @@ pub struct PreviewBody {
     pub complete: bool,
 }
 
+/// The effect that a fact would have on profiles and on their consents.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[non_exhaustive]
+pub struct FactEffectBody {
+    /// The profiles.
+    #[serde(flatten)]
+    pub profiles: PreviewBody,
+    /// Each consent that would change.
+    #[serde(default)]
+    pub consents: Vec<ConsentChangeBody>,
+}
+
+impl FactEffectBody {
+    /// Creates the body.
+    pub fn new(profiles: PreviewBody, consents: Vec<ConsentChangeBody>) -> Self {
+        Self { profiles, consents }
+    }
+}
+
+/// A consent that a fact would change.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ConsentChangeBody {
+    /// The identifier whose consent changes, as `namespace:value`.
+    pub key: String,
+    /// The id of its profile with the fact.
+    pub profile_id: String,
+    /// The purpose.
+    pub purpose: String,
+    /// Whether the purpose is granted now. Absent without a decision.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before: Option<bool>,
+    /// Whether it would be granted. Absent without a decision.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<bool>,
+}
+
+impl ConsentChangeBody {
+    /// A consent without a decision on either side.
+    pub fn new(key: String, profile_id: String, purpose: String) -> Self {
+        Self { key, profile_id, purpose, before: None, after: None }
+    }
+}
+
 /// A profile with or without a fact.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct PreviewedProfileBody {

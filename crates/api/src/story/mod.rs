@@ -17,6 +17,11 @@ pub use page::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 
 /// The name in `fields` that adds the story to a profile.
 pub const STORY_FIELD: &str = "story";
+/// The name in the `details` of a conversation, a matter or an event under which the words of an
+/// open opt-out stand. It is not in snake_case, so no property has it.
+pub const OPT_OUT_DETAIL: &str = "possible opt-out";
+/// The `id` of a note that ends the earlier possible opt-outs of its customer.
+pub const OPT_OUT_REVIEW_ID: &str = "opt-out";
 
 /// The recent part of a story. Each list has its latest change first.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]

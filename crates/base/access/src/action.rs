@@ -101,6 +101,7 @@ actions! {
     Erase = "erase",
     ReadErasures = "read_erasures",
     LiftSuppression = "lift_suppression",
+    DismissClaimants = "dismiss_claimants",
     ReadRetention = "read_retention",
     SetRetention = "set_retention",
     PreviewImportUndo = "preview_import_undo",

@@ -44,6 +44,7 @@ fn erasure() -> ErasureRow {
             files: None,
             is_in_ledger: true,
             backups: Some(TIME),
+            claimants: Default::default(),
         },
     }
 }
@@ -114,6 +115,23 @@ fn surveys_of_erasures_are_frozen_and_wait_for_every_node() {
     let mixed = save(vec![open.clone(), surveyed, erasure()]);
     assert_eq!((save(vec![open]).since(), mixed.since()), (4, 6));
     check_file("RegistryCommand.v1.surveys.txt", &[("erasures", mixed)]);
+}
+
+#[test]
+fn claimants_and_the_sweep_of_refusals_are_frozen_and_wait_for_every_node() {
+    use acquaint_storage::row::{Claimants, RefusalSweepRow};
+
+    let mut claimed = erasure();
+    claimed.plan.survey = Some(ErasureSurvey::default());
+    claimed.progress.claimants =
+        Claimants { open: [ID].into(), has_more: true, is_dismissed: false };
+    check(&[("erasure", claimed.clone())]);
+    let row = RefusalSweepRow { slot: 301 };
+    let save = RegistryCommand::Lifecycle(LifecycleCommand::SaveErasures(vec![claimed, erasure()]));
+    let sweep = RegistryCommand::Lifecycle(LifecycleCommand::SaveRefusalSweep(WORKSPACE, row));
+    assert_eq!([save.since(), sweep.since()], [11, 11]);
+    check_file("SettingRow.v1.refusals.txt", &[("sweep", SettingRow::RefusalSweep(row))]);
+    check_file("RegistryCommand.v1.claimants.txt", &[("erasures", save), ("sweep", sweep)]);
 }
 
 #[test]

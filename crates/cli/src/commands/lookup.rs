@@ -53,14 +53,17 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
         interactions: if arguments.as_of.is_some() { 0 } else { arguments.interactions },
         at: arguments.reading.into(),
     };
-    let profile = match &arguments.as_of {
-        Some(time) => client.profile_as_of(key, time, &query).await?,
-        None => client.profile(key, &query).await?,
+    let found = match &arguments.as_of {
+        Some(time) => client.profile_as_of(key, time, &query).await?.into(),
+        None => client.profile_with_claimants(key, &query).await?,
     };
     if arguments.json {
-        terminal::print_json(&profile)?;
-    } else {
-        terminal::print(&fitted(&profile_text(&profile)))?;
+        terminal::print_json(&found)?;
+        return Ok(Exit::Success);
+    }
+    terminal::print(&fitted(&profile_text(&found.profile)))?;
+    for id in &found.claimed_by {
+        terminal::print(&format!("also claimed, without proof, by {}\n", terminal::printable(id)))?;
     }
     Ok(Exit::Success)
 }

@@ -88,6 +88,10 @@ class ErasureCalls:
         """Accepts new messages of a suppressed person again."""
         return cast(ErasureBody, self._request("DELETE", path_of("erasures", id, "suppression")))
 
+    def dismiss_claimants(self, id: str) -> ErasureBody:
+        """Declares the profiles that claim an address of an erased person to be other people."""
+        return cast(ErasureBody, self._request("DELETE", path_of("erasures", id, "claimants")))
+
     def retention(self) -> RetentionBody:
         """The periods after which interactions are removed, and the latest sweep."""
         return cast(RetentionBody, self._request("GET", "/v1/retention"))

@@ -98,6 +98,10 @@ class ExperienceCalls:
         """The sizes of the queues, and a page of `waiting`, `overdue` or `detractors`."""
         return cast(models.QueuesBody, self._get({"name": name, **query}, "queues"))
 
+    def opt_outs(self, **query: Parameter) -> models.OptOutsBody:
+        """The customers whose messages read like opt-outs, oldest first."""
+        return cast(models.OptOutsBody, self._get(query, "queues", "opt-outs"))
+
     def members_csv(self, name: str, **query: Parameter) -> str:
         """All members as CSV."""
         return cast(str, self._get({**query, "format": "csv"}, "segments", name, "members"))

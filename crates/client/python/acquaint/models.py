@@ -1244,6 +1244,34 @@ class NewWebhookBody(_NewWebhookBody, total=False):
     segments: list[str]  # The segments whose triggers it receives, or `*` for all.
 
 
+class _OptOutEntryBody(TypedDict):
+    channel: str  # The channel.
+    customer: SegmentMemberBody  # The customer.
+    since: str  # The time of the message.
+    tasks: int  # The number of their messages in this queue.
+    text: str  # The words that read like an opt-out.
+
+
+class OptOutEntryBody(_OptOutEntryBody, total=False):
+    """A customer in the queue of opt-outs, with their oldest such message."""
+
+    claimed: bool  # Whether only a public key has reported it.
+
+
+class _OptOutsBody(TypedDict):
+    customers: int  # The number of customers.
+    entries: list[OptOutEntryBody]  # The customers, by their oldest messages.
+    tasks: int  # The number of their messages.
+
+
+class OptOutsBody(_OptOutsBody, total=False):
+    """The size of the queue of opt-outs, and a page of it."""
+
+    building: Optional[int]
+    next: Optional[str]  # The `page` of the next request, if there are more customers.
+    truncated: bool  # Whether some customers have more interactions than an evaluation reads.
+
+
 class _OrderBody(TypedDict):
     channel: str  # The channel on which it was placed.
     counted: bool  # Whether it is among the orders and the revenue of the profile.
@@ -1466,6 +1494,7 @@ class ProfileBody(_ProfileBody, total=False):
     aliases: list[str]
     asOf: Optional[str]  # The time of the traits, preferences and consents, RFC 3339.
     channels: Optional[dict[str, int]]  # The number of interactions by channel.
+    claimedBy: list[str]
     claimedGroups: list[str]
     computed: Optional[dict[str, Any]]  # The computed traits by name, if `fields` has `computed`.
     consents: Optional[list[ConsentBody]]  # The granted and refused purposes.

@@ -177,6 +177,7 @@ found = client.comments(segment=name)["comments"]
 expect([one["text"] for one in found] == ["Too slow"], "comments", found)
 found = client.queues("detractors")["entries"]
 expect(profile["id"] in [one["customer"]["id"] for one in found], "queues", found)
+expect(client.opt_outs(limit=0)["entries"] == [], "opt_outs", None)
 found = code(lambda: client.test_webhook("wh_0")), code(lambda: client.webhook_deliveries("wh_0"))
 expect(set(found) == {"webhook_not_found"}, "test_webhook and webhook_deliveries", found)
 joined = client.batch([{"type": "group", "userId": f"ada-{name}", "groupId": f"org/{name}"}])

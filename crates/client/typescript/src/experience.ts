@@ -17,6 +17,7 @@ import type {
   MeasuresBody,
   MembersBody,
   MembershipBody,
+  OptOutsBody,
   PersonaBody,
   QueueName,
   QueuesBody,
@@ -152,6 +153,11 @@ export class ExperienceCalls {
   /** The sizes of the queues, and a page of the one with this name, oldest first. */
   queues(name?: QueueName, options: PageOptions = {}): Promise<QueuesBody> {
     return this.#request("GET", pathOf("queues"), { query: { ...options, name } });
+  }
+
+  /** The customers whose messages read like opt-outs, oldest first. */
+  optOuts(options: PageOptions = {}): Promise<OptOutsBody> {
+    return this.#request("GET", pathOf("queues", "opt-outs"), { query: { ...options } });
   }
 
   /** All members as CSV. */

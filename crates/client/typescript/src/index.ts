@@ -284,6 +284,11 @@ export class Client extends ExperienceCalls {
     return this.#request("DELETE", pathOf("erasures", id, "suppression"), {});
   }
 
+  /** Declares the profiles that claim an address of an erased person to be other people. */
+  dismissClaimants(id: string): Promise<ErasureBody> {
+    return this.#request("DELETE", pathOf("erasures", id, "claimants"), {});
+  }
+
   /** The language model, its lag, the tokens of today, and the progress of the history. */
   annotation(): Promise<AnnotationStatusBody> {
     return this.#request("GET", "/v1/annotation", {});

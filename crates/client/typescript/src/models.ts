@@ -1786,6 +1786,48 @@ export interface components {
          * @enum {string}
          */
         Note: "time_clamped" | "time_dropped" | "value_dropped" | "fact_not_taken" | "id_derived" | "id_reused" | "placeholder_dropped" | "identity_unverified" | "no_op" | "kept_apart" | "time_corrected" | "time_doubtful" | "revoked" | "reduced";
+        /** @description A customer in the queue of opt-outs, with their oldest such message. */
+        OptOutEntryBody: {
+            /** @description The channel. */
+            channel: string;
+            /** @description Whether only a public key has reported it. */
+            claimed?: boolean;
+            /** @description The customer. */
+            customer: components["schemas"]["SegmentMemberBody"];
+            /** @description The time of the message. */
+            since: string;
+            /**
+             * Format: int64
+             * @description The number of their messages in this queue.
+             */
+            tasks: number;
+            /** @description The words that read like an opt-out. */
+            text: string;
+        };
+        /** @description The size of the queue of opt-outs, and a page of it. */
+        OptOutsBody: {
+            /**
+             * Format: int32
+             * @description The progress in thousandths, while some customers are not evaluated yet.
+             */
+            building?: number | null;
+            /**
+             * Format: int64
+             * @description The number of customers.
+             */
+            customers: number;
+            /** @description The customers, by their oldest messages. */
+            entries: components["schemas"]["OptOutEntryBody"][];
+            /** @description The `page` of the next request, if there are more customers. */
+            next?: string | null;
+            /**
+             * Format: int64
+             * @description The number of their messages.
+             */
+            tasks: number;
+            /** @description Whether some customers have more interactions than an evaluation reads. */
+            truncated?: boolean;
+        };
         /** @description An order: all messages of a customer with one order id. Each renewal is an order of its own. */
         OrderBody: {
             /** @description The amount, such as `129.90`. */
@@ -2089,6 +2131,8 @@ export interface components {
             channels?: {
                 [key: string]: number;
             } | null;
+            /** @description The ids of the profiles that only a page connects with the address in the key. */
+            claimedBy?: string[];
             /** @description With `accounts`, the ids in `groups` that only public keys have sent. */
             claimedGroups?: string[];
             /** @description The computed traits by name, if `fields` has `computed`. One without a value is null. */
@@ -2580,7 +2624,7 @@ export interface components {
             created?: boolean;
             /**
              * Format: int32
-             * @description The number of customers that a refusal by a shared address has reached.
+             * @description The number of profiles that a refusal has reached, if its address is shared or claimed.
              */
             customers?: number | null;
             /** @description The reason why the statement has no effect, or the change that the node made to it. */
@@ -3137,6 +3181,8 @@ export type MessageBatch = components['schemas']['MessageBatch'];
 export type MoneyBody = components['schemas']['MoneyBody'];
 export type NewWebhookBody = components['schemas']['NewWebhookBody'];
 export type Note = components['schemas']['Note'];
+export type OptOutEntryBody = components['schemas']['OptOutEntryBody'];
+export type OptOutsBody = components['schemas']['OptOutsBody'];
 export type OrderBody = components['schemas']['OrderBody'];
 export type OrdersPage = components['schemas']['OrdersPage'];
 export type OrderState = components['schemas']['OrderState'];

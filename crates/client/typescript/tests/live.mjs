@@ -190,6 +190,7 @@ await step("measures, the journey and comments", async () => {
   assert.ok((await client.journey(options)).stages.some(({ customers }) => customers === 1));
   assert.equal((await client.comments(options)).comments[0].text, "Too slow");
   assert.ok((await client.queues("detractors")).entries.some(({ text }) => text === "Too slow"));
+  assert.deepEqual((await client.optOuts({ limit: 0 })).entries, []);
 });
 
 await step("settings, a forecast without orders, and a webhook without its segment", async () => {

@@ -107,7 +107,7 @@ pub(crate) fn split(part: &[u8]) -> Result<(Option<Message<'_>>, &[u8]), Error> 
 }
 
 /// The parts between the lines with a boundary; one more than are read, at most.
-fn between<'a>(body: &'a [u8], boundary: &str) -> Vec<&'a [u8]> {
+pub(crate) fn between<'a>(body: &'a [u8], boundary: &str) -> Vec<&'a [u8]> {
     let (mut parts, mut start, mut place) = (Vec::new(), None, 0);
     for line in lines(body) {
         let marked = line.trim_ascii_end().strip_prefix(b"--");

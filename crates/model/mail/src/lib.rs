@@ -14,6 +14,7 @@ mod content;
 mod fuzz;
 mod mail;
 mod message;
+mod opt_out;
 mod quotes;
 mod skip;
 #[cfg(test)]

@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 
 use crate::content::{Content, split};
 use crate::skip::header;
-use crate::{Error, Skip, quotes};
+use crate::{Error, Skip, opt_out, quotes};
 
 /// The limits of the parts of a message. Together they stay below its own, even if JSON escapes
 /// every character.
@@ -43,6 +43,8 @@ pub struct Mail {
     /// The address of the list that has passed it on.
     pub(crate) list: Option<String>,
     pub(crate) skip: Option<Skip>,
+    /// The person who has reported a mail as spam, if this is the report.
+    pub(crate) complainant: Option<String>,
     pub(crate) subject: Option<String>,
     pub(crate) text: String,
     pub(crate) attachments: Vec<String>,
@@ -81,6 +83,7 @@ impl Mail {
             mailboxes: mailboxes.filter_map(|name| address(&header(&headers, name)?)).collect(),
             list: list(&headers),
             skip,
+            complainant: opt_out::complainant(&headers, body),
             subject: headers.subject().map(line),
             text: start(&words, TEXT_BYTES_MAX).to_owned(),
             attachments: attachments.map(|name| line(name)).collect(),
@@ -141,12 +144,12 @@ fn list(headers: &Message<'_>) -> Option<String> {
     address(links.split_once("mailto:")?.1.split(['>', '?']).next()?)
 }
 
-fn addresses(field: Option<&Address<'_>>) -> impl Iterator<Item = String> {
+pub(crate) fn addresses(field: Option<&Address<'_>>) -> impl Iterator<Item = String> {
     field.into_iter().flat_map(Address::iter).filter_map(|one| address(one.address()?))
 }
 
 /// One address. A text with two would be two identifiers, and join their owners.
-fn address(text: &str) -> Option<String> {
+pub(crate) fn address(text: &str) -> Option<String> {
     let text = text.trim().trim_matches(['<', '>', '\'']).to_lowercase();
     let (name, domain) = text.split_once('@')?;
     let is_one = !name.is_empty() && !domain.is_empty() && !domain.contains('@');

@@ -15,6 +15,9 @@ enum Side {
 impl Mail {
     /// The message. Its only identifier is the customer's address.
     pub fn message(&self, company: &Company) -> Result<Value, Skip> {
+        if let Some((event, customer)) = self.opt_out(company) {
+            return Ok(self.event(event, customer));
+        }
         // A shared inbox can be a list, as in Google Groups.
         let is_own_list = self.list.as_deref().is_some_and(|list| company.has(list));
         if let Some(skip) = self.skip.filter(|skip| !(*skip == Skip::Bulk && is_own_list)) {
@@ -25,17 +28,10 @@ impl Mail {
             Side::Customer => ("Email Received", "customer", "sender_name"),
             Side::Agent => ("Email Sent", "agent", "agent_name"),
         };
-        let mut message = json!({
-            "type": "track",
-            "event": event,
-            "messageId": format!("mail-{}", self.id),
-            "context": { "channel": "email", "traits": { "email": customer } },
-            "properties": { "conversation_id": format!("mail-{:016x}", self.thread), "from": from },
-        });
-        if let Some(time) = &self.time {
-            message["timestamp"] = json!(time);
-        }
+        let mut message = self.event(event, customer);
         let properties = &mut message["properties"];
+        *properties =
+            json!({"conversation_id": format!("mail-{:016x}", self.thread), "from": from});
         for (property, text) in [
             (name, self.sender_name.as_ref()),
             ("subject", self.subject.as_ref()),
@@ -52,6 +48,31 @@ impl Mail {
             properties["truncated"] = true.into();
         }
         Ok(message)
+    }
+
+    /// An event of a customer, without properties.
+    fn event(&self, event: &str, customer: &str) -> Value {
+        let mut message = json!({
+            "type": "track",
+            "event": event,
+            "messageId": format!("mail-{}", self.id),
+            "context": { "channel": "email", "traits": { "email": customer } },
+        });
+        if let Some(time) = &self.time {
+            message["timestamp"] = json!(time);
+        }
+        message
+    }
+
+    /// The event and the customer of an opt-out that a program reports to the company.
+    fn opt_out(&self, company: &Company) -> Option<(&'static str, &str)> {
+        let (event, customer) = match &self.complainant {
+            Some(address) => ("Email Marked as Spam", address),
+            None => ("Unsubscribed", self.is_unsubscription().then_some(&self.from)?),
+        };
+        let is_customer = !customer.is_empty() && !company.has(customer) && !is_robot(customer);
+        let is_for_company = self.addresses().any(|address| company.has(address));
+        (is_customer && is_for_company).then_some((event, customer))
     }
 
     /// The side of the writer, and the address of the customer.

@@ -131,3 +131,37 @@ fn size_and_depth_are_bounded() {
     let pieces = format!("{ASKS}Content-Type: text/plain{}\n\n", ";a*1=b".repeat(300));
     assert_eq!(Mail::parse(pieces.as_bytes()).err(), Some(Error::ManyPieces));
 }
+
+#[test]
+fn the_opt_outs_of_programs_are_events() {
+    let event = |headers: &str, rest: &str| {
+        let message = message(headers, rest).ok()?;
+        let address = message["context"]["traits"]["email"].as_str()?;
+        Some(format!("{} {address}", message["event"].as_str()?))
+    };
+    for (rest, expected) in [
+        ("Subject: unsubscribe\n\n", "Unsubscribed"),
+        ("Subject: unsubscribe-3f\nAuto-Submitted: auto-replied\n\nList 7", "Unsubscribed"),
+        ("\nApple Mail sent this email to unsubscribe from the message “Sale”.", "Unsubscribed"),
+        ("Subject: Unsubscribe\n\nAnd where is my refund?", "Email Received"),
+    ] {
+        assert_eq!(event(ASKS, rest), Some(format!("{expected} ann@x.example")), "{rest}");
+    }
+    assert_eq!(event(ANSWERS, "Subject: unsubscribe\n\n").unwrap(), "Email Sent ann@x.example");
+
+    let report = |fields: &str, to: &str| {
+        let rest = format!(
+            "Content-Type: multipart/report; report-type=feedback-report; boundary=b\n\n--b\n\n\
+             A report\n--b\nContent-Type: message/feedback-report\n\n{fields}\n\n--b\n\
+             Content-Type: message/rfc822\n\nFrom: news@shop.example\nTo: {to}\n\nSale\n--b--\n"
+        );
+        event("From: loop@provider.example\nTo: abuse@shop.example\n", &rest)
+    };
+    let named = "Feedback-Type: abuse\nOriginal-Rcpt-To: <Bob@x.example>";
+    assert_eq!(report(named, "all@x.example").unwrap(), "Email Marked as Spam bob@x.example");
+    let (abuse, ann) = ("Feedback-Type: abuse", "ann@x.example");
+    assert_eq!(report(abuse, ann).unwrap(), "Email Marked as Spam ann@x.example");
+    assert_eq!(report(abuse, "ann@x.example, bob@x.example"), None);
+    assert_eq!(report(abuse, "redacted@x.example"), None);
+    assert_eq!(report("Feedback-Type: not-spam", ann), None);
+}

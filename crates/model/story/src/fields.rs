@@ -8,7 +8,7 @@ use acquaint_profile::reading::{Property, Reading, SIDES, Side, WORDS, plain_nam
 use crate::text::{clipped, readable};
 
 /// The longest text of what somebody said.
-const WORDS_CHARS_MAX: usize = 1_200;
+pub(crate) const WORDS_CHARS_MAX: usize = 1_200;
 /// The longest text of any other value.
 const VALUE_CHARS_MAX: usize = 300;
 /// The longest name of a property.
@@ -72,12 +72,12 @@ impl<'a> Fields<'a> {
         short(self.take(names)?)
     }
 
-    /// Takes the first of these properties as what somebody said.
+    /// Takes the first of these properties as what somebody said, in its whole length.
     pub(crate) fn words(&mut self, names: &[&str]) -> Option<String> {
         let words = readable(&spoken(self.take(names)?));
         // A mail often has the same words as text and as HTML.
         self.0.retain(|one| !one.name.contains("html"));
-        (!words.is_empty()).then(|| clipped(words, WORDS_CHARS_MAX))
+        (!words.is_empty()).then_some(words)
     }
 
     /// Takes the reason of a failure or a change.

@@ -4,15 +4,19 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use acquaint_profile::reading::{
-    ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, AMOUNTS, CONVERSATION_IDS, MatterKind, MatterStep, ORDER_IDS,
-    OrderEntry, Reading, Role, Side, WORDS, id_of,
+    ACCOUNT_IDS, ACCOUNT_IN_CONTEXT, AMOUNTS, CONVERSATION_IDS, ContactStep, MatterKind,
+    MatterStep, ORDER_IDS, OrderEntry, Reading, Role, Side, WORDS, id_of,
 };
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp, Value};
 
 use crate::due::DUE;
-use crate::fields::{Fields, LIST_MAX, short};
-use crate::{Details, Due, Parcel, Product, Topic, made_matter_id, waiting};
+use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, short};
+use crate::text::clipped;
+use crate::{
+    Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, made_matter_id,
+    waiting,
+};
 
 const SUBJECTS: &[&str] = &["what", "subject", "email_subject", "title", "topic"];
 /// The members of the context that name an account, best first.
@@ -85,6 +89,7 @@ pub struct Report {
     /// Whether it is a step of a ticket that the customer does not see.
     pub is_internal: bool,
     pub(crate) due: Option<Due>,
+    pub(crate) opt_out: Option<Box<OptOut>>,
     /// The id of the account that it names, without any mask.
     pub account: Option<String>,
 }
@@ -135,8 +140,12 @@ impl Report {
             is_reply: waiting::is_reply(sent, side),
             is_internal: is_matter && waiting::is_internal(sent),
             due: Due::of(sent).ok().flatten(),
+            opt_out: None,
             account: named_account(sent),
         };
+        // The last sentence of a long mail can be the opt-out.
+        report.opt_out = has_words.then(|| report.find_opt_out(sent)).flatten().map(Box::new);
+        report.text = report.text.map(|text| clipped(text, WORDS_CHARS_MAX));
         if let Some(entry) = &report.entry {
             (report.products, report.parcels) = (fields.products(), fields.parcels());
             if report.key.is_none() && entry.order.is_some() {
@@ -166,6 +175,57 @@ impl Report {
         self.link.iter().chain(&self.conversation).map(String::as_str)
     }
 
+    /// Whether the customer speaks in it.
+    pub(crate) fn is_of_customer(&self, sent: &Reading<'_>) -> bool {
+        let is_in = |name| sent.property(WORDS).is_some_and(|words| words.name == name);
+        match (self.role, self.side) {
+            (Role::Order(_) | Role::Note | Role::Matter(MatterKind::Promise, _), _) => false,
+            (Role::Contact(_), _) if is_in("answer") => false,
+            (_, Some(side)) => side == Side::Customer,
+            (Role::Answer | Role::Matter(_, MatterStep::Opened), None) => true,
+            (Role::Matter(..), None) => sent.is_public(),
+            (Role::Contact(ContactStep::Started | ContactStep::Message), None) => {
+                self.agent.is_none()
+            }
+            (Role::Event, None) => {
+                sent.is_complaint() || sent.is_cancellation() || is_in("comment")
+            }
+            _ => false,
+        }
+    }
+
+    /// The opt-out in its words, which are not clipped yet.
+    fn find_opt_out(&self, sent: &Reading<'_>) -> Option<OptOut> {
+        // The record of a call or a form has the customer's words among others.
+        let is_record = self.is_reported && matches!(self.role, Role::Contact(_) | Role::Event);
+        if self.is_internal || !(is_record || self.is_of_customer(sent)) {
+            return None;
+        }
+        let subject = self.subject.as_ref().filter(|subject| match self.role {
+            Role::Matter(_, step) => step == MatterStep::Opened,
+            _ => !is_of_reply(subject),
+        });
+        let channel = channel_of(self.role, &self.name, &self.channel);
+        let texts = [(self.text.as_ref(), false), (self.reason.as_ref(), false), (subject, true)];
+        let (wording, is_subject) = texts.into_iter().find_map(|(text, is_subject)| {
+            let wording = Wording::of(text?, channel.as_str())?;
+            // Only carriers of text messages take "cancel" for an opt-out.
+            let counts = wording.certainty != Certainty::Ambiguous || channel.as_str() == "sms";
+            counts.then_some((wording, is_subject))
+        })?;
+        Some(OptOut {
+            time: self.time,
+            wording,
+            channel,
+            sender: self.sender.clone(),
+            since: self.time.min(sent.interaction.received),
+            role: self.role,
+            message_id: self.message_id.clone(),
+            place: self.key.clone().ok_or_else(|| self.channel.clone()),
+            is_subject,
+        })
+    }
+
     pub(crate) fn add_links(&self, keys: &mut Vec<String>) {
         for link in self.links() {
             if keys.len() < LIST_MAX && keys.iter().all(|known| known != link) {
@@ -189,6 +249,10 @@ fn named_account(reading: &Reading<'_>) -> Option<String> {
         Value::String(id) => id_of(value).map(|_| id.clone()),
         number => id_of(number).map(Into::into),
     })
+}
+
+fn is_of_reply(subject: &str) -> bool {
+    subject.get(..3).is_some_and(|start| ["re:", "aw:"].contains(&&*start.to_ascii_lowercase()))
 }
 
 fn is_reported(reading: &Reading<'_>, side: Option<Side>) -> bool {

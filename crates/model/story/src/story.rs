@@ -3,7 +3,10 @@
 use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
-use crate::{Conversation, Matter, Order, Report, Unclaimed, conversation, matter, order, waiting};
+use crate::{
+    Conversation, Matter, OptOut, Order, Report, Unclaimed, conversation, matter, opt_out, order,
+    waiting,
+};
 
 /// The story of a customer. Each list has its latest change first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -16,6 +19,8 @@ pub struct Story {
     pub conversations: Vec<Conversation>,
     /// The reports that are part of none of these.
     pub events: Vec<Report>,
+    /// The possible opt-outs without a review, oldest first.
+    pub opt_outs: Vec<OptOut>,
     /// The part of servers, if both they and public keys report matters or conversations.
     pub unclaimed: Option<Box<Unclaimed>>,
 }
@@ -24,6 +29,7 @@ impl Story {
     /// The story of these reports, in any order.
     pub fn of(mut reports: Vec<Report>, rules: &OrderRules<'_>) -> Self {
         reports.sort_unstable();
+        let opt_outs = opt_out::unreviewed(&reports);
         let of_servers = Unclaimed::reports(&reports).map(|own| Self::of(own, rules));
         let [mut orders, mut matters, mut contacts, mut events] = [(); 4].map(|()| Vec::new());
         for report in reports {
@@ -39,7 +45,7 @@ impl Story {
         waiting::mark(&mut matters, &mut conversations);
         events.sort_by(|a, b| b.cmp(a));
         let orders = order::join(&orders, rules);
-        let mut story = Self { orders, matters, conversations, events, unclaimed: None };
+        let mut story = Self { orders, matters, conversations, events, opt_outs, unclaimed: None };
         story.unclaimed = of_servers.map(|own| Box::new(Unclaimed::within(&mut story, own)));
         story
     }

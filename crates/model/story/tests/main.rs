@@ -6,6 +6,7 @@ mod conversations;
 mod fuzz;
 mod laws;
 mod matters;
+mod opt_outs;
 mod orders;
 mod own_words;
 mod roles;

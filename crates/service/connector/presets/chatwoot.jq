@@ -1,4 +1,4 @@
-# Chatwoot: conversations with notes and ratings, and contacts.
+# Chatwoot: conversations with notes and ratings, contacts, and opt-outs by text.
 #
 # Each installation counts its contacts from 1. The option `installation` keeps two apart.
 
@@ -7,9 +7,13 @@ def person($system):
   (if (.email // "") != "" then {email} else {phone: (.phone_number | dialled)} end) as $address
   | customer($system; .id; $address + {nickname: .name});
 
+# An inbox of Twilio has one type for both of its channels.
 def channel:
-  {Email: "email", Sms: "sms", TwilioSms: "sms", Whatsapp: "whatsapp", FacebookPage: "social",
-   Instagram: "social"}[.channel // "" | ltrimstr("Channel::")] // "chat";
+  if .contact_inbox.source_id // "" | tostring | startswith("whatsapp:") then "whatsapp"
+  else
+    {Email: "email", Sms: "sms", TwilioSms: "sms", Whatsapp: "whatsapp", FacebookPage: "social",
+     Instagram: "social"}[.channel // "" | ltrimstr("Channel::")] // "chat"
+  end;
 
 def instant: if type == "number" then from_seconds else . end;
 
@@ -51,9 +55,19 @@ def message($system; $options):
     if .private then sent($words + {internal: true}) | track("Note Added")
     elif .content_type == "input_csat" then
       sent({}) | .properties = {survey: "csat"} | track("Survey Sent")
-    elif $side == "customer" then sent($words + {from: $side}) | track("Message Received")
+    elif $side == "customer" then
+      sent($words + {from: $side}) | track("Message Received"), texted_refusal
     else sent($words + {from: $side}) | track("Message Sent")
     end;
+
+# A message that has failed gets the code and the text of its provider's error.
+def blocked($system):
+  select(any(.content_attributes.external_error | strings | scan("[0-9]{5,}"); is_opt_out_error))
+  | . as $message
+  | .conversation
+  | step($system; "message:\($message.id)"; $message.created_at; {})
+  | select(.channel == "sms" or .channel == "whatsapp")
+  | refusal;
 
 # The question is updated with the score, and again with a comment. Both updates must give the same
 # answer, so the comment is an event of its own, and the contact has no traits.
@@ -92,7 +106,8 @@ def new_address($system):
 | .body
 | if .event == "message_created" then message($system; $options)
   elif .event == "message_updated" and .content_type == "input_csat" then rating($system)
-  elif .event == "conversation_status_changed" then ending($system)
-  elif .event == "contact_updated" then new_address($system)
+  elif .event == "message_updated" then blocked($system)
+  elif .event == "conversation_status_changed" then ending($system) | follow_up
+  elif .event == "contact_updated" then new_address($system) | follow_up
   else empty
   end

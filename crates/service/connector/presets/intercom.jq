@@ -46,7 +46,8 @@ def words($conversation; $id; $options):
       step($conversation; $id; $words + {internal: true}) | track("Note Added")
     else
       step($conversation; $id; $words + {from: $side})
-      | track(if $side == "customer" then "Message Received" else "Message Sent" end)
+      | track(if $side == "customer" then "Message Received" else "Message Sent" end),
+        texted_refusal
     end;
 
 def opening($options):
@@ -60,7 +61,11 @@ def parts($options):
   | words($conversation; "part:\(.id)"; $options), author;
 
 def ending($notification):
-  . as $conversation | $notification | step($conversation; .id; {}) | track("Conversation Ended");
+  . as $conversation
+  | $notification
+  | step($conversation; .id; {})
+  | track("Conversation Ended")
+  | follow_up;
 
 def rating:
   . as $conversation
@@ -70,18 +75,50 @@ def rating:
   | step($conversation; "rating:\($conversation.id):\(.rating)"; $answer)
   | track("Survey Answered");
 
-def opt_out($notification):
-  {
-    id: $notification.id,
-    time: ($notification.created_at | from_seconds),
-    customer: (.contact // . | select(is_customer) | person),
-    channel: "email"
-  }
+# The input of `track` for an opt-out of a contact. That from texts names the number.
+def leaving($id; $notification; $channel):
+  (if $channel == "sms" then del(.email) else . end | person) as $customer
+  | {$id, time: ($notification.created_at | from_seconds), $customer, $channel};
+
+# The same for the contact in the item of a notification, whose form Intercom does not document.
+def reported($notification; $channel):
+  (first(.contact, .user, . | objects | select(is_customer))
+   // error("the opt-out names no contact"))
+  | leaving($notification.id; $notification; $channel);
+
+# A type of subscription is a list.
+def list_opt_out($notification):
+  ((.subscription_type.id // .subscription_type_id // .subscription.id | values | tostring) // null)
+    as $list_id
+  | reported($notification; "email") + {properties: {$list_id}}
   | track("Unsubscribed");
 
-def is_about_contact:
-  IN("contact.user.created", "contact.user.updated", "contact.lead.created", "contact.lead.updated",
-     "contact.lead.added_email", "contact.email.updated", "contact.merged");
+def statistic($notification; $channel; $options):
+  (.content_stat.stat_type // .stat_type // error("the statistic has no `stat_type`")) as $type
+  | select($type == "unsubscribe" or $type == "spam_complaint")
+  | reported($notification; $channel)
+  | if $channel == "sms" then refusal
+    elif $type == "unsubscribe" then opt_out_of_all("Unsubscribed"; $options)
+    else opt_out_of_all("Email Marked as Spam"; $options)
+    end;
+
+# Each update repeats these flags without their times. With one id, only the first counts, and a
+# later grant stands.
+def flags($notification; $options):
+  def flagged($name; $channel):
+    select(.[$name]) | leaving("\($name):\(.id)"; $notification; $channel);
+  (flagged("unsubscribed_from_emails"; "email") | opt_out_of_all("Unsubscribed"; $options)),
+  (flagged("marked_email_as_spam"; "email") | opt_out_of_all("Email Marked as Spam"; $options)),
+  (flagged("unsubscribed_from_sms"; "sms") | refusal);
+
+def contact($notification; $options):
+  ({time: ($notification.created_at | from_seconds), customer: person} | identify),
+  flags($notification; $options);
+
+def is_new_contact: IN("contact.user.created", "contact.lead.created", "contact.lead.added_email");
+
+def is_changed_contact:
+  IN("contact.user.updated", "contact.lead.updated", "contact.email.updated", "contact.merged");
 
 def has_parts:
   IN("conversation.user.replied", "conversation.admin.replied", "conversation.operator.replied",
@@ -97,8 +134,11 @@ def has_parts:
   elif $topic == "conversation.admin.closed" then parts($options), ending($notification)
   elif $topic == "conversation.rating.added" then rating
   elif $topic == "contact.unsubscribed" then
-    opt_out($notification) // error("the opt-out names no contact")
-  elif $topic | is_about_contact then
-    {time: ($notification.created_at | from_seconds), customer: person} | identify
+    reported($notification; "email") | opt_out_of_all("Unsubscribed"; $options)
+  elif $topic == "granular.unsubscribe" then list_opt_out($notification)
+  elif $topic == "content_stat.email" then statistic($notification; "email"; $options)
+  elif $topic == "content_stat.sms" then statistic($notification; "sms"; $options)
+  elif $topic | is_new_contact then contact($notification; $options)
+  elif $topic | is_changed_contact then contact($notification; $options) | follow_up
   else empty
   end

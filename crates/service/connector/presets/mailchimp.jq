@@ -30,12 +30,23 @@ def subscription($options):
 def new_address:
   {externalIds: [{type: "email", id: field("old_email")}]} as $earlier
   | {time: time, customer: (customer({email: field("new_email")}) + $earlier)}
-  | identify;
+  | identify
+  | follow_up;
+
+def refusal_of_texts:
+  customer({email: field("email"), phone: field("sms_phone_number")}) as $customer
+  | step + {$customer, channel: "sms"}
+  | refusal;
+
+# An administrator who deletes or archives a contact causes an `unsubscribe` too.
+def is_deletion: field("action") | IN("delete", "archive");
 
 .options as $options
 | .body
-| if .type == "subscribe" then subscription($options), contact
-  elif .type == "profile" then contact
+| if is_deletion then empty
+  elif .type == "subscribe" then subscription($options), contact
+  elif .type == "profile" then contact | follow_up
+  elif .type == "sms_unsubscribe" then refusal_of_texts
   elif .type == "upemail" then new_address
   elif (.type | IN("unsubscribe", "cleaned")) and field("reason") == "abuse" then
     step | track("Email Marked as Spam")

@@ -63,6 +63,34 @@ def consent($purpose; $granted):
   | .properties = {purpose: $purpose, granted: $granted}
   | track("Consent Updated");
 
+# A refusal of the marketing on a channel, from the input of `track` for what has shown it.
+def refusal: .id += ":refusal" | consent("\(.channel)_marketing"; false);
+
+# The refusal in a customer's text on SMS or WhatsApp, from the input of `track`. On SMS, carriers
+# also block a number for a keyword such as CANCEL.
+def texted_refusal:
+  select((.channel == "sms" or .channel == "whatsapp") and .properties.from == "customer")
+  | .channel as $channel
+  | select(
+      .properties.text | opt_out($channel)
+      | . == "keyword" or . == "clear" or . == "ambiguous" and $channel == "sms"
+    )
+  | refusal;
+
+# An event that refuses all mail, and so also the purpose of each list in the option `lists`.
+def opt_out_of_all($event; $options):
+  track($event),
+  (([$options.lists[]?] | unique[]) as $purpose | .id += ":\($purpose)" | consent($purpose; false));
+
+# The codes with which Twilio and Meta refuse a message because its receiver has opted out.
+def is_opt_out_error: tostring | IN("21610", "63014", "63033", "131050");
+
+# A message that is no act of the customer. It brings no erased person back.
+def follow_up: .context.followUp = true;
+
+# A message that is a step of something from this time. An erasure since then rejects it.
+def step_since($time): if .timestamp and $time then .originalTimestamp = $time end;
+
 # The input of `track`, unless its time is before the option `imported_until`.
 def unless_imported($options):
   select(

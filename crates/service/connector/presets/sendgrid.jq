@@ -19,19 +19,19 @@ def site: (.url | strings | capture("^https?://(?<host>[^/?#]+)").host) // null;
 def return_to_group($options):
   ($options.lists[list_id // ""] | values) as $purpose | step({}) | consent($purpose; true);
 
-# This opt-out is from all mail, and so from each list.
-def global_opt_out($options):
-  ([$options.lists[]?] | unique) as $purposes
-  | step({})
-  | track("Unsubscribed"),
-    ($purposes[] as $purpose | .id += ":\($purpose)" | consent($purpose; false));
+def global_opt_out($options): step({}) | opt_out_of_all("Unsubscribed"; $options);
+
+# After a report of spam, SendGrid sends the address no mail of any group.
+def complaint($options):
+  step({list_id: list_id}) | opt_out_of_all("Email Marked as Spam"; $options);
 
 # A mail is also dropped for an opt-out that is older than the connector.
-def drop:
-  if .reason == "Unsubscribed Address" then step({list_id: list_id}) | track("Unsubscribed")
-  elif .reason == "Spam Reporting Address" then step({}) | track("Unsubscribed")
-  else step({reason}) | track("Email Dropped")
-  end;
+def drop($options):
+  (.reason // "" | ascii_downcase | contains("unsubscribe")) as $has_left
+  | if $has_left and list_id then step({list_id: list_id}) | track("Unsubscribed")
+    elif $has_left or .reason == "Spam Reporting Address" then global_opt_out($options)
+    else step({reason}) | track("Email Dropped")
+    end;
 
 .options as $options
 | .body
@@ -40,8 +40,8 @@ def drop:
   elif .event == "open" and .sg_machine_open != true then step({}) | track("Email Opened")
   elif .event == "click" then step({link_host: site}) | track("Email Link Clicked")
   elif .event == "bounce" then step({reason: (.reason | clipped)}) | track("Email Bounced")
-  elif .event == "dropped" then drop
-  elif .event == "spamreport" then step({list_id: list_id}) | track("Email Marked as Spam")
+  elif .event == "dropped" then drop($options)
+  elif .event == "spamreport" then complaint($options)
   elif .event == "group_unsubscribe" then step({list_id: list_id}) | track("Unsubscribed")
   elif .event == "group_resubscribe" then return_to_group($options)
   elif .event == "unsubscribe" then global_opt_out($options)

@@ -137,53 +137,80 @@ def cancellation($buyer):
   }
   | track("Order Cancelled");
 
-# The states `not_subscribed` and `pending` are no decisions. One without a time is at most as new
-# as its record.
+# The states `not_subscribed`, `pending` and `redacted` are no decisions. One without a time is at
+# most as new as its record.
 def decision($purpose; $recorded; customer_of_address):
   select(.state == "subscribed" or .state == "unsubscribed")
   | (.state == "subscribed") as $granted
-  | ($granted and .consent_updated_at == null) as $is_doubtful
-  | {time: (.consent_updated_at // $recorded), customer: customer_of_address}
-  | if $is_doubtful then .customer.undated = true else . end
+  | (.consent_updated_at // .updated_at) as $decided
+  | {time: ($decided // $recorded), customer: customer_of_address}
+  | if $granted and $decided == null then .customer.undated = true else . end
   | .id = "consent:\([., $purpose, $granted] | hash)"
-  | consent($purpose; $granted);
+  | consent($purpose; $granted)
+  | if $decided then . else follow_up end;
 
 def consents:
-  {id: (.customer_id // .id), email: (.email_address // .email), phone} as {$id, $email, $phone}
+  {id: (.customer_id // .id), email: (.email_address // .email), phone: (.phone_number // .phone)}
+    as {$id, $email, $phone}
   | .updated_at as $recorded
   | ( .email_marketing_consent
       | decision("email_marketing"; $recorded; customer("shopify"; $id; {$email}))
     ),
     ( .sms_marketing_consent
       | decision("sms_marketing"; $recorded; customer("shopify"; $id; {$phone}))
+    ),
+    ( .whats_app_marketing_consent
+      | decision("whatsapp_marketing"; $recorded; customer("shopify"; $id; {$phone}))
     );
 
 # A record without a time gets that of the order or the webhook around it.
 def dated($time): .updated_at = (.updated_at // $time);
 
 def contact:
-  {email, phone, firstName: .first_name, lastName: .last_name} as $traits
+  select(all(.email_marketing_consent, .sms_marketing_consent; .state != "redacted"))
+  | {email, phone, firstName: .first_name, lastName: .last_name} as $traits
   | {time: .updated_at, customer: customer("shopify"; .id; $traits)}
   | identify;
 
 # A parcel after the cancellation would lift it.
 def order($options):
   buyer as $buyer
+  | {created_at, updated_at} as {$created_at, $updated_at}
   | placement($buyer),
-    if .cancelled_at then cancellation($buyer) else removal($buyer), parcels($buyer) end,
-    refunds($buyer; $options),
-    (.updated_at as $time | .customer | values | dated($time) | contact, consents);
+    ( if .cancelled_at then cancellation($buyer) else removal($buyer), parcels($buyer) end,
+      refunds($buyer; $options)
+      | step_since($created_at)
+    ),
+    (.customer | values | dated($updated_at) | (contact | step_since($created_at)), consents);
 
-# The fulfilments of the order #1001 have names such as #1001.1 or #1001-F1.
+# The fulfilments of the order #1001 have names such as #1001.1 or #1001-F1. They lack the time of
+# the order.
 def fulfilment:
-  select(.status == "success") | delivery(.name | sub("(\\.|-F)[0-9]+$"; ""); customer({email}));
+  select(.status == "success")
+  | .created_at as $shipped
+  | delivery(.name | sub("(\\.|-F)[0-9]+$"; ""); customer({email}))
+  | step_since($shipped)
+  | follow_up;
+
+# An erasure cannot be undone, so an employee decides on it.
+def redaction:
+  (.customer | {id, email} | hash) as $digest
+  | {
+      id: "redaction:\($digest)",
+      time: .updated_at,
+      customer: (.customer | customer("shopify"; .id; {email, phone})),
+      properties: {subject: "Erase this customer: Shopify has redacted their data"}
+    }
+  | track("Ticket Opened")
+  | follow_up;
 
 def is_about_order:
   IN("orders/updated", "orders/create", "orders/paid", "orders/cancelled", "orders/fulfilled",
      "orders/partially_fulfilled");
 
 def is_about_consent:
-  IN("customers_email_marketing_consent/update", "customers_marketing_consent/update");
+  IN("customers_email_marketing_consent/update", "customers_marketing_consent/update",
+     "customers_whats_app_marketing_consent/update");
 
 .options as $options
 | (.headers["x-shopify-topic"] // error("the header X-Shopify-Topic is missing")) as $topic
@@ -193,7 +220,9 @@ def is_about_consent:
 | dated($triggered)
 | if $topic | is_about_order then order($options)
   elif $topic == "fulfillments/update" then fulfilment
-  elif $topic | IN("customers/create", "customers/update") then contact, consents
+  elif $topic == "customers/create" then contact, consents
+  elif $topic == "customers/update" then (contact | follow_up), consents
+  elif $topic == "customers/redact" then redaction
   elif $topic | is_about_consent then consents
   else empty
   end

@@ -116,7 +116,9 @@ def subscription($event):
       ends_at: (.cancel_at | from_seconds),
       reason: (.cancellation_details | .comment // .feedback // .reason)
     })
-  | track($name);
+  | track($name)
+  # The deletion of a customer cancels their subscriptions.
+  | if $name == "Subscription Started" then . else follow_up end;
 
 # The name on a bill can be that of a company, and must not replace the name from a shop.
 def contact($event; $orders):
@@ -132,10 +134,13 @@ def contact($event; $orders):
 | $event.data.object
 | if $type == "charge.succeeded" or $type == "charge.captured" then charge($orders)
   elif $type == "charge.failed" then failure
-  elif $type == "charge.refunded" then refund($event; $orders; $options)
+  elif $type == "charge.refunded" then
+    (.created | from_seconds) as $paid | refund($event; $orders; $options) | step_since($paid)
   elif $type == "invoice.paid" then invoice($event; $orders)
-  elif $type == "credit_note.created" and $orders == "invoices" then credit_note($event)
+  elif $type == "credit_note.created" and $orders == "invoices" then
+    credit_note($event) | follow_up
   elif $type | startswith("customer.subscription.") then subscription($event)
-  elif $type == "customer.created" or $type == "customer.updated" then contact($event; $orders)
+  elif $type == "customer.created" then contact($event; $orders)
+  elif $type == "customer.updated" then contact($event; $orders) | follow_up
   else empty
   end

@@ -3,43 +3,47 @@
 # A text message has no time, and gets that of its receipt. A late START could thus pass a STOP, so
 # it grants nothing.
 
-def error_of_unsubscribed: "21610";
-
 # Withheld numbers arrive as words such as ANONYMOUS, spelled on a keypad.
 def is_withheld: IN("+266696687", "+7378742833", "+86282452253", "+2562533", "+8656696");
 
+def number: select(startswith("+") and (is_withheld | not)) | dialled;
+
+# A user of WhatsApp can hide the number, and then has only an id such as `US.123`.
+def user_id: strings | select(test("^whatsapp:[A-Z]{2}[.]")) | ltrimstr("whatsapp:");
+
 # Other addresses, such as `client:mo`, are those of employees and programs.
-def party:
-  . // "" | ltrimstr("whatsapp:") | ltrimstr("rcs:")
-  | select(startswith("+") and (is_withheld | not))
-  | customer({phone: dialled});
+def party($address):
+  (($address // "" | ltrimstr("whatsapp:") | ltrimstr("rcs:") | number) // null) as $phone
+  | customer("whatsapp"; first($address, .ExternalUserId | user_id); {$phone});
 
 def channel: if . // "" | startswith("whatsapp:") then "whatsapp" else "sms" end;
 
-def refusal: .id += ":refusal" | consent("\(.channel)_marketing"; false);
-
-def is_opt_out:
-  .OptOutType == "STOP"
-  or (.Body | keyword
-      | IN("stop", "stopall", "stop all", "unsubscribe", "cancel", "end", "quit", "revoke",
-           "optout", "opt out", "arret"));
-
 def is_opt_in: .OptOutType == "START" or (.Body | keyword | IN("start", "unstop"));
 
+# The button "Cancel" of a booking is about the booking, unless Twilio has blocked the number.
+def is_opt_out($certainty):
+  .OptOutType == "STOP"
+  or $certainty == "clear"
+  or $certainty == "ambiguous" and (.ButtonText // .ButtonPayload) == null;
+
+# Only a keyword that can mean nothing else waits for no reply.
 def incoming:
-  {id: .MessageSid, customer: (.From | party), channel: (.From | channel)} as $step
-  | if is_opt_out then $step | refusal
+  {id: .MessageSid, customer: party(.From), channel: (.From | channel)} as $step
+  | (.Body | opt_out($step.channel)) as $certainty
+  | if $certainty == "keyword" then $step | refusal
     elif is_opt_in then $step | track("Opt-In Requested")
     else
-      $step + {properties: {from: "customer", text: ((.Body | present) // "[attachment]")}}
-      | track("Message Received")
+      ( $step + {properties: {from: "customer", text: ((.Body | present) // "[attachment]")}}
+        | track("Message Received")
+      ),
+      (select(is_opt_out($certainty)) | $step | refusal)
     end;
 
 # A status has no text, and does not tell a reply from a campaign.
 def outgoing($options):
-  {id: "\(.MessageSid):\(.MessageStatus)", customer: (.To | party), channel: (.To | channel)}
+  {id: "\(.MessageSid):\(.MessageStatus)", customer: party(.To), channel: (.To | channel)}
     as $step
-  | if .ErrorCode == error_of_unsubscribed then $step | refusal
+  | if .ErrorCode | is_opt_out_error then $step | refusal
     elif .MessageStatus | IN("failed", "undelivered") then
       $step + {properties: {error_code: .ErrorCode}} | track("Notification Failed")
     elif .MessageStatus == "sent" and $options.agents_reply then
@@ -60,7 +64,7 @@ def call:
   | {
       id: "\(.CallSid):\(.CallStatus)",
       time: (if .Timestamp then .Timestamp | fromdate | todate else null end),
-      customer: (if $is_inbound then .From else .To end | party),
+      customer: party(if $is_inbound then .From else .To end),
       channel: "phone",
       properties: {
         call_id: .CallSid,

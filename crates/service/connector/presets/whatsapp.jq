@@ -1,10 +1,9 @@
-# WhatsApp's Cloud API: messages, calls and marketing preferences.
+# WhatsApp's Cloud API: messages, calls, marketing preferences and changed numbers.
 #
 # A user with a user name can hide the number, and then has only an id. The id of a message encodes
 # the number, so only its hash is stored.
 
 def purpose: "whatsapp_marketing";
-def error_of_stopped_marketing: 131050;
 
 def phone: strings | select(test("^[0-9]+$")) | "+\(.)" | dialled;
 
@@ -44,10 +43,26 @@ def is_speech:
 def incoming($contacts):
   select(is_speech)
   | step(person($contacts; .from; .from_user_id); {from: "customer", text: text})
-  | if .properties.text | keyword | IN("stop", "stop promotions", "unsubscribe") then
-      consent(purpose; false)
-    else track("Message Received")
+  | if (.properties.text | opt_out("whatsapp")) == "keyword" then consent(purpose; false)
+    else track("Message Received"), texted_refusal
     end;
+
+# Joins the former and the present number or id of a user, so that a refusal stays.
+def moved($former_number; $number; user_ids):
+  (customer("whatsapp"; user_ids; {phone: (($number | phone) // null)})
+   | .externalIds += [$former_number | phone | {type: "phone", id: .}]) as $customer
+  | {time: (.timestamp | from_seconds), $customer}
+  | identify
+  | follow_up;
+
+# Some notices have the former id only in their text.
+def notice:
+  select(.type == "system" and (.system.type // "" | test("changed_(number|user_id)$")))
+  | .system as $new
+  | ([.from_user_id, $new.previous_user_id, $new.user_id,
+      ($new.body // "" | capture(" from (?<id>[A-Z]{2}[.][0-9A-Za-z]+) to [^ ]+$").id)]
+     | unique) as $ids
+  | moved(.from; $new.wa_id // $new.new_wa_id; $ids[]);
 
 # An echo is a message that an employee wrote in the WhatsApp Business app.
 def echo($contacts):
@@ -59,7 +74,7 @@ def echo($contacts):
 def status($contacts; $options):
   select(.recipient_type != "group")
   | person($contacts; .recipient_id; .recipient_user_id) as $customer
-  | if any(.errors[]?; .code == error_of_stopped_marketing) then
+  | if any(.errors[]?.code; is_opt_out_error) then
       step($customer; {}) | consent(purpose; false)
     elif .status == "failed" then
       step($customer; {reason: .errors[0].title}) | track("Notification Failed")
@@ -89,10 +104,12 @@ def preference($contacts):
 
 .options as $options
 | .body.entry[]?.changes[]?
-| select(.field | IN("messages", "smb_message_echoes", "calls", "user_preferences"))
+| select(.field | IN("messages", "smb_message_echoes", "calls", "user_preferences",
+                     "user_id_update"))
 | .value
 | contacts_by_key as $contacts
-| (.messages[]? | incoming($contacts)),
+| (.messages[]? | incoming($contacts), notice),
+  (.user_id_update[]? | moved(null; .wa_id; .user_id | .previous, .current)),
   (.message_echoes[]? | echo($contacts)),
   (.statuses[]? | status($contacts; $options)),
   (.calls[]? | call($contacts)),

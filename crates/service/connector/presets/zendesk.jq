@@ -29,7 +29,7 @@ def opening:
       from: (if $is_own then "customer" else "agent" end)
     })
   | .time = ($ticket.created_at // .time)
-  | track("Ticket Opened");
+  | track("Ticket Opened"), texted_refusal;
 
 def solution: step({subject: .detail.subject}) | .id += ":solved" | track("Ticket Solved");
 
@@ -55,9 +55,12 @@ def comment($options):
     } as $words
   | if $comment.is_public != true then step($words + {internal: true}) | track("Note Added")
     elif is_description then empty
-    else step($words + {from: $side, subject: .detail.subject}) | track("Ticket Replied")
+    else
+      step($words + {from: $side, subject: .detail.subject})
+      | track("Ticket Replied"), texted_refusal
     end;
 
+# The deletion of a ticket is a change of its status too.
 def change_of_status:
   if (.event.current | is_solved) == (.event.previous | is_solved) then empty
   elif .event.current | is_solved then solution
@@ -85,8 +88,9 @@ def user:
 | (.type // "" | ltrimstr("zen:event-type:") | ltrimstr("zen:event-type/")) as $type
 | if $type == "ticket.created" then opening, (select(.detail.status | is_solved) | solution)
   elif $type == "ticket.comment_added" then comment($options)
-  elif $type == "ticket.status_changed" then change_of_status
+  elif $type == "ticket.status_changed" then change_of_status | follow_up
   elif $type == "ticket.csat_received" then rating($options)
-  elif $type | IN("user.created", "user.identity_created", "user.identity_changed") then user
+  elif $type | IN("user.created", "user.identity_created") then user
+  elif $type == "user.identity_changed" then user | follow_up
   else empty
   end

@@ -26,7 +26,7 @@ const OPTIONS: &[(&str, Kind, &[&str])] = &[
     ("company", Kind::Addresses, &["mail"]),
     ("imported_until", Kind::Time, &["shopify", "stripe", "zendesk"]),
     ("installation", Kind::Name, &["chatwoot"]),
-    ("lists", Kind::Purposes, &["mailchimp", "sendgrid"]),
+    ("lists", Kind::Purposes, &["intercom", "mailchimp", "sendgrid"]),
     ("orders", Kind::Orders, &["stripe"]),
     ("scales", Kind::Scales, &["typeform"]),
     ("test", Kind::Flag, &["shopify", "stripe"]),

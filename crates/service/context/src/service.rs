@@ -4,7 +4,7 @@ use acquaint_api::accounts::ACCOUNTS_FIELD;
 use acquaint_api::context::{CandidateBody, ContextBody, ContextFormat, ContextQuery};
 use acquaint_api::experience::COMPUTED_CONTEXT_FIELD;
 use acquaint_api::limits::{CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN};
-use acquaint_api::profiles::{LookupRequest, ProfileBody, Section};
+use acquaint_api::profiles::{ClaimedProfileBody, LookupRequest, ProfileBody, Section};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service, ServiceError};
 use jiff::Timestamp;
@@ -38,13 +38,14 @@ pub async fn context<S: Service>(
         )));
     }
     let since = query.since.as_deref().map(str::parse::<Since>).transpose().map_err(invalid)?;
-    let profile = match read(service, key, &query.at).await {
+    let ClaimedProfileBody { profile, claimed_by, .. } = match read(service, key, &query.at).await {
         Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
             return ambiguous(service, &error, query).await;
         }
         profile => profile?,
     };
     let mut facts = facts(&profile, now);
+    facts.extend(crate::facts::claimants(&claimed_by));
     let as_of = position(&facts).to_string();
     let topic = query.topic.as_deref().and_then(topic::clipped);
     if let Some(topic) = topic.filter(|_| since.is_none()) {
@@ -105,7 +106,7 @@ async fn read<S: Service>(
     service: &S,
     key: &str,
     at: &ReadOptions,
-) -> Result<ProfileBody, ServiceError> {
+) -> Result<ClaimedProfileBody, ServiceError> {
     let fields = Section::ALL.map(Section::as_str).into_iter().chain([
         STORY_FIELD,
         "measures",
@@ -114,9 +115,8 @@ async fn read<S: Service>(
         ACCOUNTS_FIELD,
     ]);
     let fields = fields.map(str::to_owned).collect();
-    service
-        .profile(key, &ProfileQuery { fields, verbose: true, interactions: 0, at: at.clone() })
-        .await
+    let query = ProfileQuery { fields, verbose: true, interactions: 0, at: at.clone() };
+    service.profile_with_claimants(key, &query).await
 }
 
 /// The answer for an identifier that several customers share.

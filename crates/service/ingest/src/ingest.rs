@@ -1,5 +1,6 @@
 //! The steps of a request with messages.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -28,7 +29,7 @@ use crate::normalize::time::SenderTime;
 use crate::normalize::{Normalizer, Origin};
 use crate::options::{Ack, IngestOptions};
 use crate::returns::Undated;
-use crate::statements::Refusal;
+use crate::statements::{AddressLink, Refusal};
 
 /// The approximate size of the messages that are normalized without a pause: 64 at most.
 const STEP_BYTES: usize = 32 << 10;
@@ -45,6 +46,8 @@ pub(crate) struct NormalizedRequest {
     pub(crate) has_recorded: bool,
     /// The refusals that may have to be stated again.
     pub(crate) refusals: Vec<Refusal>,
+    /// The addresses whose stored refusals the messages can take to a customer, or away.
+    pub(crate) links: Vec<AddressLink>,
     /// The messages that count only if an erased person has returned.
     pub(crate) undated: Undated,
 }
@@ -184,6 +187,14 @@ impl Ingest {
             Box::pin(self.reject_unreturned(caller, &mut request)).await?;
         }
         let refusals = std::mem::take(&mut request.refusals);
+        let mut refused = BTreeSet::new();
+        if !request.links.is_empty() {
+            let links = std::mem::take(&mut request.links);
+            refused = Box::pin(self.refused_addresses(workspace.id, links)).await?;
+        }
+        if !refused.is_empty() {
+            Box::pin(self.keep_refusals(caller, &normalizer, refused.clone(), &mut permit)).await?;
+        }
         let mut report = if normalizer.may_restore && request.has_recorded {
             self.check_restored(&request.entries)?;
             // It is boxed to keep the future of other requests small.
@@ -195,6 +206,15 @@ impl Ingest {
         };
         if !refusals.is_empty() {
             Box::pin(self.pass_on(caller, &normalizer, refusals, &mut permit, &mut report)).await?;
+        }
+        if !refused.is_empty() {
+            if !report.position.identified {
+                Box::pin(self.local.catch_up()).await?;
+            }
+            let kept = self.keep_refusals(caller, &normalizer, refused, &mut permit);
+            for stored in Box::pin(kept).await? {
+                report.position.groups.extend(stored.position.groups);
+            }
         }
         Ok(report)
     }
@@ -261,9 +281,9 @@ impl Ingest {
         permit: &mut Permit<'_>,
     ) -> Result<NormalizedRequest, Error> {
         let mut entries = self.new_entries(normalizer.workspace.id);
-        let mut verdicts = Vec::with_capacity(messages.len());
-        let (mut step_bytes, mut has_recorded, mut refusals) = (0, false, Vec::new());
-        let (erasures, mut undated) = (self.local.workspaces().erasures(), Vec::new());
+        let verdicts = Vec::with_capacity(messages.len());
+        let mut request = NormalizedRequest { verdicts, ..NormalizedRequest::default() };
+        let (erasures, mut step_bytes) = (self.local.workspaces().erasures(), 0);
         for (index, message) in messages.enumerate() {
             if step_bytes >= STEP_BYTES {
                 step_bytes = 0;
@@ -271,28 +291,15 @@ impl Ingest {
                 permit.grow_to(entries.memory_bytes())?;
                 tokio::task::yield_now().await;
             }
-            has_recorded |= message.as_ref().is_ok_and(|message| message.recorded.is_some());
             let before = entries.bytes();
-            verdicts.push(normalize(
-                normalizer,
-                erasures,
-                message,
-                index,
-                &mut entries,
-                &mut refusals,
-                &mut undated,
-            ));
+            let verdict =
+                normalize(normalizer, erasures, message, index, &mut entries, &mut request);
+            request.verdicts.push(verdict);
             // A message without an entry takes time as well.
             step_bytes += (entries.bytes() - before).max(MESSAGE_BYTES);
         }
         permit.grow_to(entries.memory_bytes())?;
-        Ok(NormalizedRequest {
-            entries: entries.finish(),
-            verdicts,
-            has_recorded,
-            refusals,
-            undated,
-        })
+        Ok(NormalizedRequest { entries: entries.finish(), ..request })
     }
 
     /// Proposes every entry, and waits for the condition of the response.
@@ -385,13 +392,15 @@ fn normalize(
     message: Result<Message, Rejection>,
     index: usize,
     entries: &mut Entries,
-    refusals: &mut Vec<Refusal>,
-    undated: &mut Undated,
+    request: &mut NormalizedRequest,
 ) -> Verdict {
     let message = match message {
         Ok(message) => with_consents(message),
         Err(rejection) => return rejection.into(),
     };
+    // An export has the copies of its refusals.
+    let is_recorded = message.recorded.is_some();
+    request.has_recorded |= is_recorded;
     if message.is_no_op() {
         let id = match &message.message_id {
             Some(given) => given.clone(),
@@ -401,19 +410,18 @@ fn normalize(
         verdict.notes.push(Note::NoOp);
         return verdict;
     }
-    // An export has the copies of its refusals.
-    let has_refusal = message.recorded.is_none()
-        && Consents::of(&message, &normalizer.workspace.story.aliases).has_refusal;
+    let has_refusal =
+        !is_recorded && Consents::of(&message, &normalizer.workspace.story.aliases).has_refusal;
     let sent = erasures.latest(normalizer.workspace.id).map(|_| SenderTime::of(&message));
     let admit = |one| normalizer.admit(erasures, sent.unwrap_or_default(), one);
     match normalizer.normalize(message, index).and_then(admit) {
         Ok((normalized, standing)) => {
             if has_refusal {
-                refusals.extend(Refusal::of(
-                    normalizer.workspace,
-                    index,
-                    &normalized.message.interaction,
-                ));
+                let interaction = &normalized.message.interaction;
+                request.refusals.extend(Refusal::of(normalizer.workspace, index, interaction));
+            }
+            if !is_recorded {
+                AddressLink::add_all(normalizer.workspace, &normalized.message, &mut request.links);
             }
             let id = normalized.message.interaction.message_id.as_str();
             let mut verdict = Verdict::accepted(id);
@@ -425,7 +433,7 @@ fn normalize(
             match standing {
                 Standing::Free => {}
                 Standing::Removed => return Verdict { verdict: VerdictKind::Duplicate, ..verdict },
-                Standing::NeedsReturn(identifiers) => undated.push((index, identifiers)),
+                Standing::NeedsReturn(identifiers) => request.undated.push((index, identifiers)),
             }
             entries.push(index, normalized.message);
             verdict

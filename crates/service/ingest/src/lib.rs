@@ -36,3 +36,4 @@ pub use batcher::gather::ingest;
 pub use ingest::{Ingest, Messages, stored_source};
 pub use legacy::SourceTrust;
 pub use options::{Ack, IngestOptions};
+pub use statements::{Reach, stored_copies};

@@ -11,6 +11,7 @@
 //! - Safeguards take the place of evidence before it goes, so nobody else gains anything.
 //! - A profile remains the fold of the stored interactions.
 //! - An undo uses the same revisions. Its caller drives it, and it needs no safeguards.
+//! - After an upgrade, one sweep gives stored refusals to the holders of their addresses.
 //!
 //! `docs/internals/erasure.md` gives the reasons.
 
@@ -18,6 +19,7 @@ mod erasure;
 mod gauges;
 mod lifecycle;
 mod metrics;
+mod refusals;
 mod retention;
 mod reviser;
 mod rows;
@@ -28,5 +30,6 @@ mod undo;
 pub use erasure::eraser::Eraser;
 pub use erasure::progress::ErasureTracker;
 pub use lifecycle::Lifecycle;
+pub use refusals::RefusalSweeper;
 pub use retention::sweeper::RetentionSweeper;
 pub use scrub::Scrubber;

@@ -44,7 +44,7 @@ mod subject;
 mod threads;
 pub mod timeline;
 
-pub use addressee::Addressee;
+pub use addressee::{Addressee, CLAIMANTS_MAX, Claimants, Holders};
 pub use changes::ChangesPage;
 pub use context::ReadContext;
 pub use disclosed::{identifiers, is_complete};

@@ -19,6 +19,11 @@ impl Disclosure {
         })
     }
 
+    /// Whether the consents to all purposes are visible.
+    pub fn shows_consents(&self) -> bool {
+        self.purpose.as_ref().is_none_or(|purpose| purpose.shows_all(Section::Consents))
+    }
+
     /// Fails unless the data behind `what` is visible.
     pub fn require_data(&self, is_visible: bool, what: &str) -> Result<(), Error> {
         if is_visible { Ok(()) } else { Err(self.forbidden(&format!("all the data of {what}"))) }

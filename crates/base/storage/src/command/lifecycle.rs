@@ -8,8 +8,10 @@ use std::collections::BTreeSet;
 use acquaint_profile::{IdentifierId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{StrandPlace, UNDO_COMMANDS};
-use crate::row::{ErasureRow, ErasureSurvey, InteractionRow, RetentionRow, UndoRow};
+use super::{CLAIMANT_COMMANDS, StrandPlace, UNDO_COMMANDS};
+use crate::row::{
+    ErasureRow, ErasureSurvey, InteractionRow, RefusalSweepRow, RetentionRow, UndoRow,
+};
 use crate::{AuditClass, InteractionId};
 
 /// A command of the registry. Each can be repeated.
@@ -34,12 +36,18 @@ pub enum LifecycleCommand {
     SaveRetention(WorkspaceId, RetentionRow),
     /// Records that the undo of an import is at work in a workspace.
     AnnounceUndo(WorkspaceId, UndoRow),
+    /// Records the progress of the sweep of a workspace's refusals.
+    SaveRefusalSweep(WorkspaceId, RefusalSweepRow),
 }
 
 impl LifecycleCommand {
     /// The command version that introduced it.
     pub(super) fn since(&self) -> u16 {
         match self {
+            Self::SaveErasures(rows) if rows.iter().any(ErasureRow::has_claimants) => {
+                CLAIMANT_COMMANDS
+            }
+            Self::SaveRefusalSweep(..) => CLAIMANT_COMMANDS,
             Self::SaveErasures(rows) if rows.iter().any(|row| row.plan.survey.is_some()) => {
                 ErasureSurvey::COMMANDS
             }

@@ -367,6 +367,8 @@ pub const CONNECTOR_COMMANDS: u16 = 9;
 pub const COMPUTED_COMMANDS: u16 = 10;
 /// The first command version with rules for traits.
 pub const TRAIT_RULE_COMMANDS: u16 = 10;
+/// The first command version with the sweep of refusals, and with the claimants of an erasure.
+pub const CLAIMANT_COMMANDS: u16 = 11;
 /// The first command version with `claims` in conditions.
 pub const CLAIMS_COMMANDS: u16 = 11;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.

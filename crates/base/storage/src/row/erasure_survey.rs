@@ -1,7 +1,7 @@
-//! The part of an erasure's plan that command version 6 has added, and the encoding of its row.
+//! The parts of an erasure that command versions 6 and 11 have added, and the encoding of its row.
 //!
 //! Commands and the ledger of a backup have lists of rows, in which a row has no version of its
-//! own. So the survey follows a tag in the place of the flag `is_planned`, and a row without one
+//! own. So these parts follow a tag in the place of the flag `is_planned`, and a row without them
 //! has the bytes of version 1.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_profile::{IdentifierId, StrandId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{ErasurePlan, ErasureRow};
-use crate::codec::{Stored, decode_first};
+use super::{ErasurePlan, ErasureProgress, ErasureRow};
+use crate::codec::{Stored, broken, decode_body};
 use crate::{Error, InteractionId};
 
 /// The hashes that an erasure keeps of a person, and the data that it leaves.
@@ -39,6 +39,25 @@ impl ErasureSurvey {
     pub const COMMANDS: u16 = 6;
 }
 
+/// The profiles that claim an address of an erased person, which no server has given to a login.
+/// Each can be the person, or a stranger who has typed the address.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Claimants {
+    /// The ids of those that are neither erased nor dismissed.
+    pub open: BTreeSet<IdentifierId>,
+    /// Whether a limit has left out further ones, which are not dismissed either.
+    pub has_more: bool,
+    /// Whether an operator has declared some to be other people.
+    pub is_dismissed: bool,
+}
+
+impl Claimants {
+    /// Whether the erasure may have left out a part of the person.
+    pub fn are_open(&self) -> bool {
+        !self.open.is_empty() || self.has_more
+    }
+}
+
 /// An identifier that stays after an erasure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeptIdentifier {
@@ -60,23 +79,31 @@ impl From<InteractionId> for MessagePrefix {
 
 /// The first two variants have the bytes of `false` and `true`.
 #[derive(Serialize, Deserialize)]
-enum Planning<S> {
+enum Planning<S, C> {
     Open,
     Final,
     Surveyed(bool, S),
+    Claimed(bool, Option<S>, C),
 }
 
-/// Version 1 had no survey.
+/// Version 1 had no survey, and version 2 no claimants.
 impl Stored for ErasureRow {
     const NAME: &'static str = "ErasureRow";
-    const VERSION: u8 = 2;
+    const VERSION: u8 = 3;
 
     fn version(&self) -> u8 {
-        if self.plan.survey.is_some() { Self::VERSION } else { 1 }
+        match self.plan.survey {
+            _ if self.has_claimants() => Self::VERSION,
+            Some(_) => 2,
+            None => 1,
+        }
     }
 
     fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
-        decode_first::<Self, Self>(version, body)
+        match version {
+            1 | 2 => decode_body(Self::NAME, version, body),
+            _ => Err(broken::<Self>(version, "expected version 1 to 3".to_owned())),
+        }
     }
 }
 
@@ -95,6 +122,9 @@ impl Serialize for ErasureRow {
             progress,
         } = self;
         let planning = match &plan.survey {
+            survey if self.has_claimants() => {
+                Planning::Claimed(*is_planned, survey.as_ref(), &progress.claimants)
+            }
             Some(survey) => Planning::Surveyed(*is_planned, survey),
             None if *is_planned => Planning::Final,
             None => Planning::Open,
@@ -108,11 +138,15 @@ impl<'de> Deserialize<'de> for ErasureRow {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let (workspace, id, revision, keys, suppresses, time, lifted, plan, planning, progress) =
             Deserialize::deserialize(deserializer)?;
-        let (is_planned, survey) = match planning {
-            Planning::Open => (false, None),
-            Planning::Final => (true, None),
-            Planning::Surveyed(is_planned, survey) => (is_planned, Some(survey)),
+        let (is_planned, survey, claimants) = match planning {
+            Planning::Open => (false, None, None),
+            Planning::Final => (true, None, None),
+            Planning::Surveyed(is_planned, survey) => (is_planned, Some(survey), None),
+            Planning::Claimed(is_planned, survey, claimants) => {
+                (is_planned, survey, Some(claimants))
+            }
         };
+        let progress = ErasureProgress { claimants: claimants.unwrap_or_default(), ..progress };
         let plan = ErasurePlan { survey, ..plan };
         Ok(Self {
             workspace,

@@ -6,8 +6,8 @@ use acquaint_identity::Scope;
 use acquaint_profile::{IdentifierId, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Serialize};
 
-use super::{ErasureSurvey, FeedCursor, stored};
-use crate::{Key, NameHash};
+use super::{Claimants, ErasureSurvey, FeedCursor, SettingRow, stored};
+use crate::{Error, Key, NameHash, Read, Slot};
 
 /// An erasure. The row stays for ever, because it has the marks and the receipt.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +38,11 @@ impl ErasureRow {
     /// The key of the row.
     pub fn key(&self) -> Key {
         Key::Erasure { workspace: self.workspace, id: NameHash::of(&self.id) }
+    }
+
+    /// Whether the row has the part that command version 11 has added.
+    pub fn has_claimants(&self) -> bool {
+        self.progress.claimants != Claimants::default()
     }
 
     /// Its marks, by the ids of identifiers and of their matching keys.
@@ -110,12 +115,22 @@ pub struct ErasureProgress {
     pub is_in_ledger: bool,
     /// The time since which the backup is free of the person.
     pub backups: Option<Timestamp>,
+    /// The profiles that may be the person, and are left out. The row encodes them.
+    #[serde(skip)]
+    pub claimants: Claimants,
 }
 
 impl ErasureProgress {
     /// Whether no step is left.
     pub fn is_complete(&self) -> bool {
-        self.files.is_some() && self.backups.is_some()
+        self.files.is_some() && self.backups.is_some() && !self.claimants.are_open()
+    }
+
+    /// The progress after a restore, which repeats every step.
+    #[must_use]
+    pub fn restarted(&self) -> Self {
+        let claimants = self.claimants.clone();
+        Self { is_in_ledger: self.is_in_ledger, claimants, ..Self::default() }
     }
 }
 
@@ -190,6 +205,32 @@ impl RetentionRow {
 }
 
 stored!(FenceRow);
+
+/// The progress of the sweep that gives a workspace's stored refusals to the holders of their
+/// addresses. A workspace without this row has not begun it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefusalSweepRow {
+    /// The first slot that is not finished.
+    pub slot: u16,
+}
+
+impl RefusalSweepRow {
+    /// The row of a finished sweep.
+    pub const DONE: Self = Self { slot: Slot::COUNT };
+
+    /// The key of the setting of a workspace.
+    pub fn key(workspace: WorkspaceId) -> Key {
+        Key::Setting { name: format!("refusal-sweep-{workspace}") }
+    }
+
+    /// The progress in a workspace.
+    pub fn read(workspace: WorkspaceId, rows: &impl Read) -> Result<Self, Error> {
+        Ok(match rows.get(&Self::key(workspace))? {
+            Some(SettingRow::RefusalSweep(row)) => row,
+            _ => Self::default(),
+        })
+    }
+}
 
 /// The announcement that the undo of an import deletes interactions. It ends by itself, because the
 /// caller of an undo can stop at any step.

@@ -28,7 +28,7 @@ pub use anchors::{
 pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
 pub use backup::BackupRow;
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};
-pub use erasure_survey::{ErasureSurvey, KeptIdentifier, MessagePrefix};
+pub use erasure_survey::{Claimants, ErasureSurvey, KeptIdentifier, MessagePrefix};
 pub use experience::{
     Audience, CustomerTransitions, ExperienceRow, MembershipCause, SegmentRow, Silence, Standing,
     StandingsRow, SubscriptionRow, Transition, TransitionsRow,
@@ -42,7 +42,7 @@ pub use identity::{IdentityRow, ProfileChangeRow, ProfileFeedRow, WatermarkRow};
 pub use layout::{FeedSpan, Hosts, LayoutPlanRow, LayoutRow, SiteRow};
 pub use lifecycle::{
     ErasedPart, ErasurePlan, ErasureProgress, ErasureRow, FenceRow, Mark, OwnIdentifier,
-    RetentionRow, ScrubRow, UndoRow,
+    RefusalSweepRow, RetentionRow, ScrubRow, UndoRow,
 };
 pub use refold::{RefoldSumsRow, RefoldsRow, Revocation, Selection, Sweep};
 pub use registry::{

@@ -181,6 +181,9 @@ pub enum SettingRow {
     TraitRules(acquaint_profile::rollup::TraitRules),
     /// The annotator of a workspace. The setting has the key [`crate::command::AnnotatorRow::key`].
     Annotator(crate::command::AnnotatorRow),
+    /// The sweep of a workspace's refusals. The setting has the key
+    /// [`super::RefusalSweepRow::key`].
+    RefusalSweep(super::RefusalSweepRow),
 }
 
 /// The privacy policy of a workspace.

@@ -67,6 +67,12 @@ enum Action {
         #[arg(value_parser = id)]
         id: String,
     },
+    /// Declare the profiles that claim an address of the person to be other people
+    Dismiss {
+        /// Id of the erasure
+        #[arg(value_parser = id)]
+        id: String,
+    },
     /// Remove the bytes of erased and expired data from the files of all nodes
     Scrub {
         /// Wait until every node has finished
@@ -88,6 +94,7 @@ pub(crate) async fn run(Arguments { connection, json, action }: Arguments) -> an
         }
         Action::Show { id } => show(&client.erasure(&id).await?, json, text::receipt),
         Action::Lift { id } => show(&client.lift_suppression(&id).await?, json, text::receipt),
+        Action::Dismiss { id } => show(&client.dismiss_claimants(&id).await?, json, text::receipt),
         Action::Scrub { wait, status } => {
             show(&scrub(&client, !status, wait).await?, json, text::scrub)
         }

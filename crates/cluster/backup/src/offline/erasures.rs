@@ -17,7 +17,7 @@ impl Offline {
             if batch.contains(&Key::Workspace { id: row.workspace })?
                 && known.is_none_or(|known| !known.is_planned)
             {
-                let progress = ErasureProgress { is_in_ledger: true, ..ErasureProgress::default() };
+                let progress = ErasureProgress { is_in_ledger: true, ..row.progress.restarted() };
                 batch.put(&row.key(), &ErasureRow { progress, ..row });
                 added += 1;
             }
@@ -31,8 +31,7 @@ impl Offline {
         self.for_pages::<ErasureRow>(KeyRange::erasures(), |offline, rows| {
             let mut batch = offline.store.batch(GroupId::Registry);
             for (key, row) in rows.into_iter().filter(|(_, row)| !row.progress.is_complete()) {
-                let is_in_ledger = row.progress.is_in_ledger;
-                let progress = ErasureProgress { is_in_ledger, ..ErasureProgress::default() };
+                let progress = row.progress.restarted();
                 batch.put(&key, &ErasureRow { progress, ..row });
             }
             Ok(batch.commit()?)

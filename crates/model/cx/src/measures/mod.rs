@@ -2,6 +2,7 @@
 
 mod emotion;
 mod named;
+mod opt_outs;
 mod relation;
 mod risk;
 mod tasks;

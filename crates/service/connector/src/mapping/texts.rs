@@ -1,5 +1,6 @@
 //! The filters of strings and times.
 
+use acquaint_story::{Certainty, Wording, readable};
 use data_encoding::{BASE64, BASE64_NOPAD, HEXLOWER};
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimeParser;
@@ -46,6 +47,7 @@ pub(super) fn find(name: &str, arity: usize) -> Option<Function> {
         ("join", 1) => {
             |input, given, budget| join(input.as_list()?, given[0].as_text()?, "", budget)
         }
+        ("opt_out", 1) => opt_out,
         ("explode", 0) => explode,
         ("implode", 0) => implode,
         ("_uri", 0) => |input, _, budget| {
@@ -74,6 +76,21 @@ pub(super) fn find(name: &str, arity: usize) -> Option<Function> {
 /// The first half of SHA-256. Message ids depend on it.
 pub(crate) fn short_digest(bytes: &[u8]) -> String {
     HEXLOWER.encode(&digest(&SHA256, bytes).as_ref()[..16])
+}
+
+/// The certainty that a text refuses the messages of a channel. The story marks by the same rules.
+fn opt_out(input: &Value, given: &[Value], budget: &Budget) -> Result<Value, Stop> {
+    if matches!(input, Value::Null) {
+        return Ok(Value::Null);
+    }
+    let wording = Wording::of(&readable(read(input, budget)?), given[0].as_text()?);
+    let name = wording.map(|wording| match wording.certainty {
+        Certainty::Possible => "possible",
+        Certainty::Ambiguous => "ambiguous",
+        Certainty::Clear => "clear",
+        Certainty::Keyword => "keyword",
+    });
+    name.map_or(Ok(Value::Null), |name| Value::text(name, budget))
 }
 
 fn invalid(what: &str) -> Stop {

@@ -82,6 +82,17 @@ fn identity(profile: &ProfileBody) -> Option<Fact> {
     Some(Fact::new(Section::Customer, text).weighing(20))
 }
 
+/// The other profiles that may have the orders of this customer. Their ids are left out: nothing
+/// proves that they are the person in the conversation.
+pub(crate) fn claimants(ids: &[String]) -> Option<Fact> {
+    let others = counted(ids.len() as u64, "other profile");
+    let text = format!(
+        "records may be missing: this address was entered without proof for {others}; ask the \
+         customer to log in"
+    );
+    (!ids.is_empty()).then(|| Fact::new(Section::Customer, text).weighing(500))
+}
+
 fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
     let seen = profile.seen.as_ref()?;
     let first = seen.first.as_ref()?;

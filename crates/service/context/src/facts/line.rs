@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use acquaint_api::story::OPT_OUT_DETAIL;
+
 use super::Fact;
 use crate::fence::clean;
 use crate::section::Section;
@@ -82,7 +84,8 @@ impl Line {
 
     /// Adds properties, the short ones first. One that the line has is not repeated.
     pub(super) fn properties(&mut self, properties: &BTreeMap<String, String>, essential: bool) {
-        let mut sorted = Vec::from_iter(properties);
+        // An opt-out is a fact of its own.
+        let mut sorted = Vec::from_iter(properties.iter().filter(|one| one.0 != OPT_OUT_DETAIL));
         sorted.sort_by_key(|(_, value)| value.len() > ESSENTIAL_CHARS_MAX / 4);
         let end = self.brief.len() + ESSENTIAL_CHARS_MAX;
         for (name, value) in sorted.into_iter().filter(|(name, value)| !is_flag(name, value)) {

@@ -9,6 +9,7 @@ mod hits;
 mod line;
 mod matters;
 mod measures;
+mod opt_outs;
 mod orders;
 mod statements;
 mod words;
@@ -20,6 +21,7 @@ use crate::ages::{age, day};
 use crate::fence::clean;
 use crate::section::Section;
 
+pub(crate) use customer::claimants;
 pub use customer::name;
 pub(crate) use hits::{about, passage_fact};
 pub(crate) use words::{counted, trait_value, value_text};
@@ -101,6 +103,7 @@ pub(crate) fn facts(profile: &ProfileBody, now: Timestamp) -> Vec<Fact> {
     facts.extend(measures::fact(profile));
     facts.extend(measures::computed(profile));
     if let Some(story) = &profile.story {
+        opt_outs::add(story, &mut facts);
         matters::add(&story.matters, now, &mut facts);
         orders::add(&story.orders, now, &mut facts);
         contacts::add(&story.conversations, now, &mut facts);

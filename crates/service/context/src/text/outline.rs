@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use acquaint_api::story::{
-    ConversationBody, MatterBody, OrderBody, ProductBody, StoryEventBody, WordsBody,
+    ConversationBody, MatterBody, OPT_OUT_DETAIL, OrderBody, ProductBody, StoryEventBody, WordsBody,
 };
 
 use crate::clean;
@@ -110,7 +110,7 @@ impl Outline for MatterBody {
         lines.thread(&self.words, self.words_left_out);
         let update = beside_thread(self.update.as_deref(), &self.words);
         lines.add(&minute(&self.updated_at), [Some(self.last_step.clone()), update]);
-        lines.add("details", named(&self.details));
+        lines.details(&self.details);
         lines.0
     }
 }
@@ -138,7 +138,7 @@ impl Outline for ConversationBody {
             lines.add("sentiment (-1 to 1)", [Some(format!("peak {peak}, end {end}{mark}"))]);
         }
         lines.thread(&self.words, self.words_left_out);
-        lines.add("details", named(&self.details));
+        lines.details(&self.details);
         lines.0
     }
 }
@@ -149,7 +149,7 @@ impl Outline for StoryEventBody {
         let mut lines = Lines::about(self.kind.as_str(), None, parts);
         lines.add("text", [self.text.clone()]);
         lines.add("reason", [self.reason.clone()]);
-        lines.add("details", named(&self.details));
+        lines.details(&self.details);
         lines.0
     }
 }
@@ -168,6 +168,13 @@ impl Lines {
 
     fn add(&mut self, label: &str, parts: impl IntoIterator<Item = Option<String>>) {
         self.0.extend(line(label, parts).map(|line| format!("  {line}")));
+    }
+
+    /// An opt-out has a line of its own, which no number of other details cuts off.
+    fn details(&mut self, details: &BTreeMap<String, String>) {
+        let mut others = details.clone();
+        self.add(OPT_OUT_DETAIL, [others.remove(OPT_OUT_DETAIL)]);
+        self.add("details", named(&others));
     }
 
     fn thread(&mut self, thread: &[WordsBody], left_out: u64) {

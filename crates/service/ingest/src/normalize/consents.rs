@@ -28,7 +28,7 @@ impl Consents {
             let mut all = categories.into_iter().flat_map(|all| all.values()).chain(own);
             all.any(|one| *one == Value::Bool(granted))
         };
-        let is_decision = is_update || event.is_some_and(|event| event.starts_with(BANNER_EVENT));
+        let is_decision = is_update || event.is_some_and(is_banner);
         let are_live = is_decision && !is_imported(message);
         let is_opt_out = event.is_some_and(|event| aliases.is_opt_out(event));
         Self { has_grant: has(true), has_refusal: has(false) || is_opt_out, are_live }
@@ -37,6 +37,11 @@ impl Consents {
     pub(crate) fn has_any(&self) -> bool {
         self.has_grant || self.has_refusal
     }
+}
+
+/// Whether an event is the decision in a consent tool.
+pub(crate) fn is_banner(event: &str) -> bool {
+    event.starts_with(BANNER_EVENT)
 }
 
 /// Whether the message is a line of an import.

@@ -89,8 +89,8 @@ pub(crate) fn resolve(message: &Message, received: Timestamp, aliases: &Aliases)
 pub(crate) struct SenderTime {
     /// The earliest of its times.
     pub(crate) earliest: Option<Timestamp>,
-    /// Whether it can be of any age: a row of a list without a time, or a message whose time cannot
-    /// be read.
+    /// Whether it can be of any age: a row of a list without a time, a message whose time cannot
+    /// be read, or one that only follows up on something earlier.
     pub(crate) is_unknown: bool,
 }
 
@@ -104,7 +104,8 @@ impl SenderTime {
         let sent = message.sent_at.as_deref().and_then(readable);
         Self {
             earliest: stated.into_iter().chain(sent).min(),
-            is_unknown: stated.is_none() && (given().next().is_some() || is_imported(message)),
+            is_unknown: stated.is_none() && (given().next().is_some() || is_imported(message))
+                || message.context.get("followUp").is_some_and(|flag| *flag == true),
         }
     }
 }

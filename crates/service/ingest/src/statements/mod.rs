@@ -8,7 +8,9 @@
 //! - Everything is checked before the first interaction is proposed.
 //! - A statement is an interaction with one identifier, so it links nothing.
 
+mod kept_refusals;
 mod matters;
+mod passing;
 mod plan;
 mod refusals;
 
@@ -21,7 +23,7 @@ use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::{Flags, Identifier, Identifiers, Interaction, MessageId, Trust};
-use acquaint_query::{Addressee, LookupOptions, ReadContext};
+use acquaint_query::{Addressee, Holders, LookupOptions, ReadContext};
 use acquaint_replica::rollups;
 use futures::future::BoxFuture;
 use serde_json::json;
@@ -32,19 +34,38 @@ use crate::ingest::{NormalizedRequest, stored_source};
 use crate::normalize::message_id::Delivery;
 use crate::normalize::{Normalizer, Origin, facts_not_taken};
 use crate::options::IngestOptions;
-use plan::{NoEffect, Plan};
+use plan::{LOGIN, NoEffect, Plan, new_id};
 
+pub(crate) use kept_refusals::AddressLink;
+pub use kept_refusals::{Reach, stored_copies};
 pub(crate) use refusals::Refusal;
 
-/// The namespace of `userId`.
-const LOGIN: &str = "user_id";
-
 /// The receivers of a statement.
-enum Receivers {
-    Known(Addressee),
-    New(Addressee),
-    /// A shared address, and its customers.
-    Sharing(Addressee, Vec<Addressee>),
+struct Receivers {
+    /// The customer of the key, or the key itself if it has none.
+    first: Addressee,
+    /// Whether the statement creates this customer.
+    is_new: bool,
+    /// The further customers of the address of a refusal.
+    others: Vec<Addressee>,
+    /// The number of all its customers, if it is shared or claimed.
+    customers: Option<usize>,
+    /// The limit that has left some out, in words.
+    omission: Option<String>,
+}
+
+impl Receivers {
+    fn one(first: Addressee, is_new: bool) -> Self {
+        Self { first, is_new, others: Vec::new(), customers: None, omission: None }
+    }
+
+    /// The receivers of a refusal by an address.
+    fn all(address: Addressee, Holders { owner, others, omission }: Holders) -> Self {
+        let is_plain = owner.is_some() && others.is_empty();
+        let customers = (!is_plain).then_some(others.len() + usize::from(owner.is_some()));
+        let first = owner.map_or(address, |(_, owner)| owner);
+        Self { first, is_new: false, others, customers, omission }
+    }
 }
 
 impl Ingest {
@@ -92,17 +113,15 @@ impl Ingest {
         let (own_key, own_draft) = (key.clone(), draft.clone());
         let read =
             move |context: &ReadContext<'_>| receivers(context, &own_key, &own_draft, creates);
-        let (first, others, created) = match self.query.read_for_write(caller, read).await? {
-            Receivers::Known(one) => (one, None, false),
-            Receivers::New(one) => (one, None, !caller.is_public()),
-            Receivers::Sharing(address, customers) => (address, Some(customers), false),
-        };
+        let Receivers { first, is_new, others, customers, omission } =
+            self.query.read_for_write(caller, read).await?;
+        let created = is_new && !caller.is_public();
         draft.message_id =
             new_id(if created { MessageId::FIRST_STATEMENT } else { MessageId::STATEMENT });
         let matter_id = self.name_matter(caller, &workspace, &key, &mut draft).await?;
         self.name_conversation(caller, &workspace, &key, &mut draft).await?;
         let mut plan = Plan::default();
-        for addressee in [&first].into_iter().chain(others.iter().flatten()) {
+        for addressee in [&first].into_iter().chain(&others) {
             plan.add(&draft, addressee)?;
         }
         let replaced = self.visible_preferences(caller, &key, &plan.replaced).await;
@@ -124,10 +143,10 @@ impl Ingest {
             message_id: draft.message_id.to_string(),
             position: report.position,
             effective: no_effect.is_none(),
-            detail: no_effect.map(|reason| reason.to_string()).or(renamed),
+            detail: no_effect.map(|reason| reason.to_string()).or(omission).or(renamed),
             notes: no_effect.and_then(NoEffect::note).into_iter().collect(),
             created,
-            customers: others.map(|others| u32::try_from(others.len()).unwrap_or(u32::MAX)),
+            customers: customers.map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
             replaced: if is_revoked { Vec::new() } else { replaced },
             matter_id,
         })
@@ -180,10 +199,6 @@ impl Ingest {
             NormalizedRequest { entries: entries.finish(), verdicts, ..Default::default() };
         self.commit(caller, normalizer, request, permit, &IngestOptions::default()).await
     }
-}
-
-fn new_id(prefix: &'static str) -> MessageId {
-    MessageId::derived_as(prefix, &rand::random::<[u8; 16]>())
 }
 
 /// The interaction of a valid statement, with the identifiers of a new customer.
@@ -257,11 +272,16 @@ fn receivers(
             let message = format!(
                 "{error}: nothing is stored; correct the key, or set `create` for a new customer"
             );
-            creates.then(|| Receivers::New(itself())).ok_or(Error::refused(error.code(), message))
+            creates
+                .then(|| Receivers::one(itself(), true))
+                .ok_or(Error::refused(error.code(), message))
         }
-        Err(error @ Error::Shared { .. }) if draft.is_refusal() && !is_public => {
-            Ok(Receivers::Sharing(itself(), context.sharers(key)?.ok_or(error)?))
+        found @ (Ok(_) | Err(Error::Shared { .. })) if draft.is_refusal() && !is_public => {
+            match context.address(key)? {
+                Some(address) => Ok(Receivers::all(itself(), context.holders(address)?)),
+                None => Ok(Receivers::one(found?, false)),
+            }
         }
-        found => found.map(Receivers::Known),
+        found => Ok(Receivers::one(found?, false)),
     }
 }

@@ -13,6 +13,9 @@ use acquaint_profile::{Interaction, MessageId, Monoid, Profile, Timestamp, Value
 use acquaint_query::Addressee;
 use acquaint_replica::rollups::rollup_of;
 
+/// The namespace of `userId`.
+pub(super) const LOGIN: &str = "user_id";
+
 /// The reason why a stored statement is not in force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum NoEffect {
@@ -102,9 +105,11 @@ impl Plan {
             own.properties.insert("purpose".to_owned(), Value::String(purpose.clone()));
             own.time = after_all(own.time, known.get(&key));
             after.rollup.absorb(rollup_of(self.push(own.clone()))?);
-            if let Some(login) = addressee.login.clone().filter(|_| own.is_refusal() && !key.public)
+            let is_copied = own.is_refusal() && !key.public;
+            for place in
+                addressee.lasting.iter().filter(|one| is_copied && **one != own.identifiers)
             {
-                self.push(Interaction { identifiers: login, ..own.clone() });
+                self.push(Interaction { identifiers: place.clone(), ..own.clone() });
             }
             if key.public && known.contains_key(&StatementKey { public: false, ..key.clone() }) {
                 self.no_effect = Some(NoEffect::KeptApart);
@@ -179,6 +184,10 @@ impl Plan {
         self.interactions.push(interaction);
         &self.interactions[index]
     }
+}
+
+pub(super) fn new_id(prefix: &'static str) -> MessageId {
+    MessageId::derived_as(prefix, &rand::random::<[u8; 16]>())
 }
 
 /// The first time from `now` on that is later than these entries, whose clocks may be ahead.

@@ -1,41 +1,42 @@
-//! The refusals in messages that their anchors alone would not put in force.
+//! The copies of a refusal that its anchor alone would not put in force, or not keep there.
 //!
-//! - A refusal by a shared address is copied to its customers. The ids of the copies follow from
-//!   the message, so a retry adds none.
+//! - A refusal by an address is copied to each customer who has or claims the address. A copy has
+//!   the time of the refusal, and not the address. Its id follows from its content, so neither a
+//!   retry nor a sweep adds one.
 //! - A past visit speaks for its visitor alone. Copies depend on the customers that are known at
 //!   arrival, so they would make the history of a site depend on the order of its import.
+//! - A grant that is later than the present shows that a clock is or was wrong. A refusal that
+//!   arrives meanwhile gets a copy that ranks after it.
 //! - An undated line of an import has the id of every equal line before it. Its refusal is stated
 //!   again if the customer has granted the consent since.
-//! - The refusal of a public key gets no copy, but a note if it has no effect.
+//! - The refusal of a public key reaches no other customer, and gets a note if it has no effect.
 
 use std::collections::BTreeMap;
 
-use acquaint_access::{Caller, Workspace};
+use acquaint_access::Workspace;
 use acquaint_api::ProfileKey;
-use acquaint_api::tracking::{Note, Report, VerdictKind};
 use acquaint_error::Error;
-use acquaint_profile::rollup::StatementKey;
-use acquaint_profile::{Flags, Interaction, Kind, MessageId, Trust, Value};
-use acquaint_query::{Addressee, ReadContext};
+use acquaint_profile::rollup::{Consent, Entry, StatementKey};
+use acquaint_profile::{Flags, Identifiers, Interaction, Kind, MessageId, Timestamp, Trust, Value};
+use acquaint_query::{Addressee, Holders, ReadContext};
 use acquaint_replica::rollups::rollup_in;
+use acquaint_storage::row::SeenRow;
+use acquaint_storage::{Key, MessageHash, Read, Slot};
 
-use super::plan::after_all;
-use super::{LOGIN, new_id};
-use crate::Ingest;
-use crate::admission::Permit;
+use super::plan::{LOGIN, after_all, new_id};
 use crate::named_contacts::without_name;
-use crate::normalize::Normalizer;
+use crate::normalize::consents::is_banner;
 
-/// The messages whose customers one read finds.
-const READ_MESSAGES_MAX: usize = 128;
-/// The number of copies at which a read ends earlier.
-const READ_COPIES_MAX: usize = 256;
 /// The prefix of the anonymous id that an import gives to a line with addresses only.
 const CONTACT: &str = "contact-";
 /// The channels on which an anonymous id names a visitor. RudderStack's apps say `mobile`.
 const VISIT_CHANNELS: [&str; 3] = ["web", "app", "mobile"];
 /// The age at arrival beyond which a visit is past.
 const VISIT_AGE_MS_MAX: i64 = 86_400_000;
+/// The difference between synchronized clocks, at most.
+const SKEW_MS_MAX: i64 = 2_000;
+/// The parts of the names of purposes that are about a phone number.
+const PHONE_PURPOSES: [&str; 3] = ["sms", "whatsapp", "phone"];
 
 /// The refusals of one message.
 pub(crate) struct Refusal {
@@ -44,28 +45,38 @@ pub(crate) struct Refusal {
     /// The event `Consent Updated` with the origin of the message, and without properties.
     draft: Interaction,
     purposes: Vec<String>,
-    /// Whether the message speaks for an address, and not for a login or a visit.
+    /// Whether a server speaks for an address or a device, and not for a login or a past visit.
     is_by_address: bool,
     /// Whether the message is an undated line, so that a duplicate can be a new refusal.
     is_renewable: bool,
+    /// Whether the message was stored before, possibly with another time.
+    is_duplicate: bool,
+}
+
+/// The copies of the refusals of one message.
+#[derive(Default)]
+pub(super) struct Copies {
+    pub(super) interactions: Vec<Interaction>,
+    /// The limit that has left customers out, in words.
+    pub(super) omission: Option<String>,
 }
 
 impl Refusal {
     /// The refusals of a message, if they may need copies.
     pub(crate) fn of(workspace: &Workspace, index: usize, message: &Interaction) -> Option<Self> {
-        let is_refusal = message.is_refusal()
-            || message
-                .tracked_event()
-                .is_some_and(|event| workspace.story.aliases.is_opt_out(event));
-        let is_line = message.message_id.is(MessageId::LINE);
+        let event = message.tracked_event().unwrap_or_default();
+        let is_refusal = message.is_refusal() || workspace.story.aliases.is_opt_out(event);
         let is_contact = message.identifiers.iter().any(|one| one.value.starts_with(CONTACT));
         let is_past_visit = VISIT_CHANNELS.contains(&message.channel.as_str())
             && message.received.0 - message.time.0 > VISIT_AGE_MS_MAX;
-        let is_by_address = message.identifiers.anchor().namespace.as_str() != LOGIN
+        let is_server = message.trust == Trust::Server;
+        let is_by_address = is_server
+            && message.identifiers.anchor().namespace.as_str() != LOGIN
             && (is_refusal && !is_past_visit || is_contact);
+        let is_line = is_server && message.message_id.is(MessageId::LINE);
         let is_renewable = is_line && message.time == message.received;
-        let is_of_server = message.trust == Trust::Server && (is_by_address || is_renewable);
-        if !(is_of_server || message.trust == Trust::Public && is_refusal) {
+        // Other messages repeat the state of a banner, on every page.
+        if !(is_refusal || is_banner(event) || is_by_address || is_renewable) {
             return None;
         }
         let purposes = rollup_in(workspace, message).ok()?.refused().map(str::to_owned).collect();
@@ -79,166 +90,193 @@ impl Refusal {
             ..message.clone()
         };
         draft.set_import_run(message.import_run());
-        Some(Self { index, draft, purposes, is_by_address, is_renewable })
+        Some(Self { index, draft, purposes, is_by_address, is_renewable, is_duplicate: false })
+    }
+
+    /// Records the verdict on the message.
+    pub(super) fn set_duplicate(&mut self, is_duplicate: bool) {
+        self.is_duplicate = is_duplicate;
+        self.is_renewable &= is_duplicate;
+    }
+
+    /// Whether the message speaks for an address or a device.
+    pub(super) fn is_by_address(&self) -> bool {
+        self.is_by_address
+    }
+
+    /// Whether the refusal of a public key meets a server's decision under any anchor, or is by a
+    /// shared address.
+    pub(super) fn is_kept_apart(&self, context: &ReadContext<'_>) -> Result<bool, Error> {
+        if self.draft.trust != Trust::Public {
+            return Ok(false);
+        }
+        match context.addressee(&self.key()) {
+            Ok(customer) => {
+                let mut known = customer.profile.rollup.consents.entries.keys();
+                Ok(known.any(|key| !key.public && self.purposes.contains(&key.subject)))
+            }
+            Err(Error::Shared { .. }) => Ok(context.address(&self.key())?.is_some()),
+            Err(Error::Refused { .. }) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The interactions that put the refusals of a message in force, and keep them there.
+    pub(super) fn copies(&mut self, context: &ReadContext<'_>) -> Result<Copies, Error> {
+        if self.is_duplicate && !self.is_renewable {
+            // A retry without a timestamp has a later time, which would outrank a grant since.
+            let Some(time) = self.stored_time(context)? else { return Ok(Copies::default()) };
+            self.draft.time = time;
+        }
+        let mut copies = Copies::default();
+        let addresses = self.addresses(context)?;
+        if addresses.is_empty() {
+            match context.addressee(&self.key()) {
+                Ok(own) => {
+                    self.copy_to(&self.for_user(own), &self.purposes, &mut copies.interactions);
+                }
+                Err(Error::Shared { .. } | Error::Refused { .. }) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        for (address, purposes) in addresses {
+            let holders = match context.holders(address) {
+                Err(Error::Shared { message, .. }) => {
+                    Holders { omission: Some(message), ..Holders::default() }
+                }
+                holders => holders?,
+            };
+            copies.omission = copies.omission.or(holders.omission);
+            let owner = holders.owner.map(|(_, owner)| self.for_owner(owner));
+            for customer in owner.iter().chain(&holders.others) {
+                self.copy_to(customer, &purposes, &mut copies.interactions);
+            }
+        }
+        Ok(copies)
+    }
+
+    /// The addresses that the message refuses by, each with its purposes.
+    pub(super) fn addresses(
+        &self,
+        context: &ReadContext<'_>,
+    ) -> Result<Vec<(acquaint_identity::KeyId, Vec<String>)>, Error> {
+        let Some(anchor) = context.address(&self.key())?.filter(|_| self.is_by_address) else {
+            return Ok(Vec::new());
+        };
+        let mut addresses = vec![(anchor, self.purposes.clone())];
+        // A contact with a mailbox and a number refuses texts to that number, whoever shares it.
+        let mut of_phone = self.purposes.clone();
+        of_phone.retain(|one| PHONE_PURPOSES.iter().any(|part| one.to_lowercase().contains(part)));
+        let further = self.draft.identifiers.iter().skip(1).filter(|_| !of_phone.is_empty());
+        for phone in further.filter(|one| one.namespace.as_str() == "phone") {
+            let place = context.place_in_graph(phone);
+            addresses.extend(place.map(|(_, vertex)| (vertex, of_phone.clone())));
+        }
+        Ok(addresses)
+    }
+
+    /// The owner of the address. It can be another of the people whom a list names at the address,
+    /// and then lacks the message.
+    fn for_owner(&self, mut owner: Addressee) -> Addressee {
+        let is_named = self.draft.identifiers.iter().any(|one| without_name(one).is_some());
+        if is_named && owner.lasting.is_empty() {
+            owner.lasting.push(owner.identifiers.clone());
+        } else {
+            // The message itself follows each of its identifiers.
+            let given = &self.draft.identifiers;
+            owner.lasting.retain(|place| given.iter().all(|one| one != place.anchor()));
+        }
+        owner
+    }
+
+    /// The customer of a login or a device. A server's refusal on a device is kept under the login
+    /// of the customer whose profile shows it. Others need only a copy that ranks after a grant.
+    fn for_user(&self, mut user: Addressee) -> Addressee {
+        let mut shown = user.profile.rollup.consents.entries.values();
+        if !(self.is_by_address && shown.any(|held| held.message_id == self.draft.message_id)) {
+            user.lasting.clear();
+        }
+        user
+    }
+
+    fn copy_to(&self, customer: &Addressee, purposes: &[String], copies: &mut Vec<Interaction>) {
+        for purpose in purposes {
+            let public = self.draft.trust == Trust::Public;
+            let key = StatementKey { subject: purpose.clone(), public };
+            let held = customer.profile.rollup.consents.entries.get(&key);
+            if let Some(mut later) = self.after_grant(purpose, held) {
+                let places = customer.lasting.iter().filter(|one| **one != customer.identifiers);
+                later.identifiers = customer.identifiers.clone();
+                copies.extend(
+                    places.map(|one| Interaction { identifiers: one.clone(), ..later.clone() }),
+                );
+                copies.push(later);
+            } else if !self.is_renewable {
+                copies.extend(customer.lasting.iter().map(|place| self.copy(purpose, place)));
+            }
+        }
+    }
+
+    /// A refusal that ranks after the decision in force, if the message is the later one although
+    /// its time does not say so.
+    fn after_grant(&self, purpose: &str, held: Option<&Entry<Consent>>) -> Option<Interaction> {
+        let Interaction { time, received, identifiers, message_id, .. } = &self.draft;
+        let id = if self.is_renewable {
+            let is_refused = held.is_some_and(|held| !held.value.is_granted(*received));
+            (!is_refused).then(|| new_id(MessageId::COPY))?
+        } else {
+            // A refusal with a time of its own can be older than a grant of this very moment.
+            let present = if time == received { received.0 } else { received.0 + SKEW_MS_MAX };
+            let is_grant = |held: &&Entry<Consent>| {
+                matches!(held.value, Consent::Granted | Consent::GrantedUntil(_))
+            };
+            held.filter(is_grant).filter(|grant| grant.time.0 > present)?;
+            // Once for each message, so that a replay does not outrank the next grant too.
+            let origin = format!("after\n{message_id}\n{purpose}");
+            MessageId::derived_as(MessageId::COPY, origin.as_bytes())
+        };
+        let time = after_all(*time, held);
+        Some(Interaction { message_id: id, time, ..self.copy(purpose, identifiers) })
+    }
+
+    /// The refusal of one purpose under another identifier.
+    pub(super) fn copy(&self, purpose: &str, place: &Identifiers) -> Interaction {
+        let Interaction { time, source, channel, .. } = &self.draft;
+        let origin = format!("{}\n{source}\n{}\n{purpose}", time.0, channel.as_str());
+        let properties = [
+            ("purpose".to_owned(), Value::String(purpose.to_owned())),
+            ("granted".to_owned(), Value::Bool(false)),
+        ];
+        Interaction {
+            message_id: MessageId::derived_as(MessageId::COPY, origin.as_bytes()),
+            identifiers: place.clone(),
+            properties: properties.into(),
+            ..self.draft.clone()
+        }
+    }
+
+    /// The time with which the message is stored. `None` if an erasure has removed it.
+    fn stored_time(&self, context: &ReadContext<'_>) -> Result<Option<Timestamp>, Error> {
+        let (draft, workspace) = (&self.draft, context.workspace.id);
+        let ids = draft.identifiers.ids(&context.workspace.secret);
+        let strand = acquaint_profile::strand_id(&ids, draft.trust, draft.is_from_mail());
+        let (anchor, message) = (ids[0], MessageHash::of(draft.message_id.as_str()));
+        let slot = Slot::of(&anchor);
+        for of_strand in [None, Some(strand)] {
+            let key = Key::Seen { slot, workspace, anchor, message, strand: of_strand };
+            if let Some(SeenRow { time, row, .. }) =
+                context.view.get::<SeenRow>(&key)?.filter(|seen| seen.strand == strand)
+            {
+                let key = Key::Interaction { slot, workspace, anchor, time, row };
+                return Ok(context.view.contains(&key)?.then_some(time));
+            }
+        }
+        Ok(None)
     }
 
     fn key(&self) -> ProfileKey {
         let anchor = self.draft.identifiers.anchor();
         let (namespace, value) = (anchor.namespace.as_str().to_owned(), anchor.value.clone());
         ProfileKey::Identifier { namespace, value }
-    }
-
-    /// Whether the refusal of a public key meets a server's decision under any anchor, or is by a
-    /// shared address.
-    fn is_kept_apart(&self, context: &ReadContext<'_>) -> Result<bool, Error> {
-        match context.addressee(&self.key()) {
-            Ok(customer) => {
-                let mut known = customer.profile.rollup.consents.entries.keys();
-                Ok(known.any(|key| !key.public && self.purposes.contains(&key.subject)))
-            }
-            Err(Error::Shared { .. }) => context.is_address(&self.key()),
-            Err(Error::Refused { .. }) => Ok(false),
-            Err(error) => Err(error),
-        }
-    }
-
-    /// The interactions that put the refusals in force.
-    fn copies(&self, context: &ReadContext<'_>) -> Result<Vec<Interaction>, Error> {
-        let key = self.key();
-        // The address can belong to another of the people whom a list names at it.
-        let is_named = self.draft.identifiers.iter().any(|one| without_name(one).is_some());
-        let customers = match context.profile(&key) {
-            Ok(_) if self.is_renewable || is_named => vec![context.addressee(&key)?],
-            Err(Error::Shared { .. }) if self.is_by_address => {
-                context.sharers(&key)?.unwrap_or_default()
-            }
-            Ok(_) | Err(Error::Shared { .. } | Error::Refused { .. }) => Vec::new(),
-            Err(error) => return Err(error),
-        };
-        let copies = customers.iter().flat_map(|customer| {
-            self.purposes.iter().filter_map(move |purpose| self.copy(purpose, customer))
-        });
-        Ok(copies.collect())
-    }
-
-    /// The refusal of one purpose for a customer who lacks it.
-    fn copy(&self, purpose: &str, customer: &Addressee) -> Option<Interaction> {
-        let mut copy =
-            Interaction { identifiers: customer.identifiers.clone(), ..self.draft.clone() };
-        let key = StatementKey { subject: purpose.to_owned(), public: false };
-        let held = customer.profile.rollup.consents.entries.get(&key);
-        if self.is_renewable {
-            if held.is_some_and(|held| !held.value.is_granted(copy.received)) {
-                return None;
-            }
-            (copy.time, copy.message_id) = (after_all(copy.time, held), new_id(MessageId::COPY));
-        } else if held.is_some_and(|held| held.message_id == copy.message_id) {
-            return None;
-        } else {
-            let origin =
-                format!("{}\n{}\n{purpose}", copy.message_id, self.draft.identifiers.anchor());
-            copy.message_id = MessageId::derived_as(MessageId::COPY, origin.as_bytes());
-        }
-        copy.properties.insert("purpose".to_owned(), Value::String(key.subject));
-        copy.properties.insert("granted".to_owned(), Value::Bool(false));
-        Some(copy)
-    }
-}
-
-/// The result of one read.
-#[derive(Default)]
-struct Copies {
-    interactions: Vec<Interaction>,
-    /// The index of the message of each interaction.
-    indexes: Vec<usize>,
-    /// The messages whose address has too many customers, with the limit in words.
-    failures: Vec<(usize, String)>,
-    /// The messages of a public key without effect.
-    kept_apart: Vec<usize>,
-    /// The refusals for the next read.
-    rest: Vec<Refusal>,
-}
-
-impl Copies {
-    fn read(context: &ReadContext<'_>, refusals: Vec<Refusal>) -> Result<Self, Error> {
-        let mut found = Self { rest: refusals, ..Self::default() };
-        for _ in 0..READ_MESSAGES_MAX {
-            let has_room = found.interactions.len() < READ_COPIES_MAX;
-            let Some(refusal) = found.rest.pop_if(|_| has_room) else { break };
-            if refusal.draft.trust == Trust::Public {
-                found.kept_apart.extend(refusal.is_kept_apart(context)?.then_some(refusal.index));
-                continue;
-            }
-            match refusal.copies(context) {
-                Err(Error::Shared { message, .. }) => found.failures.push((refusal.index, message)),
-                copies => found.interactions.extend(copies?),
-            }
-            found.indexes.resize(found.interactions.len(), refusal.index);
-        }
-        Ok(found)
-    }
-}
-
-impl Ingest {
-    /// Stores the copies of the refusals of a stored request, and completes its report.
-    pub(crate) async fn pass_on(
-        &self,
-        caller: &Caller,
-        normalizer: &Normalizer<'_>,
-        mut refusals: Vec<Refusal>,
-        permit: &mut Permit<'_>,
-        report: &mut Report,
-    ) -> Result<(), Error> {
-        refusals.retain_mut(|refusal| {
-            let verdict = &report.verdicts[refusal.index];
-            refusal.is_renewable &= verdict.verdict == VerdictKind::Duplicate;
-            match caller.is_public() {
-                true => !verdict.notes.contains(&Note::KeptApart),
-                false => refusal.is_renewable || refusal.is_by_address,
-            }
-        });
-        // The messages are stored, so the error must be one that asks for a retry.
-        let unknown = |error: Error| Error::Unavailable {
-            message: format!("cannot pass a refusal on to its customers: {error}"),
-        };
-        if !refusals.is_empty() && !caller.is_public() {
-            self.local.barrier().await.map_err(unknown)?;
-        }
-        while !refusals.is_empty() {
-            let read = self.query.read_for_write(caller, |context| Copies::read(context, refusals));
-            let Copies { interactions, indexes, failures, kept_apart, rest } =
-                read.await.map_err(unknown)?;
-            refusals = rest;
-            kept_apart
-                .into_iter()
-                .for_each(|index| report.verdicts[index].notes.push(Note::KeptApart));
-            for (index, reason) in failures {
-                let verdict = &mut report.verdicts[index];
-                match &mut verdict.detail {
-                    Some(detail) => *detail = format!("{detail}; {reason}"),
-                    None => {
-                        verdict.notes.push(Note::FactNotTaken);
-                        verdict.detail = Some(reason);
-                    }
-                }
-            }
-            if interactions.is_empty() {
-                continue;
-            }
-            let stored = self
-                .store_statements(caller, normalizer, interactions, permit)
-                .await
-                .map_err(unknown)?;
-            report.position.groups.extend(stored.position.groups);
-            for (index, copy) in indexes.into_iter().zip(stored.verdicts) {
-                let verdict = &mut report.verdicts[index];
-                let is_line =
-                    verdict.message_id.as_ref().is_some_and(|id| id.starts_with(MessageId::LINE));
-                if is_line && copy.verdict == VerdictKind::Accepted {
-                    verdict.verdict = VerdictKind::Accepted;
-                }
-            }
-        }
-        Ok(())
     }
 }

@@ -1,5 +1,6 @@
 //! The requests about erasures.
 
+mod claimants;
 pub(crate) mod eraser;
 mod exceptions;
 mod extent;
@@ -40,8 +41,8 @@ use crate::Lifecycle;
 const PAGE: (usize, usize) = (100, 1_000);
 /// The time after a removal in which a receipt waits for the search index of its node.
 const RECENT_MS: i64 = 60_000;
-/// The attempts to lift a suppression while the leader records progress.
-const LIFT_ATTEMPTS: usize = 4;
+/// The attempts to change an erasure while the leader records progress.
+const CHANGE_ATTEMPTS: usize = 4;
 
 impl Lifecycle {
     /// The preview of an erasure.
@@ -56,11 +57,12 @@ impl Lifecycle {
             .audit
             .audited_read(&without_reason(caller), operation, self.person(caller, keys))
             .await?;
-        let Person { plan, names, unknown, lacks_revoked, time, .. } = person;
+        let Person { plan, names, unknown, lacks_revoked, time, claimants, .. } = person;
         let workspace = self.local.workspace(caller.workspace)?;
         let forgets = request.mode == ErasureMode::Forget
             || plan.own.values().any(|own| !own.is_suppressible);
-        let mut exceptions = exceptions::of_plan(&plan, forgets, &workspace.namespaces);
+        let mut exceptions = Vec::from_iter(claimants::exceptions(&claimants));
+        exceptions.extend(exceptions::of_plan(&plan, forgets, &workspace.namespaces));
         exceptions.extend(exceptions::of_preview(&plan, lacks_revoked));
         exceptions.extend(exceptions::of_model(workspace.id, &self.local.store().view())?);
         let may_read = caller.scopes.contains(&Scope::ProfilesRead) && caller.purposes.is_empty();
@@ -103,7 +105,7 @@ impl Lifecycle {
             if self.stored(workspace, id).await?.is_none() {
                 // Its time decides for ever which messages are from before it.
                 self.local.clock().check("begin an erasure")?;
-                let Person { plan, time, .. } = self.person(caller, keys).await?;
+                let Person { plan, time, claimants, .. } = self.person(caller, keys).await?;
                 let row = ErasureRow {
                     workspace,
                     id: id.to_owned(),
@@ -114,7 +116,7 @@ impl Lifecycle {
                     lifted: None,
                     plan,
                     is_planned: false,
-                    progress: ErasureProgress::default(),
+                    progress: ErasureProgress { claimants, ..ErasureProgress::default() },
                 };
                 // If another request with this id came first, the two are compared.
                 self.save(&mut [row]).await?;
@@ -191,7 +193,7 @@ impl Lifecycle {
             Error::refused(ErrorCode::ErasureConflict, format!("cannot lift erasure {id}: {why}"))
         };
         let lift = async {
-            for _ in 0..LIFT_ATTEMPTS {
+            for _ in 0..CHANGE_ATTEMPTS {
                 let row = self.existing(caller.workspace, id).await?;
                 if !row.suppresses {
                     return Err(conflict("its mode is `forget`"));

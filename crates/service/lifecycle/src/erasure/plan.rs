@@ -18,7 +18,7 @@ use acquaint_identity::{
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
 use acquaint_query::ReadContext;
 use acquaint_storage::row::{
-    ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
+    Claimants, ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
     OwnIdentifier,
 };
 use acquaint_storage::{Key, Order, Read};
@@ -27,6 +27,9 @@ use crate::rows;
 
 /// The distance in the future up to which ingest keeps an event time.
 pub(super) const FUTURE_MS: i64 = 5 * 60_000;
+
+/// The claims of one address that are read.
+const CLAIMS_MAX: usize = 2_048;
 
 /// The data of a person.
 pub(crate) struct Person {
@@ -40,6 +43,8 @@ pub(crate) struct Person {
     pub(crate) time: Timestamp,
     /// Whether the plan can lack revoked messages, which only the final one has all of.
     pub(super) lacks_revoked: bool,
+    /// The other profiles that claim an address of the person.
+    pub(super) claimants: Claimants,
     /// The vertices that the profiles hold on all days, with their identifiers.
     held: BTreeMap<KeyId, Vec<IdentifierId>>,
 }
@@ -60,6 +65,8 @@ impl Person {
                 (profile, _) => person.add(context, &profile?)?,
             }
         }
+        let Person { claimants, plan, .. } = &mut person;
+        claimants.open.retain(|id| !plan.profiles.contains(id));
         person.find_own(context, &requested)?;
         person.raise_time(context)?;
         Ok(person)
@@ -92,7 +99,8 @@ impl Person {
     fn new() -> Self {
         let (names, held) = (BTreeMap::new(), BTreeMap::new());
         let plan = ErasurePlan { survey: Some(ErasureSurvey::default()), ..ErasurePlan::default() };
-        Self { plan, names, unknown: Vec::new(), time: now(), lacks_revoked: false, held }
+        let (unknown, claimants) = (Vec::new(), Claimants::default());
+        Self { plan, names, unknown, time: now(), lacks_revoked: false, claimants, held }
     }
 
     /// An unknown identifier can still have messages of a revoked source, or late ones.
@@ -131,6 +139,9 @@ impl Person {
             return Ok(());
         }
         self.add_refusals(context, profile)?;
+        let claimants = context.claimants(profile, |_| true, CLAIMS_MAX)?;
+        self.claimants.open.extend(claimants.ids.iter().map(|id| IdentifierId(id.0)));
+        self.claimants.has_more |= claimants.has_more;
         for holder in &row.vertices {
             let of_holder = rows::vertex_row(context, *holder)?
                 .and_then(|row| row.holders.get(holder).cloned());

@@ -152,8 +152,11 @@ impl Lifecycle {
             let mut page = page.unwrap_or_default();
             let Some((last, _)) = page.last() else { return Ok(()) };
             after = Bound::Excluded(*last);
+            let claimants = page.iter().flat_map(|(_, known)| known.claimants.open.clone());
+            let gone = self.gone_claimants(workspace, claimants.collect()).await?;
             page.retain(|(_, known)| {
                 let mut next = known.clone();
+                next.claimants.open.retain(|id| !gone.contains(id));
                 before.apply(&self.backup, &mut next);
                 known.answers.is_some()
                     && (next != *known || ledger.is_ok() && self.lacks_ledger(known))
@@ -173,6 +176,7 @@ impl Lifecycle {
             let milestones = self.milestones(workspace).await?;
             for row in &mut rows {
                 milestones.apply(&self.backup, &mut row.progress);
+                row.progress.claimants.open.retain(|id| !gone.contains(id));
                 if row.progress.is_complete() {
                     row.plan.parts.clear();
                 }

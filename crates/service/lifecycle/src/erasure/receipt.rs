@@ -12,6 +12,7 @@ use data_encoding::BASE64URL_NOPAD;
 use ring::hkdf;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 
+use super::claimants;
 use super::exceptions::{of_model, of_plan};
 use super::progress::Scrubs;
 
@@ -133,7 +134,7 @@ fn exceptions(row: &ErasureRow, nodes: &[ErasureNodeBody], namespaces: &Namespac
     let removed = nodes.iter().filter(|node| node.removed).map(|ErasureNodeBody { node, .. }| {
         format!("Node {node} left the cluster before its scrub. Its data directory can still have the person.")
     });
-    general.into_iter().chain(removed).collect()
+    claimants::exceptions(&row.progress.claimants).chain(general).chain(removed).collect()
 }
 
 /// The state of the cluster's backup, as far as it keeps an erasure open.

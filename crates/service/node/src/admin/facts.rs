@@ -5,15 +5,16 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Operation, Workspace, now};
 use acquaint_api::limits::FACT_TEXT_BYTES_MAX;
 use acquaint_api::profiles::{FactBody, FactRequest, FactStatement, RevocationBody};
-use acquaint_api::review::PreviewBody;
+use acquaint_api::review::FactEffectBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::{
     EvidenceIdentifier, Fact, FactId, FactRow, Rank, Reader, Refusal, RevokedMessage, RowKey,
     RowValue, Source, Statement, Undo,
 };
-use acquaint_ingest::stored_source;
-use acquaint_profile::{Identifier, IdentifierId, Timestamp};
+use acquaint_ingest::{Reach, stored_copies, stored_source};
+use acquaint_profile::{Identifier, IdentifierId, Interaction, Timestamp};
+use acquaint_query::ReadContext;
 use acquaint_storage::Graph;
 use acquaint_storage::command::{IdentityCommand, IdentityOutcome};
 use acquaint_storage::row::ALL_CUSTOMERS;
@@ -33,7 +34,29 @@ impl Node {
         let id = new_fact_id(at);
         let operation =
             self.operation_of_fact(caller, Action::StateFact, id, &request.statement)?;
-        self.audit.audited_change(caller, operation, self.state_fact(caller, id, at, request)).await
+        let state = async {
+            self.keep_refusals(caller, &request.statement).await?;
+            self.state_fact(caller, id, at, request).await
+        };
+        self.audit.audited_change(caller, operation, state).await
+    }
+
+    /// Gives customers the refusals of an address that a fact takes from them. They lack these if
+    /// they come from the export of an earlier release, or got the address by another fact.
+    async fn keep_refusals(&self, caller: &Caller, given: &FactStatement) -> Result<(), Error> {
+        let keys = match given {
+            FactStatement::NeverLink { a, b } => vec![a, b],
+            FactStatement::Block { key } | FactStatement::Split { key } => vec![key],
+            _ => return Ok(()),
+        };
+        let keys = Vec::from_iter(keys.into_iter().filter_map(|key| key.parse().ok()));
+        self.local.barrier().await?;
+        let read = self.query.read_for_write(caller, move |context| copies_of(context, &keys));
+        let copies = read.await?;
+        if copies.is_empty() {
+            return Ok(());
+        }
+        self.ingest.store_accepted(&*self.local.workspace(caller.workspace)?, copies).await
     }
 
     /// Adds a fact of an export, with its id and time. Repeating it changes nothing.
@@ -55,7 +78,7 @@ impl Node {
         &self,
         caller: &Caller,
         statement: &FactStatement,
-    ) -> Result<PreviewBody, Error> {
+    ) -> Result<FactEffectBody, Error> {
         if let FactStatement::RevokeMessage { .. } = statement {
             // The anchors groups compute its effect on the evidence, not the resolver.
             let message = "cannot preview `revoke_message`: state the fact, and undo it if needed";
@@ -295,6 +318,22 @@ impl Node {
             other => Err(Error::Inconsistent(format!("unexpected outcome of a fact: {other:?}"))),
         }
     }
+}
+
+/// The copies that the owners of these addresses lack, of the refusals under each spelling.
+fn copies_of(context: &ReadContext<'_>, keys: &[ProfileKey]) -> Result<Vec<Interaction>, Error> {
+    let mut copies = Vec::new();
+    for key in keys {
+        // The fact itself refuses an invalid key.
+        let (Ok(Some(address)), Ok(view)) = (context.address(key), context.profile(key)) else {
+            continue;
+        };
+        let members = view.members.iter().filter(|member| member.vertex == address);
+        for spelling in members.flat_map(|member| &member.identifiers) {
+            copies.extend(stored_copies(context, IdentifierId(spelling.id.0), Reach::Owner)?);
+        }
+    }
+    Ok(copies)
 }
 
 /// The customers that a fact names.

@@ -13,7 +13,7 @@ use acquaint_consensus::Options;
 use acquaint_duplicates::MatcherKeeper;
 use acquaint_error::Error;
 use acquaint_indexer::SearchIndexer;
-use acquaint_lifecycle::{Eraser, ErasureTracker, RetentionSweeper, Scrubber};
+use acquaint_lifecycle::{Eraser, ErasureTracker, RefusalSweeper, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
 use acquaint_replica::{ClockWatcher, FeedTrimmer, Refolder, Replica};
 use acquaint_segments::{MeasureGauges, SegmentEvaluator};
@@ -140,6 +140,7 @@ impl Node {
         node.start_worker(Eraser::new(&node.lifecycle));
         node.start_worker(ErasureTracker::new(&node.lifecycle));
         node.start_worker(RetentionSweeper::new(&node.lifecycle));
+        node.start_worker(RefusalSweeper::new(&node.lifecycle, &node.ingest));
         node.start_worker(Scrubber::new(&node.lifecycle));
         // After the readers of the feed are registered: it deletes what all of them have passed.
         node.start_worker(FeedTrimmer::new(&node.local));

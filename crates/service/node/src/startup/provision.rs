@@ -126,7 +126,9 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
         let name = &configured.name;
         Error::Configuration(format!("invalid region of workspace `{name}`: {error}"))
     })?;
-    let id = match node.local.workspaces().by_name(&configured.name) {
+    let known = node.local.workspaces().by_name(&configured.name);
+    let is_new = known.is_none();
+    let id = match known {
         Some(known) => {
             compare(&known, configured, &namespaces, region)?;
             known.id
@@ -157,6 +159,9 @@ async fn define(node: &Node, configured: &WorkspaceConfig) -> Result<WorkspaceId
         }
     };
     define_rules(node, id, configured, &namespaces).await?;
+    if is_new {
+        node.lifecycle.skip_refusal_sweep(id).await?;
+    }
     set_order_sources(node, id, configured).await?;
     set_first_quotas(node, id, configured).await?;
     set_privacy_policy(node, id, configured).await?;

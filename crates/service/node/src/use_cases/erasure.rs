@@ -46,6 +46,11 @@ impl Authorized<Erase> {
         Box::pin(self.node.lifecycle.lift_suppression(&self.caller, id))
     }
 
+    /// Declares the profiles that claim an address of an erased person to be other people.
+    pub fn dismiss_claimants<'a>(&'a self, id: &'a str) -> Running<'a, ErasureBody> {
+        Box::pin(self.node.lifecycle.dismiss_claimants(&self.caller, id))
+    }
+
     /// The policy of retention, with its progress.
     pub fn retention(&self) -> Running<'_, RetentionBody> {
         Box::pin(self.node.lifecycle.retention(&self.caller))

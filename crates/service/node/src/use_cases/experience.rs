@@ -3,8 +3,9 @@
 use acquaint_api::experience::{
     CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
     ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, PersonaBody, PopulationQuery,
-    QueuesBody, QueuesQuery, RankingBody, SegmentBody, SegmentRequest, SegmentsBody,
+    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery,
+    PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
+    SegmentRequest, SegmentsBody,
 };
 use acquaint_replica::ReadGuarantee;
 use serde_json::Value;
@@ -143,6 +144,15 @@ impl Authorized<ProfilesRead> {
         at: &'a ReadGuarantee,
     ) -> Reading<'a, QueuesBody> {
         self.read(at, self.node.segments.queues(&self.caller, query))
+    }
+
+    /// The size of the queue of opt-outs, and a page of it.
+    pub fn opt_outs<'a>(
+        &'a self,
+        query: &'a OptOutsQuery,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, OptOutsBody> {
+        self.read(at, self.node.segments.opt_outs(&self.caller, query))
     }
 
     /// The settings of the measures.

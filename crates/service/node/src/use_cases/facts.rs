@@ -6,7 +6,9 @@ use acquaint_api::profiles::{
 use acquaint_api::review::duplicates::{
     BulkMergeBody, BulkMergeStep, DuplicatesBody, DuplicatesQuery, MergeRunBody, MergeRunsBody,
 };
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_api::review::{
+    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody,
+};
 use acquaint_api::tracking::SourcesBody;
 use acquaint_api::{DoctorReport, ExportedFact};
 use acquaint_replica::ReadGuarantee;
@@ -37,6 +39,16 @@ impl Authorized<FactsRead> {
         statement: &'a FactStatement,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, PreviewBody> {
+        let effect = self.node.preview_fact(&self.caller, statement);
+        self.read(at, async { Ok(effect.await?.profiles) })
+    }
+
+    /// The same with the consents that it would change.
+    pub fn fact_effect<'a>(
+        &'a self,
+        statement: &'a FactStatement,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, FactEffectBody> {
         self.read(at, self.node.preview_fact(&self.caller, statement))
     }
 

@@ -33,7 +33,9 @@ use acquaint_api::profiles::{
     TraitHistoryQuery,
 };
 use acquaint_api::review::duplicates::{DuplicatesBody, DuplicatesQuery};
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery};
+use acquaint_api::review::{
+    FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
+};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 use acquaint_api::tracking::{Message, Report, SourcesBody};
@@ -135,6 +137,7 @@ impl Service for NodeService {
     reads! {
         Export transitions(query: &cx::TransitionsQuery) -> cx::TransitionsBody;
         FactsRead preview_fact(statement: &FactStatement) -> PreviewBody;
+        FactsRead fact_effect(statement: &FactStatement) -> FactEffectBody;
         FactsRead duplicates(query: &DuplicatesQuery) -> DuplicatesBody;
         ProfilesRead computed_traits() -> cx::ComputedTraitsBody;
         ProfilesRead computed_trait(name: &str) -> cx::ComputedTraitBody;
@@ -154,6 +157,7 @@ impl Service for NodeService {
             -> cx::RankingBody;
         ProfilesRead journey(query: &cx::PopulationQuery) -> cx::JourneyBody;
         ProfilesRead queues(query: &cx::QueuesQuery) -> cx::QueuesBody;
+        ProfilesRead opt_outs(query: &cx::OptOutsQuery) -> cx::OptOutsBody;
         ProfilesRead comments(query: &cx::PopulationQuery) -> cx::CommentsBody;
     }
 
@@ -184,6 +188,7 @@ impl Service for NodeService {
         Erase erasure(id: &str) -> ErasureBody;
         Erase erasures(query: &ErasuresQuery) -> ErasuresBody;
         Erase lift_suppression(id: &str) -> ErasureBody;
+        Erase dismiss_claimants(id: &str) -> ErasureBody;
         Erase undo_import(run: ImportRun, step: &ImportUndoRequest) -> ImportUndoBody;
         Erase kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
         FactsRead sources() -> SourcesBody;
@@ -225,6 +230,14 @@ impl Service for NodeService {
     }
 
     async fn profile(&self, key: &str, query: &ProfileQuery) -> Result<ProfileBody, ServiceError> {
+        Ok(self.profile_with_claimants(key, query).await?.profile)
+    }
+
+    async fn profile_with_claimants(
+        &self,
+        key: &str,
+        query: &ProfileQuery,
+    ) -> Result<acquaint_api::profiles::ClaimedProfileBody, ServiceError> {
         let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
         let key = profile_key(key)?;
         let options = LookupOptions::try_from(query)?;

@@ -37,6 +37,7 @@ mod quotas;
 mod reads;
 mod rebuild;
 mod refold;
+mod refusal_sweep;
 mod refusals;
 mod rendering;
 mod replacing;

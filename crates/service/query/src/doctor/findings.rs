@@ -33,7 +33,8 @@ pub(super) fn findings(survey: &Survey, now: Timestamp) -> Vec<FindingBody> {
     // The findings of a source stay together, in the order of their codes.
     findings.sort_by(|one, other| (&one.source, one.code).cmp(&(&other.source, other.code)));
     for (of_kind, finding) in [
-        (&survey.shared, shared as fn(&Namespace, u64) -> Texts),
+        (&survey.unproved, unproved as fn(&Namespace, u64) -> Texts),
+        (&survey.shared, shared),
         (&survey.shared_addresses, shared_address),
         (&survey.blocked, blocked),
     ] {
@@ -186,12 +187,26 @@ fn claimed_link(source: &str, claimed: &Affected) -> FindingBody {
             "{links} between identifiers from `{source}` have no effect: its key is public, and \
              your servers already describe these customers."
         ),
-        advice: "Let your backend prove the login with `context.identityHash`, or send both \
-                 identifiers once from a server. `acquaint explain` shows the refused links."
+        advice: "Send both identifiers once from a server. For an address that no server knows, \
+                 a login with `context.identityHash` is enough. `acquaint explain` shows the \
+                 refused links."
             .to_owned(),
         sample_identifiers: claimed.samples.clone(),
         sample_message_ids: Vec::new(),
     }
+}
+
+fn unproved(namespace: &Namespace, count: u64) -> Texts {
+    let message = format!(
+        "{} known to a server or connector, but only claimed for a customer by a page. Mails, \
+         texts and tickets of such an address are in a profile of their own. Its refusals reach \
+         the customer too.",
+        are(namespace, count)
+    );
+    let advice = "Prove each address: send `identify` with the `userId` and the address from your \
+                  server, for example when the customer confirms it, or import a list that has \
+                  both. `context.identityHash` proves only the login.";
+    (FindingCode::ClaimedLink, message, advice)
 }
 
 fn shared(namespace: &Namespace, count: u64) -> Texts {

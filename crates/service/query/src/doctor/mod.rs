@@ -64,6 +64,8 @@ struct Survey {
     unlinked: BTreeMap<(String, Namespace), Affected>,
     /// By source: links of public keys that have no effect.
     claimed: BTreeMap<String, Affected>,
+    /// Addresses that servers know, and that only a page connects with a login.
+    unproved: BTreeMap<Namespace, Affected>,
     /// Identifiers with more customers than one household has.
     shared: BTreeMap<Namespace, Affected>,
     /// Addresses with several logins that remain separate customers.

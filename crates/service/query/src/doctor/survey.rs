@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use acquaint_error::Error;
 use acquaint_identity::{
-    Class, IdentifierId, KeyId, Placement, Rank, Reader, Reason, RowKey, RowPrefix, RowValue,
-    Source, SourceId, StrandId, Trust, VertexRow,
+    Class, IdentifierId, KeyId, Lookup, Placement, Rank, Reader, Reason, RowKey, RowPrefix,
+    RowValue, Source, SourceId, StrandId, Trust, VertexRow,
 };
 use acquaint_storage::row::SourceTotals;
 
@@ -169,6 +169,10 @@ fn read_vertices(
         } else if has_separate_logins(context, &row) {
             &mut survey.shared_addresses
         } else {
+            if is_unproved(context, vertex, &row)? {
+                let unproved = survey.unproved.entry(namespace(context, row.rank));
+                unproved.or_default().add(context, vertex)?;
+            }
             if claims_left > 0 && !row.claims.is_empty() {
                 let claimed = &mut survey.claimed;
                 claims_left =
@@ -180,6 +184,18 @@ fn read_vertices(
     })?;
     survey.is_complete &= is_whole && claims_left > 0;
     Ok(())
+}
+
+/// Whether a server has taken an address from the customers for whom a page has sent it.
+fn is_unproved(context: &ReadContext<'_>, vertex: KeyId, row: &VertexRow) -> Result<bool, Error> {
+    if row.claims.is_empty() || row.trust() != Trust::Server || !context.is_address(row.rank) {
+        return Ok(false);
+    }
+    let Lookup::Profile(view) = context.resolve(|resolver| resolver.lookup(vertex))? else {
+        return Ok(false);
+    };
+    let claimants = context.claimants(&view, |one| one.vertex == vertex, CLAIMS_PER_VERTEX_MAX)?;
+    Ok(!claimants.ids.is_empty())
 }
 
 /// Whether the vertex is an address with several logins that are different customers.

@@ -104,6 +104,7 @@ impl<'a> Export<'a> {
                     withheld.push(WithheldBody { field: "facts".to_owned(), reason });
                 }
                 let profile = ProfileJson {
+                    claimants: Default::default(),
                     context: &self.context,
                     disclosed: &disclosed,
                     view,

@@ -18,7 +18,7 @@ use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
 use crate::render::{self, ExperienceJson, ProfileJson, unwritten};
-use crate::{Depth, timeline};
+use crate::{CLAIMANTS_MAX, Claimants, Depth, timeline};
 
 /// The initial capacity, sufficient for the JSON of most profiles.
 const JSON_BYTES: usize = 2_048;
@@ -96,6 +96,7 @@ fn compute(
         interactions_truncated: !is_complete,
         withheld,
         experience,
+        claimants: claimants(context, &view, key)?,
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
@@ -113,6 +114,21 @@ fn compute(
         }
     });
     Ok((json.into(), answer))
+}
+
+/// The other profiles that claim the address in a key, if the caller may see links.
+fn claimants(
+    context: &ReadContext<'_>,
+    view: &ProfileView,
+    key: &ProfileKey,
+) -> Result<Claimants, Error> {
+    match key {
+        ProfileKey::Identifier { namespace, .. } if context.disclosure.shows_links() => {
+            // Finding the very member would take the matching key again.
+            context.claimants(view, |one| context.namespace(one.rank.0) == namespace, CLAIMANTS_MAX)
+        }
+        _ => Ok(Claimants::default()),
+    }
 }
 
 /// The latest interactions, if they were requested and are visible, and whether these are all of

@@ -5,7 +5,7 @@
 use acquaint_api::profiles::Section;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
-use acquaint_profile::{Monoid, Rollup, Timestamp};
+use acquaint_profile::{Monoid, Rollup, Timestamp, Trust};
 use acquaint_replica::rollups::rollup_in;
 use bytes::Bytes;
 use serde::ser::{Serialize, SerializeMap, Serializer};
@@ -63,26 +63,34 @@ pub(super) fn json(
         interactions: None,
         interactions_truncated: false,
         withheld: disclosed.withheld(|section| options.has(section), false),
+        claimants: Default::default(),
     };
     let json = serde_json::to_vec(&EarlierJson { profile, truncated, expires });
     Ok(json.map_err(render::unwritten)?.into())
 }
 
 /// Replaces the later statements of a rollup with those until a time, and returns whether all were
-/// read. A statement that still holds is right even if it is older than the window.
+/// read. A trusted statement that still holds is right even if it is older than the window.
 fn turn_back(
     context: &ReadContext<'_>,
     parts: &[Part],
     rollup: &mut Rollup,
     at: Timestamp,
 ) -> Result<bool, Error> {
-    rollup.traits.entries.retain(|_, entry| entry.time <= at);
-    rollup.preferences.entries.retain(|_, entry| entry.time <= at);
-    rollup.consents.entries.retain(|_, entry| entry.time <= at);
+    // The statements of public keys come from their interactions, which have the time of receipt.
+    rollup.traits.entries.retain(|key, entry| !key.public && entry.time <= at);
+    rollup.preferences.entries.retain(|key, entry| !key.public && entry.time <= at);
+    rollup.consents.entries.retain(|key, entry| !key.public && entry.time <= at);
     let period = TimelineOptions { to: Some(Timestamp(at.0 + 1)), ..TimelineOptions::default() };
     let window = Window::read(context, parts, &period)?;
     for row in 0..window.len() {
-        let stated = rollup_in(context.workspace, &window.interaction(row)?)?;
+        let interaction = window.interaction(row)?;
+        // Anybody can send a public message with an early time. An export has only the day of its
+        // receipt, so days are compared.
+        if interaction.trust == Trust::Public && interaction.received.day() > at.day() {
+            continue;
+        }
+        let stated = rollup_in(context.workspace, &interaction)?;
         rollup.traits.absorb(stated.traits);
         rollup.preferences.absorb(stated.preferences);
         rollup.consents.absorb(stated.consents);

@@ -8,7 +8,7 @@
 
 use acquaint_access::{Disclosed, Names};
 use acquaint_api::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
-use acquaint_api::profiles::{Section, Thousandths as Shown, WithheldBody};
+use acquaint_api::profiles::{ClaimedProfileBody, Section, Thousandths as Shown, WithheldBody};
 use acquaint_api::story::StoryBody;
 use acquaint_identity::ProfileView;
 use acquaint_profile::rollup::{Entry, Scores, Tally};
@@ -19,6 +19,7 @@ use serde_json::value::RawValue;
 use super::accounts::OwnAccounts;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
+use crate::Claimants;
 use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
@@ -42,6 +43,8 @@ pub(crate) struct ProfileJson<'a> {
     pub(crate) interactions_truncated: bool,
     /// The fields that the caller may not see.
     pub(crate) withheld: Vec<WithheldBody>,
+    /// The profiles that claim the address of a lookup.
+    pub(crate) claimants: Claimants,
 }
 
 /// The fields of a profile that are evaluated on request.
@@ -99,6 +102,7 @@ impl ProfileJson<'_> {
         if self.interactions_truncated {
             parts.push("interactions");
         }
+        parts.extend(self.claimants.has_more.then_some(ClaimedProfileBody::CLAIMED_BY));
         // The size of a section that is not visible is not visible either.
         parts.retain(|part| {
             Section::parse(part).is_none_or(|section| self.disclosed.names(section).is_some())
@@ -256,7 +260,12 @@ impl ProfileJson<'_> {
         if let Some(expires) = self.disclosed.unlisted_expiry(&self.folded.profile) {
             map.serialize_entry("expiresAt", &Text(expires))?;
         }
-        map.serialize_entry("pending", &self.view.pending)
+        map.serialize_entry("pending", &self.view.pending)?;
+        if !self.claimants.ids.is_empty() {
+            let ids = || self.claimants.ids.iter().copied().map(id);
+            map.serialize_entry(ClaimedProfileBody::CLAIMED_BY, &Seq(ids))?;
+        }
+        Ok(())
     }
 }
 

@@ -6,6 +6,7 @@
 //!   every node.
 
 mod candidates;
+mod consents;
 mod hubs;
 mod merges;
 mod preview;
@@ -16,7 +17,7 @@ use std::sync::Arc;
 use acquaint_access::{Action, Caller, Scope};
 use acquaint_api::ErrorCode;
 use acquaint_api::limits::{REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX};
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_api::review::{FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody};
 use acquaint_error::Error;
 use acquaint_identity::Fact;
 use serde::Serialize;
@@ -31,7 +32,7 @@ impl Query {
         self: &Arc<Self>,
         caller: &Caller,
         fact: Fact,
-    ) -> Result<PreviewBody, Error> {
+    ) -> Result<FactEffectBody, Error> {
         self.review(caller, Action::PreviewFact, move |context| preview::body(context, &fact)).await
     }
 

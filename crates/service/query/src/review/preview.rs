@@ -1,10 +1,11 @@
 //! The response body of the preview of a fact.
 
 use acquaint_api::ErrorCode;
-use acquaint_api::review::{PreviewBody, PreviewedProfileBody};
+use acquaint_api::review::{FactEffectBody, PreviewBody, PreviewedProfileBody};
 use acquaint_error::Error;
-use acquaint_identity::{Fact, Preview, ProfileView};
+use acquaint_identity::{Fact, Preview, ProfileView, Statement};
 
+use super::consents::ConsentChanges;
 use crate::context::ReadContext;
 use crate::render;
 
@@ -12,17 +13,22 @@ use crate::render;
 const IDENTIFIERS_MAX: usize = 100;
 
 /// The effect of a fact.
-pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<PreviewBody, Error> {
+pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<FactEffectBody, Error> {
     for end in fact.statement.ends() {
         context.noted(end.id);
     }
     let preview = Preview::of(&context.rows(), &context.serving_rules().rules, fact)?
         .map_err(|refusal| Error::refused(ErrorCode::InvalidRequest, refusal.to_string()))?;
-    Ok(PreviewBody {
+    let consents = match &fact.statement {
+        Statement::RevokeStatements(source) => ConsentChanges::of_source(context, source)?,
+        _ => ConsentChanges::of_profiles(context, &preview)?,
+    };
+    let profiles = PreviewBody {
         before: preview.before.iter().map(|view| profile(context, view)).collect(),
         after: preview.after.iter().map(|view| profile(context, view)).collect(),
-        complete: preview.is_complete,
-    })
+        complete: preview.is_complete && !consents.is_cut,
+    };
+    Ok(FactEffectBody::new(profiles, consents.changes))
 }
 
 fn profile(context: &ReadContext<'_>, view: &ProfileView) -> PreviewedProfileBody {

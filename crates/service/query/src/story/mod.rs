@@ -17,10 +17,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use acquaint_access::Disclosed;
+use acquaint_api::story::OPT_OUT_DETAIL;
 use acquaint_cx::Data;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::reading::{Reading, Role};
+use acquaint_profile::reading::{Reading, Role, Shelf};
 use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
 use acquaint_storage::Key;
 use acquaint_story::{Report, Story};
@@ -71,7 +72,19 @@ impl ReadContext<'_> {
         let (reports, truncated) = self.reports(view, folded, disclosed, depth, Report::of)?;
         let rules = folded.profile.order_rules(self.workspace.order_rules());
         let mut story = Story::of(reports, &rules);
-        if !self.disclosure.shows_data(&[Data::Interactions]) {
+        let shows_all = self.disclosure.shows_data(&[Data::Interactions]);
+        // The end of a mark would tell of a hidden decision. Single shelves go to other readers,
+        // such as the members of an account.
+        let may_mark =
+            shows_all && self.disclosure.shows_consents() && !matches!(depth, Depth::Shelf(_));
+        if may_mark && story.open_opt_outs(&folded.profile).next().is_some() {
+            let remarks = Depth::Shelf(Shelf::Remarks);
+            let (notes, _) = self.reports(view, folded, disclosed, remarks, Report::of)?;
+            story.mark_opt_outs(&folded.profile, &notes, OPT_OUT_DETAIL);
+        } else {
+            story.opt_outs.clear();
+        }
+        if !shows_all {
             // The reply can be among the hidden events.
             story.matters.iter_mut().for_each(|matter| matter.waiting = None);
             story.conversations.iter_mut().for_each(|one| one.waiting = None);

@@ -34,14 +34,16 @@ use tokio::sync::oneshot;
 use self::document::{Document, Section};
 use self::others::Others;
 pub(crate) use self::others::unique_name;
-use self::person::{Person, for_each_interaction, for_each_row, named};
+pub(crate) use self::person::for_each_interaction;
+use self::person::{Person, for_each_row, named};
 use crate::export::chunks::{Chunks, Ended};
 use crate::options::ComputedFields;
 use crate::query::AUDIT_FLUSH_TIMEOUT;
 use crate::render::{self, ExperienceJson, ProfileJson};
 use crate::threads::names_sharers;
 use crate::{
-    AuditFilters, Depth, ExperienceFields, LookupOptions, Query, ReadContext, audit, facts,
+    AuditFilters, Claimants, Depth, ExperienceFields, LookupOptions, Query, ReadContext, audit,
+    facts,
 };
 
 const WITHOUT_AUDIT: &str =
@@ -96,6 +98,19 @@ impl Query {
     }
 }
 
+/// The omission of the profiles that may be the person too.
+fn claimed(claimants: &Claimants) -> Option<String> {
+    let mut ids = Vec::from_iter(claimants.ids.iter().copied().map(render::profile_id));
+    ids.extend(claimants.has_more.then(|| "and more".to_owned()));
+    (!ids.is_empty()).then(|| {
+        format!(
+            "An address or number of yours was entered for other profiles, without proof that they \
+             are you. Their records are left out: {}.",
+            ids.join(", ")
+        )
+    })
+}
+
 struct Export<'a, 'c> {
     context: &'a ReadContext<'a>,
     person: &'a Person,
@@ -106,7 +121,7 @@ struct Export<'a, 'c> {
 
 impl Export<'_, '_> {
     fn write(mut self, with_audit: bool) -> Result<(), Ended> {
-        let Person { view, left_out, elsewhere, .. } = self.person;
+        let Person { view, left_out, elsewhere, claimants, .. } = self.person;
         if let Some(view) = view {
             self.profile(view)?;
         }
@@ -128,10 +143,11 @@ impl Export<'_, '_> {
             (!with_audit, WITHOUT_AUDIT),
         ];
         let omissions = omissions.iter().filter(|(applies, _)| *applies);
+        let omissions = omissions.map(|(_, text)| text.to_string());
         self.document.end(&SubjectSummaryBody {
             interactions,
             inferred_left_out: *left_out,
-            omissions: omissions.map(|(_, text)| text.to_string()).collect(),
+            omissions: claimed(claimants).into_iter().chain(omissions).collect(),
         })
     }
 
@@ -164,6 +180,7 @@ impl Export<'_, '_> {
             interactions: None,
             interactions_truncated: false,
             withheld: Vec::new(),
+            claimants: Default::default(),
         })
     }
 

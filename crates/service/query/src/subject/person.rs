@@ -21,7 +21,7 @@ use super::elsewhere::Elsewhere;
 use crate::fold::astray;
 use crate::fold::extent::Part;
 use crate::timeline::Merge;
-use crate::{ReadContext, TimelineOptions};
+use crate::{Claimants, ReadContext, TimelineOptions};
 
 /// Keys or facts in one read.
 const ROWS: usize = 256;
@@ -43,6 +43,8 @@ pub(super) struct Person {
     pub(super) facts: Vec<FactRow>,
     /// The messages that no identifier leads to.
     pub(super) elsewhere: Elsewhere,
+    /// The profiles that claim an address of the person.
+    pub(super) claimants: Claimants,
 }
 
 impl Person {
@@ -56,6 +58,7 @@ impl Person {
         match context.profile(key) {
             Ok(view) => {
                 all = context.extent(&view)?;
+                person.claimants = context.claimants(&view, |_| true, ROWS)?;
                 let certain = certain(view.clone());
                 for member in view.members.iter().filter(|one| !matches!(one.scope, Scope::Days(_)))
                 {
@@ -202,7 +205,7 @@ fn count(context: &ReadContext<'_>, parts: &[Part]) -> Result<u64, Error> {
 }
 
 /// Visits the interactions of parts, latest first, also those that no timeline shows.
-pub(super) fn for_each_interaction<E: From<Error>>(
+pub(crate) fn for_each_interaction<E: From<Error>>(
     context: &ReadContext<'_>,
     parts: &[Part],
     mut visit: impl FnMut(&Interaction) -> Result<(), E>,

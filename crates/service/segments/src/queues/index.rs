@@ -11,7 +11,31 @@ use crate::rows::{CustomerRow, Rows, Write, damaged, flow};
 
 /// The first byte of the keys.
 const TABLE: u8 = b'k';
-const QUEUES: usize = QueueName::ALL.len();
+const QUEUES: usize = QueueName::ALL.len() + 1;
+
+/// A queue.
+#[derive(Clone, Copy)]
+pub(super) enum Queue {
+    Named(QueueName),
+    OptOuts,
+}
+
+impl Queue {
+    /// Its number in keys and rows.
+    pub(super) fn index(self) -> usize {
+        match self {
+            Self::Named(name) => name as usize,
+            Self::OptOuts => QUEUES - 1,
+        }
+    }
+
+    pub(super) fn as_str(self) -> &'static str {
+        match self {
+            Self::Named(name) => name.as_str(),
+            Self::OptOuts => "opt-outs",
+        }
+    }
+}
 
 /// The place of a customer in a queue.
 #[derive(Clone, Copy)]
@@ -47,12 +71,18 @@ pub(super) fn tasks<'a>(moment: &'a Moment<'_>, queue: QueueName) -> Vec<Task<'a
 
 impl Queued {
     pub(crate) fn of(moment: &Moment<'_>) -> Self {
-        let all = QueueName::ALL.map(|queue| tasks(moment, queue));
-        Self {
-            oldest: all.each_ref().map(|tasks| tasks.iter().map(|task| task.since).min()),
-            tasks: all.each_ref().map(|tasks| tasks.len() as u64),
-            lapsed: moment.lapsed_requests() as u64,
+        let mut queued = Self { lapsed: moment.lapsed_requests() as u64, ..Self::default() };
+        for name in QueueName::ALL {
+            tasks(moment, name).iter().for_each(|task| queued.add(Queue::Named(name), task.since));
         }
+        moment.open_opt_outs().for_each(|one| queued.add(Queue::OptOuts, one.time));
+        queued
+    }
+
+    fn add(&mut self, queue: Queue, since: Timestamp) {
+        let oldest = self.oldest[queue.index()].get_or_insert(since);
+        *oldest = since.min(*oldest);
+        self.tasks[queue.index()] += 1;
     }
 }
 
@@ -82,7 +112,7 @@ impl Place {
 }
 
 impl Rows<'_> {
-    fn queue_prefix(&self, queue: QueueName) -> Vec<u8> {
+    fn queue_prefix(&self, queue: usize) -> Vec<u8> {
         self.key(TABLE, &[queue as u8])
     }
 
@@ -94,8 +124,8 @@ impl Rows<'_> {
         new: Option<&CustomerRow>,
     ) -> Vec<Write> {
         let mut writes = Vec::new();
-        for queue in QueueName::ALL {
-            let [before, after] = [old, new].map(|row| row?.queued.oldest[queue as usize]);
+        for queue in 0..QUEUES {
+            let [before, after] = [old, new].map(|row| row?.queued.oldest[queue]);
             if before != after {
                 let key =
                     |since| [self.queue_prefix(queue), Place { since, id }.to_bytes()].concat();
@@ -109,12 +139,12 @@ impl Rows<'_> {
     /// Visits a queue from a place on, until `visit` returns false.
     pub(super) fn queue(
         &self,
-        queue: QueueName,
+        queue: Queue,
         from: Option<Place>,
         mut visit: impl FnMut(Place) -> Result<bool, Error>,
     ) -> Result<(), Error> {
         let start = from.map(Place::to_bytes).unwrap_or_default();
-        self.view.for_each(&self.queue_prefix(queue), &start, |key, _| {
+        self.view.for_each(&self.queue_prefix(queue.index()), &start, |key, _| {
             visit(Place::from_bytes(key)?).map(flow)
         })
     }

@@ -5,6 +5,7 @@
 
 mod entry;
 mod index;
+mod opt_outs;
 
 use std::sync::Arc;
 
@@ -20,7 +21,7 @@ use acquaint_query::page_size;
 
 use crate::Segments;
 use crate::population::Population;
-use index::Place;
+use index::{Place, Queue};
 pub(crate) use index::{QueueSizes, Queued};
 
 impl Segments {
@@ -32,7 +33,8 @@ impl Segments {
     ) -> Result<QueuesBody, Error> {
         let name = query.name;
         let limit = page_size(query.limit, QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX)?;
-        let from = query.page.as_deref().map(|page| place_of(page, name)).transpose()?;
+        let from = query.page.as_deref().map(|page| place_of(page, name.map(Queue::Named)));
+        let from = from.transpose()?;
         let read = move |population: &Population<'_>| {
             let mut body = QueuesBody {
                 queues: population.queue_sizes()?,
@@ -43,11 +45,11 @@ impl Segments {
             let Some(queue) = name else { return Ok(body) };
             let disclosure = population.context.disclosure();
             disclosure.require_data(population.shows_queue(queue), "this queue")?;
-            let places = population.places(queue, from, limit + 1)?;
+            let places = population.places(Queue::Named(queue), from, limit + 1)?;
             for place in places.iter().take(limit) {
                 body.entries.extend(population.queue_entry(queue, place.id)?);
             }
-            body.next = places.get(limit).map(|place| token_of(*place, queue));
+            body.next = places.get(limit).map(|place| token_of(*place, Queue::Named(queue)));
             Ok(body)
         };
         let action = if name.is_some() { Action::ReadMembers } else { Action::ReadMeasures };
@@ -66,14 +68,10 @@ impl Population<'_> {
     fn queue_sizes(&self) -> Result<Vec<QueueSizeBody>, Error> {
         let visible =
             Vec::from_iter(QueueName::ALL.into_iter().filter(|one| self.shows_queue(*one)));
-        let mut sizes = self.progress.queues.clone();
-        if self.context.disclosure().needs_consent() && !visible.is_empty() {
-            sizes = QueueSizes::default();
-            self.for_each(None, |_, encoded| {
-                sizes.count(&encoded.row()?.queued, 1);
-                Ok(true)
-            })?;
+        if visible.is_empty() {
+            return Ok(Vec::new());
         }
+        let sizes = self.visible_sizes()?;
         let body = |name| QueueSizeBody {
             name,
             customers: sizes.customers[name as usize],
@@ -83,13 +81,21 @@ impl Population<'_> {
         Ok(visible.into_iter().map(body).collect())
     }
 
+    /// The sizes without the customers who lack the consent that the purpose needs.
+    fn visible_sizes(&self) -> Result<QueueSizes, Error> {
+        if !self.context.disclosure().needs_consent() {
+            return Ok(self.progress.queues.clone());
+        }
+        let mut sizes = QueueSizes::default();
+        self.for_each(None, |_, encoded| {
+            sizes.count(&encoded.row()?.queued, 1);
+            Ok(true)
+        })?;
+        Ok(sizes)
+    }
+
     /// The first visible customers from a place on.
-    fn places(
-        &self,
-        queue: QueueName,
-        from: Option<Place>,
-        limit: usize,
-    ) -> Result<Vec<Place>, Error> {
+    fn places(&self, queue: Queue, from: Option<Place>, limit: usize) -> Result<Vec<Place>, Error> {
         let mut places = Vec::new();
         self.rows.queue(queue, from, |place| {
             // The read ends here if its caller has gone.
@@ -108,14 +114,14 @@ impl Population<'_> {
     }
 }
 
-fn token_of(place: Place, queue: QueueName) -> String {
+fn token_of(place: Place, queue: Queue) -> String {
     let query = PageToken::digest([queue.as_str()]);
     PageToken { query, time: place.since.0, row: place.id.0 }.to_string()
 }
 
-fn place_of(page: &str, queue: Option<QueueName>) -> Result<Place, Error> {
+fn place_of(page: &str, queue: Option<Queue>) -> Result<Place, Error> {
     match page.parse::<PageToken>() {
-        Ok(token) if token.query == PageToken::digest(queue.map(QueueName::as_str)) => {
+        Ok(token) if token.query == PageToken::digest(queue.map(Queue::as_str)) => {
             Ok(Place { since: Timestamp(token.time), id: IdentifierId(token.row) })
         }
         _ => {

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_api::profiles::{InteractionBody, ProfileBody, RecallQuery, Section, TimelinePage};
+use acquaint_api::profiles::{
+    ClaimedProfileBody, InteractionBody, ProfileBody, RecallQuery, Section, TimelinePage,
+};
 use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ProfileQuery, ReadOptions, Service, ServiceError, TimelineQuery};
 use acquaint_context::distinct_hits;
@@ -69,7 +71,8 @@ pub(super) async fn profile(
         at,
         interactions: 0,
     };
-    let profile = service.profile(key, &query).await?;
+    let ClaimedProfileBody { profile, claimed_by, .. } =
+        service.profile_with_claimants(key, &query).await?;
     // Together with the story, these would rest on fewer interactions.
     let names = ["measures", "stage", "emotion", "segments", "computed"];
     let query = ProfileQuery { fields: names.map(str::to_owned).into(), ..query };
@@ -83,8 +86,20 @@ pub(super) async fn profile(
     let accounts = accounts::of_customer(service, &profile, query.at).await;
     let forms = Forms { viewer, id: &profile.id };
     let overview = overview(&profile, &latest, &forms, html! { (accounts) (measured) });
-    let content = html! { (statement::outcome(fields)) (overview) };
+    let content = html! { (statement::outcome(fields)) (claimants(&claimed_by)) (overview) };
     Ok(framed(&profile, "Profile", content))
+}
+
+/// The notice that the rest of this customer can be in other profiles.
+fn claimants(ids: &[String]) -> Markup {
+    html! {
+        @if !ids.is_empty() {
+            p.notice.warn {
+                "This address was entered on a page, without proof, for other customers:"
+                @for id in ids { " " a href=(Url::customer(id, "")) { code { (id) } } }
+            }
+        }
+    }
 }
 
 fn overview(

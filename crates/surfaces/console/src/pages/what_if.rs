@@ -1,7 +1,7 @@
 //! The effect of a fact before it is stated, and the form that states it.
 
 use acquaint_api::profiles::FactStatement;
-use acquaint_api::review::{PreviewBody, PreviewedProfileBody};
+use acquaint_api::review::{ConsentChangeBody, FactEffectBody, PreviewBody, PreviewedProfileBody};
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use maud::{Markup, html};
 
@@ -9,7 +9,7 @@ use super::{decision, review};
 use crate::Viewer;
 use crate::layout::Page;
 use crate::request::Fields;
-use crate::view::{Url, card, counted, hidden, identifier, options, problem};
+use crate::view::{Url, card, counted, hidden, identifier, options, problem, table, text};
 
 const KINDS: [(&str, &str); 4] = [
     ("must_link", "Same person"),
@@ -52,15 +52,15 @@ async fn preview(
     fields: &Fields,
 ) -> Result<Markup, ServiceError> {
     let statement = decision::statement(fields)?;
-    let preview = service.preview_fact(&statement, &ReadOptions::default()).await?;
+    let preview = service.fact_effect(&statement, &ReadOptions::default()).await?;
     Ok(html! {
         (effect(&statement, &preview))
         @if viewer.may_decide() { (confirmation(fields)) }
     })
 }
 
-fn effect(statement: &FactStatement, preview: &PreviewBody) -> Markup {
-    let PreviewBody { before, after, complete } = preview;
+fn effect(statement: &FactStatement, preview: &FactEffectBody) -> Markup {
+    let PreviewBody { before, after, complete } = &preview.profiles;
     let content = html! {
         @if !complete {
             p.notice.warn {
@@ -74,8 +74,29 @@ fn effect(statement: &FactStatement, preview: &PreviewBody) -> Markup {
         } @else if *complete {
             p.notice { "No profile changes now. The decision also applies to later messages." }
         }
+        @if !preview.consents.is_empty() { (consents(&preview.consents)) }
     };
     card(html! { "If " (decision::words(statement)) }, content)
+}
+
+fn consents(changes: &[ConsentChangeBody]) -> Markup {
+    let word = |granted| match granted {
+        Some(true) => "granted",
+        Some(false) => "refused",
+        None => "not asked",
+    };
+    let rows = html! {
+        @for one in changes {
+            tr {
+                th scope="row" { (identifier(&one.key)) }
+                td { (text(&one.purpose)) } td { (word(one.before)) } td { (word(one.after)) }
+            }
+        }
+    };
+    html! {
+        p.notice.warn { "The decision changes " (counted(changes.len() as u64, "consent")) "." }
+        (table("Consents that change", &["Customer", "Purpose", "Now", "Then"], rows))
+    }
 }
 
 /// The profiles of one side.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use acquaint_api::story::{
-    ConversationBody, MatterBody, MatterState, OrderBody, OrderState, ProductBody, Side,
-    StoryEventBody, WordsBody,
+    ConversationBody, MatterBody, MatterState, OPT_OUT_DETAIL, OrderBody, OrderState, ProductBody,
+    Side, StoryEventBody, WordsBody,
 };
 use acquaint_context::{beside_thread, inferred_mark, product_text};
 use maud::{Markup, html};
@@ -28,7 +28,7 @@ pub(crate) fn matter(one: &MatterBody, control: Markup) -> Markup {
             .what {
                 p {
                     span.badge.(tone) { (text(state)) } (unverified(one.claimed)) " "
-                    (unanswered(one.waiting_since.as_deref()))
+                    (unanswered(one.waiting_since.as_deref())) (opt_out(&one.details))
                     strong { (text(words.next().map_or("No subject", String::as_str))) }
                 }
                 @for more in words { p { (text(more)) } }
@@ -105,7 +105,7 @@ pub(crate) fn conversation(one: &ConversationBody) -> Markup {
         li { .what {
             p {
                 span.badge { (text(&channel(&one.channel))) } " "
-                (unanswered(one.waiting_since.as_deref()))
+                (unanswered(one.waiting_since.as_deref())) (opt_out(&one.details))
                 strong { (text(one.subject.as_ref().unwrap_or(&one.event))) }
             }
             small.facts {
@@ -152,12 +152,16 @@ fn unanswered(since: Option<&str>) -> Markup {
     html! { @if let Some(since) = since { span.badge.bad { "unanswered since " (day(since)) } " " } }
 }
 
+fn opt_out(details: &BTreeMap<String, String>) -> Markup {
+    html! { @if details.contains_key(OPT_OUT_DETAIL) { span.badge.bad { (OPT_OUT_DETAIL) } " " } }
+}
+
 /// A note, an answer, a failure or another notable event.
 pub(crate) fn remark(one: &StoryEventBody) -> Markup {
     html! {
         li { .what {
             p {
-                strong { (text(&one.event)) } (unverified(one.claimed))
+                (opt_out(&one.details)) strong { (text(&one.event)) } (unverified(one.claimed))
                 @for words in one.reason.iter().chain(&one.text) { " " (text(words)) }
             }
             small.facts {

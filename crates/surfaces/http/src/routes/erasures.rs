@@ -112,3 +112,26 @@ pub(crate) async fn lift_suppression(
 ) -> Result<Json<ErasureBody>, Failure> {
     Ok(Json(caller.lift_suppression(&id).await?))
 }
+
+/// Declare the profiles that claim an address of the person to be other people.
+///
+/// A receipt names such profiles among its exceptions, and is not completed until they are erased
+/// or dismissed.
+#[utoipa::path(
+    delete,
+    path = "/v1/erasures/{id}/claimants",
+    operation_id = "dismiss_claimants",
+    tag = "erasure",
+    params(("id" = String, Path, description = "The id of the erasure.")),
+    responses(
+        (status = 200, description = "The receipt.", body = ErasureBody),
+        (status = 404, description = "The workspace has no such erasure.", body = ErrorBody),
+        (status = 409, description = "The erasure keeps changing.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn dismiss_claimants(
+    caller: Authorized<Erase>,
+    Segment(id): Segment,
+) -> Result<Json<ErasureBody>, Failure> {
+    Ok(Json(caller.dismiss_claimants(&id).await?))
+}

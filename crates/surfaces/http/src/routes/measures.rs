@@ -3,7 +3,8 @@
 use acquaint_api::ErrorBody;
 use acquaint_api::experience::{
     CommentsBody, ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody,
-    MeasureQuery, MeasuresBody, MembersBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody,
+    MeasureQuery, MeasuresBody, MembersBody, OptOutsBody, OptOutsQuery, PopulationQuery,
+    QueuesBody, QueuesQuery, RankingBody,
 };
 use acquaint_node::Authorized;
 use acquaint_node::scopes::{Admin, ProfilesRead};
@@ -173,6 +174,25 @@ pub(crate) async fn queues(
     ReadQuery { parameters, at }: ReadQuery<QueuesQuery>,
 ) -> Result<Response, Failure> {
     let body = caller.queues(&parameters, &at).await?;
+    Ok(respond(body, Json))
+}
+
+/// Get the customers whose messages read like opt-outs, oldest first.
+#[utoipa::path(
+    get,
+    path = "/v1/queues/opt-outs",
+    tag = "experience",
+    params(OptOutsQuery, ReadParameters),
+    responses(
+        (status = 200, description = "The size of the queue, and a page.", body = OptOutsBody),
+        (status = 400, description = "The request is invalid.", body = ErrorBody),
+    ),
+)]
+pub(crate) async fn opt_outs(
+    caller: Authorized<ProfilesRead>,
+    ReadQuery { parameters, at }: ReadQuery<OptOutsQuery>,
+) -> Result<Response, Failure> {
+    let body = caller.opt_outs(&parameters, &at).await?;
     Ok(respond(body, Json))
 }
 

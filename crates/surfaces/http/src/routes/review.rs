@@ -2,7 +2,7 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::FactStatement;
-use acquaint_api::review::{HubsBody, MergeCandidatesBody, MergesBody, PreviewBody};
+use acquaint_api::review::{FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody};
 use acquaint_node::Authorized;
 use acquaint_node::scopes::FactsRead;
 use axum::Json;
@@ -89,7 +89,7 @@ pub(crate) async fn list_merges(
     params(ReadParameters),
     request_body = FactStatement,
     responses(
-        (status = 200, description = "The profiles that the fact would change.", body = PreviewBody),
+        (status = 200, description = "The profiles and consents that the fact would change.", body = FactEffectBody),
         (status = 429, description = "The workspace exceeds its quota of lookups.", body = ErrorBody),
     ),
 )]
@@ -98,6 +98,6 @@ pub(crate) async fn preview_fact(
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     JsonBody(statement): JsonBody<FactStatement>,
 ) -> Result<Response, Failure> {
-    let preview = caller.preview_fact(&statement, &at).await?;
+    let preview = caller.fact_effect(&statement, &at).await?;
     Ok(respond(preview, Json))
 }

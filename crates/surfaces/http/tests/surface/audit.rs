@@ -206,6 +206,7 @@ async fn every_operation_on_data_is_recorded() {
         ("get /v1/erasures/{id}", "read_erasures"),
         ("get /v1/erasures", "read_erasures"),
         ("delete /v1/erasures/{id}/suppression", "lift_suppression"),
+        ("delete /v1/erasures/{id}/claimants", "dismiss_claimants"),
     ] {
         assert!(sent.remove(operation) && !recorded.contains(operation), "{operation}");
         assert!(answer.text.contains(&format!(r#""action":"{action}""#)), "{operation}");

@@ -166,6 +166,7 @@ async fn all_surfaces_show_the_same_to_one_caller() {
         get("/v1/queues?name=waiting"),
         get("/v1/queues?name=overdue"),
         get("/v1/queues?name=detractors"),
+        get("/v1/queues/opt-outs"),
         get("/v1/measures/nps/customers/lowest"),
         get("/v1/measures/waiting/customers/oldest"),
         get("/v1/profiles/ID/orders"),

@@ -81,6 +81,7 @@ const ROUTES: &[&str] = &[
     "GET /v1/profiles/{key}/traits/{name}/history",
     "GET /v1/projects/{write_key}/settings",
     "GET /v1/queues",
+    "GET /v1/queues/opt-outs",
     "GET /v1/retention",
     "GET /v1/search",
     "GET /v1/segments",

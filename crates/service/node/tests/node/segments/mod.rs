@@ -12,6 +12,7 @@ mod figures;
 mod laws;
 mod maintenance;
 mod once;
+mod opt_outs;
 mod purposes;
 mod queues;
 mod rankings;

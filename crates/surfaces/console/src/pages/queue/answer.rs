@@ -8,12 +8,18 @@ use acquaint_context::{closing_statement, statement};
 use maud::{Markup, html};
 use serde_json::json;
 
+use super::opt_outs;
 use crate::pages::statement::{CHARS_MAX, state};
 use crate::request::Fields;
 use crate::view::{Url, hidden, text};
 
 /// The fields that name a page of a queue.
 const PLACE: [&str; 2] = ["name", "page"];
+
+/// The hidden fields that lead back to this page.
+pub(super) fn place(fields: &Fields) -> Markup {
+    html! { @for name in PLACE { (hidden(name, fields.get(name).unwrap_or_default())) } }
+}
 
 pub(super) fn form(entry: &QueueEntryBody, fields: &Fields) -> Markup {
     let is_promise = entry.kind == TaskKind::Promise;
@@ -28,7 +34,7 @@ pub(super) fn form(entry: &QueueEntryBody, fields: &Fields) -> Markup {
                 @if let Some(name) = &entry.customer.name { span.unseen { " " (text(name)) } }
             }
             form.stack method="post" action=(Url::of("/queue")) {
-                @for name in PLACE { (hidden(name, fields.get(name).unwrap_or_default())) }
+                (place(fields))
                 (hidden("customer", &entry.customer.id)) (hidden("kind", entry.kind.as_str()))
                 (hidden("channel", &entry.channel))
                 // As JSON, because a browser changes the line breaks in a field.
@@ -49,6 +55,8 @@ pub(super) fn form(entry: &QueueEntryBody, fields: &Fields) -> Markup {
 pub(super) fn outcome(fields: &Fields) -> Markup {
     let message = match fields.get("saved") {
         Some("promise") => "The promise is marked as kept.",
+        Some("refusal") => "The refusal is recorded.",
+        Some("review") => "The review is recorded.",
         Some(_) => "The answer is recorded.",
         None => return html! {},
     };
@@ -63,6 +71,9 @@ pub(crate) async fn store(service: &impl Service, form: &Fields) -> Result<Url, 
 }
 
 fn read(form: &Fields) -> Result<StatementRequest, ServiceError> {
+    if let Some(statement) = opt_outs::read(form)? {
+        return Ok(statement);
+    }
     let kind = serde_json::from_value(form.get("kind").into());
     let kind = kind.map_err(|_| Fields::invalid("kind"))?;
     let id: serde_json::Value = form.required("id")?;

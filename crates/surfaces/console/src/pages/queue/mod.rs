@@ -1,6 +1,7 @@
-//! The queues: customers who wait for a reply or a promise, oldest first.
+//! The queues: customers who wait for a reply, a promise or an opt-out, oldest first.
 
 mod answer;
+mod opt_outs;
 
 use acquaint_api::experience::{QueueEntryBody, QueueName, QueueSizeBody, QueuesQuery, TaskKind};
 use acquaint_api::{ReadOptions, Service, ServiceError};
@@ -12,6 +13,7 @@ use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{Url, counted, duration, heading, members, minute, more, number, terms, text};
 pub(super) use answer::store;
+pub(super) use opt_outs::size as opt_outs_size;
 
 /// The words of a queue.
 struct Wording {
@@ -54,31 +56,25 @@ pub(super) async fn page(
     viewer: &Viewer,
     fields: &Fields,
 ) -> Result<Page, ServiceError> {
+    let at = ReadOptions { after: fields.optional("after")?, ..ReadOptions::default() };
+    if fields.get("name") == Some(opt_outs::NAME) {
+        return opt_outs::page(service, viewer, fields, &at).await;
+    }
     let queue = chosen(fields)?;
     let query = QueuesQuery { name: Some(queue), limit: None, page: fields.text("page") };
-    let at = ReadOptions { after: fields.optional("after")?, ..ReadOptions::default() };
     let body = service.queues(&query, &at).await?;
+    let opt_outs = opt_outs::size(service, &at).await;
     let size = body.queues.iter().find(|size| size.name == queue);
     let content = html! {
-        (heading("Queue", "The longest wait comes first. Times are in UTC."))
-        nav.tabs aria-label="Section" {
-            @for one in &body.queues {
-                a href=(url(one.name)) aria-current=[(one.name == queue).then_some("page")] {
-                    (wording(one.name).title) " " span.badge { (number(one.customers)) }
-                }
-            }
-        }
+        (top()) (tabs(&body.queues, opt_outs, Some(queue)))
         (answer::outcome(fields))
         (members::building(body.building))
         @if let Some(size) = size { (summary(size, body.building.is_none())) }
-        @if body.truncated {
-            p.notice.warn { "Some histories are so long that their oldest parts were not read." }
-        }
-        @if query.page.is_some() { p { a href=(url(queue)) { "Back to the oldest" } } }
+        (notices(body.truncated, query.page.is_some().then(|| url(queue))))
         ul #items .card.rows.story.queue {
             @for one in &body.entries {
                 li {
-                    (age(one, queue)) (task(one, queue))
+                    (age(&one.since, wording(queue).since)) (task(one, queue))
                     @if viewer.may(&["ingest"]) { (answer::form(one, fields)) }
                 }
             }
@@ -88,13 +84,49 @@ pub(super) async fn page(
     Ok(Area::Queue.page("Queue", content))
 }
 
-/// The links to the queues with their numbers of customers, for the first page.
-pub(super) fn overview(sizes: &[QueueSizeBody]) -> Markup {
+fn top() -> Markup {
+    heading("Queue", "The longest wait comes first. Times are in UTC.")
+}
+
+/// The tabs of the visible queues. Without a chosen name, the page is that of the opt-outs.
+fn tabs(sizes: &[QueueSizeBody], opt_outs: Option<u64>, chosen: Option<QueueName>) -> Markup {
+    let tab = |url: Url, title: &str, customers: u64, name: Option<QueueName>| {
+        html! {
+            a href=(url) aria-current=[(name == chosen).then_some("page")] {
+                (title) " " span.badge { (number(customers)) }
+            }
+        }
+    };
+    html! {
+        nav.tabs aria-label="Section" {
+            @for one in sizes {
+                (tab(url(one.name), wording(one.name).title, one.customers, Some(one.name)))
+            }
+            @if let Some(size) = opt_outs { (tab(opt_outs::url(), opt_outs::TITLE, size, None)) }
+        }
+    }
+}
+
+fn notices(is_truncated: bool, first_page: Option<Url>) -> Markup {
+    html! {
+        @if is_truncated {
+            p.notice.warn { "Some histories are so long that their oldest parts were not read." }
+        }
+        @if let Some(url) = first_page { p { a href=(url) { "Back to the oldest" } } }
+    }
+}
+
+/// The links to the queues with their numbers of customers, for the first page. It has that of the
+/// opt-outs only while some wait.
+pub(super) fn overview(sizes: &[QueueSizeBody], opt_outs: Option<u64>) -> Markup {
     html! {
         @for one in sizes {
             a.tally href=(url(one.name)) {
                 (wording(one.name).title) " " strong { (number(one.customers)) }
             }
+        }
+        @if let Some(size @ 1..) = opt_outs {
+            a.tally href=(opt_outs::url()) { (opt_outs::TITLE) " " strong { (number(size)) } }
         }
     }
 }
@@ -133,15 +165,15 @@ fn summary(size: &QueueSizeBody, is_complete: bool) -> Markup {
     }
 }
 
-fn age(entry: &QueueEntryBody, queue: QueueName) -> Markup {
+fn age(time: &str, verb: &str) -> Markup {
     let now = Timestamp::now();
-    let since = entry.since.parse().unwrap_or(now);
+    let since = time.parse().unwrap_or(now);
     // The clock of a sender can be ahead.
     let seconds = u64::try_from(now.as_second() - since.as_second()).unwrap_or(0);
     html! {
         p.age {
             strong { (duration(seconds)) }
-            small { (wording(queue).since) " " (minute(&entry.since)) }
+            small { (verb) " " (minute(time)) }
         }
     }
 }

@@ -19,7 +19,7 @@ pub(super) async fn page(
 ) -> Result<Page, ServiceError> {
     if !viewer.may(&["profiles:read"]) {
         let about = "This token reads no customers. The navigation has the pages that it can use.";
-        let content = html! { (heading("Welcome", about)) (jobs(viewer, None)) };
+        let content = html! { (heading("Welcome", about)) (jobs(viewer, None, None)) };
         return Ok(Area::Customers.page("Welcome", content));
     }
     let found = search::run(service, fields).await?;
@@ -36,11 +36,12 @@ pub(super) async fn page(
     }
     // The page is of use without the sizes, too.
     let queues = service.queues(&QueuesQuery::default(), &ReadOptions::default()).await.ok();
-    Ok(search::page(fields, html! { (jobs(viewer, queues.as_ref())) (found.list) }))
+    let opt_outs = queue::opt_outs_size(service, &ReadOptions::default()).await;
+    Ok(search::page(fields, html! { (jobs(viewer, queues.as_ref(), opt_outs)) (found.list) }))
 }
 
 /// The jobs that the viewer may do.
-fn jobs(viewer: &Viewer, queues: Option<&QueuesBody>) -> Markup {
+fn jobs(viewer: &Viewer, queues: Option<&QueuesBody>, opt_outs: Option<u64>) -> Markup {
     let job = |path, title, about| {
         html! { li.card { a.name href=(Url::of(path)) { (title) } small { (about) } } }
     };
@@ -50,7 +51,7 @@ fn jobs(viewer: &Viewer, queues: Option<&QueuesBody>) -> Markup {
                 li.card.wide {
                     a.name href=(Url::of("/queue")) { "Work the queue" }
                     @match body.building {
-                        None => div { (queue::overview(&body.queues)) },
+                        None => div { (queue::overview(&body.queues, opt_outs)) },
                         Some(_) => small { "The customers who wait are being counted." },
                     }
                 }

@@ -1,7 +1,9 @@
 //! Statements about customers: a success is true, and an error stores nothing.
 
 mod agents;
+mod claims;
 mod consents;
+mod lasting;
 mod preferences;
 mod receivers;
 

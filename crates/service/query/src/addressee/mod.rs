@@ -6,43 +6,43 @@
 //! profile id          the same, for the identifier that the id was made from
 //! ```
 
-use std::collections::BTreeMap;
+mod claimants;
+mod claims;
+mod holders;
+
 use std::sync::Arc;
 
 use acquaint_access::{Caller, Disclosure};
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::{
-    Class, KeyId, Member, Placement, ProfileView, Rank, Reader, RowKey, RowPrefix, RowValue, Trust,
-    VertexRow,
+    Class, KeyId, Member, Placement, ProfileView, Rank, Reader, RowKey, RowValue, Trust, VertexRow,
 };
-use acquaint_profile::{Day, Identifier, IdentifierId, Identifiers, Profile, StrandId};
+use acquaint_profile::{Identifier, Identifiers, Profile};
 
 use crate::Query;
 use crate::context::{PART_OF_BUDGET, ReadContext};
-use crate::fold::attribution::Attribution;
 use crate::threads::names_sharers;
 
-/// The maximum number of customers that a refusal by a shared address reaches.
-const SHARERS_MAX: usize = 32;
-/// The evidence rows of a shared address that are searched for its customers.
-const EVIDENCE_ROWS_MAX: usize = 2_048;
+pub use claimants::Claimants;
+pub use claims::CLAIMANTS_MAX;
+pub use holders::Holders;
 
 /// A customer as the subject of a statement.
 pub struct Addressee {
     /// The identifiers of the statement.
     pub identifiers: Identifiers,
-    /// The login that was seen with this address. A refusal is stored there too, because an address
-    /// leaves the profile when a second person begins to use it.
-    pub login: Option<Identifiers>,
-    /// The preferences and consents so far.
+    /// The identifiers under which a refusal stays with the customer, usually their login. An
+    /// address leaves the profile when a second person begins to use it.
+    pub lasting: Vec<Identifiers>,
+    /// The traits, preferences and consents so far.
     pub profile: Profile,
 }
 
 impl Addressee {
     /// An identifier that names no customer.
     pub fn alone(identifiers: Identifiers) -> Self {
-        Self { identifiers, login: None, profile: acquaint_profile::fold([]) }
+        Self { identifiers, lasting: Vec::new(), profile: acquaint_profile::fold([]) }
     }
 }
 
@@ -73,63 +73,32 @@ impl ReadContext<'_> {
     /// The customer of a key. The errors are those of a lookup.
     pub fn addressee(&self, key: &ProfileKey) -> Result<Addressee, Error> {
         let (view, vertex) = (self.profile(key)?, self.vertex(key)?);
-        let holder = match self.vertex_row(vertex)?.placement {
-            Placement::Owned { owner, .. } => owner,
+        self.addressee_at(&view, self.keeper_of(vertex)?)
+    }
+
+    /// The vertex of a key that is an address, a number, a card or a vendor id.
+    pub fn address(&self, key: &ProfileKey) -> Result<Option<KeyId>, Error> {
+        let ProfileKey::Identifier { namespace, .. } = key else { return Ok(None) };
+        let rank = self.workspace.namespaces.get(namespace).map(|(rank, _)| Rank(rank));
+        rank.filter(|rank| self.is_address(*rank)).map(|_| self.vertex(key)).transpose()
+    }
+
+    /// Whether a namespace is neither that of logins nor one of devices.
+    pub fn is_address(&self, rank: Rank) -> bool {
+        !self.is_login(rank) && !self.is_device(rank)
+    }
+
+    fn is_login(&self, rank: Rank) -> bool {
+        self.serving_rules().rules.namespace(rank).exclusive
+    }
+
+    /// The identifier under which a statement about a vertex stays with its present holder.
+    fn keeper_of(&self, vertex: KeyId) -> Result<KeyId, Error> {
+        Ok(match &self.vertex_row(vertex)?.placement {
+            Placement::Owned { owner, .. } => *owner,
             Placement::ByDay { periods, .. } => periods.last().map_or(vertex, |last| last.owner),
             Placement::Profile { .. } | Placement::Unowned { .. } => vertex,
-        };
-        self.addressee_at(&view, holder)
-    }
-
-    /// Whether a known key is an address, a number, a card or a vendor id.
-    pub fn is_address(&self, key: &ProfileKey) -> Result<bool, Error> {
-        let rank = self.vertex_row(self.vertex(key)?)?.rank;
-        let is_login = self.serving_rules().rules.namespace(rank).exclusive;
-        Ok(matches!(key, ProfileKey::Identifier { .. }) && !is_login && !self.is_device(rank))
-    }
-
-    /// The customers whose messages name a shared address, number or card. `None` for a device, a
-    /// browser or a profile id. More than `SHARERS_MAX` are an error.
-    pub fn sharers(&self, key: &ProfileKey) -> Result<Option<Vec<Addressee>>, Error> {
-        if !self.is_address(key)? {
-            return Ok(None);
-        }
-        let too_many = |what: &str, limit: usize| Error::Shared {
-            message: format!(
-                "number of {what} with this identifier exceeds limit {limit}: state the refusal for each customer"
-            ),
-            successors: None,
-        };
-        // Less trusted evidence is left out: anybody could exceed the limits with it.
-        let vertex = self.vertex(key)?;
-        let prefix = RowPrefix::VertexEvidenceOf(vertex, self.vertex_row(vertex)?.trust());
-        let found = self.rows().scan(&prefix, None, EVIDENCE_ROWS_MAX + 1)?;
-        if found.len() > EVIDENCE_ROWS_MAX {
-            return Err(too_many("combinations of identifiers", EVIDENCE_ROWS_MAX));
-        }
-        let (mut owners, mut customers) = (Attribution::default(), BTreeMap::new());
-        for (key, _) in found {
-            if let RowKey::VertexEvidence { strand, source, .. } = key
-                && let Some(RowValue::Evidence(seen)) =
-                    self.rows().get(&RowKey::Evidence { strand, source })?
-                && let Some(day) = seen.days.last()
-                && let Some(id) =
-                    owners.of(self, IdentifierId(seen.anchor.0), StrandId(strand.0), Day(day.0))?
-                && !customers.contains_key(&id)
-            {
-                customers.extend(self.customer(id)?.map(|view| (id, view)));
-            }
-            if customers.len() > SHARERS_MAX {
-                return Err(too_many("customers", SHARERS_MAX));
-            }
-        }
-        let addressee = |view: &ProfileView| {
-            let mut one = self.addressee_at(view, view.root)?;
-            // A refusal needs none, and those of many customers can be large.
-            one.profile.rollup.preferences.entries.clear();
-            Ok(one)
-        };
-        customers.values().map(addressee).collect::<Result<_, _>>().map(Some)
+        })
     }
 
     /// Refuses a new identifier that the rules would block: it could not be looked up.
@@ -148,19 +117,17 @@ impl ReadContext<'_> {
     fn addressee_at(&self, view: &ProfileView, holder: KeyId) -> Result<Addressee, Error> {
         let member = |vertex| view.members.iter().find(|member| member.vertex == vertex);
         let mut own = member(holder).or_else(|| member(view.root)).ok_or_else(unsettled)?;
-        let rules = &self.serving_rules().rules;
-        let logins: Vec<_> =
-            view.members.iter().filter(|one| rules.namespace(one.rank).exclusive).collect();
-        let mut login = None;
-        if let [only] = logins[..] {
-            let link = RowKey::Link { vertex: own.vertex, rank: only.rank, neighbour: only.vertex };
-            login = self.rows().get(&link)?.map(|_| self.identifiers_of(only)).transpose()?;
-        }
+        let logins: Vec<_> = view.members.iter().filter(|one| self.is_login(one.rank)).collect();
+        let lasting = match logins[..] {
+            [only] => vec![self.identifiers_of(only)?],
+            _ => Vec::new(),
+        };
         if logins.len() > 1 {
             own = self.mailbox_of_logins(view, own.vertex)?.unwrap_or(own);
         }
         let whole = self.fold(view)?.profile.rollup;
-        let mut addressee = Addressee { login, ..Addressee::alone(self.identifiers_of(own)?) };
+        let mut addressee = Addressee { lasting, ..Addressee::alone(self.identifiers_of(own)?) };
+        addressee.profile.rollup.traits = whole.traits;
         addressee.profile.rollup.preferences = whole.preferences;
         addressee.profile.rollup.consents = whole.consents;
         Ok(addressee)
@@ -178,8 +145,8 @@ impl ReadContext<'_> {
         }
         let rules = &self.serving_rules().rules;
         for member in view.members.iter().filter(|one| rules.namespace(one.rank).layer == 0) {
-            let class = self.vertex_row(member.vertex)?.class;
-            if matches!(class, Class::Succession { logins } if logins.contains(&login)) {
+            let row = self.vertex_row(member.vertex)?;
+            if matches!(&row.class, Class::Succession { logins } if logins.contains(&login)) {
                 return Ok(Some(member));
             }
         }
@@ -196,9 +163,9 @@ impl ReadContext<'_> {
         })
     }
 
-    fn vertex_row(&self, vertex: KeyId) -> Result<VertexRow, Error> {
+    fn vertex_row(&self, vertex: KeyId) -> Result<Arc<VertexRow>, Error> {
         match self.rows().get(&RowKey::Vertex { vertex })? {
-            Some(RowValue::Vertex(row)) => Ok(VertexRow::clone(&row)),
+            Some(RowValue::Vertex(row)) => Ok(row),
             _ => Err(unsettled()),
         }
     }

@@ -1,0 +1,64 @@
+//! One possible opt-out, and the decisions that settle it.
+
+use acquaint_profile::reading::{Role, plain_name};
+use acquaint_profile::rollup::{Consent, Sender};
+use acquaint_profile::{Channel, MessageId, Profile, Timestamp};
+
+use super::vocabulary::{EMAIL, Media, PHONE, SMS, WHATSAPP};
+use super::wording::{Certainty, Wording};
+
+/// A possible opt-out.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct OptOut {
+    /// The time of the message.
+    pub time: Timestamp,
+    /// The wording.
+    pub wording: Wording,
+    /// The channel.
+    pub channel: Channel,
+    /// The sender.
+    pub sender: Sender,
+    /// The time to compare with that of a decision, which is never later than its receipt.
+    pub(crate) since: Timestamp,
+    pub(crate) role: Role,
+    pub(crate) message_id: MessageId,
+    /// The id of its matter or conversation, or without one the channel as it was sent.
+    pub(crate) place: Result<String, Channel>,
+    pub(crate) is_subject: bool,
+}
+
+impl OptOut {
+    /// Whether the customer's consents have later decisions on all that it asks for.
+    pub(super) fn is_decided(&self, profile: &Profile) -> bool {
+        let mut decided = 0;
+        for (key, entry) in &profile.rollup.consents.entries {
+            // A connector refuses at the time of the message. That settles a keyword, but a
+            // sentence can ask for more, and the sender of the texts has not blocked the number.
+            let is_later = entry.time > self.since
+                || entry.time == self.since && self.wording.certainty == Certainty::Keyword;
+            if is_later && !key.public && !matches!(entry.value, Consent::Doubtful(_)) {
+                decided |= media_of_purpose(&key.subject, entry.value == Consent::Refused);
+            }
+        }
+        decided != 0 && self.wording.media & !decided == 0
+    }
+}
+
+/// The media that a decision on a purpose is about. Most purposes, such as `call_recording`, are
+/// about none.
+fn media_of_purpose(purpose: &str, is_refusal: bool) -> Media {
+    let (mut media, mut is_marketing) = (0, false);
+    for word in plain_name(purpose).split('_') {
+        match word {
+            "sms" | "text" | "texts" => media |= SMS,
+            "whatsapp" => media |= WHATSAPP,
+            "email" | "emails" | "mail" | "newsletter" | "newsletters" => media |= EMAIL,
+            "phone" | "call" | "calls" | "telemarketing" => media |= PHONE,
+            "marketing" => is_marketing = true,
+            "promotions" | "promotional" | "offers" | "advertising" | "messages" | "direct" => {}
+            _ => return 0,
+        }
+    }
+    // A cookie banner grants `marketing` too, so only its refusal is about all media.
+    if media == 0 && is_marketing && is_refusal { Media::MAX } else { media }
+}
