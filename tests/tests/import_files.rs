@@ -47,7 +47,9 @@ async fn exports_of_other_systems_import_as_they_are_saved() {
     for (names, expected) in [
         ("ada", ada),
         ("gwen ines xeno alba dirk", yes),
-        ("cleo edda finn hugo jude uma wanda yara cora", no),
+        // Cleo has the number at which Ada refuses calls.
+        ("cleo", json!({"email_marketing": false, "phone_marketing": false})),
+        ("edda finn hugo jude uma wanda yara cora", no),
         ("kira vito zeno bodo", json!({})),
     ] {
         for name in names.split(' ') {

@@ -20,9 +20,11 @@ pub(super) async fn the_interactions_decide_the_values(server: &Server) {
     for profile in lines.iter().filter_map(|line| line.get("profile")) {
         let id = profile["id"].as_str().unwrap();
         let (_, found) = server.get(&format!("/v1/profiles/{id}/preferences?computed=true")).await;
-        // An export also has the profile of a shared tablet. A lookup gives its owner, if any.
+        // An export also has the profile of a shared tablet, or of a blocked address. A lookup
+        // gives its owner, if any.
         let is_person = !logins(profile).is_empty();
-        if !is_person && found["error"]["code"] == "identifier_shared" {
+        let code = found["error"]["code"].as_str();
+        if !is_person && matches!(code, Some("identifier_shared" | "identifier_blocked")) {
             continue;
         }
         let owner = found["id"].as_str().unwrap_or_else(|| panic!("{id}: {found}"));

@@ -12,6 +12,7 @@ const ROUTES: &[&str] = &[
     "DELETE /v1/cluster/nodes/{node}",
     "DELETE /v1/computed-traits/{name}",
     "DELETE /v1/duplicates/runs/{id}",
+    "DELETE /v1/erasures/{id}/claimants",
     "DELETE /v1/erasures/{id}/suppression",
     "DELETE /v1/facts/{id}",
     "DELETE /v1/identity/rules/{epoch}",
