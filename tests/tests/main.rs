@@ -15,6 +15,7 @@ mod command_line;
 mod connectors;
 mod console;
 mod contract;
+mod costs;
 mod demo;
 mod documents;
 mod duplicate_commands;

@@ -1,9 +1,9 @@
 //! Customer experience: measures, journeys, computed traits, and the conditions of segments.
 //!
 //! ```text
-//! interactions ─► history ─┐                       ┌─► measures, stage
-//!                          ├─► customer ─► moment ─┼─► members, explanations
-//!                 profile ─┘                       └─► contribution ─► sum of a population
+//! interactions or their entries ─► history ─┐                       ┌─► measures, stage
+//!                                           ├─► customer ─► moment ─┼─► members, explanations
+//!                                  profile ─┘                       └─► contribution ─► sums
 //! ```
 //!
 //! - Every result is a function of the definitions, the set of a customer's interactions, and a
@@ -23,6 +23,7 @@ mod measures;
 mod moment;
 mod number;
 mod population;
+mod record;
 mod settings;
 mod span;
 mod stock;
@@ -43,6 +44,7 @@ pub use population::{
     By, Contribution, Figure, Interval, Measure, Outcome, Outline, Question, Selection, Share, Sum,
     Witness,
 };
+pub use record::{Arrival, Basis, Entry, PageError};
 pub use settings::Settings;
 pub use stock::{Stock, stock};
 pub use work::WORK_MAX;

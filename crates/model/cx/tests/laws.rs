@@ -14,7 +14,7 @@ use crate::support::*;
 
 const SEEDS: u64 = 24;
 
-fn definitions() -> Definitions {
+pub(crate) fn definitions() -> Definitions {
     let lines = include_str!("conditions.ndjson").lines();
     let own = lines.map(|line| (line, serde_json::from_str(line).unwrap()));
     let all = own.chain(stock().into_iter().map(|one| (one.name, one.when)));
@@ -23,7 +23,7 @@ fn definitions() -> Definitions {
 }
 
 /// Messages of the last 40 days. Many share their time.
-fn messages(random: &mut StdRng) -> Vec<Interaction> {
+pub(crate) fn messages(random: &mut StdRng) -> Vec<Interaction> {
     let names = "identify,Product Viewed,Product Viewed,Product Added,Checkout Step Viewed,\
         Order Completed,Order Completed,Order Refunded,Survey Answered,Survey Sent,Ticket Opened,\
         Ticket Solved,Ticket Reopened,Chat Message Sent,Chat Message Received,Chat Ended,\

@@ -9,5 +9,6 @@ mod definitions;
 mod fuzz;
 mod laws;
 mod population;
+mod records;
 mod service_laws;
 mod support;

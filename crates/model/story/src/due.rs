@@ -5,12 +5,13 @@ use std::fmt;
 use acquaint_profile::reading::{Reading, Role};
 use acquaint_profile::rollup::FactNotTaken;
 use acquaint_profile::{Day, Timestamp};
+use serde::{Deserialize, Serialize};
 
 /// Properties with a due time, best first.
 pub(crate) const DUE: &[&str] = &["due_at", "due", "due_date", "due_by", "deadline"];
 
 /// A due time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Due {
     /// The end of a UTC day.
     Day(Day),

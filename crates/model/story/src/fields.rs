@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::Value;
 use acquaint_profile::reading::{Property, Reading, SIDES, Side, WORDS, plain_name};
+use serde::{Deserialize, Serialize};
 
 use crate::text::{clipped, readable};
 
@@ -33,7 +34,7 @@ const CARRIERS: &[&str] = &["carrier", "tracking_company", "shipping_carrier"];
 pub type Details = BTreeMap<String, String>;
 
 /// A product of an order.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the members are those of the message")]
 pub struct Product {
     pub id: Option<String>,
@@ -45,7 +46,7 @@ pub struct Product {
 }
 
 /// A parcel of an order.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Parcel {
     /// The tracking number.
     pub number: String,

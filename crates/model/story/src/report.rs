@@ -9,6 +9,7 @@ use acquaint_profile::reading::{
 };
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Kind, MessageId, Thousandths, Timestamp, Value};
+use serde::{Deserialize, Serialize};
 
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, short};
@@ -30,7 +31,7 @@ pub const NOTES: &[&str] = &["note", "notes", "description", "review_body", "fee
 
 /// The content of one interaction. Reports are sorted by time, and the steps of one moment in their
 /// natural order.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Report {
     /// The time.
     pub time: Timestamp,

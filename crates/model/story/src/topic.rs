@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use acquaint_profile::Inference;
 use acquaint_profile::reading::{Reading, Role};
+use serde::{Deserialize, Serialize};
 
 /// The topic of a message, a conversation or a matter.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Topic {
     /// The name, in lower case.
     pub name: String,

@@ -1,60 +1,83 @@
 //! Follows the local feed, for data that this node derives from its state, such as an index.
 //!
 //! ```text
-//! Follower::next ─► changes ─► their profiles ─► folds ─► commit with the cursor ─► stored ─► next
-//!      └─ lost ─► build everything again, store it with the cursor ─► stored ─► next
+//! Follower::next ─► changes ─► their profiles ─► folds ─► commit with the cursor ─► next
+//!      └─ lost ─► build everything again, store it with the cursor ─► next
 //! ```
 //!
 //! - Changes come at least once. After a crash they continue after the cursor that was stored with
 //!   the derived data.
-//! - A reader that is behind gets a profile once for all changes that were stored before it read
-//!   the profile. The work for a backlog is therefore that of its customers, not of its messages.
+//! - A reader that is behind gets a profile once for all changes of one kind that were stored before
+//!   it read the profile. The work for a backlog is therefore that of its customers.
 //! - Interactions that identity does not know yet have no profile. The feed of the identity group
 //!   reports the profile when it has them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_error::Error;
-use acquaint_feed::{FeedCursor, FeedHolds};
-use acquaint_identity::Scope;
-use acquaint_profile::{Day, IdentifierId, ProfileId, StrandId, WorkspaceId};
+use acquaint_feed::FeedCursor;
+use acquaint_profile::{Day, IdentifierId, StrandId, WorkspaceId};
 use acquaint_query::{Attribution, ReadContext};
 use acquaint_replica::LocalReplica;
 use acquaint_storage::row::{AddedInteractions, AllChanged, FactSections, FeedChange};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-use crate::Customer;
+use crate::Workers;
 
 /// The different anchors and profile ids after which no further page of the feed is read.
 const SUBJECTS_ENOUGH: usize = 4_096;
 /// The same limit with repetitions. Messages of a few customers can arrive without end.
 const CHANGES_ENOUGH: usize = 16_384;
-/// The reported profiles that a reader remembers, and their anchors: about 48 MiB together.
+/// The reported profiles that a reader remembers: about 32 MiB.
 const REPORTED_MAX: usize = 1 << 20;
-const ANCHORS_MAX: usize = 1 << 19;
 
-/// The reported profiles and anchors, which need no second report.
-#[derive(Debug, Default)]
-struct Known {
-    profiles: BTreeSet<acquaint_identity::IdentifierId>,
-    /// The anchors whose interactions all belong to one of these profiles.
-    anchors: BTreeSet<IdentifierId>,
+/// The extent of the change of a profile. Each includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Change {
+    /// It has further routine events, which state nothing and have no words.
+    Activity,
+    /// It has further interactions of any kind, or other members.
+    Content,
+    /// Stored interactions may have changed or gone.
+    Revision,
 }
 
-type Reported = Arc<Mutex<Known>>;
+impl Change {
+    fn of(added: &AddedInteractions) -> Self {
+        match added.facts.contains(FactSections::ONLY_ACTIVITY) {
+            true => Self::Activity,
+            false if added.is_revision() => Self::Revision,
+            false => Self::Content,
+        }
+    }
+
+    /// Notes it for a subject, unless that has a greater one. Returns whether it did.
+    fn raise<K: Ord>(self, changes: &mut BTreeMap<K, Self>, subject: K) -> bool {
+        let is_greater = changes.get(&subject).is_none_or(|known| *known < self);
+        if is_greater {
+            changes.insert(subject, self);
+        }
+        is_greater
+    }
+}
+
+/// Profile ids with their changes.
+type Profiles = BTreeMap<acquaint_identity::IdentifierId, Change>;
+/// The same for the strands and days under an anchor.
+type Places = BTreeMap<(StrandId, Day), Change>;
 
 /// A reader of the local feed.
 pub struct Follower {
-    name: &'static str,
-    /// The end of the last returned changes. None if everything must be built first.
-    cursor: Option<FeedCursor>,
+    /// The end of the last returned changes.
+    cursor: FeedCursor,
     news: watch::Receiver<u64>,
-    holds: Arc<FeedHolds>,
     /// The profiles that were reported from views with all changes up to `current`.
-    reported: BTreeMap<WorkspaceId, Reported>,
+    reported: BTreeMap<WorkspaceId, Arc<Mutex<Profiles>>>,
     current: FeedCursor,
+    /// Whether it has not reached the end of the feed since the part of its last revision.
+    is_after_revision: bool,
 }
 
 /// The next part of the feed.
@@ -62,9 +85,8 @@ pub struct Follower {
 pub enum Followed {
     /// Changes.
     Changes(FeedPart),
-    /// There is no cursor yet, or the rows after it are gone. The derived data of all workspaces
-    /// must be built again, from views that are opened after this result. It belongs to this
-    /// cursor.
+    /// The rows after the cursor are gone. The derived data of all workspaces must be built again,
+    /// from views that are opened after this result. It belongs to this cursor.
     Lost(FeedCursor),
 }
 
@@ -79,53 +101,36 @@ pub struct FeedPart {
     pub more: bool,
 }
 
-impl FeedPart {
-    /// The number of profiles that it would not report, because earlier parts have.
-    pub fn reported_before(&self) -> usize {
-        self.workspaces.values().map(|changes| changes.reported.lock().profiles.len()).sum()
-    }
-}
-
 /// The changes of a workspace.
 #[derive(Debug, Default)]
 pub struct WorkspaceChanges {
     /// Whether every profile may have changed.
     pub all: bool,
-    /// Whether stored interactions may have changed, as by a revocation.
+    /// Whether a refold, an erasure or the like has changed stored interactions.
     pub revised: bool,
-    /// Whether a `group` message is among the new interactions.
-    pub has_groups: bool,
     /// The profile ids that identity has reported.
-    ids: BTreeSet<acquaint_identity::IdentifierId>,
-    /// The strands and days of the new interactions, by anchor.
-    added: BTreeMap<IdentifierId, BTreeSet<(StrandId, Day)>>,
+    ids: Profiles,
+    /// The new and the revised interactions, by anchor.
+    added: BTreeMap<IdentifierId, Places>,
     /// The profiles that the reader has with these changes.
-    reported: Reported,
-}
-
-/// The state of a profile after its changes.
-pub enum ChangedProfile {
-    /// It is a customer.
-    Customer(Customer),
-    /// This id names no customer.
-    Ended(ProfileId),
+    reported: Arc<Mutex<Profiles>>,
 }
 
 impl Follower {
-    /// Registers a reader. From now on, the feed is kept after `stored`: the cursor that was stored
-    /// with the derived data.
-    pub fn new(local: &LocalReplica, name: &'static str, stored: Option<FeedCursor>) -> Self {
-        let replica = local.replica();
-        let holds = Arc::clone(&replica.feed_holds);
-        holds.hold(name, stored.clone().unwrap_or_default());
+    /// A reader after this cursor. Its caller must hold the feed from there on.
+    pub fn new(local: &LocalReplica, cursor: FeedCursor) -> Self {
         Self {
-            name,
-            cursor: stored,
-            news: replica.feed_news.subscribe(),
-            holds,
+            cursor,
+            news: local.replica().feed_news.subscribe(),
             reported: BTreeMap::new(),
             current: FeedCursor::default(),
+            is_after_revision: true,
         }
+    }
+
+    /// The end of the last returned changes.
+    pub fn cursor(&self) -> &FeedCursor {
+        &self.cursor
     }
 
     /// The changes after the last returned ones. It reads the store, for milliseconds.
@@ -139,26 +144,26 @@ impl Follower {
         let (mut subjects, mut changes) = (0, 0);
         let end = feed.end(&view)?;
         let until = self.end_of_backlog(&end);
-        while let Some(cursor) = &self.cursor
-            && let Some(page) = feed.between(cursor, until.as_ref(), &view)?
-        {
+        while let Some(page) = feed.between(&self.cursor, until.as_ref(), &view)? {
             for (workspace, change) in page.changes {
                 let known = workspaces.entry(workspace).or_default();
                 let before = known.subjects();
                 changes += known.add(change);
                 subjects += known.subjects() - before;
             }
-            let (cursor, more) = (page.cursor, page.more);
-            self.cursor = Some(cursor.clone());
-            if !more || subjects >= SUBJECTS_ENOUGH || changes >= CHANGES_ENOUGH {
-                let more = more || until.is_some() && !cursor.includes(&end);
-                self.add_reported(&mut workspaces, &cursor, end);
-                return Ok(Followed::Changes(FeedPart { workspaces, cursor, more }));
+            self.cursor = page.cursor;
+            if !page.more || subjects >= SUBJECTS_ENOUGH || changes >= CHANGES_ENOUGH {
+                let more = page.more || until.is_some() && !self.cursor.includes(&end);
+                self.follow_revisions(&mut workspaces, more);
+                self.add_reported(&mut workspaces, end);
+                return Ok(Followed::Changes(FeedPart {
+                    workspaces,
+                    cursor: self.cursor.clone(),
+                    more,
+                }));
             }
         }
-        self.reported.clear();
-        self.stored(&end);
-        self.cursor = Some(end.clone());
+        self.rewind(end.clone());
         Ok(Followed::Lost(end))
     }
 
@@ -167,24 +172,35 @@ impl Follower {
     fn end_of_backlog(&self, end: &FeedCursor) -> Option<FeedCursor> {
         let mut until = self.current.clone();
         until.limit(end);
-        (!self.reported.is_empty() && !self.cursor.as_ref()?.includes(&until)).then_some(until)
+        (!self.reported.is_empty() && !self.cursor.includes(&until)).then_some(until)
     }
 
-    /// Tells changes up to `cursor` which profiles were read after them.
+    /// A revision is reported for the present owner of its interaction. A former one can regain the
+    /// interaction before it is read again, and would look unchanged. So until the reader has
+    /// caught up with that view, every change of members counts as a revision.
+    fn follow_revisions(
+        &mut self,
+        workspaces: &mut BTreeMap<WorkspaceId, WorkspaceChanges>,
+        more: bool,
+    ) {
+        let has_revision = workspaces.values().any(WorkspaceChanges::has_revision);
+        if has_revision || self.is_after_revision {
+            let ids = workspaces.values_mut().flat_map(|changes| changes.ids.values_mut());
+            ids.for_each(|change| *change = Change::Revision);
+        }
+        self.is_after_revision = has_revision || self.is_after_revision && more;
+    }
+
+    /// Tells the changes up to the cursor which profiles were read after them.
     fn add_reported(
         &mut self,
         workspaces: &mut BTreeMap<WorkspaceId, WorkspaceChanges>,
-        cursor: &FeedCursor,
         end: FeedCursor,
     ) {
-        let is_newer = !self.current.includes(cursor);
+        let is_newer = !self.current.includes(&self.cursor);
         // A reader drops its own caches for these, which it has used for the reported profiles.
         let is_revised = workspaces.values().any(|changes| changes.all || changes.revised);
-        let known = || self.reported.values().map(|known| known.lock());
-        if known().map(|known| known.anchors.len()).sum::<usize>() > ANCHORS_MAX {
-            known().for_each(|mut known| known.anchors.clear());
-        }
-        let count: usize = known().map(|known| known.profiles.len()).sum();
+        let count: usize = self.reported.values().map(|known| known.lock().len()).sum();
         if is_newer || is_revised || count > REPORTED_MAX {
             self.reported.clear();
             self.current = end;
@@ -194,27 +210,11 @@ impl Follower {
         }
     }
 
-    /// The derived data of this cursor is durable: the feed before it is not needed any more.
-    pub fn stored(&self, cursor: &FeedCursor) {
-        self.holds.hold(self.name, cursor.clone());
-    }
-
-    /// Whether it has no further changes. Only later ones end the next wait.
-    pub fn is_at_end(&mut self, local: &LocalReplica) -> Result<bool, Error> {
-        self.news.mark_unchanged();
-        let end = local.replica().feed.end(&local.store().view())?;
-        Ok(self.cursor.as_ref().is_some_and(|cursor| cursor.includes(&end)))
-    }
-
-    /// Makes the last part and later ones report all their profiles.
-    pub fn forget_reported(&self) {
-        self.reported.values().for_each(|known| *known.lock() = Known::default());
-    }
-
-    /// Continues after another cursor.
+    /// Continues after another cursor, and reports all profiles again.
     pub fn rewind(&mut self, to: FeedCursor) {
         self.reported.clear();
-        self.cursor = Some(to);
+        self.is_after_revision = true;
+        self.cursor = to;
     }
 
     /// Waits until there may be changes.
@@ -224,33 +224,37 @@ impl Follower {
             std::future::pending::<()>().await;
         }
     }
+
+    /// Lets only later changes end the next wait.
+    pub(crate) fn ignore_news(&mut self) {
+        self.news.mark_unchanged();
+    }
 }
 
 impl WorkspaceChanges {
-    /// Whether no single profile has changed.
-    pub fn is_empty(&self) -> bool {
-        self.subjects() == 0
+    /// The number of different anchors and profile ids.
+    pub fn subjects(&self) -> usize {
+        self.ids.len() + self.added.len()
     }
 
-    /// The number of different anchors and profile ids.
-    fn subjects(&self) -> usize {
-        self.ids.len() + self.added.len()
+    fn has_revision(&self) -> bool {
+        self.added.values().flat_map(Places::values).any(|change| *change == Change::Revision)
     }
 
     /// Adds a row of the feed. Returns the number of its changes.
     fn add(&mut self, change: FeedChange) -> usize {
         match change {
             FeedChange::Interactions(added) => {
-                for &AddedInteractions { anchor, strand, day, facts } in &added {
-                    self.revised |= facts == FactSections::ALL;
-                    self.has_groups |= facts.contains(FactSections::GROUPS);
-                    self.added.entry(anchor).or_default().insert((strand, day));
+                for one in &added {
+                    self.revised |= one.facts == FactSections::ALL;
+                    let places = self.added.entry(one.anchor).or_default();
+                    Change::of(one).raise(places, (one.strand, one.day));
                 }
                 added.len()
             }
             FeedChange::Profiles { changes, members } => {
-                self.ids.extend(changes.iter().flat_map(|one| one.old.iter().chain(&one.new)));
-                self.ids.extend(&members);
+                let ids = changes.iter().flat_map(|one| one.old.iter().chain(&one.new));
+                self.ids.extend(ids.chain(&members).map(|id| (*id, Change::Content)));
                 changes.len() + members.len()
             }
             // Derived data is the same for all purposes.
@@ -262,44 +266,35 @@ impl WorkspaceChanges {
         }
     }
 
-    /// Calls `changed` once with each profile that the changes belong to now. The context must be
-    /// opened after they were read. With [`all`](Self::all), it reports none.
-    pub fn for_each_profile(
-        self,
-        context: &ReadContext<'_>,
-        mut changed: impl FnMut(ChangedProfile) -> Result<(), Error>,
-    ) -> Result<(), Error> {
+    /// The profile ids that the changes belong to now. Some can have ended. The views must be opened
+    /// after the changes were read. With [`all`](Self::all), there are none.
+    pub fn profiles(self, workers: &mut Workers<'_>) -> Result<Profiles, Error> {
         if self.all {
-            return Ok(());
+            return Ok(Profiles::new());
         }
-        let mut known = self.reported.lock();
-        let mut report = |id, known: &mut Known| {
-            if !known.profiles.insert(id) {
-                return Ok(());
-            }
-            let Some(view) = context.customer(id)? else {
-                return changed(ChangedProfile::Ended(ProfileId(IdentifierId(id.0))));
-            };
-            // Everything under these anchors is a part of this profile.
-            let whole = view.members.iter().filter(|member| member.scope == Scope::All);
-            for identifier in whole.flat_map(|member| &member.identifiers) {
-                known.anchors.insert(IdentifierId(identifier.id.0));
-            }
-            changed(ChangedProfile::Customer(Customer::new(view)))
-        };
-        for id in self.ids {
-            report(id, &mut known)?;
+        let (mut profiles, anchors) = (self.ids, Vec::from_iter(self.added));
+        let owners =
+            workers.map(&anchors, |context, (anchor, places)| owners(context, *anchor, places))?;
+        for (id, change) in owners.into_iter().flatten() {
+            change.raise(&mut profiles, id);
         }
-        let mut owners = Attribution::default();
-        for (anchor, interactions) in self.added {
-            for (strand, day) in interactions {
-                if !known.anchors.contains(&anchor)
-                    && let Some(id) = owners.of(context, anchor, strand, day)?
-                {
-                    report(id, &mut known)?;
-                }
-            }
-        }
-        Ok(())
+        let mut reported = self.reported.lock();
+        profiles.retain(|id, change| change.raise(&mut reported, *id));
+        Ok(profiles)
     }
+}
+
+/// The profiles of some interactions under an anchor.
+fn owners(
+    context: &ReadContext<'_>,
+    anchor: IdentifierId,
+    places: &Places,
+) -> Result<Profiles, Error> {
+    let (mut attribution, mut owners) = (Attribution::default(), Profiles::new());
+    for (&(strand, day), change) in places {
+        if let Some(id) = attribution.of(context, anchor, strand, day)? {
+            change.raise(&mut owners, id);
+        }
+    }
+    Ok(owners)
 }

@@ -1,15 +1,25 @@
 //! The reader of changed customers, for data that a node derives from its state.
 //!
-//! - Each reader follows the local feed with a cursor of its own, and never blocks ingest.
-//! - Two readers that keep pace find, fold and read each customer once: see [`Companion`].
-//! - Its data can be deleted. A new build gives the same answers.
+//! ```text
+//! feed ─► Reader ─► changed profiles ─► Workers ─┬─► documents ─► queue of the search index
+//!                                     find, fold └─► the evaluator of segments
+//! ```
+//!
+//! - A node has one reader. It never blocks ingest, and its threads yield to requests.
+//! - Derived data can be deleted. A new build gives the same answers.
 
-mod companion;
 mod customer;
 mod follower;
+mod index;
+mod index_feeder;
 mod priority;
+mod reader;
+mod workers;
 
-pub use companion::{Companion, SharedPart};
 pub use customer::Customer;
-pub use follower::{ChangedProfile, FeedPart, Followed, Follower, WorkspaceChanges};
-pub use priority::{thread_time, with_niceness};
+pub use follower::{Change, FeedPart, Followed, Follower, WorkspaceChanges};
+pub use index::{Ending, Index, IndexPart};
+pub use index_feeder::IndexFeeder;
+pub use priority::{NICENESS, thread_time, with_niceness};
+pub use reader::{Part, Reader};
+pub use workers::Workers;

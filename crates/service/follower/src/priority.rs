@@ -4,6 +4,10 @@ use std::time::Duration;
 
 use rustix::time::{ClockId, clock_gettime};
 
+/// The increment of the `nice` value for derived data. Its threads get a tenth of the time of a
+/// request that needs the same processor.
+pub const NICENESS: i32 = 10;
+
 /// The processor time of this thread.
 pub fn thread_time() -> Duration {
     clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()

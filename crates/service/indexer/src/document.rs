@@ -13,10 +13,10 @@ use acquaint_profile::{
     ProfileId, Timestamp,
 };
 use acquaint_query::{ReadContext, is_complete, timeline};
-use acquaint_search::{Named, Passages, Period, ProfileDocument, VALUES_MAX};
+use acquaint_search::{Activity, Named, Passages, Period, ProfileDocument, VALUES_MAX};
 use acquaint_story::readable;
 
-use crate::story_cache::StoryCache;
+use crate::story_cache::Stories;
 use crate::visibility::text_origin;
 
 /// The latest interactions whose texts are indexed in full, even if they are not notable.
@@ -32,7 +32,7 @@ const IDENTIFIER_TRAITS: [&str; 2] = ["email", "phone"];
 pub(crate) fn document(
     context: &ReadContext<'_>,
     customer: &Customer,
-    stories: &StoryCache,
+    stories: Stories<'_>,
     at: Timestamp,
 ) -> Result<ProfileDocument, Error> {
     let (view, folded) = (&customer.view, customer.folded(context)?);
@@ -46,7 +46,9 @@ pub(crate) fn document(
     if is_complete(view, folded) {
         add_consents(&mut document, &folded.profile);
     }
-    add_counts(&mut document, context, &folded.profile);
+    let orders = Orders::of(context, &folded.profile);
+    document.set_activity(activity_with(context, view, &folded.profile, &orders));
+    document.currency = orders.currency;
     if folded.has_texts {
         let disclosed = context.disclosed_of(view, folded);
         timeline::latest(context, &disclosed, view, folded, INTERACTIONS_MAX, |interaction| {
@@ -184,22 +186,57 @@ fn add_consents(document: &mut ProfileDocument, profile: &Profile) {
     document.expiring_consents = expiring.collect();
 }
 
-fn add_counts(document: &mut ProfileDocument, context: &ReadContext<'_>, profile: &Profile) {
+/// The part of a document that routine events change.
+pub(crate) fn activity(
+    context: &ReadContext<'_>,
+    view: &ProfileView,
+    profile: &Profile,
+) -> Activity {
+    activity_with(context, view, profile, &Orders::of(context, profile))
+}
+
+fn activity_with(
+    context: &ReadContext<'_>,
+    view: &ProfileView,
+    profile: &Profile,
+    orders: &Orders,
+) -> Activity {
     let rollup = &profile.rollup;
-    let events = rollup.events.entries.iter();
-    document.events = latest_first(events.map(|(name, tally)| (name.as_str(), tally)));
-    let channels = rollup.channels.entries.iter();
-    document.channels = latest_first(channels.map(|(name, tally)| (name.as_str(), tally)));
-    document.first_seen = rollup.seen.first;
-    document.last_seen = rollup.seen.last;
-    document.interactions = rollup.seen.count;
-    for (currency, orders) in profile.orders(context.workspace.order_rules()) {
-        document.orders += orders.counted.orders;
-        let revenue = i64::try_from(orders.counted.revenue.0).unwrap_or(i64::MAX);
-        if revenue > document.revenue {
-            document.revenue = revenue;
-            document.currency = Some(currency.to_string()).filter(|code| code != NO_CURRENCY);
+    let (events, channels) = (rollup.events.entries.iter(), rollup.channels.entries.iter());
+    Activity {
+        workspace: context.workspace.id,
+        edition: 0,
+        id: ProfileId(IdentifierId(view.canonical.0)),
+        events: latest_first(events.map(|(name, tally)| (name.as_str(), tally))),
+        channels: latest_first(channels.map(|(name, tally)| (name.as_str(), tally))),
+        first_seen: rollup.seen.first,
+        last_seen: rollup.seen.last,
+        interactions: rollup.seen.count,
+        orders: orders.count,
+        revenue: orders.revenue,
+    }
+}
+
+/// The number of all orders, and their value in the currency with the largest sum.
+#[derive(Default)]
+struct Orders {
+    count: u64,
+    revenue: i64,
+    currency: Option<String>,
+}
+
+impl Orders {
+    fn of(context: &ReadContext<'_>, profile: &Profile) -> Self {
+        let mut sum = Self::default();
+        for (currency, orders) in profile.orders(context.workspace.order_rules()) {
+            sum.count += orders.counted.orders;
+            let revenue = i64::try_from(orders.counted.revenue.0).unwrap_or(i64::MAX);
+            if revenue > sum.revenue {
+                sum.revenue = revenue;
+                sum.currency = Some(currency.to_string()).filter(|code| code != NO_CURRENCY);
+            }
         }
+        sum
     }
 }
 
@@ -218,16 +255,9 @@ fn add_texts(document: &mut ProfileDocument, interaction: &Interaction) {
             texts.push(named);
         }
     };
-    // The description of a viewed product is the shop's text, and would make each click a write.
-    let is_browsing = || {
-        ["viewed", "clicked"]
-            .iter()
-            .any(|word| plain_name(event.unwrap_or_default()).contains(word))
-    };
-    let catalogue = interaction.properties.get("description").filter(|_| is_browsing());
-    let catalogue = catalogue.and_then(|text| text.as_str()).map(str::trim);
     interaction.notes().for_each(|note| add(&mut document.notes, &document.story_notes, note));
-    for text in interaction.texts().filter(|text| Some(*text) != catalogue) {
+    // The description of a viewed product would make each click a write.
+    for text in interaction.own_texts() {
         add(&mut document.texts, &document.story_texts, text);
     }
 }

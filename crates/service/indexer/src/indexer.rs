@@ -4,27 +4,24 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
-use acquaint_follower::{Companion, with_niceness};
+use acquaint_follower::{Index, NICENESS, with_niceness};
 use acquaint_replica::{Progress, Worker};
+use tokio::sync::Notify;
 
 use crate::Search;
 use crate::indexing::Indexing;
 
-/// The pause in which changes gather, unless the evaluator hands them over. Several changes of one
-/// profile then cost one document.
-const GATHER_TIME: Duration = Duration::from_millis(100);
-/// The time from the start of one step to that of the next, unless a search waits or the index is
-/// behind. Each commit syncs several files on the disk of the log, and leaves a segment to merge.
-/// It is shorter than the evaluator's, so that handed documents do not wait.
+/// The time from the start of one commit to that of the next, unless a search waits or the queue
+/// fills. Each commit syncs several files on the disk of the log, and leaves a segment to merge. It
+/// is shorter than the reader's, so that documents do not wait.
 const STEP_INTERVAL: Duration = Duration::from_millis(400);
+/// The time after which that pause ends for a search or a filling queue.
+const PAUSE_SLICE: Duration = Duration::from_millis(20);
 
-/// The increment of the `nice` value of indexing. It gets a tenth of the time of a request that
-/// needs the same processor.
-const NICENESS: i32 = 10;
-
-/// The worker that updates the index.
+/// The worker that writes the index.
 pub struct SearchIndexer {
     search: Weak<Search>,
+    queued: Arc<Notify>,
     /// None after a panic.
     indexing: Option<Indexing>,
     /// The start of the last step that has updated the index.
@@ -32,18 +29,20 @@ pub struct SearchIndexer {
 }
 
 impl SearchIndexer {
-    /// Registers the indexer as a reader of the feed.
+    /// Holds the feed for the index.
     pub fn new(search: &Arc<Search>) -> Self {
         Self {
             search: Arc::downgrade(search),
+            queued: Arc::clone(&search.queued),
             indexing: Some(Indexing::new(search)),
             began: Instant::now(),
         }
     }
 
-    /// Whether a search waits for the index.
-    fn is_awaited(&self) -> bool {
-        self.search.upgrade().is_some_and(|search| search.is_awaited())
+    fn is_urgent(&self) -> bool {
+        self.search.upgrade().is_none_or(|search| {
+            search.is_awaited() || search.queue.lock().bytes() > search.documents_bytes_max / 2
+        })
     }
 }
 
@@ -76,17 +75,11 @@ impl Worker for SearchIndexer {
     }
 
     async fn wait(&mut self) {
-        if let Some(indexing) = self.indexing.as_mut().filter(|own| !own.is_waiting()) {
-            indexing.wait().await;
-        }
-        if let Some(search) = self.search.upgrade() {
-            // Either end of the wait begins the next step.
-            let _ = tokio::time::timeout(GATHER_TIME, search.handed.notified()).await;
-        }
+        self.queued.notified().await;
         while let Some(left) = STEP_INTERVAL.checked_sub(self.began.elapsed())
-            && !self.is_awaited()
+            && !self.is_urgent()
         {
-            tokio::time::sleep(left.min(GATHER_TIME)).await;
+            tokio::time::sleep(left.min(PAUSE_SLICE)).await;
         }
     }
 }

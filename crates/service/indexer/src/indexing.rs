@@ -1,39 +1,42 @@
 //! Brings the index up to date, step by step.
 //!
 //! ```text
-//!            ┌─ changed profiles of the feed ─┐
+//!            ┌─ the changes in the queue ─────┐
 //! step ──────┤                                ├─► documents ─► one commit with the progress
 //!            └─ a page of a whole workspace ──┘
 //! ```
 //!
-//! - Every step reads the feed, so an index that is being built does not delay changes.
-//! - Between scans, the evaluator of segments usually reads the feed, and hands the documents over.
+//! - Every step takes the queue, so an index that is being built does not delay changes.
 //! - During a build, both indexes receive the changes. The old one serves, although changes from
 //!   before the build can be missing in it.
 //! - A step can be repeated. After a crash it begins with the progress of the last commit.
 //! - Documents beyond a share of `search.memory_bytes_max` are committed before the step ends.
 //! - A damaged index is deleted and built again.
 //! - An index whose updates keep failing is built again, if the disk accepts a new one.
-//! - A profile is read from a view that is newer than its change, so the index never goes back.
+//! - A profile is read from a view that is newer than its change. A queued document can be older
+//!   than one of a scan, but then the changes between them are still to come.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{ChangedProfile, Companion, Customer, FeedPart, Followed, Follower};
-use acquaint_profile::WorkspaceId;
+use acquaint_follower::Customer;
+use acquaint_identity::IdentifierId;
+use acquaint_profile::{ProfileId, WorkspaceId};
 use acquaint_query::ReadContext;
-use acquaint_search::{ProfileDocument, SearchIndex, Update};
+use acquaint_search::{Activity, ProfileDocument, SearchIndex, Update};
 
 use crate::Search;
 use crate::document::document;
 use crate::error::{IndexFailure, index_error};
-use crate::handover::Task;
 use crate::progress::{IndexProgress, WorkspaceScan};
+use crate::queue::{Delivery, State};
+use crate::story_cache::Stories;
 
-/// The name of this reader of the feed.
+/// The name under which the index holds the feed.
 const READER: &str = "search";
 /// Profiles of a whole workspace in one step. The next step can wait for them, and a commit for
 /// fewer profiles would take most of the time.
@@ -48,14 +51,7 @@ const FAILURES_MAX: u32 = 12;
 
 /// The state of the indexer.
 pub(crate) struct Indexing {
-    follower: Follower,
-    /// The time from which it has waited for the handover.
-    waiting: Option<Instant>,
-    /// Whether its last own read has left changes in the feed.
-    is_behind: bool,
-    /// Whether no step has ended yet. After a panic, the handover can be ahead of the index.
-    is_new: bool,
-    /// None until the feed has given a cursor to begin with.
+    /// None until the first build has begun.
     progress: Option<IndexProgress>,
     /// The end of the last commit.
     pub(crate) committed: Instant,
@@ -76,7 +72,7 @@ impl Step {
 }
 
 impl Indexing {
-    /// Registers the indexer as a reader of the feed. It continues where the index ends.
+    /// Holds the feed from where the index ends, and continues there.
     pub(crate) fn new(search: &Search) -> Self {
         let index = search.index();
         // During a build, the index that serves can be one step ahead. That step is repeated.
@@ -88,45 +84,23 @@ impl Indexing {
                 None
             }
         });
-        let stored = progress.as_ref().map(|progress| progress.feed.clone());
-        let follower = Follower::new(&search.local, READER, stored);
-        Self {
-            follower,
-            waiting: None,
-            is_behind: false,
-            is_new: true,
-            progress,
-            committed: Instant::now(),
-            failures: 0,
-        }
+        hold(search, progress.as_ref().map(|progress| progress.feed.clone()).unwrap_or_default());
+        // After a panic, the queue can be ahead of the index.
+        search.queue.lock().close();
+        Self { progress, committed: Instant::now(), failures: 0 }
     }
 
-    /// Whether it knows of changes that the handover does not have yet.
-    pub(crate) fn is_waiting(&self) -> bool {
-        self.waiting.is_some()
-    }
-
-    /// Waits until there may be changes.
-    pub(crate) async fn wait(&mut self) {
-        self.follower.wait().await;
-    }
-
-    /// Reads a part of the feed and a part of a workspace, and commits them. It blocks.
+    /// Takes the queue, reads a part of a workspace, and commits both. It blocks.
     pub(crate) fn step(&mut self, search: &Search) -> Result<Step, Error> {
         if search.index().discard_damaged()
             && let Some(progress) = &mut self.progress
         {
             progress.has_gap = true;
         }
-        if std::mem::take(&mut self.is_new) {
-            search.handover.lock().close();
-        }
         let before = self.progress.clone();
         let done = self.try_step(search);
         if done.is_err() {
-            search.handover.lock().close();
-            self.follower
-                .rewind(before.as_ref().map(|before| before.feed.clone()).unwrap_or_default());
+            search.queue.lock().close();
             self.progress = before;
         }
         match &done {
@@ -156,80 +130,38 @@ impl Indexing {
     fn try_step(&mut self, search: &Search) -> Result<Step, Error> {
         let index = search.index();
         let is_building = index.build_cursor().is_some();
-        if let Some(progress) = &self.progress
-            && !is_building
-            && (progress.has_gap || index.is_outdated())
-        {
-            let (feed, has_gap) = (progress.feed.clone(), progress.has_gap);
-            self.begin_build(search, feed, has_gap)?;
-            return Ok(Step::MORE);
+        let Some(mut progress) = self.progress.clone() else {
+            let end = search.local.replica().feed.end(&search.local.store().view())?;
+            return self.begin_build(search, end, true).map(|()| Step::MORE);
+        };
+        if !is_building && (progress.has_gap || index.is_outdated()) {
+            return self.begin_build(search, progress.feed, progress.has_gap).map(|()| Step::MORE);
         }
-        let since = self.waiting.take().unwrap_or_else(Instant::now);
-        let is_prompt = !self.is_behind || search.is_awaited();
-        let task = search.handover.lock().next_task(since, is_prompt, Instant::now());
-        match (task, self.progress.clone()) {
-            (Task::Commit(update, feed), Some(progress)) => {
-                self.commit_handed(search, update, IndexProgress { feed, ..progress })
-            }
-            (Task::Wait, _) => {
-                self.waiting = (!self.follower.is_at_end(&search.local)?).then_some(since);
-                Ok(Step { more: false, indexed: None })
-            }
-            _ => self.read_feed(search, is_building),
+        let (delivery, cursor) = take_queue(search, &progress.feed);
+        if delivery.is_lost {
+            return self.begin_build(search, cursor, true).map(|()| Step::MORE);
         }
-    }
-
-    /// Commits the documents of the handover.
-    fn commit_handed(
-        &mut self,
-        search: &Search,
-        mut update: Update,
-        progress: IndexProgress,
-    ) -> Result<Step, Error> {
-        for document in &mut update.documents {
-            document.edition = progress.edition(document.workspace);
-        }
-        self.follower.rewind(progress.feed.clone());
-        if !self.follower.is_at_end(&search.local)? {
-            self.waiting = Some(Instant::now());
-        }
-        self.end_step(search.index(), update, progress, false)
-    }
-
-    /// Reads and commits a part of the feed and a part of a workspace.
-    fn read_feed(&mut self, search: &Search, is_building: bool) -> Result<Step, Error> {
-        let (changes, mut progress) =
-            match (self.follower.next(&search.local)?, self.progress.take()) {
-                (Followed::Changes(changes), Some(progress)) => (changes, progress),
-                (Followed::Changes(FeedPart { cursor, .. }) | Followed::Lost(cursor), _) => {
-                    self.begin_build(search, cursor, true)?;
-                    return Ok(Step::MORE);
-                }
-            };
-        let (mut update, more) = (Update::default(), changes.more);
-        self.is_behind = more;
-        add_changes(search, changes, &mut progress, &mut update)?;
+        let mut update = Update::default();
+        add_changes(search, delivery, &mut progress, &mut update)?;
+        progress.feed = cursor;
         add_scan(search, &mut progress, &mut update)?;
-        if progress.scans.is_empty() {
-            search.handover.lock().open(progress.feed.clone());
-        }
-        let step = self.end_step(search.index(), update, progress, is_building)?;
-        Ok(Step { more: more || step.more, ..step })
+        self.end_step(search, update, progress, is_building)
     }
 
     fn end_step(
         &mut self,
-        index: &SearchIndex,
+        search: &Search,
         update: Update,
         mut progress: IndexProgress,
         is_building: bool,
     ) -> Result<Step, Error> {
         let has_documents = !(update.documents.is_empty()
+            && update.activities.is_empty()
             && update.removed.is_empty()
             && update.expired.is_empty());
         if is_building || has_documents || self.committed.elapsed() > COMMIT_INTERVAL {
-            commit(index, update, &mut progress, is_building)?;
-            self.follower.stored(&progress.feed);
+            commit(search.index(), update, &mut progress, is_building)?;
+            hold(search, progress.feed.clone());
             self.committed = Instant::now();
         }
         let is_scanning = !progress.scans.is_empty();
@@ -247,17 +179,34 @@ impl Indexing {
         feed: FeedCursor,
         has_gap: bool,
     ) -> Result<(), Error> {
-        search.handover.lock().close();
+        search.queue.lock().close();
         search.stories.clear();
         let workspaces = search.local.workspaces().all();
         let workspaces = workspaces.iter().map(|workspace| workspace.id);
         let progress = IndexProgress { has_gap, ..IndexProgress::of_build(feed, workspaces) };
         search.index().begin_build(progress.write()?).map_err(index_error)?;
-        self.follower.stored(&progress.feed);
+        hold(search, progress.feed.clone());
         self.progress = Some(progress);
         tracing::info!("a new search index is being built");
         Ok(())
     }
+}
+
+/// Keeps the feed after the cursor of the last commit.
+fn hold(search: &Search, cursor: FeedCursor) {
+    search.local.replica().feed_holds.hold(READER, cursor);
+}
+
+/// Empties the queue, or opens it at a cursor.
+fn take_queue(search: &Search, cursor: &FeedCursor) -> (Delivery, FeedCursor) {
+    let mut queue = search.queue.lock();
+    let was_closed = queue.next_part().is_none();
+    let taken = queue.take(cursor);
+    // The reader has passed the index over, and may have no other reason for a step.
+    if search.is_stalled.swap(false, Ordering::Relaxed) || was_closed {
+        search.local.wake_followers();
+    }
+    taken
 }
 
 /// Commits an update together with the progress.
@@ -301,44 +250,61 @@ fn commit_part(
     index.update_build(update).map_err(index_error)
 }
 
-/// Adds the changed profiles.
+/// Adds the changes of the queue.
 fn add_changes(
     search: &Search,
-    changes: FeedPart,
+    delivery: Delivery,
     progress: &mut IndexProgress,
     update: &mut Update,
 ) -> Result<(), Error> {
-    let (index, bytes_max, mut bytes) = (search.index(), search.documents_bytes_max, 0);
-    for (id, changes) in changes.workspaces {
-        if changes.all || changes.revised {
-            search.stories.clear();
+    delivery.whole.into_iter().for_each(|workspace| progress.scan_again(workspace));
+    let (mut activities, mut unknown) = (Vec::new(), Vec::new());
+    for (profile, state) in delivery.profiles {
+        let edition = progress.edition(profile.0);
+        match state {
+            State::Ended => update.removed.push(profile),
+            State::Document(one) => update.documents.push(ProfileDocument { edition, ..*one }),
+            State::Activity(one) => activities.push(Activity { edition, ..one }),
+            State::Unknown => unknown.push(profile),
         }
-        if changes.all {
-            progress.scan_again(id);
-        }
-        let (workspace, edition) = (workspace(search, id)?, progress.edition(id));
-        let context = ReadContext::for_derived_data(&search.local, &workspace)?;
-        let at = search.local.clock().steady();
-        changes.for_each_profile(&context, |profile| {
-            match profile {
-                ChangedProfile::Customer(customer) => {
-                    if bytes >= bytes_max {
-                        // The progress is still that before these changes.
-                        let is_building = index.build_cursor().is_some();
-                        commit_part(index, std::mem::take(update), progress, is_building)?;
-                        bytes = 0;
-                    }
-                    let document = document(&context, &customer, &search.stories, at)?;
-                    search.metrics.own_reads.inc();
-                    bytes += document.memory_bytes();
-                    update.documents.push(ProfileDocument { edition, ..document });
-                }
-                ChangedProfile::Ended(profile) => update.removed.push((id, profile)),
-            }
-            Ok(())
-        })?;
     }
-    progress.feed = changes.cursor;
+    let [amending, others] = search.index().amendable(activities).map_err(index_error)?;
+    update.activities = amending;
+    unknown.extend(others.into_iter().map(|one| (one.workspace, one.id)));
+    unknown.sort_unstable();
+    for profiles in unknown.chunk_by(|one, next| one.0 == next.0) {
+        add_documents(search, profiles, progress, update)?;
+    }
+    Ok(())
+}
+
+/// Reads profiles of one workspace whose activity is not enough, such as the first event of a name.
+fn add_documents(
+    search: &Search,
+    profiles: &[(WorkspaceId, ProfileId)],
+    progress: &mut IndexProgress,
+    update: &mut Update,
+) -> Result<(), Error> {
+    let (workspace, mut bytes) = (workspace(search, profiles[0].0)?, 0);
+    let context = ReadContext::for_derived_data(&search.local, &workspace)?;
+    let (edition, at) = (progress.edition(workspace.id), search.local.clock().steady());
+    for &(_, id) in profiles {
+        if bytes >= search.documents_bytes_max {
+            // The progress is still that before these changes.
+            let is_building = search.index().build_cursor().is_some();
+            commit_part(search.index(), std::mem::take(update), progress, is_building)?;
+            bytes = 0;
+        }
+        let Some(view) = context.customer(IdentifierId(id.0.0))? else {
+            update.removed.push((workspace.id, id));
+            continue;
+        };
+        search.metrics.documents.inc();
+        let document =
+            document(&context, &Customer::new(view), Stories::Read(&search.stories), at)?;
+        bytes += document.memory_bytes();
+        update.documents.push(ProfileDocument { edition, ..document });
+    }
     Ok(())
 }
 
@@ -360,7 +326,8 @@ fn add_scan(
     for view in page {
         last = Some(view.root);
         if context.is_customer(&view)? {
-            let document = document(&context, &Customer::new(view), &search.stories, at)?;
+            let document =
+                document(&context, &Customer::new(view), Stories::Read(&search.stories), at)?;
             bytes += document.memory_bytes();
             update.documents.push(ProfileDocument { edition, ..document });
         }

@@ -1,23 +1,23 @@
 //! The search for customers, and the index that it reads.
 //!
 //! ```text
-//! local feed ─► Indexing ─► documents ─► search index ◄─ Search::search
-//!                  ▲
-//!                  └─ whole workspaces: for a new index, and after a change of their rules
+//! reader of the feed ─► documents ─► queue ─► Indexing ─► search index ◄─ Search::search
+//!                                                ▲
+//!          whole workspaces: for a new index, and after a change of their rules
 //! ```
 //!
 //! - The index is derived data. Its directory can be deleted, which only costs a new build.
 //! - Lookups never read it.
 
-mod companion;
 mod directory;
 mod document;
 mod error;
-mod handover;
+mod feeding;
 mod indexer;
 mod indexing;
 mod metrics;
 mod progress;
+mod queue;
 mod search;
 mod story;
 mod story_cache;

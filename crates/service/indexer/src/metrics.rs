@@ -19,6 +19,8 @@ pub(crate) struct Metrics {
     pub(crate) shared_reads: IntCounter,
     /// Those that were read for the index alone.
     pub(crate) own_reads: IntCounter,
+    /// Those of both that needed a document.
+    pub(crate) documents: IntCounter,
 }
 
 impl Metrics {
@@ -31,6 +33,13 @@ impl Metrics {
         Ok(Self {
             shared_reads: reads.with_label_values(&["shared"]),
             own_reads: reads.with_label_values(&["own"]),
+            documents: registered(
+                registry,
+                IntCounter::new(
+                    "acquaint_search_documents_total",
+                    "Documents that were built for changed customers. A routine event needs none.",
+                )?,
+            )?,
             profiles: registered(
                 registry,
                 IntGauge::new("acquaint_search_profiles", "Profiles in the search index.")?,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use acquaint_access::{Action, Caller, Disclosure, Trail, now};
 use acquaint_api::search::{SearchBody, SearchRequest};
@@ -20,8 +21,8 @@ use tokio::sync::{Notify, watch};
 
 use crate::directory;
 use crate::error::index_error;
-use crate::handover::Handover;
 use crate::metrics::Metrics;
+use crate::queue::Queue;
 use crate::story_cache::StoryCache;
 use crate::visibility::visibility;
 
@@ -38,10 +39,11 @@ pub struct Search {
     index: SearchIndex,
     /// The changes that searches include.
     indexed: watch::Sender<FeedCursor>,
-    /// Locked while a document is made, so no thread of a runtime may wait for it.
-    pub(crate) handover: Mutex<Handover>,
-    /// Notified at the end of each shared part.
-    pub(crate) handed: Notify,
+    pub(crate) queue: Mutex<Queue>,
+    /// Notified when the writer has work.
+    pub(crate) queued: Arc<Notify>,
+    /// Whether the reader has given up waiting for room in the queue.
+    pub(crate) is_stalled: AtomicBool,
     pub(crate) stories: StoryCache,
     pub(crate) documents_bytes_max: usize,
     pub(crate) metrics: Metrics,
@@ -64,8 +66,9 @@ impl Search {
             query: Arc::clone(query),
             index: directory::open(&local.config())?,
             indexed: watch::Sender::new(FeedCursor::default()),
-            handover: Mutex::default(),
-            handed: Notify::new(),
+            queue: Mutex::default(),
+            queued: Arc::default(),
+            is_stalled: AtomicBool::new(false),
             stories: StoryCache::new(documents_bytes_max),
             documents_bytes_max,
             metrics: Metrics::new(local.counters().registry())?,
@@ -102,7 +105,7 @@ impl Search {
             let names = &serving.rules.rules.names;
             let found = search.index().search(searched.id, visibility, names, &request, now());
             if matches!(found, Err(acquaint_search::Error::Damaged)) {
-                search.local.wake_followers();
+                search.queued.notify_one();
             }
             let found = found.map_err(index_error)?;
             if let Some(trail) = trail {

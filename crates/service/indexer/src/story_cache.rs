@@ -51,10 +51,21 @@ impl StoryCache {
     pub(crate) fn clear(&self) {
         self.0.clear();
     }
+}
 
+/// The use of the cache.
+#[derive(Clone, Copy)]
+pub(crate) enum Stories<'a> {
+    /// The reader of the feed adds what it reads.
+    Kept(&'a StoryCache),
+    /// The writer adds nothing. Its view can be older than a revision that has cleared the cache.
+    Read(&'a StoryCache),
+}
+
+impl Stories<'_> {
     /// A document with the story of a profile, and nothing else.
     pub(crate) fn document(
-        &self,
+        self,
         context: &ReadContext<'_>,
         id: ProfileId,
         view: &ProfileView,
@@ -68,7 +79,8 @@ impl StoryCache {
         }
         let state = (rollup.story.notable, context.workspace.settings_hash);
         let holds = |entry: &Arc<Entry>| is_counted && entry.state == state && entry.view == *view;
-        if let Some(entry) = self.0.get(&key).filter(holds) {
+        let (Self::Kept(cache) | Self::Read(cache)) = self;
+        if let Some(entry) = cache.0.get(&key).filter(holds) {
             return Ok(entry.document.clone());
         }
         add_story(&mut document, context, view, folded)?;
@@ -78,11 +90,11 @@ impl StoryCache {
         // Passages count without their terms, or a few long histories would fill the cache.
         let story_bytes = document.memory_bytes() + notes.memory_bytes() + texts.memory_bytes();
         (document.story_notes, document.story_texts) = (notes, texts);
-        if is_counted {
+        if is_counted && matches!(self, Self::Kept(_)) {
             let identifiers: usize = view.members.iter().map(|one| one.identifiers.len()).sum();
             let bytes = story_bytes + (identifiers + view.strands.len()) * MEMBER_BYTES;
             let entry = Entry { view: view.clone(), state, document: document.clone(), bytes };
-            self.0.insert(key, Arc::new(entry));
+            cache.0.insert(key, Arc::new(entry));
         }
         Ok(document)
     }

@@ -36,6 +36,7 @@ pub mod profile_api;
 mod profile_changes;
 mod query;
 mod recall;
+pub mod record;
 mod render;
 mod review;
 mod sources;

@@ -227,18 +227,8 @@ impl ProfileDocument {
     /// Cuts lists and values to their limits. Events and channels are then sorted, so that a
     /// repeated event changes only the measures.
     pub fn bound(&mut self) {
-        for values in [
-            &mut self.names,
-            &mut self.companies,
-            &mut self.consents,
-            &mut self.events,
-            &mut self.channels,
-        ] {
-            values.truncate(VALUES_MAX);
-            values.iter_mut().for_each(|value| cut(value, VALUE_BYTES_MAX));
-        }
-        self.events.sort_unstable();
-        self.channels.sort_unstable();
+        [&mut self.names, &mut self.companies, &mut self.consents].into_iter().for_each(bound_list);
+        [&mut self.events, &mut self.channels].into_iter().for_each(bound_names);
         self.references.truncate(REFERENCES_MAX);
         for (values, count_max) in [
             (&mut self.identifiers, VALUES_MAX),
@@ -326,6 +316,17 @@ impl ProfileDocument {
         self.revenue = new.get(Measure::Revenue).unwrap_or_default();
         previous
     }
+}
+
+fn bound_list(values: &mut Vec<String>) {
+    values.truncate(VALUES_MAX);
+    values.iter_mut().for_each(|value| cut(value, VALUE_BYTES_MAX));
+}
+
+/// Cuts the names of events or channels to their limits, and sorts them.
+pub(crate) fn bound_names(names: &mut Vec<String>) {
+    bound_list(names);
+    names.sort_unstable();
 }
 
 fn add_value(values: &mut Vec<Named>, path: &str, value: &Value) {

@@ -24,6 +24,7 @@
 //! | `query` | the query language |
 //! | `searcher` | plans, scores, pages, highlights |
 
+mod activity;
 mod document;
 mod error;
 mod field;
@@ -37,6 +38,7 @@ mod span;
 mod text;
 mod visibility;
 
+pub use activity::Activity;
 pub use document::{
     Named, ProfileDocument, Reference, TEXT_BYTES_MAX, VALUE_BYTES_MAX, VALUES_MAX,
 };

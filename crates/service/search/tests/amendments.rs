@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_identity::NameRules;
 use acquaint_profile::{IdentifierId, ProfileId, Timestamp, WorkspaceId};
-use acquaint_search::{Options, ProfileDocument, SearchIndex, Update, Visibility};
+use acquaint_search::{Activity, Named, Options, ProfileDocument, SearchIndex, Update, Visibility};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -83,6 +83,38 @@ fn a_repeated_event_writes_no_document() {
     index.update(update(vec![consenting])).unwrap();
     assert_eq!((index.size().segments, index.size().amendments), (2, 0));
     assert_eq!([count(&index, "interactions:2"), count(&index, "interactions:3")], [0, 1]);
+}
+
+fn activity(document: ProfileDocument) -> Activity {
+    Activity {
+        workspace: document.workspace,
+        edition: document.edition,
+        id: document.id,
+        events: document.events,
+        channels: document.channels,
+        first_seen: document.first_seen,
+        last_seen: document.last_seen,
+        interactions: document.interactions,
+        orders: document.orders,
+        revenue: document.revenue,
+    }
+}
+
+#[test]
+fn an_activity_amends_only_a_document_with_its_names_and_without_latest_texts() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut documents = Vec::from_iter((1..=4).map(|number| visited(number, 1)));
+    documents[1].texts.push(Named::new("Searched", "tents"));
+    documents[2].events.pop();
+    documents[3].edition = 1;
+    let index = build(directory.path(), 100, documents);
+    let later = Vec::from_iter((1..=5).map(|number| activity(visited(number, 2))));
+    let [activities, others] = index.amendable(later.clone()).unwrap();
+    assert_eq!((&activities[..], &others[..]), later.split_at(1));
+    index.update(Update { activities, ..Update::default() }).unwrap();
+    assert_eq!((index.size().segments, count(&index, "anna interactions:2")), (1, 1));
+    drop(index);
+    assert_eq!(count(&open(directory.path(), 100), "anna interactions:2"), 1);
 }
 
 #[test]
@@ -199,7 +231,7 @@ proptest! {
             profiles.extend(documents.iter().map(|one| ((one.workspace, one.id), one.clone())));
             profiles.retain(|(workspace, _), _| Some(*workspace) != expires);
             let expired = expires.map(|workspace| (workspace, 0)).into_iter().collect();
-            index.update(Update { removed, documents, expired, cursor: Vec::new() }).unwrap();
+            index.update(Update { removed, documents, expired, ..Update::default() }).unwrap();
             if restarts {
                 drop(index);
                 index = open(directory.path(), amendments_max);

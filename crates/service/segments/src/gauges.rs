@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use acquaint_access::Workspace;
 use acquaint_cx::Figure;
 use acquaint_error::Error;
-use acquaint_follower::with_niceness;
+use acquaint_follower::{NICENESS, with_niceness};
 use acquaint_profile::{Day, WorkspaceId};
 use acquaint_query::ReadContext;
 use acquaint_replica::{Progress, Worker, signed};
@@ -15,7 +15,6 @@ use acquaint_storage::row::TransitionsRow;
 use prometheus::GaugeVec;
 
 use crate::Segments;
-use crate::evaluator::NICENESS;
 use crate::measures::period::Period;
 use crate::metrics::{GAUGED, by};
 use crate::population::Population;

@@ -1,8 +1,8 @@
 //! Segments, their transitions, and the measures of populations.
 //!
 //! ```text
-//! feed, timers, scan ─► evaluate the customer again ─► local row ─► members, measures
-//!                                                         │ on the leader of the identity group
+//! feed, timers, scan ─► complete the record, evaluate ─► local row ─► members, measures
+//!                                                           │ on the leader of the identity group
 //!                        standings in the registry ◄─ difference ─► transitions ─► webhooks
 //! ```
 //!
@@ -21,7 +21,6 @@ mod measures;
 mod members;
 mod metrics;
 mod population;
-mod postponed;
 mod profile_id;
 mod queues;
 mod rows;

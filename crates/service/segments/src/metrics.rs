@@ -45,6 +45,7 @@ pub(crate) struct Gauges {
     pub(crate) transitions: IntCounterVec,
     pub(crate) lag: Gauge,
     pub(crate) evaluations: IntCounter,
+    pub(crate) decisions: IntCounter,
 }
 
 impl Gauges {
@@ -76,7 +77,12 @@ impl Gauges {
             "acquaint_segments_evaluations_total",
             "Customers that were read and evaluated for segments and measures.",
         );
+        let decisions = Opts::new(
+            "acquaint_segments_decisions_total",
+            "Conditions of segments that were evaluated for a customer.",
+        );
         Ok(Self {
+            decisions: added(registry, IntCounter::with_opts(decisions)?)?,
             evaluations: added(registry, IntCounter::with_opts(evaluations)?)?,
             measures,
             members: added(registry, IntGaugeVec::new(members, &["workspace", "segment"])?)?,

@@ -194,7 +194,6 @@ impl Segments {
                 && done.workspaces.get(&workspace).is_some_and(|progress| {
                     !progress.is_due(at)
                         && !progress.is_ahead_of(at)
-                        && progress.postponed.is_empty()
                         && revision.and_then(|own| progress.building(own)).is_none()
                 })
         };

@@ -10,7 +10,8 @@
 //! | `q` workspace, time, profile id | nothing: the place of such a customer in the backlog |
 //! | `k` workspace, queue, time, profile id | nothing: the place of a customer in a queue |
 //!
-//! The store also has the [rows of accounts](acquaint_query::accounts::rows).
+//! The store also has the [rows of accounts](acquaint_query::accounts::rows), and the
+//! [records](acquaint_query::record).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -22,21 +23,18 @@ use acquaint_feed::FeedCursor;
 use acquaint_identity::{IdentifierId, KeyId};
 use acquaint_profile::{Timestamp, WorkspaceId};
 pub(crate) use acquaint_query::accounts::rows::{FOLDER, damaged, decode, encode};
+pub(crate) use acquaint_query::record::Write;
 use acquaint_replica::Clock;
 use acquaint_storage::DerivedView;
 use acquaint_storage::row::{MembershipCause, SegmentRow};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 use crate::accounts::AccountProgress;
-use crate::postponed::Postponed;
 use crate::queues::{QueueSizes, Queued};
 
 /// The version of these rows and of their meaning. With another one, they are built again.
-pub(crate) const FORMAT: u32 = 7;
+pub(crate) const FORMAT: u32 = 8;
 pub(crate) const HEAD: &[u8] = b"h";
-
-/// A key with its new value, or with none to delete it.
-pub(crate) type Write = (Vec<u8>, Option<Vec<u8>>);
 
 /// A list of customers in the order of time.
 #[derive(Clone, Copy)]
@@ -86,7 +84,6 @@ pub(crate) struct WorkspaceProgress {
     pub(crate) began_ms: i64,
     /// No customer of the backlog has waited longer. None if it is empty.
     pub(crate) backlog: Option<Timestamp>,
-    pub(crate) postponed: Postponed,
     pub(crate) accounts: AccountProgress,
     pub(crate) queues: QueueSizes,
 }
@@ -158,13 +155,18 @@ impl WorkspaceProgress {
 }
 
 /// The last evaluation of a customer.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct CustomerRow {
     /// The revision of the definitions.
     pub(crate) revision: u32,
     /// The number of the latest scan at that time.
     pub(crate) edition: u32,
+    /// The first instant at which time alone can change any of its results.
     pub(crate) timer: Option<Timestamp>,
+    /// The same for its segments.
+    pub(crate) segments_timer: Option<Timestamp>,
+    /// The units of work that its segments need together, at most.
+    pub(crate) work: usize,
     pub(crate) is_truncated: bool,
     /// The ids of its segments.
     pub(crate) segments: BTreeSet<u32>,
@@ -177,8 +179,10 @@ pub(crate) struct CustomerRow {
     /// The granted consents with their ends.
     pub(crate) consents: Vec<(String, Option<Timestamp>)>,
     pub(crate) interactions: u64,
-    /// The number of interactions that were no history, and the last receipt of one.
-    pub(crate) live: (u64, i64),
+    /// The number of interactions that were no history.
+    pub(crate) live: u64,
+    /// The last receipt of one, in milliseconds since 1970.
+    pub(crate) live_ms: i64,
     /// The cause of the last change in the audience of each segment.
     pub(crate) admissions: BTreeMap<u32, MembershipCause>,
     /// The segments that need more work than the budget has.
@@ -211,24 +215,43 @@ impl CustomerRow {
 
 /// The value of a customer. Most reads need only one of its parts.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-pub(crate) struct Encoded<'a>(&'a [u8], &'a [u8], Outline);
+pub(crate) struct Encoded<'a>(#[serde(borrow)] Part<'a>, #[serde(borrow)] Part<'a>, Outline);
+
+/// Bytes that are written in one piece. Serde would write a slice byte by byte.
+#[derive(Clone, Copy, Deserialize)]
+struct Part<'a>(&'a [u8]);
+
+impl Serialize for Part<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(self.0)
+    }
+}
 
 impl<'a> Encoded<'a> {
     pub(crate) fn write(row: &CustomerRow, contribution: &Contribution) -> Result<Vec<u8>, Error> {
-        encode(&Encoded(&encode(row)?, &encode(contribution)?, Outline::of(contribution)))
+        encode(&Encoded(
+            Part(&encode(row)?),
+            Part(&encode(contribution)?),
+            Outline::of(contribution),
+        ))
     }
 
-    fn read(bytes: &'a [u8]) -> Result<Self, Error> {
+    /// The same value with another row.
+    pub(crate) fn with_row(self, row: &CustomerRow) -> Result<Vec<u8>, Error> {
+        encode(&Encoded(Part(&encode(row)?), self.1, self.2))
+    }
+
+    pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, Error> {
         let read = bincode::serde::borrow_decode_from_slice(bytes, bincode::config::standard());
         Ok(read.map_err(damaged)?.0)
     }
 
     pub(crate) fn row(self) -> Result<CustomerRow, Error> {
-        decode(self.0)
+        decode(self.0.0)
     }
 
     pub(crate) fn contribution(self) -> Result<Contribution, Error> {
-        decode(self.1)
+        decode(self.1.0)
     }
 
     pub(crate) fn outline(&self) -> &Outline {

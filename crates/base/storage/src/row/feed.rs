@@ -60,6 +60,15 @@ pub struct AddedInteractions {
     pub facts: FactSections,
 }
 
+impl AddedInteractions {
+    /// Whether stored interactions may have changed or gone. A refold reports all sections, and an
+    /// annotation only the sentiment. The rare new message that does the same counts too.
+    #[must_use]
+    pub fn is_revision(&self) -> bool {
+        self.facts == FactSections::ALL || self.facts == FactSections::SENTIMENT
+    }
+}
+
 /// The reason why every profile of a workspace may have changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AllChanged {
@@ -97,6 +106,9 @@ impl FactSections {
     pub const SENTIMENT: Self = Self(1 << 7);
     /// All of them.
     pub const ALL: Self = Self((1 << 8) - 1);
+    /// No section, but the mark that the interactions are routine events without words of their own.
+    /// The rows of version 0.2.0 never have it.
+    pub const ONLY_ACTIVITY: Self = Self(1 << 8);
 
     /// The sections of both sets.
     #[must_use]

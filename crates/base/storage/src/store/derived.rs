@@ -2,7 +2,7 @@
 //!
 //! Writes are atomic and not synced. After a power failure it has an earlier state.
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 
 use rocksdb::{Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, WriteBatch};
@@ -68,7 +68,19 @@ impl DerivedStore {
 
     /// Writes rows in this order, and deletes those without a value.
     pub fn write(&self, rows: Vec<(Vec<u8>, Option<Vec<u8>>)>) -> Result<(), Error> {
+        self.replace(None, rows)
+    }
+
+    /// The same after deleting all rows in a range, in one write.
+    pub fn replace(
+        &self,
+        cleared: Option<Range<Vec<u8>>>,
+        rows: Vec<(Vec<u8>, Option<Vec<u8>>)>,
+    ) -> Result<(), Error> {
         let mut batch = WriteBatch::default();
+        if let Some(Range { start, end }) = cleared {
+            batch.delete_range(start, end);
+        }
         for (key, value) in rows {
             match value {
                 Some(value) => batch.put(key, value),

@@ -58,6 +58,11 @@ impl<'a> View<'a> {
         Self { reads, ..Self::new(store) }
     }
 
+    /// Whether other nodes answer for some groups. The local feed can lag behind their rows.
+    pub fn has_remote_groups(&self) -> bool {
+        self.remote.is_some()
+    }
+
     /// Limits all later reads through this view.
     pub fn limit(&mut self, budget: ReadBudget) {
         self.rows.set_memory_only(budget.memory_only);

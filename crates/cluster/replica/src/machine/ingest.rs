@@ -56,8 +56,8 @@ pub(super) struct Ingested {
 pub(super) struct Ingest {
     at: At,
     workspace: WorkspaceId,
-    /// The added interactions by anchor, strand and day, with the sections that they change.
-    added: BTreeMap<(IdentifierId, StrandId, Day), FactSections>,
+    /// The added interactions by anchor, strand and day.
+    added: BTreeMap<(IdentifierId, StrandId, Day), Content>,
     rollups: BTreeMap<RollupId, RollupUpdate>,
     strands: BTreeMap<Key, StrandRow>,
     /// The (strand, source) pairs with changed evidence, and the sequence numbers of their outbox
@@ -69,6 +69,21 @@ pub(super) struct Ingest {
     refolds: Option<RefoldsRow>,
     /// `None` while the group has no index of notable interactions.
     rules: Option<ReadingRow>,
+}
+
+/// The content of some added interactions.
+#[derive(Default)]
+struct Content {
+    sections: FactSections,
+    /// Whether one is notable, or has a note or a text.
+    has_words: bool,
+}
+
+impl Content {
+    fn facts(&self) -> FactSections {
+        let is_activity = !self.has_words && FactSections::EVENTS.contains(self.sections);
+        if is_activity { self.sections.with(FactSections::ONLY_ACTIVITY) } else { self.sections }
+    }
 }
 
 /// The location of an interaction.
@@ -128,7 +143,12 @@ impl Ingest {
     fn added(&mut self) -> Option<(WorkspaceId, FeedChange)> {
         let added = std::mem::take(&mut self.added).into_iter();
         let added: Vec<AddedInteractions> = added
-            .map(|((anchor, strand, day), facts)| AddedInteractions { anchor, strand, day, facts })
+            .map(|((anchor, strand, day), content)| AddedInteractions {
+                anchor,
+                strand,
+                day,
+                facts: content.facts(),
+            })
             .collect();
         (!added.is_empty()).then_some((self.workspace, FeedChange::Interactions(added)))
     }
@@ -265,9 +285,14 @@ impl Ingest {
             batch.put(&notable_key(at, interaction, shelf), &NotableRow);
         }
         let place = (location.anchor, location.strand, interaction.time.day());
-        let facts = self.added.entry(place).or_default();
-        *facts = facts.with(sections(&own));
-        let own = RollupRow::new(own, interaction.has_texts());
+        let has_texts = interaction.has_texts();
+        let content = self.added.entry(place).or_default();
+        content.sections = content.sections.with(sections(&own));
+        // A group without an index cannot tell which interactions are notable.
+        content.has_words |= shelf.is_some()
+            || self.rules.is_none()
+            || has_texts && interaction.notes().chain(interaction.own_texts()).next().is_some();
+        let own = RollupRow::new(own, has_texts);
         let merge =
             if self.refolds.is_some() { Rollup::merge } else { Rollup::merge_by_first_rule };
         let mut kept_apart = false;

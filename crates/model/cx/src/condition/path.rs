@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use acquaint_profile::reading::{Reading, plain_name};
 use acquaint_profile::{Kind, Value};
+use serde::{Deserialize, Serialize};
 
 use crate::Number;
 
@@ -16,7 +17,7 @@ const PATHS_MAX: usize = 1_000;
 const PATH_BYTES_MAX: usize = 256;
 
 /// Names with dots between them. A list on the way stands for each of its items.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Path(pub(crate) Arc<str>);
 
 impl Path {

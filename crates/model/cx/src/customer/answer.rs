@@ -3,12 +3,13 @@
 use acquaint_profile::Thousandths;
 use acquaint_profile::reading::Reading;
 use acquaint_story::Report;
+use serde::{Deserialize, Serialize};
 
 use super::event::label;
 use crate::settings::{Scale, Settings, Survey, Tone};
 
 /// An answer.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Answer {
     pub(crate) survey: Survey,
     /// `None` if the score is missing or outside its scale.

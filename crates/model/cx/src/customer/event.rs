@@ -1,10 +1,12 @@
 //! Events: the part of an interaction that measures and conditions read.
 
+use std::ops::Deref;
 use std::sync::Arc;
 
 use acquaint_profile::reading::{MatterStep, OrderStep, Reading, Role, Side, plain_name};
 use acquaint_profile::{Kind, MessageId, Money, Thousandths, Timestamp, Value};
 use acquaint_story::{AGENTS, Report, Topic};
+use serde::{Deserialize, Serialize};
 
 use super::Answer;
 use super::questionnaire::Questionnaire;
@@ -42,7 +44,7 @@ const LABEL_CHARS_MAX: usize = 64;
 const LOAD_MS_MAX: i32 = 3_000;
 
 /// The channel, the touchpoint and the topic of something, and the agent who had a part in it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Place {
     pub(crate) channel: String,
     pub(crate) touchpoint: String,
@@ -51,7 +53,7 @@ pub(crate) struct Place {
 }
 
 /// The values of an event that a model has inferred.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Inferred {
     pub(crate) sentiment: bool,
     pub(crate) emotion: bool,
@@ -60,11 +62,29 @@ pub(crate) struct Inferred {
     pub(crate) is_leaving: bool,
 }
 
+/// The properties of an event that definitions compare.
+pub(crate) type Properties = Arc<[(Path, Vec<Value>)]>;
+
 /// An event, or the view of a page or a screen. Events are sorted by time.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Event {
     pub(crate) time: Timestamp,
     pub(crate) message_id: MessageId,
+    pub(crate) shape: Arc<Shape>,
+    pub(crate) properties: Properties,
+}
+
+impl Deref for Event {
+    type Target = Shape;
+
+    fn deref(&self) -> &Shape {
+        &self.shape
+    }
+}
+
+/// The part of an event that most routine ones of its name share.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Shape {
     /// The standard name, or `page` or `screen`.
     pub(crate) name: String,
     /// Its further plain names: that in the message, and that of a kind of order or refund.
@@ -83,13 +103,12 @@ pub(crate) struct Event {
     pub(crate) questionnaire: Option<Box<Questionnaire>>,
     pub(crate) friction: Option<Cause>,
     pub(crate) answer: Option<Box<Answer>>,
-    /// The properties that definitions compare.
-    properties: Vec<(Path, Vec<Value>)>,
     pub(crate) report: Option<Box<Report>>,
+    pub(crate) is_public: bool,
 }
 
 impl Event {
-    pub(super) fn of(sent: &Reading<'_>, shown: &Reading<'_>, definitions: &Definitions) -> Self {
+    pub(crate) fn of(sent: &Reading<'_>, shown: &Reading<'_>, definitions: &Definitions) -> Self {
         let (interaction, settings) = (sent.interaction, &definitions.settings);
         let given = plain_name(interaction.event.as_deref().unwrap_or_default());
         let (name, given) = match (interaction.kind, sent.role) {
@@ -110,9 +129,9 @@ impl Event {
         let report = (sent.role != Role::Routine).then(|| Box::new(Report::of(sent, shown)));
         let answer = report.as_ref().filter(|_| sent.role == Role::Answer);
         let channel = acquaint_story::channel_of(sent.role, name, &interaction.channel).to_string();
-        let mut event = Self {
-            time: interaction.time,
-            message_id: interaction.message_id.clone(),
+        let mut properties =
+            Vec::from_iter(watched.map(|path| (path.clone(), path.in_event(shown))));
+        let mut shape = Shape {
             name: name.to_owned(),
             role: sent.role,
             place: Place {
@@ -132,44 +151,16 @@ impl Event {
             questionnaire: Questionnaire::of(shown).map(Box::new),
             friction: friction(name, sent),
             answer: answer.and_then(|report| Answer::of(shown, report, settings)).map(Box::new),
-            properties: watched.map(|path| (path.clone(), path.in_event(shown))).collect(),
             report,
             other_names,
+            is_public: sent.is_public(),
         };
-        event.add_inferred(shown);
-        event
-    }
-
-    /// Adds the values of its annotation that the sender has not given.
-    fn add_inferred(&mut self, shown: &Reading<'_>) {
-        let Some(inference) = shown.inferred() else { return };
-        let emotion = inference.emotion.map(|label| label.to_lowercase());
-        let is_negative = |label: &str| NEGATIVE_LABELS.contains(&&*plain_name(label));
-        self.inferred = Inferred {
-            sentiment: inference.sentiment.is_some(),
-            emotion: emotion.is_some(),
-            is_negative: emotion.as_deref().is_some_and(is_negative)
-                && shown.value(&["sentiment"]).is_none(),
-            is_leaving: inference.leaving,
-        };
-        self.sentiment = self.sentiment.or(inference.sentiment);
-        self.emotion = self.emotion.take().or(emotion);
-        // A purpose without the sentiment may compare the property `emotion`, so it stays as sent.
-        for (path, values) in &mut self.properties {
-            values.extend(match &*path.0 {
-                "sentiment" => inference.sentiment.map(Thousandths::to_value),
-                "topic" => inference.topic.clone().map(Value::String),
-                _ => None,
-            });
-        }
-    }
-
-    /// Whether a model has inferred the property at this path.
-    pub(crate) fn is_inferred(&self, path: &str) -> bool {
-        match path {
-            "sentiment" => self.inferred.sentiment,
-            "topic" => self.place.topic.as_ref().is_some_and(|topic| topic.is_inferred),
-            _ => false,
+        shape.add_inferred(shown, &mut properties);
+        Self {
+            time: interaction.time,
+            message_id: interaction.message_id.clone(),
+            shape: Arc::new(shape),
+            properties: properties.into(),
         }
     }
 
@@ -185,7 +176,48 @@ impl Event {
             let text = report.text.as_ref().map_or(0, String::len);
             2 * size_of::<Report>() + text + details.sum::<usize>() + 256 * report.products.len()
         });
-        2 * size_of::<Self>() + report + values.map(|one| 64 + one.size_bytes()).sum::<usize>()
+        let own = 2 * (size_of::<Self>() + size_of::<Shape>());
+        own + report + values.map(|one| 64 + one.size_bytes()).sum::<usize>()
+    }
+}
+
+impl Shape {
+    /// Its plain names.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
+        self.other_names.iter().chain([&self.name])
+    }
+
+    /// Adds the values of its annotation that the sender has not given.
+    fn add_inferred(&mut self, shown: &Reading<'_>, properties: &mut [(Path, Vec<Value>)]) {
+        let Some(inference) = shown.inferred() else { return };
+        let emotion = inference.emotion.map(|label| label.to_lowercase());
+        let is_negative = |label: &str| NEGATIVE_LABELS.contains(&&*plain_name(label));
+        self.inferred = Inferred {
+            sentiment: inference.sentiment.is_some(),
+            emotion: emotion.is_some(),
+            is_negative: emotion.as_deref().is_some_and(is_negative)
+                && shown.value(&["sentiment"]).is_none(),
+            is_leaving: inference.leaving,
+        };
+        self.sentiment = self.sentiment.or(inference.sentiment);
+        self.emotion = self.emotion.take().or(emotion);
+        // A purpose without the sentiment may compare the property `emotion`, so it stays as sent.
+        for (path, values) in properties {
+            values.extend(match &*path.0 {
+                "sentiment" => inference.sentiment.map(Thousandths::to_value),
+                "topic" => inference.topic.clone().map(Value::String),
+                _ => None,
+            });
+        }
+    }
+
+    /// Whether a model has inferred the property at this path.
+    pub(crate) fn is_inferred(&self, path: &str) -> bool {
+        match path {
+            "sentiment" => self.inferred.sentiment,
+            "topic" => self.place.topic.as_ref().is_some_and(|topic| topic.is_inferred),
+            _ => false,
+        }
     }
 }
 

@@ -35,8 +35,7 @@ impl History {
     /// Adds an interaction, in any order and any number of times. `shown` is the same one as the
     /// reader may see it. The history serves only conditions of these definitions.
     pub fn add(&mut self, sent: &Reading<'_>, shown: &Reading<'_>, definitions: &Definitions) {
-        let is_event = matches!(sent.interaction.kind, Kind::Track | Kind::Page | Kind::Screen);
-        if !is_event || sent.interaction.flags.contains(Flags::REVOKED) {
+        if !is_event(sent) || sent.interaction.flags.contains(Flags::REVOKED) {
             return;
         }
         let is_routine = sent.role == Role::Routine;
@@ -45,19 +44,38 @@ impl History {
         }
         let shelf = self.shelves.entry((is_routine, sent.is_public())).or_default();
         let event = Event::of(sent, shown, definitions);
-        if event
-            .other_names
-            .iter()
-            .chain([&event.name])
-            .any(|one| definitions.previewed.contains(one))
-        {
+        if event.names().any(|one| definitions.previewed.contains(one)) {
             shown.properties.iter().for_each(|one| self.properties.add(one.given, one.value));
         }
         shelf.insert(event);
-        if shelf.len() > if is_routine { ROUTINE_MAX } else { NOTABLE_MAX } {
-            shelf.pop_first();
-            self.truncated = true;
+        self.truncated |= drop_oldest(shelf, is_routine);
+    }
+
+    /// The history of these events, as [`add`](Self::add) would make it. It is fastest if the
+    /// oldest event comes first.
+    pub(crate) fn of(events: impl Iterator<Item = Event>, definitions: &Definitions) -> Self {
+        let mut lists: [[Vec<Event>; 2]; 2] = Default::default();
+        for event in events {
+            let is_routine = event.role == Role::Routine;
+            let is_read = || {
+                event.questionnaire.is_some()
+                    || event.names().any(|name| definitions.watched.contains_key(name))
+            };
+            if !(definitions.is_narrow && is_routine) || is_read() {
+                lists[usize::from(is_routine)][usize::from(event.is_public)].push(event);
+            }
         }
+        let mut history = Self::default();
+        for (is_routine, lists) in [false, true].into_iter().zip(lists) {
+            for (is_public, list) in [false, true].into_iter().zip(lists) {
+                if !list.is_empty() {
+                    let mut shelf = BTreeSet::from_iter(list);
+                    history.truncated |= drop_oldest(&mut shelf, is_routine);
+                    history.shelves.insert((is_routine, is_public), shelf);
+                }
+            }
+        }
+        history
     }
 
     /// The approximate size in memory.
@@ -68,6 +86,20 @@ impl History {
     pub(crate) fn events(&self) -> impl Iterator<Item = &Event> {
         self.shelves.values().flatten()
     }
+}
+
+/// Whether an interaction is an event, or the view of a page or a screen.
+pub(crate) fn is_event(reading: &Reading<'_>) -> bool {
+    matches!(reading.interaction.kind, Kind::Track | Kind::Page | Kind::Screen)
+}
+
+/// Keeps a shelf within its limit. Returns whether it has dropped an event.
+fn drop_oldest(shelf: &mut BTreeSet<Event>, is_routine: bool) -> bool {
+    let surplus = shelf.len().saturating_sub(if is_routine { ROUTINE_MAX } else { NOTABLE_MAX });
+    for _ in 0..surplus {
+        shelf.pop_first();
+    }
+    surplus > 0
 }
 
 /// Whether definitions read a routine event. A sent survey decides which answers count.

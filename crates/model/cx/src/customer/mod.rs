@@ -24,9 +24,10 @@ use acquaint_story::{Matter, Order, Story};
 
 pub(crate) use answer::Answer;
 pub(crate) use case::{Case, REPEAT_MS, RESPONSE_MS_MAX, Request};
-pub(crate) use event::{Event, ORDER_COMPLETED, Place};
+pub(crate) use event::{Event, ORDER_COMPLETED, Place, Properties, Shape};
 pub(crate) use events::ORDERED;
 pub(crate) use friction::Friction;
+pub(crate) use history::is_event;
 pub use history::{History, NOTABLE_MAX, ROUTINE_MAX};
 pub(crate) use questionnaire::invitations;
 pub(crate) use signal::{Sign, Signal};

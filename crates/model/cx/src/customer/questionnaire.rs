@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{ORDER_IDS, Reading, Role};
+use serde::{Deserialize, Serialize};
 
 use super::Event;
 use super::event::label;
@@ -18,7 +19,7 @@ const FORM_MS: i64 = HOUR_MS;
 const SEARCHED_MAX: usize = 100;
 
 /// The name and the ids of a survey.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Questionnaire {
     pub(crate) name: Option<String>,
     is_review: bool,

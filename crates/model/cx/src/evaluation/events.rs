@@ -107,7 +107,7 @@ impl Events {
         sum
     }
 
-    fn takes_any(&self) -> bool {
+    pub(super) fn takes_any(&self) -> bool {
         self.filters.is_empty() && self.channel.is_none()
     }
 

@@ -5,6 +5,7 @@ mod computed;
 mod coverage;
 mod events;
 mod terms;
+mod threshold;
 
 use acquaint_profile::rollup::folded_name;
 use acquaint_profile::{Timestamp, Value};
@@ -114,7 +115,19 @@ impl Moment<'_> {
 
     /// Whether a condition of the definitions holds.
     pub fn holds(&self, condition: &Condition) -> bool {
-        condition.root.holds(&|index| self.evaluate(&condition.leaves[index]).0)
+        condition.root.holds(&|index| self.leaf_holds(&condition.leaves[index]))
+    }
+
+    /// The result of a leaf whose value nobody sees.
+    fn leaf_holds(&self, leaf: &Leaf) -> bool {
+        if let Source::Events(events) = &leaf.source
+            && let Some(count) = events.count_for(&leaf.test, self)
+        {
+            let is_paid = self.work.pay(ITEM_WORK);
+            return (is_paid && leaf.test.holds(&[Value::Int(count as i64)], self))
+                != leaf.is_negated;
+        }
+        self.evaluate(leaf).0
     }
 
     /// The same with the result of every leaf.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::sync::Arc;
 
 use acquaint_profile::reading::{MatterKind, Side};
 use acquaint_profile::{Currency, Day, Money, Timestamp};
@@ -172,11 +173,13 @@ impl<'m, 'a> Writer<'m, 'a> {
 
     fn label(&mut self, name: Option<&str>) -> Label {
         let Some(name) = name.filter(|name| !name.is_empty()) else { return 0 };
-        if !self.labels.contains_key(name) {
-            self.own.names.push(name.to_owned());
-            self.labels.insert(name.to_owned(), self.own.names.len() as Label);
+        if let Some(known) = self.labels.get(name) {
+            return *known;
         }
-        self.labels[name]
+        self.own.names.push(name.to_owned());
+        let label = self.own.names.len() as Label;
+        self.labels.insert(name.to_owned(), label);
+        label
     }
 
     fn add(&mut self, time: Timestamp, place: &Place, fact: Fact) {
@@ -205,23 +208,38 @@ impl<'m, 'a> Writer<'m, 'a> {
     }
 
     fn touches(&mut self) {
-        let mut touches = BTreeMap::<_, (u32, bool)>::new();
-        let mut visited = BTreeSet::new();
-        for event in self.moment.all_events(None) {
-            let day = self.moment.zone().midnight(event.time, 0);
-            let own = touches.entry((day, &event.place)).or_default();
-            *own = (own.0 + 1, own.1 || event.is_visit);
-            visited.extend(event.is_visit.then_some(day));
+        let (events, zone) = (self.moment.all_events(None), self.moment.zone());
+        for event in events {
             self.sentiment(event);
             if event.is_cancellation || event.name == "trial_ended" {
                 self.add(event.time, &event.place, Fact::Cancelled);
             }
         }
-        for ((day, place), (count, has_visit)) in touches {
-            self.add(day, place, Fact::Touches { count, has_visit });
+        let (mut rest, mut visited) = (events, Vec::new());
+        while let Some(first) = rest.first() {
+            let (day, end) = (zone.midnight(first.time, 0), zone.midnight(first.time, 1));
+            let of_day;
+            (of_day, rest) =
+                rest.split_at(1 + rest[1..].iter().take_while(|one| one.time < end).count());
+            self.touches_of_day(day, of_day);
+            visited.extend(of_day.iter().any(|event| event.is_visit).then_some(day));
         }
-        for day in self.moment.customer.active_days.iter().filter(|day| !visited.contains(*day)) {
+        let active_days = self.moment.customer.active_days.iter();
+        for day in active_days.filter(|day| visited.binary_search(day).is_err()) {
             self.add(*day, &Place::default(), Fact::Touches { count: 0, has_visit: true });
+        }
+    }
+
+    fn touches_of_day(&mut self, day: Timestamp, events: &[&Event]) {
+        let mut touches = BTreeMap::<_, (u32, bool)>::new();
+        // The events of one page of a record share their shapes, which spares comparing names.
+        for same in events.chunk_by(|one, next| Arc::ptr_eq(&one.shape, &next.shape)) {
+            let (count, has_visit) = touches.entry(&same[0].place).or_default();
+            *count += same.len() as u32;
+            *has_visit |= same[0].is_visit;
+        }
+        for (place, (count, has_visit)) in touches {
+            self.add(day, place, Fact::Touches { count, has_visit });
         }
     }
 
@@ -349,6 +367,10 @@ impl<'m, 'a> Writer<'m, 'a> {
         }
         let mut visits = moment.all_events(None).iter().filter(|event| event.is_visit).peekable();
         while let Some(visit) = visits.next() {
+            // No calendar has 31 days in less than 28, and most visits follow much sooner.
+            if visits.peek().is_some_and(|next| next.time.0 - visit.time.0 < 28 * DAY_MS) {
+                continue;
+            }
             let gone = SILENCE.end(visit.time, moment.zone());
             if visits.peek().is_none_or(|next| next.time >= gone) && moment.has_passed(gone) {
                 self.add(gone, &visit.place, Fact::DropOff);

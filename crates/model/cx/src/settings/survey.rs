@@ -63,7 +63,7 @@ pub(crate) enum Tone {
 }
 
 /// The range of scores.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(crate) struct Scale {
     min: u8,
     max: u8,

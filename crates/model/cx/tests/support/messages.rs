@@ -41,14 +41,24 @@ pub(crate) fn with_customer<T>(
     definitions: &Definitions,
     ask: impl FnOnce(&Customer<'_>) -> T,
 ) -> T {
-    let (aliases, none, mut history) = (Aliases::default(), BTreeSet::new(), History::default());
-    let profile = fold(sent.iter().map(|interaction| {
-        let reading = Reading::of(interaction, &aliases);
+    let (aliases, mut history) = (Aliases::default(), History::default());
+    for reading in sent.iter().map(|interaction| Reading::of(interaction, &aliases)) {
         // A node can meet an interaction both in the timeline and in the index.
         (0..2).for_each(|_| history.add(&reading, &reading, definitions));
-        Rollup::of(interaction).with_story(&reading)
-    }));
+    }
+    with_history(sent, &history, definitions, ask)
+}
+
+pub(crate) fn with_history<T>(
+    sent: &[Interaction],
+    history: &History,
+    definitions: &Definitions,
+    ask: impl FnOnce(&Customer<'_>) -> T,
+) -> T {
+    let (aliases, none) = (Aliases::default(), BTreeSet::new());
+    let profile =
+        fold(sent.iter().map(|one| Rollup::of(one).with_story(&Reading::of(one, &aliases))));
     let identifiers = Vec::from_iter(sent[0].identifiers.iter().cloned());
     let rules = OrderRules { sources: &none, separate: &none, servers_only: false };
-    ask(&Customer::new(&profile, &identifiers, &history, rules, &aliases, definitions))
+    ask(&Customer::new(&profile, &identifiers, history, rules, &aliases, definitions))
 }

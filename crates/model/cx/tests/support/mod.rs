@@ -6,7 +6,7 @@ use acquaint_cx::{
     Condition, Contribution, Definitions, Measure, Outcome, Question, Settings, Sum,
 };
 use acquaint_profile::{Day, Interaction, Timestamp};
-pub(crate) use messages::{message, with_customer};
+pub(crate) use messages::{message, with_customer, with_history};
 use serde_json::{Value as Json, json};
 
 pub(crate) const HOUR: i64 = 3_600_000;

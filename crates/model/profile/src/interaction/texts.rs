@@ -3,6 +3,7 @@
 //! The names of their properties are frozen: each stored rollup records whether any of its
 //! interactions has one.
 
+use crate::reading::plain_name;
 use crate::{Interaction, Value};
 
 /// Properties with a note of an employee.
@@ -30,6 +31,17 @@ impl Interaction {
     /// The words of a conversation, trimmed and not empty.
     pub fn texts(&self) -> impl Iterator<Item = &str> {
         self.texts_in(&TEXT_PROPERTIES)
+    }
+
+    /// The same without the description of a viewed product, which is the text of the shop.
+    pub fn own_texts(&self) -> impl Iterator<Item = &str> {
+        let is_browsing = || {
+            let event = plain_name(self.event.as_deref().unwrap_or_default());
+            ["viewed", "clicked"].iter().any(|word| event.contains(word))
+        };
+        let catalogue = self.properties.get("description").filter(|_| is_browsing());
+        let catalogue = catalogue.and_then(Value::as_str).map(str::trim);
+        self.texts().filter(move |text| Some(*text) != catalogue)
     }
 
     /// Whether it has a note or a text.

@@ -133,7 +133,7 @@ const REFERENCES: &[&str] = &[
 ];
 
 /// The part that an interaction has in a story.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Role {
     /// A step of an order.
     Order(OrderStep),
@@ -197,7 +197,7 @@ impl OrderStep {
 }
 
 /// A kind of matter.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are those of the events")]
 pub enum MatterKind {
     Promise,
@@ -206,7 +206,7 @@ pub enum MatterKind {
 }
 
 /// A step of a matter.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are those of the events")]
 pub enum MatterStep {
     Opened,
@@ -216,7 +216,7 @@ pub enum MatterStep {
 }
 
 /// A step of a conversation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are those of the events")]
 pub enum ContactStep {
     Started,

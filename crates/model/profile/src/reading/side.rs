@@ -1,5 +1,7 @@
 //! The side that speaks in a message.
 
+use serde::{Deserialize, Serialize};
+
 use super::{Reading, plain_name};
 
 /// Properties that can name the side.
@@ -7,7 +9,7 @@ pub const SIDES: &[&str] =
     &["from", "sender", "sender_type", "author", "author_type", "role", "speaker", "direction"];
 
 /// A side of a conversation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Side {
     /// The customer.
     Customer,

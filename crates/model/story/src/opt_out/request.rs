@@ -3,12 +3,13 @@
 use acquaint_profile::reading::{Role, plain_name};
 use acquaint_profile::rollup::{Consent, Sender};
 use acquaint_profile::{Channel, MessageId, Profile, Timestamp};
+use serde::{Deserialize, Serialize};
 
 use super::vocabulary::{EMAIL, Media, PHONE, SMS, WHATSAPP};
 use super::wording::{Certainty, Wording};
 
 /// A possible opt-out.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct OptOut {
     /// The time of the message.
     pub time: Timestamp,

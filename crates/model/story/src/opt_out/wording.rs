@@ -7,6 +7,8 @@
 //! A wording is clear only if its clause says nothing else. Connectors refuse a consent for it, so
 //! a doubt makes it possible, and leaves the decision to an employee.
 
+use serde::{Deserialize, Serialize};
+
 use super::vocabulary::{EMAIL, Media, PHONE, SMS, WHATSAPP, Word, is_letter};
 use crate::text::clipped;
 
@@ -18,7 +20,7 @@ const WORDS_CHARS_MAX: usize = 160;
 const KEYWORD_WORDS_MAX: usize = 2;
 
 /// The certainty that a text refuses the messages of its own channel.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Certainty {
     /// It may be an opt-out, or is one from another channel.
     Possible,
@@ -31,7 +33,7 @@ pub enum Certainty {
 }
 
 /// The wording of an opt-out.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Wording {
     /// The certainty.
     pub certainty: Certainty,

@@ -12,6 +12,7 @@ use acquaint_config::Config;
 use acquaint_consensus::Options;
 use acquaint_duplicates::MatcherKeeper;
 use acquaint_error::Error;
+use acquaint_follower::IndexFeeder;
 use acquaint_indexer::SearchIndexer;
 use acquaint_lifecycle::{Eraser, ErasureTracker, RefusalSweeper, RetentionSweeper, Scrubber};
 use acquaint_replica::version::PROGRAM;
@@ -130,10 +131,13 @@ impl Node {
             node.start_worker(MatcherKeeper::new(&node.duplicates));
         }
         AutomaticMerges::start(node);
+        // One of these two runs the reader of the feed.
+        let index = node.local.config().search.enabled.then(|| Arc::clone(&node.search) as _);
         if node.local.config().experience.enabled {
-            let search = node.local.config().search.enabled.then(|| Arc::clone(&node.search) as _);
-            node.start_worker(SegmentEvaluator::new(&node.segments, search));
+            node.start_worker(SegmentEvaluator::new(&node.segments, index.as_ref()));
             node.start_worker(MeasureGauges::new(&node.segments));
+        } else if let Some(index) = &index {
+            node.start_worker(IndexFeeder::new(&node.local, index));
         }
         node.start_worker(WebhookSender::new(&node.webhooks));
         node.start_worker(Annotator::new(&node.annotations));

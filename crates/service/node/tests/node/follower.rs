@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_api::profiles::{FactRequest, FactStatement, ProfileBody, RulesRequest};
-use acquaint_follower::{ChangedProfile, Customer, Followed, Follower, WorkspaceChanges};
+use acquaint_follower::{Change, Followed, Follower, Workers, WorkspaceChanges};
 use acquaint_node::Node;
 use acquaint_profile::{IdentifierId, ProfileId};
 use acquaint_query::ReadContext;
@@ -50,41 +50,46 @@ pub(super) async fn all(node: &Arc<Node>) -> BTreeMap<String, ProfileBody> {
 struct Resolved {
     customers: Vec<String>,
     ended: Vec<String>,
+    greatest: Option<Change>,
     /// The size of the rows that were read to find them.
     bytes: u64,
 }
 
 fn resolve(node: &Node, changes: WorkspaceChanges) -> Resolved {
     let workspace = node.local.workspace(caller(node).workspace).unwrap();
-    let context = ReadContext::for_derived_data(&node.local, &workspace).unwrap();
-    let (mut resolved, before) = (Resolved::default(), context.view.spent());
-    let add = |profile| {
-        match profile {
-            ChangedProfile::Customer(Customer { view, .. }) => {
-                resolved.customers.push(ProfileId(IdentifierId(view.canonical.0)).to_string());
-            }
-            ChangedProfile::Ended(id) => resolved.ended.push(id.to_string()),
+    let mut workers = Workers::open(&node.local, &workspace, 1).unwrap();
+    let (mut resolved, before) = (Resolved::default(), workers.context().view.spent());
+    let profiles = changes.profiles(&mut workers).unwrap();
+    let context = workers.context();
+    for (id, change) in profiles {
+        let text = ProfileId(IdentifierId(id.0)).to_string();
+        match context.customer(id).unwrap() {
+            Some(_) => resolved.customers.push(text),
+            None => resolved.ended.push(text),
         }
-        Ok(())
-    };
-    changes.for_each_profile(&context, add).unwrap();
+        resolved.greatest = resolved.greatest.max(Some(change));
+    }
     Resolved { bytes: context.view.spent() - before, ..resolved }
 }
 
 impl Derived {
     fn new(node: &Node) -> Self {
-        let follower = Follower::new(&node.local, "test", None);
+        let cursor = node.local.replica().feed.end(&node.local.store().view()).unwrap();
+        node.local.replica().feed_holds.hold("test", cursor.clone());
+        let follower = Follower::new(&node.local, cursor);
         Self { follower, profiles: BTreeMap::new(), built: 0, read: BTreeSet::new() }
     }
 
     async fn follow(&mut self, node: &Arc<Node>) {
         self.read.clear();
+        if self.built == 0 {
+            self.build(node).await;
+        }
         loop {
             let changes = match self.follower.next(&node.local).unwrap() {
                 Followed::Changes(changes) => changes,
-                Followed::Lost(cursor) => {
+                Followed::Lost(_) => {
                     self.build(node).await;
-                    self.follower.stored(&cursor);
                     continue;
                 }
             };
@@ -104,7 +109,6 @@ impl Derived {
                     self.read.insert(id);
                 }
             }
-            self.follower.stored(&changes.cursor);
             if !changes.more {
                 return;
             }
@@ -301,4 +305,29 @@ async fn a_backlog_reports_a_profile_once_and_a_later_message_again() {
     assert_eq!([next(), next()], [(0, true), (1, false)], "the backlog ends before newer changes");
     ingest(&node, &[track("later", "regular", "Seen")]).await;
     assert_eq!(next(), (1, false));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_feed_tells_clicks_from_content() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = open(directory.path(), 1).await;
+    let mut copy = Derived::new(&node);
+    ingest(&node, &[track("first", "ada", "Seen")]).await;
+    copy.check(&node, "at first").await;
+    for (number, (event, properties, expected)) in [
+        ("Seen", json!({"sku": "A-1"}), Change::Activity),
+        ("Product Viewed", json!({"description": "A light tent"}), Change::Activity),
+        ("Seen", json!({"note": "She calls back"}), Change::Content),
+        ("Ticket Opened", json!({"ticket_id": "t-1"}), Change::Content),
+        ("Consent Updated", json!({"purpose": "mail", "granted": false}), Change::Content),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        let mut message = track(&format!("m-{number}"), "ada", event);
+        message["properties"] = properties;
+        ingest(&node, &[message]).await;
+        assert_eq!(copy.last_part(&node).greatest, Some(expected), "{number}: {event}");
+    }
+    node.shutdown().await;
 }

@@ -18,7 +18,8 @@ use super::rows::{AccountRow, AccountRows, Affiliation, Candidate, SignedTies, T
 use crate::fold::extent::{Part, extent};
 use crate::{Folded, ReadContext, TimelineOptions, is_complete, timeline};
 
-/// The longest history that is always read. A longer one is read when its signature changes.
+/// The longest history that is read unless it has a record. Any other is read when its signature
+/// changes.
 const SHORT_ROWS_MAX: usize = 64;
 /// The interactions in one page of such a history, and the number of pages.
 const PAGE_ROWS: usize = 2_000;
@@ -40,23 +41,36 @@ impl ReadContext<'_> {
         view: &ProfileView,
         folded: &'f Folded,
     ) -> Result<&'f SignedTies, Error> {
+        self.ties_of(view, folded, folded.profile.rollup.seen.count > SHORT_ROWS_MAX as u64)
+    }
+
+    /// The same. With `may_reuse`, the stored ones hold unless their signature has changed.
+    pub(crate) fn ties_of<'f>(
+        &self,
+        view: &ProfileView,
+        folded: &'f Folded,
+        may_reuse: bool,
+    ) -> Result<&'f SignedTies, Error> {
         if let Some(known) = folded.ties.get() {
             return Ok(known);
         }
         let ties = match folded.has_groups() {
-            true => self.find_ties(view, folded)?,
+            true => self.find_ties(view, folded, may_reuse)?,
             false => SignedTies::default(),
         };
         Ok(folded.ties.get_or_init(|| ties))
     }
 
-    fn find_ties(&self, view: &ProfileView, folded: &Folded) -> Result<SignedTies, Error> {
+    fn find_ties(
+        &self,
+        view: &ProfileView,
+        folded: &Folded,
+        may_reuse: bool,
+    ) -> Result<SignedTies, Error> {
         let parts = extent(&self.workspace.namespaces, view);
         let statements = self.statements(folded);
         let signature = self.signature(folded, &parts, statements);
-        if folded.profile.rollup.seen.count > SHORT_ROWS_MAX as u64
-            && let Some(store) = self.derived.and_then(|derived| derived.store())
-        {
+        if may_reuse && let Some(store) = self.derived.and_then(|derived| derived.store()) {
             let rows = AccountRows { view: &store.view(), workspace: self.workspace };
             let stored: Option<Affiliation> = rows.get(Table::Affiliations, &view.canonical.0)?;
             if let Some(stored) = stored.filter(|stored| stored.ties.signature == signature) {

@@ -8,6 +8,9 @@ use acquaint_storage::Key;
 /// The rows of one shelf, and those that are read without an index.
 pub(crate) const ROWS_MAX: usize = 4_000;
 
+/// The latest interactions of any kind at [`Depth::Recent`].
+const RECENT_ROWS: usize = 64;
+
 /// The part of a story to read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Depth {
@@ -22,6 +25,11 @@ pub enum Depth {
 }
 
 impl Depth {
+    /// The latest interactions of any kind that an evaluation reads.
+    pub(crate) fn latest_max(self) -> usize {
+        if self == Self::Recent { RECENT_ROWS } else { acquaint_cx::ROUTINE_MAX }
+    }
+
     pub(crate) fn rows_max(self, shelf: Shelf) -> usize {
         match (self, shelf) {
             (Self::Shelf(own), _) if own != shelf => 0,

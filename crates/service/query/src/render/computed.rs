@@ -12,7 +12,7 @@ use acquaint_api::profiles::{WithheldBody, WithheldReason};
 use acquaint_cx::ComputedTrait;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::{Interaction, Timestamp, Value};
+use acquaint_profile::{Timestamp, Value};
 use serde_json::Map;
 
 use crate::disclosed::identifiers;
@@ -73,16 +73,15 @@ impl ComputedJson {
             return Ok(Self { values: Some(Map::new()), ..Self::default() });
         }
         let (workspace, disclosure) = (context.workspace, &context.disclosure);
-        // An interaction can have identifiers that the profile does not list.
-        let mut sent = BTreeSet::new();
-        let hides_identifiers = disclosure.hides_identifiers();
-        let note = |interaction: &Interaction| {
-            if hides_identifiers {
+        let (definitions, mut sent) = (&workspace.experience.only_computed, BTreeSet::new());
+        let past = if disclosure.hides_identifiers() {
+            // An interaction can have identifiers that neither the profile nor the record lists.
+            context.past(view, folded, definitions, Depth::Notable, |interaction| {
                 sent.extend(interaction.identifiers.iter().map(|one| one.value.clone()));
-            }
+            })?
+        } else {
+            context.recorded_past(view, folded, definitions, Depth::Notable)?
         };
-        let definitions = &workspace.experience.only_computed;
-        let past = context.past(view, folded, definitions, Depth::Notable, note)?;
         let identifiers = identifiers(view).chain(sent.iter().map(String::as_str));
         let disclosed = disclosure.of_customer(workspace, identifiers, true);
 

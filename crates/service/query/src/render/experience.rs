@@ -68,7 +68,7 @@ impl ExperienceJson {
         }
         // A context costs the same after any number of clicks.
         let depth = if options.story && !asked.segments { Depth::Recent } else { Depth::Notable };
-        let past = context.past(view, folded, &experience.definitions, depth, |_| ())?;
+        let past = context.recorded_past(view, folded, &experience.definitions, depth)?;
         let customer = past.customer();
         let moment = customer.at(at);
         let own = segments().filter(shows_segment).filter(|name| moment.is_member(name));

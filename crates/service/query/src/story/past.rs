@@ -2,21 +2,21 @@
 //!
 //! It reads the timeline. Only if that ends at a limit, the index adds older notable interactions.
 //! The result has all data: its reader decides what a caller may learn from it.
+//!
+//! A [record](crate::record) gives the same result without most of these reads.
 
 use acquaint_access::{Disclosure, Workspace};
-use acquaint_cx::{Customer, Definitions, History, ROUTINE_MAX};
+use acquaint_cx::{Customer, Definitions, History};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::Reading;
-use acquaint_profile::{Identifier, Interaction, Profile};
+use acquaint_profile::{Identifier, Interaction, Profile, Timestamp};
 use acquaint_storage::Key;
 
 use super::{Depth, index};
 use crate::fold::extent::extent;
+use crate::fold::kept::Row;
 use crate::{Folded, ReadContext, is_complete, timeline};
-
-/// The latest interactions of any kind at [`Depth::Recent`].
-const RECENT_ROWS: usize = 64;
 
 /// The inputs of the evaluation of a customer.
 pub struct Past<'a> {
@@ -25,6 +25,8 @@ pub struct Past<'a> {
     profile: &'a Profile,
     identifiers: Vec<Identifier>,
     history: History,
+    /// The number of interactions that it rests on.
+    pub interactions: u64,
 }
 
 impl Past<'_> {
@@ -43,7 +45,8 @@ impl Past<'_> {
 }
 
 impl ReadContext<'_> {
-    /// The past of a profile that was folded from this view. `note` gets each interaction once.
+    /// The past of a profile that was folded from this view, from its stored interactions. `note`
+    /// gets each of them once.
     pub fn past<'a>(
         &'a self,
         view: &ProfileView,
@@ -52,29 +55,56 @@ impl ReadContext<'_> {
         depth: Depth,
         mut note: impl FnMut(&Interaction),
     ) -> Result<Past<'a>, Error> {
-        let (workspace, mut history) = (self.workspace, History::default());
-        let mut add = |interaction: &Interaction| {
-            let reading = Reading::of(interaction, &workspace.story.aliases);
+        let (mut history, mut interactions) = (History::default(), 0);
+        let end = self.visit_past(view, folded, depth, |row| {
+            let reading = Reading::of(&row.interaction, &self.workspace.story.aliases);
             history.add(&reading, &reading, definitions);
-            note(interaction);
-            Ok(0)
-        };
+            note(&row.interaction);
+            interactions += 1;
+        })?;
+        history.truncated |= end.is_some();
+        Ok(Past { interactions, ..self.past_with(view, folded, definitions, history)? })
+    }
+
+    /// The past without any event, for conditions that read none.
+    pub fn past_without_events<'a>(
+        &'a self,
+        view: &ProfileView,
+        folded: &'a Folded,
+        definitions: &'a Definitions,
+    ) -> Result<Past<'a>, Error> {
+        self.past_with(view, folded, definitions, History::default())
+    }
+
+    /// Visits the latest interactions, and then the older notable ones shelf by shelf, each time
+    /// latest first. Returns the time at which the former have reached a limit.
+    pub(crate) fn visit_past(
+        &self,
+        view: &ProfileView,
+        folded: &Folded,
+        depth: Depth,
+        mut visit: impl FnMut(&Row),
+    ) -> Result<Option<Timestamp>, Error> {
         let everything = Disclosure::everything();
-        let disclosed = everything.of_customer(workspace, [], true);
-        let limit = if depth == Depth::Recent { RECENT_ROWS } else { ROUTINE_MAX };
+        let disclosed = everything.of_customer(self.workspace, [], true);
         // Its rows have limits of their own, and are not a part of the response.
         let spent = self.view.spent();
-        let next = timeline::latest(self, &disclosed, view, folded, limit, &mut add)?;
+        let mut add = |row: &Row| {
+            visit(row);
+            Ok(0)
+        };
+        let next =
+            timeline::latest_rows(self, &disclosed, view, folded, depth.latest_max(), &mut add)?;
         if let Some(end) = next {
             self.view.refund(self.view.spent() - spent);
-            let parts = extent(&workspace.namespaces, view);
+            let parts = extent(&self.workspace.namespaces, view);
             let is_older = |key: &&Key| matches!(key, Key::Interaction { time, row, .. } if (time.0, row.0) < (end.time, end.row));
             let mut bytes_left = self.part_bytes_max;
             for keys in index::shelves(self, &parts, folded, depth)?.keys.values() {
                 let reserved = bytes_left / 2;
                 for key in keys.iter().filter(is_older) {
                     let row = folded.rows.borrow_mut().get(&self.view, key)?;
-                    add(&row.interaction)?;
+                    visit(&row);
                     bytes_left = bytes_left.saturating_sub(row.bytes);
                     if bytes_left <= reserved {
                         break;
@@ -83,7 +113,18 @@ impl ReadContext<'_> {
             }
         }
         self.view.refund(self.view.spent() - spent);
-        history.truncated |= next.is_some() || !is_complete(view, folded);
+        Ok(next.map(|end| Timestamp(end.time)))
+    }
+
+    /// Completes a history with the identifiers and the accounts of its customer.
+    pub(crate) fn past_with<'a>(
+        &'a self,
+        view: &ProfileView,
+        folded: &'a Folded,
+        definitions: &'a Definitions,
+        mut history: History,
+    ) -> Result<Past<'a>, Error> {
+        history.truncated |= !is_complete(view, folded);
         let named = folded.has_groups().then(|| definitions.account_traits());
         if let Some(named) = named.filter(|named| !named.is_empty()) {
             let (accounts, is_whole) = self.memberships(view, folded, &named)?;
@@ -97,7 +138,8 @@ impl ReadContext<'_> {
                 Some(Identifier { namespace, value: one.canonical.clone() })
             })
         });
-        let identifiers = identifiers.collect();
-        Ok(Past { workspace, definitions, profile: &folded.profile, identifiers, history })
+        let (workspace, profile, identifiers) =
+            (self.workspace, &folded.profile, identifiers.collect());
+        Ok(Past { workspace, definitions, profile, identifiers, history, interactions: 0 })
     }
 }

@@ -6,7 +6,7 @@ use acquaint_error::Error;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_storage::{InteractionId, Key, KeyRange, Order, Slot};
 
-use super::SHORT_ROWS_MAX;
+use super::{PAGE_ROWS_MAX, SHORT_ROWS_MAX};
 use crate::context::ReadContext;
 use crate::fold::after;
 use crate::fold::extent::Part;
@@ -58,6 +58,17 @@ impl<'a> Merge<'a> {
             self.advance(number)?;
         }
         Ok(taken)
+    }
+
+    /// The next time with the keys of all its interactions. The timeline must be latest first.
+    pub(crate) fn take_moment(&mut self) -> Result<Option<(Timestamp, Vec<Key>)>, Error> {
+        let next_time = |merge: &Self| merge.heads.peek().map(|((time, _), _)| *time);
+        let Some(time) = next_time(self) else { return Ok(None) };
+        let mut keys = Vec::new();
+        while next_time(self) == Some(time) && keys.len() < PAGE_ROWS_MAX {
+            keys.extend(self.take(1)?.into_iter().map(|(_, key)| key));
+        }
+        Ok(Some((time, keys)))
     }
 
     fn advance(&mut self, number: usize) -> Result<(), Error> {

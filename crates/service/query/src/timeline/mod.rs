@@ -129,11 +129,23 @@ pub fn latest(
     limit: usize,
     mut add: impl FnMut(&Interaction) -> Result<usize, Error>,
 ) -> Result<Option<PageToken>, Error> {
+    latest_rows(context, disclosed, view, folded, limit, &mut |row| add(&row.interaction))
+}
+
+/// The same with the rows of the interactions.
+pub(crate) fn latest_rows(
+    context: &ReadContext<'_>,
+    disclosed: &Disclosed<'_>,
+    view: &ProfileView,
+    folded: &Folded,
+    limit: usize,
+    add: Add<'_>,
+) -> Result<Option<PageToken>, Error> {
     if !disclosed.shows_interactions() {
         return Ok(None);
     }
     let options = TimelineOptions { limit, ..TimelineOptions::default() };
-    Page::new(context, disclosed, &options, &mut add).fill_from_fold(view, folded)
+    Page::new(context, disclosed, &options, add).fill_from_fold(view, folded)
 }
 
 /// Calls `add` with a page of the visible interactions of these parts, and returns the token of the
@@ -149,7 +161,7 @@ pub(crate) fn visit(
         return Ok(None);
     }
     let merge = Merge::new(context, parts, options, Order::Descending)?;
-    Page::new(context, disclosed, options, &mut add).fill(merge, None)
+    Page::new(context, disclosed, options, &mut |row| add(&row.interaction)).fill(merge, None)
 }
 
 /// The keys of the latest interactions of these parts, up to the limit of the options.
@@ -162,7 +174,7 @@ pub(crate) fn latest_keys(
     Ok(taken.into_iter().map(|(_, key)| key).collect())
 }
 
-type Add<'a> = &'a mut dyn FnMut(&Interaction) -> Result<usize, Error>;
+type Add<'a> = &'a mut dyn FnMut(&Row) -> Result<usize, Error>;
 
 /// A page that is being filled.
 struct Page<'a> {
@@ -284,7 +296,7 @@ impl<'a> Page<'a> {
         self.bytes_read += row.bytes;
         self.rows_read += 1;
         if matches(self.disclosed, &row.interaction, self.options) {
-            self.bytes_kept += (self.add)(&row.interaction)?;
+            self.bytes_kept += (self.add)(row)?;
             self.added += 1;
         }
         Ok(self.added >= self.options.limit

@@ -3,6 +3,7 @@
 //! ```text
 //! document ─► the same digest? ─┬─ yes ─► an amendment
 //!                               └─ no ──► written, its amendment ends
+//! activity ─► an amendment
 //! ```
 //!
 //! - The digest covers everything except the measures.
@@ -21,7 +22,7 @@ use super::locator::Locator;
 use super::terms::{Class, Terms};
 use super::{Profile, Snapshot};
 use crate::measure::Measures;
-use crate::{Error, Measure, ProfileDocument};
+use crate::{Activity, Error, Measure, ProfileDocument};
 
 /// The change of one profile.
 enum Change {
@@ -30,6 +31,8 @@ enum Change {
     Replace(ProfileDocument),
     /// A state that must be written.
     Write(ProfileDocument),
+    /// New measures, whose document the writer has found to be amendable.
+    Amend(Amendment),
 }
 
 /// An update in progress. Nothing of it is visible before the writer commits.
@@ -52,12 +55,26 @@ impl<'a> Changes<'a> {
         &mut self,
         removed: Vec<Profile>,
         documents: Vec<ProfileDocument>,
+        activities: Vec<Activity>,
         amendments_max: usize,
     ) -> Result<(), Error> {
         // The last change of a profile counts. The locator would not find an earlier one.
         let mut changes = BTreeMap::new();
         for document in self.surplus(amendments_max)? {
             changes.insert((document.workspace, document.id), Change::Write(document));
+        }
+        for activity in activities {
+            let Activity { workspace, id, edition, .. } = activity;
+            let measures = activity.measures();
+            match changes.get_mut(&(workspace, id)) {
+                Some(Change::Write(document)) => {
+                    document.replace_measures(measures);
+                }
+                _ => {
+                    let amendment = Amendment { workspace, id, edition, measures };
+                    changes.insert((workspace, id), Change::Amend(amendment));
+                }
+            }
         }
         changes.extend(removed.into_iter().map(|profile| (profile, Change::Remove)));
         for document in documents {
@@ -98,6 +115,11 @@ impl<'a> Changes<'a> {
     fn change(&mut self, profile: Profile, change: Change) -> Result<(), Error> {
         let term = self.last.schema.profile(profile);
         let found = self.locator.find(&term)?;
+        if let Change::Amend(amendment) = change {
+            debug_assert!(found.is_some(), "only the one writer removes documents");
+            found.iter().for_each(|old| self.edit(old.segment, old.doc, Some(amendment)));
+            return Ok(());
+        }
         let may_amend = matches!(change, Change::Replace(_));
         let mut row = None;
         if let Change::Replace(mut document) | Change::Write(mut document) = change {

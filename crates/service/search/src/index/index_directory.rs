@@ -344,9 +344,9 @@ impl IndexDirectory {
     ) -> Result<(), Error> {
         let last = self.last.load_full();
         let schema = &last.snapshot.schema;
-        let Update { removed, documents, expired, cursor } = update;
+        let Update { removed, documents, activities, expired, cursor } = update;
         let mut changes = Changes::new(&last.snapshot, writer)?;
-        changes.apply(removed, documents, self.amendments_max)?;
+        changes.apply(removed, documents, activities, self.amendments_max)?;
         let (amendments, records) = changes.finish(&expired);
         let mark = Mark {
             // Old documents remain until the next build.

@@ -8,10 +8,13 @@ use tantivy::schema::IndexRecordOption;
 use tantivy::{DocId, DocSet, TERMINATED, Term};
 
 use super::Snapshot;
-use super::schema::DIGEST;
+use super::schema::{DIGEST, Schema};
+use super::terms::{Class, Terms};
+use crate::Activity;
 
 /// Finds documents in the segments of one snapshot.
 pub(super) struct Locator<'a> {
+    schema: &'a Schema,
     segments: Vec<Segment<'a>>,
 }
 
@@ -36,7 +39,24 @@ impl<'a> Locator<'a> {
             let digests = reader.fast_fields().column_first_or_default(DIGEST)?;
             segments.push(Segment { reader, keys, digests });
         }
-        Ok(Self { segments })
+        Ok(Self { schema: &snapshot.schema, segments })
+    }
+
+    /// The document that an activity can amend.
+    pub(super) fn find_amendable(&self, activity: &Activity) -> tantivy::Result<Option<Located>> {
+        let Some(found) = self.find(&self.schema.profile((activity.workspace, activity.id)))?
+        else {
+            return Ok(None);
+        };
+        let mark = Terms(activity.workspace).start(Class::Activity, &activity.mark());
+        let mark = Term::from_field_text(self.schema.keys, &mark);
+        let own = self.segments.iter().find(|one| one.reader.segment_id() == found.segment);
+        let marked = own.map(|own| own.keys.read_postings(&mark, IndexRecordOption::Basic));
+        let has_mark = marked
+            .transpose()?
+            .flatten()
+            .is_some_and(|mut docs| docs.doc() <= found.doc && docs.seek(found.doc) == found.doc);
+        Ok(has_mark.then_some(found))
     }
 
     /// The document with the term of a profile, unless it is deleted.

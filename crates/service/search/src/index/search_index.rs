@@ -12,11 +12,12 @@ use parking_lot::Mutex;
 use tantivy::Executor;
 
 use super::index_directory::{self, IndexDirectory};
+use super::locator::Locator;
 use super::mirror::Mirror;
 use super::schema::Schema;
 use super::scrub::{IndexScrub, sync};
 use crate::searcher::Searcher;
-use crate::{Error, ProfileDocument, Visibility};
+use crate::{Activity, Error, ProfileDocument, Visibility};
 
 /// The place and the resources of the index.
 #[derive(Clone, Debug)]
@@ -39,6 +40,8 @@ pub struct Update {
     pub removed: Vec<(WorkspaceId, ProfileId)>,
     /// The new state of profiles. It replaces the documents with the same ids.
     pub documents: Vec<ProfileDocument>,
+    /// The new activity of profiles whose documents are [amendable](SearchIndex::amendable).
+    pub activities: Vec<Activity>,
     /// Editions of workspaces that end. A writer that indexes a whole workspace again gives its
     /// documents the next edition. In the end it removes those that are left of the previous one.
     pub expired: Vec<(WorkspaceId, u32)>,
@@ -110,6 +113,23 @@ impl SearchIndex {
     /// Whether a new index must be built: there is none, or its documents have an earlier form.
     pub fn is_outdated(&self) -> bool {
         self.serving.load().as_ref().is_none_or(|serving| serving.is_outdated())
+    }
+
+    /// Divides activities into those that can amend a document of the index that serves, and those
+    /// that need a new document. During a build, all do.
+    pub fn amendable(&self, activities: Vec<Activity>) -> Result<[Vec<Activity>; 2], Error> {
+        let serving = self.serving.load_full().filter(|_| self.building.lock().is_none());
+        let Some(serving) = serving.filter(|_| !activities.is_empty()) else {
+            return Ok([Vec::new(), activities]);
+        };
+        serving.guarded(|| {
+            let snapshot = serving.snapshot();
+            let (locator, mut divided) = (Locator::new(&snapshot)?, [Vec::new(), Vec::new()]);
+            for activity in activities {
+                divided[usize::from(locator.find_amendable(&activity)?.is_none())].push(activity);
+            }
+            Ok(divided)
+        })
     }
 
     /// Updates the index that serves. When this returns, searches see the changes.

@@ -14,6 +14,7 @@
 //! | value | the name of a field, and its value for facets |
 //! | consent | a consent that the customer has granted, with its expiry if it has one |
 //! | edition, everyone | keys by which documents are deleted and selected |
+//! | activity | the mark by which an activity finds that it can amend the document |
 //!
 //! - Every term begins with its workspace, so no search reads a term of another one.
 //! - The field is at the end, so one range of terms has a word in all fields.
@@ -66,10 +67,11 @@ pub(crate) enum Class {
     Consent,
     Edition,
     Everyone,
+    Activity,
 }
 
 impl Class {
-    const ALL: [Self; 13] = [
+    const ALL: [Self; 14] = [
         Self::Word,
         Self::Digits,
         Self::Start,
@@ -83,6 +85,7 @@ impl Class {
         Self::Consent,
         Self::Edition,
         Self::Everyone,
+        Self::Activity,
     ];
 
     fn letter(self) -> char {
@@ -100,6 +103,7 @@ impl Class {
             Self::Consent => 'c',
             Self::Edition => 'e',
             Self::Everyone => 'a',
+            Self::Activity => 'y',
         }
     }
 
@@ -285,6 +289,7 @@ impl DocumentTerms {
             terms.start(Class::Everyone, ""),
             terms.start(Class::Edition, &document.edition.to_string()),
         ]);
+        keys.extend(document.activity_mark().map(|mark| terms.start(Class::Activity, &mark)));
         keys.extend(document.consents.iter().map(|consent| terms.consent(consent)));
         let expiring = document.expiring_consents.iter();
         keys.extend(expiring.map(|(consent, expires)| terms.consent_until(consent, *expires)));

@@ -29,11 +29,10 @@ impl Segments {
         let end = self.end_of_feed().await?;
         let includes_end = |done: &Evaluated| {
             done.cursor.covers(&end.groups)
-                && done.workspaces.get(&id).is_some_and(|progress| {
-                    !progress.is_stale
-                        && progress.backlog.is_none()
-                        && progress.postponed.is_empty()
-                })
+                && done
+                    .workspaces
+                    .get(&id)
+                    .is_some_and(|progress| !progress.is_stale && progress.backlog.is_none())
         };
         let mut evaluated = self.results.evaluated.subscribe();
         if !includes_end(&evaluated.borrow()) {

@@ -152,9 +152,9 @@ impl Before<'_> {
         use MembershipCause::{Identity, Import, Message, Rebuild, Time};
         let (origin, is_known) = (self.ancestry.origin.as_ref(), self.rows().next().is_some());
         if !is_known && self.progress.built.is_none() {
-            return if new.live.1 > self.progress.began_ms { Message } else { Rebuild };
+            return if new.live_ms > self.progress.began_ms { Message } else { Rebuild };
         }
-        let further_live = new.live.0.saturating_sub(self.rows().map(|row| row.live.0).sum());
+        let further_live = new.live.saturating_sub(self.rows().map(|row| row.live).sum());
         let interactions: u64 = self.rows().map(|row| row.interactions).sum();
         let has_lost = new.interactions < interactions + further_live;
         let has_gained = self.rows().all(|row| new.interactions > row.interactions);
@@ -166,14 +166,14 @@ impl Before<'_> {
             return Rebuild;
         }
         // Maintenance also moves old messages to a customer.
-        let is_fresh = new.live.1 >= self.news.since_ms;
+        let is_fresh = new.live_ms >= self.news.since_ms;
         let has_message = is_fresh
             && (further_live > 0
-                || new.live.1 > self.rows().map(|row| row.live.1).max().unwrap_or(0));
+                || new.live_ms > self.rows().map(|row| row.live_ms).max().unwrap_or(0));
         let (has_grown, may_be_import) =
             (new.interactions > interactions, received_ms >= self.news.since_ms);
         // Identity can merge a step after the message that has caused it.
-        let is_recent = is_fresh && !has_grown && at.0 - new.live.1 <= history_ms;
+        let is_recent = is_fresh && !has_grown && at.0 - new.live_ms <= history_ms;
         match origin.filter(|_| is_known) {
             Some(origin) if origin.is_by_operator || has_message || is_recent => Identity,
             Some(_) if may_be_import => Import,
@@ -256,7 +256,7 @@ impl Before<'_> {
             // A change of the future is that of a fast clock, and came before this message.
             _ if cause == MembershipCause::Message => {
                 let ahead_ms = segment.changed_ms.saturating_sub(new.known_ms);
-                new.live.1 <= segment.changed_ms && ahead_ms <= Clock::TOLERANCE_MS
+                new.live_ms <= segment.changed_ms && ahead_ms <= Clock::TOLERANCE_MS
             }
             (None, Some(built)) => built < segment.revision,
             (None, None) => self.progress.began_ms <= segment.changed_ms,

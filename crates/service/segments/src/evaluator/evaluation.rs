@@ -2,98 +2,112 @@
 //!
 //! - A customer is evaluated from stored data alone, so a step can be repeated, and a new build
 //!   gives the same members and measures.
-//! - Rows, timers, sums and progress are one write.
-//! - Beside other workspaces, a step has a turn. Changed customers after its end join a backlog.
+//! - Rows, records, timers, sums and progress are one write. Several threads evaluate the customers,
+//!   and this one adds up their results.
+//! - A step has a turn. Changed customers after its end join a backlog.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
 
 use acquaint_access::Workspace;
+use acquaint_cx::Basis;
 use acquaint_error::Error;
-use acquaint_follower::{ChangedProfile, Customer, WorkspaceChanges};
-use acquaint_identity::IdentifierId;
-use acquaint_profile::{Interaction, MessageId, Timestamp};
-use acquaint_query::accounts::rows::{AccountRows, Affiliation, Table};
-use acquaint_query::{Depth, ReadContext, is_complete};
-use acquaint_replica::STOPPING;
+use acquaint_follower::{Change, Customer, IndexPart, Part, Workers, WorkspaceChanges};
+use acquaint_identity::{IdentifierId, ProfileView};
+use acquaint_profile::Timestamp;
+use acquaint_query::ReadContext;
+use acquaint_query::accounts::rows::{AccountRows, Table};
+use acquaint_query::record::{BasisRow, Records};
 use acquaint_storage::DerivedStore;
-use acquaint_storage::row::MembershipCause;
+use acquaint_storage::row::ExperienceRow;
 
 use crate::Segments;
 use crate::accounts::{AccountChanges, Recency};
-use crate::evaluator::backlog::Waiting;
-use crate::evaluator::cause::{Ancestry, Before, Lineage};
+use crate::evaluator::cause::Lineage;
+use crate::evaluator::customer::{Evaluated, Evaluator};
 use crate::evaluator::maintenance::{Maintenance, News};
-use crate::queues::Queued;
-use crate::rows::{CustomerRow, Encoded, Rows, Scan, Timeline, WorkspaceProgress, Write, encode};
+use crate::evaluator::turn::Turn;
+use crate::rows::{CustomerRow, Rows, Scan, Timeline, WorkspaceProgress, Write, encode};
 
 /// The customers of a scan in one step, and those of timers. New messages wait for them.
-const CUSTOMERS_MAX: usize = 256;
-/// The members of changed accounts in a step that has a turn. They cannot join the backlog.
+const CUSTOMERS_MAX: usize = 512;
+/// The members of changed accounts in a step: of the only workspace, and of one beside others.
+/// They cannot join the backlog.
+const MEMBERS_MAX: usize = 256;
 const MEMBERS_IN_TURN_MAX: usize = 32;
-/// The rows that the second part of a scan examines in one step.
+/// The rows that the second part of a scan examines in one step, and the same of the backlog.
 const ROWS_MAX: usize = 8_192;
-/// The time after which a step lets the other workspaces go on.
-const TURN: Duration = Duration::from_millis(200);
 /// The longest time for which the end of a new build waits for the members of changed accounts.
 const UPDATES_MS_MAX: i64 = 600_000;
 
-/// The results for a customer.
-struct NewRow {
-    row: CustomerRow,
-    /// The stored form of the row, with the contribution.
-    bytes: Vec<u8>,
-    affiliation: Option<Affiliation>,
+/// The result of a step.
+pub(crate) struct Stepped {
+    pub(crate) progress: WorkspaceProgress,
+    /// The ids that were evaluated, or added to the backlog.
+    pub(crate) ids: BTreeSet<IdentifierId>,
+    /// Whether segments were deleted, and no scan follows.
+    pub(crate) has_deleted: bool,
 }
 
-struct Evaluation<'a> {
+/// The reasons to evaluate a profile id.
+#[derive(Clone, Copy, Default)]
+struct Task {
+    /// The change that the feed has reported.
+    change: Option<Change>,
+    /// Whether its timer is due, or it has a part in a merge or a split.
+    is_due: bool,
+    /// Whether it is a member of a changed account.
+    is_member: bool,
+    /// The time since which it is in the backlog.
+    waiting: Option<Timestamp>,
+    /// Whether it is evaluated even after the turn, so that the backlog ends.
+    is_first: bool,
+}
+
+enum Outcome {
+    Evaluated(Box<Evaluated>),
+    /// It is in the backlog since this time, after these writes.
+    Waits(Vec<Write>, Timestamp),
+}
+
+struct Step<'a> {
     segments: &'a Segments,
-    context: &'a ReadContext<'a>,
     /// The rows before the step.
     rows: Rows<'a>,
+    clears_records: bool,
     progress: WorkspaceProgress,
+    has_backlog: bool,
     accounts: AccountChanges<'a>,
     lineage: Lineage,
     at: Timestamp,
     history_ms: i64,
     news: News,
-    /// The start of the step by the real clock.
     began: Timestamp,
-    /// The end of its turn. None if there is no other workspace.
-    deadline: Option<Instant>,
-    /// Whether the step has begun with a backlog.
-    has_backlog: bool,
-    /// The ids that were evaluated, or added to the backlog.
-    evaluated: BTreeSet<IdentifierId>,
+    ids: BTreeSet<IdentifierId>,
     writes: Vec<Write>,
 }
 
-/// Does a step, and passes each changed profile on. Returns the new progress and the evaluated ids.
+/// Does a step with the changes that were taken from a part, and gives them to its index too.
 pub(crate) fn step(
     segments: &Segments,
     store: &DerivedStore,
     workspace: &Workspace,
-    mut changes: WorkspaceChanges,
+    part: &Part,
+    changes: WorkspaceChanges,
     maintenance: &mut Maintenance,
-    is_end_of_feed: bool,
-    pass_on: &mut dyn FnMut(&ReadContext<'_>, &ChangedProfile),
-) -> Result<(WorkspaceProgress, BTreeSet<IdentifierId>), Error> {
+) -> Result<Stepped, Error> {
     let (began, at) = (segments.local.clock().likely(), segments.now());
-    let context = &ReadContext::for_derived_data(&segments.local, workspace)?;
     let rows = Rows { view: store.view(), workspace: workspace.id };
-    let (mut progress, revision) = (rows.progress()?, workspace.experience.row.evaluated);
-    if progress.edition == 0 {
-        let end = segments.local.replica().feed.end(&context.view)?;
-        progress.lineage = end.at(workspace.identity_group);
-    }
-    changes.all |= progress.begin_step(began, at);
+    let mut progress = rows.progress()?;
     let was_built = progress.edition > 0 && !progress.is_stale;
-    let is_stale = std::mem::take(&mut changes.all) || progress.edition == 0;
-    if is_stale || progress.revision != revision {
-        progress.is_stale |= is_stale;
-        progress.edition += 1;
-        (progress.revision, progress.scan) = (revision, Some(Scan::Profiles(None)));
+    let is_first = progress.edition == 0;
+    let is_stale = progress.begin_step(began, at) || is_first || part.is_lost || changes.all;
+    let has_deleted = follow_definitions(&mut progress, &workspace.experience.row, is_stale);
+    let has_pages = progress.scan.is_some() || progress.is_due(at);
+    let tasks = changes.subjects() + if has_pages { CUSTOMERS_MAX } else { 0 };
+    let mut workers = Workers::open(&segments.local, workspace, tasks)?;
+    let context = workers.context();
+    if is_first {
+        progress.lineage = context.view.feed_span(workspace.identity_group)?.through;
     }
     maintenance.look(segments, workspace.id)?;
     let news = maintenance.news(&progress);
@@ -102,11 +116,19 @@ pub(crate) fn step(
         erased.is_some_and(|erased| erased.is_pending)
     };
     let first_ms = if progress.built.is_none() { progress.began_ms } else { 0 };
-    let account_rows = AccountRows { view: &store.view(), workspace };
-    let mut step = Evaluation {
+    let derived = store.view();
+    let (account_rows, records) = (
+        AccountRows { view: &derived, workspace },
+        Records { view: &derived, workspace: workspace.id },
+    );
+    let (definitions, aliases) = (&workspace.experience.definitions, &workspace.story.aliases);
+    // Stale rows can have missed a revision.
+    let clears_records =
+        records.basis()?.is_some_and(|row| is_stale || !row.basis.covers(definitions, aliases));
+    let mut step = Step {
         segments,
-        context,
         rows,
+        clears_records,
         accounts: AccountChanges::new(account_rows, progress.accounts.clone()),
         lineage: Lineage::read(context, &mut progress.lineage, is_being_erased)?,
         has_backlog: progress.backlog.is_some(),
@@ -115,18 +137,19 @@ pub(crate) fn step(
         history_ms: i64::from(segments.local.config().experience.history_seconds) * 1_000,
         news,
         began,
-        deadline: end_of_turn(segments),
-        evaluated: BTreeSet::new(),
+        ids: BTreeSet::new(),
         writes: Vec::new(),
     };
-    step.follow_all(changes, pass_on)?;
+    let changed = changes.profiles(&mut workers)?;
+    step.follow(&mut workers, changed, part.index())?;
     // A scan has a turn of its own, so that it also ends under load.
-    step.deadline = end_of_turn(segments);
-    step.scan_profiles()?;
-    step.scan_rows()?;
-    let Evaluation { rows, mut progress, accounts, evaluated, mut writes, .. } = step;
-    let recency = Recency { since_ms: news.since_ms.max(first_ms), history_ms: step.history_ms };
-    let accounts = accounts.settle(recency, step.at)?;
+    let turn = Turn::begin(segments, CUSTOMERS_MAX);
+    step.scan_profiles(&mut workers, &turn)?;
+    step.scan_rows(&mut workers, &turn)?;
+
+    let Step { rows, mut progress, accounts, ids, mut writes, history_ms, .. } = step;
+    let accounts =
+        accounts.settle(Recency { since_ms: news.since_ms.max(first_ms), history_ms }, at)?;
     progress.accounts = accounts.progress;
     writes.extend(accounts.writes);
     let is_built = !progress.is_stale;
@@ -135,98 +158,106 @@ pub(crate) fn step(
     }
     progress.members.retain(|_, members| *members > 0);
     progress.undecided.retain(|_, customers| *customers > 0);
-    if is_end_of_feed && !progress.is_stale && progress.backlog.is_none() {
+    if part.is_end && !progress.is_stale && progress.backlog.is_none() {
         progress.current_ms = began.0;
         maintenance.catch_up(began);
     }
     writes.push((rows.progress_key(), Some(encode(&progress)?)));
-    store.write(writes)?;
+    // Entries from now on lack the properties that no definition reads any more.
+    let basis = BasisRow { basis: Basis::of(definitions, aliases), cursor: part.cursor.clone() };
+    writes.push(records.put_basis(&basis)?);
+    store.replace(clears_records.then(|| records.range()), writes)?;
     let derived = segments.local.derived();
     accounts.ids.iter().for_each(|id| derived.change((workspace.id, id.as_str())));
     if is_built != was_built {
         derived.change_all();
     }
-    Ok((progress, evaluated))
+    Ok(Stepped { progress, ids, has_deleted })
 }
 
-fn end_of_turn(segments: &Segments) -> Option<Instant> {
-    match segments.results.has_short_turns.load(Ordering::Relaxed) {
-        true => Some(Instant::now()),
-        false => (segments.local.workspaces().all().len() > 1).then(|| Instant::now() + TURN),
+/// Begins a scan if the rows or the definitions need one. Returns whether segments were only
+/// deleted.
+fn follow_definitions(
+    progress: &mut WorkspaceProgress,
+    row: &ExperienceRow,
+    is_stale: bool,
+) -> bool {
+    if !is_stale && progress.revision == row.evaluated {
+        return false;
     }
+    let revisions = row.segments.values().map(|segment| segment.revision).chain([row.configured]);
+    // The work of a deleted segment can have left others undecided.
+    let needs_scan =
+        is_stale || revisions.max() > Some(progress.revision) || !progress.undecided.is_empty();
+    progress.revision = row.evaluated;
+    if needs_scan {
+        progress.is_stale |= is_stale;
+        progress.edition += 1;
+        progress.scan = Some(Scan::Profiles(None));
+    } else if progress.scan.is_none() {
+        progress.built = Some(row.evaluated);
+    }
+    !needs_scan
 }
 
-impl Evaluation<'_> {
+impl Step<'_> {
+    fn evaluator(&self) -> Evaluator<'_> {
+        Evaluator {
+            segments: self.segments,
+            rows: &self.rows,
+            clears_records: self.clears_records,
+            progress: &self.progress,
+            has_backlog: self.has_backlog,
+            accounts: &self.accounts,
+            lineage: &self.lineage,
+            at: self.at,
+            history_ms: self.history_ms,
+            news: self.news,
+            began: self.began,
+        }
+    }
+
     /// Evaluates the customers with a change or a due timer, and those that have waited.
-    fn follow_all(
+    fn follow(
         &mut self,
-        changes: WorkspaceChanges,
-        pass_on: &mut dyn FnMut(&ReadContext<'_>, &ChangedProfile),
+        workers: &mut Workers<'_>,
+        changed: BTreeMap<IdentifierId, Change>,
+        index: Option<&dyn IndexPart>,
     ) -> Result<(), Error> {
-        // First, because evaluations set new timers.
-        let mut due = self.take_timers()?;
-        due.append(&mut self.lineage.ids);
-        let limit = if self.deadline.is_some() { MEMBERS_IN_TURN_MAX } else { CUSTOMERS_MAX };
-        let members = BTreeSet::from_iter(self.accounts.take_members(limit)?);
-        let has_accounts = changes.has_groups || self.accounts.progress.customers > 0;
-        let may_postpone = self.may_postpone(&changes);
-        if !may_postpone {
-            due.extend(std::mem::take(&mut self.progress.postponed).ids);
+        let mut tasks: BTreeMap<IdentifierId, Task> = BTreeMap::new();
+        for (id, change) in changed {
+            tasks.entry(id).or_default().change = Some(change);
         }
-        self.work_off_backlog()?;
-        let context = self.context;
-        changes.for_each_profile(context, |profile| {
-            match &profile {
-                ChangedProfile::Customer(one)
-                    if may_postpone
-                        && !due.contains(&one.view.canonical)
-                        && !(has_accounts && one.folded(context)?.has_groups()) =>
-                {
-                    self.follow_or_postpone(one)?;
+        // Before the evaluations, which set new timers.
+        for id in self.take_timers()?.into_iter().chain(std::mem::take(&mut self.lineage.ids)) {
+            tasks.entry(id).or_default().is_due = true;
+        }
+        for (place, (time, id)) in self.take_backlog()?.into_iter().enumerate() {
+            let task = tasks.entry(id).or_default();
+            (task.waiting, task.is_first) = (Some(time), place == 0);
+        }
+        let turn = Turn::begin(self.segments, tasks.len());
+        let limit = if matches!(turn, Turn::Until(_)) { MEMBERS_IN_TURN_MAX } else { MEMBERS_MAX };
+        for id in self.accounts.take_members(limit)? {
+            tasks.entry(id).or_default().is_member = true;
+        }
+        let mut tasks = Vec::from_iter(tasks);
+        // The backlog comes first, in the order of its arrival.
+        tasks.sort_by_key(|(_, task)| (task.waiting.is_none(), task.waiting));
+        let evaluator = self.evaluator();
+        let outcomes = workers
+            .map(&tasks, |context, (id, task)| run(&evaluator, context, *id, task, &turn, index))?;
+        for ((id, _), outcome) in tasks.into_iter().zip(outcomes) {
+            match outcome {
+                Outcome::Evaluated(evaluated) => self.add(id, *evaluated)?,
+                Outcome::Waits(writes, since) => {
+                    self.ids.extend((!writes.is_empty()).then_some(id));
+                    self.writes.extend(writes);
+                    self.progress.backlog = self.progress.backlog.into_iter().chain([since]).min();
                 }
-                ChangedProfile::Customer(one) => self.follow(one.view.canonical, Some(one))?,
-                ChangedProfile::Ended(id) => self.follow(IdentifierId(id.0.0), None)?,
             }
-            pass_on(context, &profile);
-            Ok(())
-        })?;
-        for id in &members - &self.evaluated {
-            self.evaluate(id, self.customer(id)?.as_ref())?;
-        }
-        for id in &due - &self.evaluated {
-            self.follow(id, self.customer(id)?.as_ref())?;
         }
         Ok(())
-    }
-
-    /// Whether messages keep arriving, nobody sees the rows, and nothing must leave them.
-    fn may_postpone(&self, changes: &WorkspaceChanges) -> bool {
-        let is_watched = self.context.workspace.experience.enabled().next().is_some()
-            || self.segments.results.evaluated.receiver_count() > 0;
-        let has_removals = changes.revised || self.news.is_maintained;
-        !(is_watched
-            || has_removals
-            || changes.is_empty()
-            || self.progress.postponed.is_due(self.began.0))
-    }
-
-    fn follow_or_postpone(&mut self, customer: &Customer) -> Result<(), Error> {
-        let id = customer.view.canonical;
-        if self.progress.postponed.ids.contains(&id) {
-            return Ok(());
-        }
-        if self.is_late() {
-            return self.follow(id, Some(customer));
-        }
-        let (old, postponed) = (self.rows.customer(id)?, &mut self.progress.postponed);
-        match &old {
-            Some(old) if postponed.add(id, old.interactions, old.known_ms, self.began.0) => Ok(()),
-            _ => self.replace(id, old, Some(customer)),
-        }
-    }
-
-    fn customer(&self, id: IdentifierId) -> Result<Option<Customer>, Error> {
-        Ok(self.context.customer(id)?.map(Customer::new))
     }
 
     fn take_timers(&mut self) -> Result<BTreeSet<IdentifierId>, Error> {
@@ -244,85 +275,45 @@ impl Evaluation<'_> {
         Ok(due)
     }
 
-    fn is_late(&self) -> bool {
-        self.deadline.is_some_and(|deadline| Instant::now() >= deadline)
-    }
-
-    fn work_off_backlog(&mut self) -> Result<(), Error> {
-        let Some(first) = self.progress.backlog.take() else { return Ok(()) };
+    /// The start of the backlog. The progress keeps the time of the rest.
+    fn take_backlog(&mut self) -> Result<Vec<(Timestamp, IdentifierId)>, Error> {
         let mut waiting = Vec::new();
-        self.rows.timed(Timeline::Backlog, first, |time, id| {
-            waiting.push((time, id));
-            waiting.len() <= ROWS_MAX
-        })?;
-        for (place, (time, id)) in waiting.into_iter().enumerate() {
-            if place == ROWS_MAX || place > 0 && self.is_late() {
-                self.progress.backlog = Some(time);
-                break;
-            }
-            self.evaluate(id, self.customer(id)?.as_ref())?;
-        }
-        Ok(())
-    }
-
-    /// Evaluates a changed id, or adds it to the backlog. The row of an ended one goes at once.
-    fn follow(&mut self, id: IdentifierId, customer: Option<&Customer>) -> Result<(), Error> {
-        // An account must not lose the statements of a merged member in the meantime.
-        let is_heir =
-            self.progress.accounts.customers > 0 && self.lineage.origins.contains_key(&id);
-        if customer.is_none() || is_heir || !self.is_late() {
-            return self.evaluate(id, customer);
-        }
-        if self.evaluated.insert(id) {
-            let known = self.waiting(id)?;
-            let since = known.as_ref().map_or(self.at, |known| known.since);
-            let waiting = Waiting { since, ancestry: self.ancestry(id, known)? };
-            self.writes.extend(waiting.put(&self.rows, id)?);
-            self.progress.backlog = self.progress.backlog.into_iter().chain([since]).min();
-        }
-        Ok(())
-    }
-
-    fn waiting(&self, id: IdentifierId) -> Result<Option<Waiting>, Error> {
-        if self.has_backlog { self.rows.waiting(id) } else { Ok(None) }
-    }
-
-    /// The merges and splits of this step, and those for which their customers still wait.
-    fn ancestry(&self, id: IdentifierId, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
-        let mut ancestry = waiting.map(|waiting| waiting.ancestry).unwrap_or_default();
-        let Some(origin) = self.lineage.origins.get(&id) else { return Ok(ancestry) };
-        let mut others = BTreeMap::new();
-        for other in origin.ids.iter().copied().filter(|other| *other != id) {
-            others.extend(self.rows.customer(other)?.map(|row| (other, row)));
-            if let Some(waiting) = self.waiting(other)? {
-                ancestry.add(id, waiting.ancestry);
-            }
-        }
-        ancestry.add(id, Ancestry::new(origin.clone(), others));
-        Ok(ancestry)
-    }
-
-    fn scan_profiles(&mut self) -> Result<(), Error> {
-        let Some(Scan::Profiles(after)) = self.progress.scan else { return Ok(()) };
-        let page = self.context.resolve(|resolver| resolver.profiles(after, CUSTOMERS_MAX))?;
-        self.progress.scan = Some(Scan::Rows(None));
-        for view in page {
-            self.progress.scan = Some(Scan::Profiles(Some(view.root)));
-            if self.context.is_customer(&view)? {
-                let old = self.rows.customer(view.canonical)?;
-                // The feed keeps a row current that was written since the scan began.
-                if old.as_ref().is_none_or(|row| row.edition != self.progress.edition) {
-                    self.replace(view.canonical, old, Some(&Customer::new(view)))?;
+        if let Some(first) = self.progress.backlog.take() {
+            self.rows.timed(Timeline::Backlog, first, |time, id| {
+                if waiting.len() < ROWS_MAX {
+                    waiting.push((time, id));
+                } else {
+                    self.progress.backlog = Some(time);
                 }
-            }
-            if self.is_late() {
-                break;
-            }
+                self.progress.backlog.is_none()
+            })?;
         }
+        Ok(waiting)
+    }
+
+    fn scan_profiles(&mut self, workers: &mut Workers<'_>, turn: &Turn) -> Result<(), Error> {
+        let Some(Scan::Profiles(after)) = self.progress.scan else { return Ok(()) };
+        let page = workers.context().resolve(|resolver| resolver.profiles(after, CUSTOMERS_MAX))?;
+        let evaluate = |evaluator: &Evaluator<'_>,
+                        context: &ReadContext<'_>,
+                        view: &ProfileView| {
+            let id = view.canonical;
+            // The feed keeps a row current that was written since the scan began.
+            let is_current = |row: CustomerRow| row.edition == evaluator.progress.edition;
+            if !context.is_customer(view)? || evaluator.rows.customer(id)?.is_some_and(is_current) {
+                return Ok(None);
+            }
+            evaluator
+                .evaluate(context, id, Some(&Customer::new(view.clone())), None, false)
+                .map(Some)
+        };
+        let done = self.scan(workers, turn, &page, |view| view.canonical, evaluate)?;
+        let last = page[..done].last().map(|view| view.root);
+        self.progress.scan = Some(last.map_or(Scan::Rows(None), |root| Scan::Profiles(Some(root))));
         Ok(())
     }
 
-    fn scan_rows(&mut self) -> Result<(), Error> {
+    fn scan_rows(&mut self, workers: &mut Workers<'_>, turn: &Turn) -> Result<(), Error> {
         let Some(Scan::Rows(after)) = self.progress.scan else { return Ok(()) };
         // The first members of an account were evaluated without the statements of later ones.
         let since = self.accounts.progress.updating_since.filter(|_| self.progress.is_stale);
@@ -331,54 +322,67 @@ impl Evaluation<'_> {
         {
             return Ok(());
         }
-        let (mut missed, mut read, mut next) = (BTreeSet::new(), 0, None);
+        let (mut missed, mut read, mut next) = (Vec::new(), 0, None);
         self.rows.customers(after, |id, encoded| {
             missed.extend((encoded.row()?.edition != self.progress.edition).then_some(id));
             read += 1;
-            next =
-                (read == ROWS_MAX || missed.len() == CUSTOMERS_MAX).then_some(Scan::Rows(Some(id)));
+            next = (read == ROWS_MAX || missed.len() == CUSTOMERS_MAX).then_some(id);
             Ok(next.is_none())
         })?;
-        for id in missed {
-            self.evaluate(id, self.customer(id)?.as_ref())?;
-            if self.is_late() {
-                next = Some(Scan::Rows(Some(id)));
-                break;
-            }
+        let evaluate = |evaluator: &Evaluator<'_>, context: &ReadContext<'_>, id: &IdentifierId| {
+            let customer = context.customer(*id)?.map(Customer::new);
+            evaluator.evaluate(context, *id, customer.as_ref(), None, false).map(Some)
+        };
+        let done = self.scan(workers, turn, &missed, |id| *id, evaluate)?;
+        if done < missed.len() {
+            next = Some(missed[done - 1]);
         }
-        self.progress.scan = next;
+        self.progress.scan = next.map(|id| Scan::Rows(Some(id)));
         if next.is_none() {
             (self.progress.built, self.progress.is_stale) = (Some(self.progress.revision), false);
         }
         Ok(())
     }
 
-    fn evaluate(&mut self, id: IdentifierId, customer: Option<&Customer>) -> Result<(), Error> {
-        if self.evaluated.contains(&id) {
-            return Ok(());
+    /// Evaluates the customers of a page until the turn ends. Returns the length of the start of
+    /// the page that is done, which has at least its first customer.
+    fn scan<T: Sync>(
+        &mut self,
+        workers: &mut Workers<'_>,
+        turn: &Turn,
+        page: &[T],
+        id_of: fn(&T) -> IdentifierId,
+        evaluate: impl Fn(&Evaluator<'_>, &ReadContext<'_>, &T) -> Result<Option<Evaluated>, Error>
+        + Sync,
+    ) -> Result<usize, Error> {
+        let (evaluator, ids) = (self.evaluator(), &self.ids);
+        let results =
+            workers.map(&Vec::from_iter(page.iter().enumerate()), |context, (place, one)| {
+                if *place > 0 && turn.is_over() {
+                    return Ok(None);
+                }
+                // The rows of this view lack what the step has done, so each id has one evaluation.
+                match ids.contains(&id_of(one)) {
+                    true => Ok(Some(None)),
+                    false => turn.spend(|| evaluate(&evaluator, context, one)).map(Some),
+                }
+            })?;
+        let done = results.iter().take_while(|result| result.is_some()).count();
+        for (one, evaluated) in page.iter().zip(results) {
+            evaluated.flatten().map_or(Ok(()), |evaluated| self.add(id_of(one), evaluated))?;
         }
-        self.replace(id, self.rows.customer(id)?, customer)
+        Ok(done)
     }
 
-    /// Replaces the row of a profile id, once in a step.
-    fn replace(
-        &mut self,
-        id: IdentifierId,
-        old: Option<CustomerRow>,
-        customer: Option<&Customer>,
-    ) -> Result<(), Error> {
-        if self.segments.local.background().is_closed() {
-            return Err(Error::Unavailable { message: STOPPING.to_owned() });
+    /// Adds the results of a profile id to the sums and the indexes.
+    fn add(&mut self, id: IdentifierId, evaluated: Evaluated) -> Result<(), Error> {
+        let Evaluated { old, new, affiliation, writes } = evaluated;
+        let is_first = self.ids.insert(id);
+        debug_assert!(is_first, "a second result would be counted against the same old row");
+        self.writes.extend(writes);
+        if let Some(affiliation) = affiliation {
+            self.accounts.replace(id, affiliation)?;
         }
-        if !self.evaluated.insert(id) {
-            return Ok(());
-        }
-        let waiting = self.waiting(id)?;
-        self.writes.extend(waiting.iter().flat_map(|waiting| waiting.delete(&self.rows, id)));
-        let new = customer.map(|one| self.row_of(one, old.as_ref(), &self.ancestry(id, waiting)?));
-        let mut new = new.transpose()?;
-        self.accounts.replace(id, new.as_mut().and_then(|new| new.affiliation.take()))?;
-        let (new, bytes) = new.map(|new| (new.row, new.bytes)).unzip();
         self.writes.extend(self.rows.requeue(id, old.as_ref(), new.as_ref()));
         let timer = |row: &Option<CustomerRow>| row.as_ref().and_then(|row| row.timer);
         for (row, sign, value) in [(&old, -1, None), (&new, 1, Some(Vec::new()))] {
@@ -389,92 +393,37 @@ impl Evaluation<'_> {
             }
         }
         self.progress.timer = self.progress.timer.into_iter().chain(timer(&new)).min();
-        if old.is_some() || bytes.is_some() {
-            self.writes.push((self.rows.customer_key(id), bytes));
-        }
         Ok(())
     }
+}
 
-    fn row_of(
-        &self,
-        changed: &Customer,
-        own: Option<&CustomerRow>,
-        ancestry: &Ancestry,
-    ) -> Result<NewRow, Error> {
-        self.segments.gauges.evaluations.inc();
-        let (view, folded) = (&changed.view, changed.folded(self.context)?);
-        let experience = &self.context.workspace.experience;
-        let (mut live, mut received_ms) = ((0, 0), 0);
-        // A live annotation is news like a message. One of history is in no count, so it is none.
-        let mut annotations = 0;
-        let note = |one: &Interaction| {
-            received_ms = one.received.0.max(received_ms);
-            if one.received.0 - one.time.0 <= self.history_ms && !one.message_id.is(MessageId::LINE)
-            {
-                live = (live.0 + 1, one.received.0.max(live.1));
-                if let Some(annotation) = one.stored_annotation()
-                    && !annotation.is_history
-                    && annotation.received.0 - one.time.0 <= self.history_ms
-                {
-                    annotations += 1;
-                    live = (live.0 + 1, annotation.received.0.max(live.1));
-                }
-            }
-        };
-        let past =
-            self.context.past(view, folded, &experience.definitions, Depth::Notable, note)?;
-        let customer = past.customer();
-        let moment = customer.at(self.at);
-        let granted = folded.profile.consents().filter(|held| {
-            is_complete(view, folded) && folded.profile.has_granted(held.subject, self.at)
-        });
-        let previous = ancestry.previous(view.canonical);
-        let mut row = CustomerRow {
-            revision: self.progress.revision,
-            edition: self.progress.edition,
-            is_truncated: customer.is_truncated(),
-            previous: previous.or_else(|| Some(own?.previous.clone())).unwrap_or_default(),
-            consents: granted
-                .map(|held| (held.subject.clone(), held.entry.value.expires()))
-                .collect(),
-            interactions: folded.profile.rollup.seen.count + annotations,
-            live,
-            known_ms: self.known_ms(view.canonical, received_ms),
-            queued: Queued::of(&moment),
-            ..CustomerRow::default()
-        };
-        for (name, segment) in experience.enabled() {
-            let membership = moment.membership(name);
-            row.segments.extend((membership == Some(true)).then_some(segment.id));
-            row.undecided.extend(membership.is_none().then_some(segment.id));
-        }
-        let contribution = moment.contribution();
-        // The end of a consent is an exit from an audience.
-        let ends = row.consents.iter().filter_map(|(_, end)| *end);
-        row.timer = ends.chain(moment.next_change()).min();
-        let before = Before { own, ancestry, progress: &self.progress, news: self.news };
-        let cause = before.cause(&row, received_ms, self.at, self.history_ms);
-        let ties = self.context.ties(view, folded)?;
-        let cause = match cause {
-            MembershipCause::Rebuild => self.accounts.news_of(&ties.all)?.unwrap_or(cause),
-            own => own,
-        };
-        before.explain(&mut row, &experience.row, cause);
-        let bytes = Encoded::write(&row, &contribution)?;
-        let shares = customer.shares(&ties.all, self.context.workspace.order_rules());
-        let affiliation = (folded.has_groups() || !shares.is_empty()).then(|| {
-            let consents = row.consents.iter().map(|(purpose, _)| purpose.clone()).collect();
-            Affiliation { ties: ties.clone(), shares, consents }
-        });
-        Ok(NewRow { row, bytes, affiliation })
+/// Gives a profile id to the index, and evaluates it or lets it wait.
+fn run(
+    evaluator: &Evaluator<'_>,
+    context: &ReadContext<'_>,
+    id: IdentifierId,
+    task: &Task,
+    turn: &Turn,
+    index: Option<&dyn IndexPart>,
+) -> Result<Outcome, Error> {
+    // An account must not lose the statements of a merged member in the meantime.
+    let is_successor =
+        evaluator.progress.accounts.customers > 0 && evaluator.lineage.origins.contains_key(&id);
+    let may_wait = !(task.is_first || task.is_member || is_successor) && turn.is_over();
+    if let Some(since) = task.waiting.filter(|_| may_wait && task.change.is_none() && !task.is_due)
+    {
+        return Ok(Outcome::Waits(Vec::new(), since));
     }
-
-    /// The time of the last erasure that a new row is free of, or a later one.
-    fn known_ms(&self, id: IdentifierId, received_ms: i64) -> i64 {
-        match self.segments.erased(self.rows.workspace, id) {
-            // Only a message after the request shows that the person has returned.
-            Some(erased) if erased.is_pending || erased.time > self.began => received_ms.max(1),
-            _ => self.began.0,
-        }
+    let customer = context.customer(id)?.map(Customer::new);
+    if let Some((index, change)) = index.zip(task.change) {
+        index.add(context, id, customer.as_ref(), change)?;
     }
+    // The rows of an ended id go at once.
+    if may_wait && customer.is_some() {
+        let (writes, since) = evaluator.defer(id, task.change)?;
+        return Ok(Outcome::Waits(writes, since));
+    }
+    let evaluate =
+        || evaluator.evaluate(context, id, customer.as_ref(), task.change, task.is_member);
+    Ok(Outcome::Evaluated(Box::new(turn.spend(evaluate)?)))
 }

@@ -1,59 +1,63 @@
-//! The worker that keeps the local results up to date, and records their transitions.
+//! The worker that runs the reader of the feed, keeps the local results up to date, and records
+//! their transitions.
 
 mod backlog;
 mod cause;
+mod customer;
 mod differences;
 mod evaluation;
 mod maintenance;
 mod recorder;
 mod standing;
+mod turn;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use acquaint_access::Workspace;
 use acquaint_cx::Measure;
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{ChangedProfile, Companion, Followed, Follower, with_niceness};
-use acquaint_profile::WorkspaceId;
-use acquaint_query::ReadContext;
+use acquaint_follower::{Index, NICENESS, Part, Reader, with_niceness};
+use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_replica::{Progress, Worker};
 use acquaint_storage::{DerivedStore, Error as StorageError};
 
 use crate::Segments;
+use crate::evaluator::evaluation::Stepped;
 use crate::evaluator::maintenance::Maintenance;
 use crate::evaluator::recorder::Recorder;
 use crate::rows::{FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode};
 
-/// The name of this reader of the feed.
+/// The name under which the rows hold the feed.
 const READER: &str = "experience";
 /// The pause in which changes gather, so that several messages of a customer cost one evaluation.
 const GATHER_TIME: Duration = Duration::from_millis(100);
 /// The time between the starts of two steps with changes while no workspace has a segment: with a
-/// companion or an account, and without.
+/// search index or an account, and without.
 const INTERVAL_SHARED: Duration = Duration::from_millis(500);
 const INTERVAL_UNWATCHED: Duration = Duration::from_secs(2);
 /// The time after which a pause ends if a request waits.
 const GATHER_SLICE: Duration = Duration::from_millis(20);
 /// The longest wait for news while there is a segment. Timers and leaderships send none.
 const IDLE_TIME: Duration = Duration::from_millis(250);
-/// The increment of the `nice` value, as for the search index.
-pub(crate) const NICENESS: i32 = 10;
+/// The wait for the registry after which the search index gets a step of its own.
+const RECORDING_WAIT_MAX: Duration = Duration::from_millis(500);
 
 /// The worker that evaluates customers.
 pub struct SegmentEvaluator {
     segments: Weak<Segments>,
+    index: Option<Weak<dyn Index>>,
+    /// None before the first step, and after a panic.
+    reader: Option<Reader>,
     /// None before the first step, and after a failure of the store.
     state: Option<State>,
-    /// The reader that gets the changed customers too.
-    companion: Option<Weak<dyn Companion>>,
 }
 
 struct State {
     store: Arc<DerivedStore>,
-    follower: Follower,
     /// The start of the last step with changes.
     changed: Option<Instant>,
     /// The end of the evaluated changes.
@@ -64,17 +68,22 @@ struct State {
     recorders: BTreeMap<WorkspaceId, Recorder>,
 }
 
-impl SegmentEvaluator {
-    /// Registers the worker as a reader of the feed.
-    pub fn new(segments: &Arc<Segments>, companion: Option<Arc<dyn Companion>>) -> Self {
-        segments.local.replica().feed_holds.hold(READER, FeedCursor::default());
-        segments.results.evaluated.send_modify(|done| done.caught_up = Some(Instant::now()));
-        let companion = companion.as_ref().map(Arc::downgrade);
-        Self { segments: Arc::downgrade(segments), state: None, companion }
-    }
+/// What a step has left.
+#[derive(Clone, Copy)]
+struct Left {
+    /// Whether changes or timers wait for the evaluator.
+    is_behind: bool,
+    /// Whether the feed has more for it or for the index.
+    more: bool,
+}
 
-    fn companion(&self) -> Option<Arc<dyn Companion>> {
-        self.companion.as_ref()?.upgrade()
+impl SegmentEvaluator {
+    /// Holds the feed for the rows. The index, if there is one, gets the changed customers too.
+    pub fn new(segments: &Arc<Segments>, index: Option<&Arc<dyn Index>>) -> Self {
+        hold(segments, FeedCursor::default());
+        segments.results.evaluated.send_modify(|done| done.caught_up = Some(Instant::now()));
+        let index = index.map(Arc::downgrade);
+        Self { segments: Arc::downgrade(segments), index, reader: None, state: None }
     }
 
     /// Whether a request waits for the next step.
@@ -95,9 +104,9 @@ impl SegmentEvaluator {
 
     /// Whether the changes since a time have gathered for long enough.
     fn has_gathered(&self, since: Instant) -> bool {
-        let interval = match self.companion() {
+        let interval = match self.index.as_ref().and_then(Weak::upgrade) {
             _ if self.has_segments() => Duration::ZERO,
-            Some(companion) if companion.is_awaited() => Duration::ZERO,
+            Some(index) if index.is_awaited() => Duration::ZERO,
             Some(_) => INTERVAL_SHARED,
             None if self.has_accounts() => INTERVAL_SHARED,
             None => INTERVAL_UNWATCHED,
@@ -118,15 +127,17 @@ impl Worker for SegmentEvaluator {
             return Ok(Progress::Finished);
         };
         let (began, mut state) = (Instant::now(), self.state.take());
-        let companion = self.companion();
+        let new = || Reader::new(&segments.local, self.index.clone());
+        let mut reader = self.reader.take().unwrap_or_else(new);
         let step = segments.local.run_blocking(&segments, move |segments| {
-            let more = step(segments, companion.as_deref(), &mut state);
-            (state, more)
+            (step(segments, &mut reader, &mut state), reader, state)
         });
-        let more;
-        (self.state, more) = step.await?;
-        let (is_behind, Some(state)) = (more?, &mut self.state) else { return Ok(Progress::More) };
-        let recorded = state.record(&segments).await;
+        let (left, reader, state) = step.await?;
+        (self.reader, self.state) = (Some(reader), state);
+        let (Left { is_behind, more }, Some(state)) = (left?, &mut self.state) else {
+            return Ok(Progress::More);
+        };
+        let recorded = record_beside_index(&segments, state, &mut self.reader).await;
         segments.results.evaluated.send_modify(|done| {
             done.cursor = state.cursor.clone().unwrap_or_default();
             done.workspaces.clone_from(&state.workspaces);
@@ -135,15 +146,19 @@ impl Worker for SegmentEvaluator {
             done.caught_up = if is_behind { done.caught_up } else { Some(began) };
         });
         let is_scanning = state.workspaces.values().any(|progress| progress.scan.is_some());
-        Ok(if recorded? || is_behind || is_scanning { Progress::More } else { Progress::Idle })
+        Ok(if recorded? || is_behind || more || is_scanning {
+            Progress::More
+        } else {
+            Progress::Idle
+        })
     }
 
     async fn wait(&mut self) {
         let began = Instant::now();
         let is_watched = self.has_segments() || self.is_awaited();
         let idle_time = if is_watched { IDLE_TIME } else { INTERVAL_UNWATCHED };
-        if let Some(state) = &mut self.state {
-            let _ = tokio::time::timeout(idle_time, state.follower.wait()).await;
+        if let Some(reader) = &mut self.reader {
+            let _ = tokio::time::timeout(idle_time, reader.wait()).await;
         }
         // Only a segment needs a message before its evidence has arrived too.
         let since = if is_watched { began } else { Instant::now() };
@@ -153,28 +168,55 @@ impl Worker for SegmentEvaluator {
     }
 }
 
-/// Does a step, and opens the store if it must. Returns whether changes or timers are left.
-fn step(
-    segments: &Segments,
-    companion: Option<&dyn Companion>,
-    slot: &mut Option<State>,
-) -> Result<bool, Error> {
+/// Does a step, and opens the store if it must.
+fn step(segments: &Segments, reader: &mut Reader, slot: &mut Option<State>) -> Result<Left, Error> {
     let is_damaged = &segments.local.derived().is_damaged;
     let known = slot.take().filter(|_| !is_damaged.load(Ordering::Relaxed));
-    let more = known.map_or_else(|| State::open(segments), Ok).and_then(|state| {
+    let state = known.map_or_else(|| State::open(segments), Ok);
+    let left = state.and_then(|state| {
         let state = slot.insert(state);
-        let more = with_niceness(NICENESS, || state.step(segments, companion));
-        if more.is_err() {
-            state.follower = Follower::new(&segments.local, READER, state.cursor.clone());
-        }
-        more
+        with_niceness(NICENESS, || state.step(segments, reader))
     });
-    if let Err(error @ Error::Storage(StorageError::Derived { .. })) = &more {
+    let Err(error) = &left else { return left };
+    reader.forget();
+    if matches!(error, Error::Storage(StorageError::Derived { .. })) {
         // After a failed write, RocksDB accepts no other until it is opened again.
         *slot = None;
         segments.local.derived().note(error);
     }
-    more
+    if slot.is_none() {
+        // The search does not depend on these rows. The first error is the one to report.
+        let _ = with_niceness(NICENESS, || reader.feed_index(&segments.local));
+    }
+    left
+}
+
+/// Records transitions. A registry without a leader can take seconds, in which the index goes on.
+async fn record_beside_index(
+    segments: &Arc<Segments>,
+    state: &mut State,
+    slot: &mut Option<Reader>,
+) -> Result<bool, Error> {
+    let mut recording = std::pin::pin!(state.record(segments));
+    loop {
+        if let Ok(recorded) = tokio::time::timeout(RECORDING_WAIT_MAX, &mut recording).await {
+            return recorded;
+        }
+        let Some(mut reader) = slot.take_if(|reader| reader.index().is_some()) else { continue };
+        let step = segments.local.run_blocking(segments, move |segments| {
+            // The next step meets the same error, and reports it.
+            let _ = with_niceness(NICENESS, || reader.feed_index(&segments.local));
+            reader
+        });
+        *slot = step.await.ok();
+        // That step has taken the news, which the evaluator still needs.
+        segments.local.wake_followers();
+    }
+}
+
+/// Keeps the feed after the cursor of the rows.
+fn hold(segments: &Segments, cursor: FeedCursor) {
+    segments.local.replica().feed_holds.hold(READER, cursor);
 }
 
 fn origin(segments: &Segments) -> String {
@@ -208,10 +250,9 @@ impl State {
         *results.store.lock() = Some(Arc::clone(&store));
         segments.local.derived().set_store(Arc::downgrade(&store));
         let cursor = head.map(|head| head.cursor);
-        let follower = Follower::new(&segments.local, READER, cursor.clone());
+        hold(segments, cursor.clone().unwrap_or_default());
         Ok(Self {
             store,
-            follower,
             changed: None,
             cursor,
             workspaces: BTreeMap::new(),
@@ -220,91 +261,73 @@ impl State {
         })
     }
 
-    fn step(
-        &mut self,
-        segments: &Segments,
-        companion: Option<&dyn Companion>,
-    ) -> Result<bool, Error> {
+    fn step(&mut self, segments: &Segments, reader: &mut Reader) -> Result<Left, Error> {
         let began = segments.local.clock().likely();
-        let mut shared = None;
-        let (mut changed, cursor, more, is_lost) = match self.follower.next(&segments.local)? {
-            Followed::Changes(part) => {
-                shared = companion
-                    .zip(self.cursor.as_ref())
-                    .and_then(|(one, from)| one.join(from, &part));
-                (part.workspaces, part.cursor, part.more, false)
-            }
-            Followed::Lost(cursor) => (BTreeMap::new(), cursor, false, true),
+        let mut part = match &self.cursor {
+            Some(cursor) => reader.next(&segments.local, cursor)?,
+            None => Part::first(&segments.local)?,
         };
-        let (at, has_changes) = (segments.now(), is_lost || !changed.is_empty());
+        let (at, has_changes) = (segments.now(), part.is_lost || !part.workspaces.is_empty());
         if has_changes {
             self.changed = Some(Instant::now());
         }
-        if shared.as_ref().is_some_and(|shared| shared.has_joined()) {
-            self.follower.forget_reported();
-        }
-        let mut pass_on = |context: &ReadContext<'_>, profile: &ChangedProfile| {
-            if let Some(shared) = &mut shared {
-                shared.add(context, profile);
-            }
-        };
         // A workspace that the registry of this node does not have yet begins with a scan.
         for workspace in segments.local.workspaces().all() {
-            let (changes, definitions) = (changed.remove(&workspace.id), &workspace.experience.row);
-            if definitions.evaluated > 0
-                && segments.local.group(workspace.identity_group)?.is_leader()
-            {
-                self.recorders.entry(workspace.id).or_default();
-            } else {
-                self.recorders.remove(&workspace.id);
-            }
-            let is_idle = self.workspaces.get(&workspace.id).is_some_and(|known| {
-                known.scan.is_none()
-                    && known.revision == definitions.evaluated
-                    && !known.is_due(at)
-                    && !known.is_ahead_of(at)
-                    && known.postponed.is_empty()
-            });
-            let maintenance = self.maintenance.entry(workspace.id).or_default();
-            if is_idle && changes.is_none() && !is_lost {
-                maintenance.look(segments, workspace.id)?;
-                if !more {
-                    maintenance.catch_up(began);
-                }
-                continue;
-            }
-            let has_returned =
-                self.workspaces.get(&workspace.id).is_some_and(|known| known.is_ahead_of(at));
-            if let Some(recorder) = self.recorders.get_mut(&workspace.id).filter(|_| has_returned) {
-                // A new one waits for the end of the scan.
-                *recorder = Recorder::default();
-            }
-            let mut changes = changes.unwrap_or_default();
-            changes.all |= is_lost;
-            let (progress, ids) = evaluation::step(
-                segments,
-                &self.store,
-                &workspace,
-                changes,
-                maintenance,
-                !more,
-                &mut pass_on,
-            )?;
-            self.workspaces.insert(workspace.id, Arc::new(progress));
-            if let Some(recorder) = self.recorders.get_mut(&workspace.id) {
-                recorder.add(ids);
-            }
+            self.step_in(segments, &workspace, &mut part, began, at)?;
         }
-        if let Some(shared) = shared.filter(|_| changed.is_empty()) {
-            shared.finish();
-        }
+        part.finish();
         if has_changes {
-            let head = Head { origin: origin(segments), cursor: cursor.clone() };
+            let head = Head { origin: origin(segments), cursor: part.cursor.clone() };
             self.store.write(vec![(HEAD.to_vec(), Some(encode(&head)?))])?;
         }
-        self.follower.stored(&cursor);
-        self.cursor = Some(cursor);
-        Ok(more || self.workspaces.values().any(|progress| progress.is_due(at)))
+        hold(segments, part.cursor.clone());
+        self.cursor = Some(part.cursor);
+        let is_due = self.workspaces.values().any(|progress| progress.is_due(at));
+        Ok(Left { is_behind: !part.is_end || is_due, more: part.more })
+    }
+
+    /// Does the step of one workspace, and takes its changes from the part.
+    fn step_in(
+        &mut self,
+        segments: &Segments,
+        workspace: &Workspace,
+        part: &mut Part,
+        began: Timestamp,
+        at: Timestamp,
+    ) -> Result<(), Error> {
+        let (id, definitions) = (workspace.id, &workspace.experience.row);
+        if definitions.evaluated > 0 && segments.local.group(workspace.identity_group)?.is_leader()
+        {
+            self.recorders.entry(id).or_default();
+        } else {
+            self.recorders.remove(&id);
+        }
+        let (changes, known) = (part.workspaces.remove(&id), self.workspaces.get(&id));
+        let has_returned = known.is_some_and(|known| known.is_ahead_of(at));
+        let is_idle = known.is_some_and(|known| {
+            known.scan.is_none() && known.revision == definitions.evaluated && !known.is_due(at)
+        });
+        let maintenance = self.maintenance.entry(id).or_default();
+        if is_idle && !has_returned && changes.is_none() && !part.is_lost {
+            maintenance.look(segments, id)?;
+            if part.is_end {
+                maintenance.catch_up(began);
+            }
+            return Ok(());
+        }
+        let changes = changes.unwrap_or_default();
+        let Stepped { progress, ids, has_deleted } =
+            evaluation::step(segments, &self.store, workspace, part, changes, maintenance)?;
+        self.workspaces.insert(id, Arc::new(progress));
+        if let Some(recorder) = self.recorders.get_mut(&id) {
+            // A new recorder waits for the end of the scan that a returned clock begins. It also
+            // compares all customers, which ends their standings in a deleted segment.
+            if has_returned || has_deleted {
+                *recorder = Recorder::default();
+            }
+            recorder.add(ids);
+        }
+        Ok(())
     }
 
     /// Records the transitions of the last step. Returns whether there may be more.

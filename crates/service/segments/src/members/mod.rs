@@ -279,7 +279,8 @@ pub(crate) fn evaluated<T>(
 ) -> Result<Option<T>, Error> {
     let folded = context.fold(view)?;
     let disclosed = context.disclosed_of(view, &folded);
-    let past = context.past(view, &folded, definitions, Depth::Notable, |_| *interactions += 1)?;
+    let past = context.recorded_past(view, &folded, definitions, Depth::Notable)?;
+    *interactions += past.interactions;
     Ok(disclosed.has_consent().then(|| read(&past.customer(), &disclosed)))
 }
 

@@ -31,7 +31,7 @@ impl Population<'_> {
         };
         let folded = context.fold(&view)?;
         let definitions = &context.workspace.experience.definitions;
-        let past = context.past(&view, &folded, definitions, Depth::Notable, |_| ())?;
+        let past = context.recorded_past(&view, &folded, definitions, Depth::Notable)?;
         let customer = past.customer();
         let moment = customer.at(self.at);
         let all = tasks(&moment, queue);

@@ -45,7 +45,7 @@ pub(super) struct Place {
 }
 
 /// The tasks of a customer in each queue.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Queued {
     oldest: [Option<Timestamp>; QUEUES],
     tasks: [u64; QUEUES],

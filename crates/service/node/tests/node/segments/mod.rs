@@ -16,6 +16,7 @@ mod opt_outs;
 mod purposes;
 mod queues;
 mod rankings;
+mod records;
 mod triggers;
 
 use std::collections::BTreeSet;

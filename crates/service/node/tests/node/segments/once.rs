@@ -1,10 +1,12 @@
-//! Search and measures share one read of a changed customer, and clicks wait for each other.
+//! Search and measures share one read of a changed customer, and work follows what is read.
 
+use acquaint_api::Service;
 use acquaint_api::search::SearchRequest;
+use acquaint_node::{Node, NodeService};
 use serde_json::json;
 
 use super::{Shop, event, identify, now};
-use crate::support::{caller, counter, counter_with, ingest};
+use crate::support::{caller, config, counter, counter_with, ingest};
 
 impl Shop {
     async fn found(&self, query: &str) -> usize {
@@ -13,7 +15,13 @@ impl Shop {
         self.node.search.search(&caller(&self.node), request).await.unwrap().customers.len()
     }
 
-    /// Sends a click, and waits until the search has it. No reader waits for the measures.
+    /// The numbers of whole evaluations, and of decided segments.
+    fn work(&self) -> [u64; 2] {
+        ["evaluations", "decisions"]
+            .map(|name| counter(&self.node, &format!("acquaint_segments_{name}_total")))
+    }
+
+    /// Sends a click, and waits until the search has it.
     async fn click(&self, user: &str) {
         ingest(&self.node, &[event(user, "Product Viewed", now() - 1_000, json!({}))]).await;
         self.node.search.wait_indexed().await.unwrap();
@@ -43,29 +51,77 @@ async fn the_index_gets_the_customers_that_the_evaluator_has_read() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_series_of_clicks_is_evaluated_when_somebody_asks_also_after_a_restart() {
-    for restarts in [false, true] {
-        let mut shop = Shop::new().await;
-        for _ in 0..20 {
+async fn a_message_decides_segments_only_if_one_reads_it() {
+    let shop = Shop::new().await;
+    shop.put("gold", json!({"when": {"trait": "tier", "is": "gold"}})).await.unwrap();
+    shop.put("callers", json!({"when": {"did": "Called"}})).await.unwrap();
+    shop.send(&[identify("ada", json!({}))]).await;
+    for (message, decisions) in [
+        (event("ada", "Product Viewed", now(), json!({})), 0),
+        (identify("ada", json!({"city": "Bern"})), 0),
+        (event("ada", "Called", now(), json!({})), 2),
+        (identify("ada", json!({"tier": "gold"})), 2),
+    ] {
+        let before = shop.work();
+        shop.send(std::slice::from_ref(&message)).await;
+        assert_eq!(shop.work()[1] - before[1], decisions, "{message}");
+    }
+    assert_eq!([shop.members("gold").await.len(), shop.members("callers").await.len()], [1, 1]);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_segment_computes_only_itself_and_a_deleted_one_nothing() {
+    const CUSTOMERS: u64 = 40;
+    let mut shop = Shop::new().await;
+    let view = |number: u64| {
+        event(&format!("u-{number}"), "Viewed", now() - 1_000, json!({"size": number % 4}))
+    };
+    shop.send(&Vec::from_iter((0..CUSTOMERS).map(view))).await;
+    for (name, when, members, work) in [
+        ("plain", json!({"trait": "tier", "exists": false}), 40, [0, CUSTOMERS]),
+        ("viewers", json!({"did": "Viewed"}), 40, [0, CUSTOMERS]),
+        // The records lack this property.
+        ("large", json!({"did": "Viewed", "where": {"size": 3}}), 10, [CUSTOMERS, 3 * CUSTOMERS]),
+        ("small", json!({"did": "Viewed", "where": {"size": 0}}), 10, [0, CUSTOMERS]),
+    ] {
+        let before = shop.work();
+        shop.put(name, json!({"when": when})).await.unwrap();
+        assert_eq!(shop.members(name).await.len(), members, "{name}");
+        assert_eq!([0, 1].map(|kind| shop.work()[kind] - before[kind]), work, "{name}");
+    }
+    shop.transitions().await;
+    let before = shop.work();
+    shop.service.delete_segment("large").await.unwrap();
+    assert_eq!(shop.members("small").await.len(), 10);
+    assert_eq!(shop.work(), before);
+    // A segment of the same name inherits no member.
+    shop.put("large", json!({"when": {"did": "Called"}})).await.unwrap();
+    assert_eq!(shop.members("large").await.len(), 0);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_click_builds_no_document_also_without_an_evaluator() {
+    for has_evaluator in [true, false] {
+        let directory = tempfile::tempdir().unwrap();
+        let mut config = config(directory.path(), 2);
+        config.experience.enabled = has_evaluator;
+        let node = Node::open(config).await.unwrap();
+        let service = NodeService::new(node.clone(), caller(&node));
+        let shop = Shop { node, service, cursor: String::new(), directory };
+        let ticket = json!({"ticket_id": "T-1", "text": "The lid leaks"});
+        ingest(&shop.node, &[event("ada", "Ticket Opened", now() - 2_000, ticket)]).await;
+        shop.click("ada").await;
+        let documents = || counter(&shop.node, "acquaint_search_documents_total");
+        let before = documents();
+        for _ in 0..3 {
             shop.click("ada").await;
         }
-        let evaluations = counter(&shop.node, "acquaint_segments_evaluations_total");
-        assert!(evaluations <= 8, "{evaluations}");
-        let answer =
-            event("ada", "Survey Answered", now() - 1_000, json!({"survey": "nps", "score": 10}));
-        ingest(&shop.node, &[answer]).await;
-        assert_eq!(shop.found("interactions:21").await, 1);
-        if restarts {
-            shop = shop.restart(|_| ()).await;
-        }
-        let figures = async |shop: &Shop| {
-            let measures = shop.measures().await.into_iter().map(|one| json!(one));
-            Vec::from_iter(measures.map(|one| (one["value"].clone(), one["n"].clone())))
-        };
-        let followed = figures(&shop).await;
-        assert!(followed.contains(&(json!(100), json!(1))), "{followed:?}");
-        let shop = shop.restart(|folder| std::fs::remove_dir_all(folder).unwrap()).await;
-        assert_eq!(followed, figures(&shop).await);
+        assert_eq!((shop.found("lid interactions:5").await, documents()), (1, before));
+        // The name of an event is searchable.
+        ingest(&shop.node, &[event("ada", "Compared", now() - 1_000, json!({}))]).await;
+        assert_eq!((shop.found("lid compared").await, documents()), (1, before + 1));
         shop.node.shutdown().await;
     }
 }

@@ -27,6 +27,7 @@ const TASKS: &[(&str, &str)] = &[
     ("refolder", "Recalculate profiles"),
     ("retention", "Delete expired data"),
     ("scrub", "Clear deleted data from the files"),
+    ("search-feeder", "Find the changes for the search"),
     ("search-indexer", "Keep the search up to date"),
     ("segment-evaluator", "Keep segments up to date"),
     ("source-counts", "Count the messages of sources"),
