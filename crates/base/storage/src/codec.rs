@@ -51,9 +51,14 @@ pub trait Stored: Serialize + DeserializeOwned {
 
 /// Encodes a value.
 pub fn encode<T: Stored>(value: &T) -> Vec<u8> {
+    encode_as(value.version(), value)
+}
+
+/// Encodes the body of a value of this version.
+pub(crate) fn encode_as(version: u8, body: &impl Serialize) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
-    bytes.extend([value.version(), PLAIN]);
-    bincode::serde::encode_into_std_write(value, &mut bytes, bincode::config::standard())
+    bytes.extend([version, PLAIN]);
+    bincode::serde::encode_into_std_write(body, &mut bytes, bincode::config::standard())
         .expect("a stored type has only sequences of known length, and memory takes every write");
     bytes
 }

@@ -9,7 +9,7 @@ use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
 use crate::command::{
-    AnchorsCommand, AnchorsOutcome, IdentityCommand, IdentityOutcome, RegistryCommand,
+    AnchorsOutcome, Caused, IdentityOutcome, RegistryCommand,
     RegistryOutcome,
 };
 use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
@@ -43,6 +43,9 @@ macro_rules! types {
         &[$(($name::NAME, is_value::<$name>)),+]
     };
 }
+
+type AnchorsCommand = Caused<crate::command::AnchorsCommand>;
+type IdentityCommand = Caused<crate::command::IdentityCommand>;
 
 /// A type by name, and whether bytes are one of its values.
 type NamedType = (&'static str, fn(&[u8]) -> bool);

@@ -12,7 +12,7 @@ use rocksdb::ReadOptions;
 use crate::{
     Error, GroupId, Key, KeyRange, Order, SlotMap, Store,
     codec::{self, Stored},
-    command::{AnchorsCommand, IdentityCommand, RegistryCommand},
+    command::{AnchorsCommand, Caused, IdentityCommand, RegistryCommand},
     keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, hex, parse_log_key},
     row::{
         AccessKeyRow, AttemptsRow, AuditExtentRow, AuditRow, AuditedCustomerRow, ChangeRow,
@@ -137,8 +137,8 @@ fn describe_entry(group: GroupId, value: &[u8]) -> String {
         Ok(EntryRow { position, payload: PayloadRow::Command(command) }) => {
             let command = match group {
                 GroupId::Registry => show::<RegistryCommand>(&command),
-                GroupId::Identity(_) => show::<IdentityCommand>(&command),
-                GroupId::Anchors(_) => show::<AnchorsCommand>(&command),
+                GroupId::Identity(_) => show::<Caused<IdentityCommand>>(&command),
+                GroupId::Anchors(_) => show::<Caused<AnchorsCommand>>(&command),
             };
             format!("{position:?} {command}")
         }

@@ -8,6 +8,7 @@ mod failures;
 mod frozen;
 mod frozen_annotations;
 mod frozen_annotator;
+mod frozen_causes;
 mod frozen_editions;
 mod frozen_layout;
 mod frozen_lifecycle;

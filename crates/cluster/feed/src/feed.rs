@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 use std::ops::ControlFlow;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::row::{FeedChange, FeedChangeRow, FeedCursor, FeedEntryRow};
+use acquaint_storage::row::{CauseList, FeedChange, FeedChangeRow, FeedCursor, FeedEntryRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, View, codec};
 
 use crate::Error;
@@ -140,7 +140,7 @@ impl Feed {
             rows: VecDeque::new(),
             is_read: false,
         });
-        Ok(Some(WorkspaceFeed { workspace, view, groups: groups.collect() }))
+        Ok(Some(WorkspaceFeed { workspace, view, groups: groups.collect(), causes: CauseList::default() }))
     }
 
     /// The last change of a workspace in a group before a log index, with its own index.
@@ -179,6 +179,7 @@ pub struct WorkspaceFeed<'v> {
     view: &'v View<'v>,
     /// The groups in turn.
     groups: VecDeque<GroupFeed>,
+    causes: CauseList,
 }
 
 /// The changes of a workspace in the feed of one group.
@@ -216,11 +217,19 @@ impl WorkspaceFeed<'_> {
             self.groups.push_back(feed);
             match next {
                 Some((_, row)) if row.previous > last => return Ok(NextChange::Lost),
-                Some((_, row)) => return Ok(NextChange::Change(row.change)),
+                Some((_, row)) => {
+                    self.causes = row.causes;
+                    return Ok(NextChange::Change(row.change));
+                }
                 None => {}
             }
         }
         Ok(NextChange::End)
+    }
+
+    /// The causes of the last returned change.
+    pub fn causes(&self) -> &CauseList {
+        &self.causes
     }
 
     /// The position after the returned changes, and whether there may be more.

@@ -147,7 +147,7 @@ mod tests {
         let (strand, anchor) = (StrandId([1; 16]), IdentifierId([2; 16]));
         let mut evidence = Evidence::new(strand, Source("web".to_owned()), anchor, Vec::new());
         evidence.days = (0..days).map(Day).collect();
-        OutboxRow { workspace: WorkspaceId(1), evidence }
+        OutboxRow { workspace: WorkspaceId(1), evidence, causes: Default::default() }
     }
 
     fn rows(positions: &[FeedPosition]) -> Vec<(FeedPosition, OutboxRow)> {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::row::{FeedChange, FeedChangeRow, FeedEntryRow};
+use acquaint_storage::row::{CauseList, FeedChange, FeedChangeRow, FeedEntryRow};
 use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read};
 use parking_lot::Mutex;
 
@@ -49,16 +49,27 @@ impl FeedWriter {
         changes: impl IntoIterator<Item = (WorkspaceId, FeedChange)>,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
+        let unnamed = |(workspace, change)| (workspace, change, CauseList::default());
+        self.put_caused(index, changes.into_iter().map(unnamed), batch)
+    }
+
+    /// The same for changes with their causes.
+    pub fn put_caused(
+        &self,
+        index: u64,
+        changes: impl IntoIterator<Item = (WorkspaceId, FeedChange, CauseList)>,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
         let group = self.group;
         let mut state = self.state.lock();
         let mut workspaces = Vec::new();
-        for (workspace, change) in changes {
+        for (workspace, change, causes) in changes {
             let last = match state.last_of.get(&workspace) {
                 Some(last) => *last,
                 None => last_change(workspace, group, index, batch)?,
             };
             let number = last.number + 1;
-            let row = FeedChangeRow { number, previous: last.index, change };
+            let row = FeedChangeRow { number, previous: last.index, change, causes };
             batch.put(&Key::FeedChange { workspace, group, index }, &row);
             state.last_of.insert(workspace, LastChange { number, index });
             state.changed.insert(workspace);

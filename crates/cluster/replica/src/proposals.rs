@@ -11,7 +11,7 @@
 use acquaint_consensus::Group;
 use acquaint_consensus::runtime::Runtime;
 use acquaint_error::Error;
-use acquaint_storage::command::{Command, RegistryOutcome};
+use acquaint_storage::command::{CAUSE_COMMANDS, Caused, Command, RegistryOutcome};
 use acquaint_storage::{Store, codec};
 use bytes::Bytes;
 
@@ -80,8 +80,11 @@ pub fn waiting_upgrade(store: &Store) -> Result<Option<String>, Error> {
     }
 }
 
-/// The bytes of a command, if every node can apply it.
+/// The bytes of a command, if every node can apply it. They have its causes if all can read these.
 fn admitted<C: Command>(store: &Store, command: &C) -> Result<Bytes, Error> {
+    if allowed(store)? >= CAUSE_COMMANDS.max(command.since()) {
+        return Ok(Caused::encode(command).into());
+    }
     check_allowed(store, command.since())?;
     Ok(codec::encode(command).into())
 }

@@ -19,7 +19,7 @@ use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IngestBatch, IngestMessage, RegistryCommand,
 };
 use acquaint_storage::row::{
-    FeedChange, FeedChangeRow, InteractionRow, OrderSources, StrandRow, WatermarkRow, WorkspaceRow,
+    Causes, FeedChange, FeedChangeRow, InteractionRow, OrderSources, StrandRow, WatermarkRow, WorkspaceRow,
 };
 use acquaint_storage::{
     Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, Slot, SlotMap, Store, codec,
@@ -186,6 +186,7 @@ fn ingest_message(
     let evidence = evidence.filter_map(|identifier| evidence_identifier(&namespaces, identifier));
     Some(IngestMessage {
         by_day: false,
+        causes: Causes::LIVE,
         strand: interaction.identifiers.strand(&secret(), interaction.trust),
         anchor: anchor(map, board_key),
         identifiers: evidence.collect(),

@@ -267,11 +267,8 @@ impl WorkspaceChanges {
     }
 
     /// The profile ids that the changes belong to now. Some can have ended. The views must be opened
-    /// after the changes were read. With [`all`](Self::all), there are none.
+    /// after the changes were read.
     pub fn profiles(self, workers: &mut Workers<'_>) -> Result<Profiles, Error> {
-        if self.all {
-            return Ok(Profiles::new());
-        }
         let (mut profiles, anchors) = (self.ids, Vec::from_iter(self.added));
         let owners =
             workers.map(&anchors, |context, (anchor, places)| owners(context, *anchor, places))?;

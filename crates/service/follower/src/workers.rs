@@ -50,6 +50,11 @@ impl<'a> Workers<'a> {
         &self.contexts[0]
     }
 
+    /// The view that was opened last. It has the interactions of all others.
+    pub fn latest(&self) -> &ReadContext<'a> {
+        &self.contexts[self.contexts.len() - 1]
+    }
+
     /// The results of `work` for all tasks, in their order. Threads take the tasks in this order
     /// too, and have the priority of the caller.
     pub fn map<T: Sync, R: Send>(

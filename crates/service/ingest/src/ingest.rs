@@ -175,6 +175,7 @@ impl Ingest {
             received: self.local.clock().of_receipt(),
             delivery: &delivery,
             import_run: options.import_run.filter(|_| self.marks_imports(caller)),
+            history_ms: self.local.config().experience.history_ms(),
             rollup_version: rollups::version_of_new(self.local.store())?,
         };
         let messages =

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use acquaint_access::Workspace;
 use acquaint_api::tracking::Message;
 use acquaint_error::Error;
+use acquaint_storage::row::Causes;
 use acquaint_identity::Trust;
 use acquaint_profile::{Interaction, Timestamp};
 use acquaint_replica::rollups;
@@ -89,6 +90,7 @@ impl Ingest {
             received: Timestamp::MIN,
             delivery: &Delivery::new(None),
             import_run: None,
+            history_ms: local.config().experience.history_ms(),
             rollup_version: rollups::version_of_new(local.store())?,
         };
         let bytes_max = entry_bytes_max(local.workspaces());
@@ -98,7 +100,8 @@ impl Ingest {
             one.flags |= order_sources::flags(&workspace.order_sources, &one);
             let is_server = one.trust == acquaint_profile::Trust::Server;
             let trust = if is_server { Trust::Server } else { Trust::Public };
-            let message = normalizer.command(one, trust).message;
+            let mut message = normalizer.command(one, trust).message;
+            message.causes = Causes::MAINTENANCE;
             if !normalizer.is_erased(local.workspaces().erasures(), &message) {
                 entries.push(index, message);
             }

@@ -61,9 +61,8 @@ pub(crate) struct WorkspaceProgress {
     pub(crate) built: Option<u32>,
     /// Whether rows can miss changes until the scan ends.
     pub(crate) is_stale: bool,
-    /// The start of the last step that has reached the end of the feed, in milliseconds since 1970.
-    /// It rests while rows are stale.
-    pub(crate) current_ms: i64,
+    /// Whether they can also miss maintenance of all customers, such as other identity rules.
+    pub(crate) is_maintained: bool,
     /// No row was evaluated for a later time, except before the present scan.
     pub(crate) latest_ms: i64,
     pub(crate) scan: Option<Scan>,
@@ -121,7 +120,6 @@ impl WorkspaceProgress {
         self.latest_ms = if has_returned { at.0 } else { self.latest_ms.max(at.0) };
         // Only later messages are news, so a start in the future would silence all triggers.
         self.began_ms = if self.began_ms == 0 { began.0 } else { self.began_ms.min(began.0) };
-        self.current_ms = self.current_ms.min(began.0);
         has_returned
     }
 

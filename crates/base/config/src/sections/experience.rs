@@ -19,6 +19,13 @@ pub struct ExperienceConfig {
     pub gauged_segments: Vec<String>,
 }
 
+impl ExperienceConfig {
+    /// [`history_seconds`](Self::history_seconds) in milliseconds.
+    pub fn history_ms(&self) -> i64 {
+        i64::from(self.history_seconds) * 1_000
+    }
+}
+
 impl Default for ExperienceConfig {
     fn default() -> Self {
         Self {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{ANNOTATION_COMMANDS, Annotate, Command};
 use crate::{
     MessageHash, Slot, SlotMap, codec,
-    row::{FeedPosition, FenceRow, stored},
+    row::{CauseList, Causes, FeedPosition, FenceRow, stored},
 };
 
 /// A command of an anchors group.
@@ -118,6 +118,9 @@ pub struct IngestMessage {
     pub identifiers: Vec<EvidenceIdentifier>,
     /// The message's contribution to the identity evidence.
     pub contribution: Contribution,
+    /// The reason for its arrival. A log has it [after the command](super::Caused).
+    #[serde(skip)]
+    pub causes: Causes,
 }
 
 impl IngestMessage {
@@ -288,6 +291,32 @@ impl Command for AnchorsCommand {
             Self::ReadByEdition { .. } => super::EDITION_COMMANDS,
             Self::Annotate(_) | Self::RevokeAnnotations(_) => ANNOTATION_COMMANDS,
             Self::RankTraits { .. } => super::TRAIT_RULE_COMMANDS,
+        }
+    }
+
+    fn causes(&self) -> CauseList {
+        match self {
+            Self::Ingest(batch) => batch.messages.iter().map(|message| message.causes).collect(),
+            Self::Annotate(Annotate { annotations, .. })
+                if annotations.iter().any(|(_, annotation)| !annotation.is_history) =>
+            {
+                Causes::LIVE.into()
+            }
+            Self::Revoke(_) => Causes::OPERATOR.into(),
+            // A page of a sweep can be that of any earlier command, also after a revocation.
+            Self::Annotate(_)
+            | Self::Reemit(_)
+            | Self::Refold(_)
+            | Self::RevokeAnnotations(_)
+            | Self::Revise(_) => Causes::MAINTENANCE.into(),
+            Self::TrimOutbox { .. }
+            | Self::TrimChanges { .. }
+            | Self::SetSlots(_)
+            | Self::IndexStories { .. }
+            | Self::Fence(_)
+            | Self::ReadOptOuts { .. }
+            | Self::ReadByEdition { .. }
+            | Self::RankTraits { .. } => CauseList::default(),
         }
     }
 }

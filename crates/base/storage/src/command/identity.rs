@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::Command;
 use crate::{
     GroupId, codec,
-    row::{FeedPosition, stored},
+    row::{CauseList, Causes, FeedPosition, stored},
 };
 
 /// A command of an identity group.
@@ -101,6 +101,9 @@ pub struct ObserveRow {
     pub workspace: WorkspaceId,
     /// The complete evidence of one strand and source.
     pub evidence: Evidence,
+    /// The causes of its change. A log has them [after the command](super::Caused).
+    #[serde(skip)]
+    pub causes: Causes,
 }
 
 /// The outcome of a command of an identity group.
@@ -213,6 +216,29 @@ impl Command for IdentityCommand {
             | Self::Step { .. }
             | Self::SwitchRules { .. }
             | Self::CancelRules { .. } => 1,
+        }
+    }
+
+    fn causes(&self) -> CauseList {
+        match self {
+            Self::Observe { rows, .. } | Self::Overtake { rows, .. } => {
+                rows.iter().map(|row| row.causes).collect()
+            }
+            Self::State { fact: Fact { id: fact, .. }, .. } | Self::UndoFact { fact, .. }
+                if !fact.is_of_safeguard() =>
+            {
+                Causes::OPERATOR.into()
+            }
+            // For a step, this holds unless the group knows which command has left its work.
+            Self::Step { .. }
+            | Self::StepByVertex { .. }
+            | Self::State { .. }
+            | Self::UndoFact { .. }
+            | Self::EraseFact { .. }
+            | Self::SwitchRules { .. } => Causes::MAINTENANCE.into(),
+            Self::DefineWorkspace { .. } | Self::BuildRules { .. } | Self::CancelRules { .. } => {
+                CauseList::default()
+            }
         }
     }
 }

@@ -9,6 +9,7 @@
 mod anchors;
 mod annotate;
 mod annotator;
+mod caused;
 mod identity;
 mod lifecycle;
 mod registry;
@@ -20,6 +21,7 @@ pub use anchors::{
 };
 pub use annotate::{ANNOTATION_COMMANDS, Annotate, Original};
 pub use annotator::{AnnotatorChange, AnnotatorReport, AnnotatorRow, HistoryPass, TextCounts};
+pub use caused::{CAUSE_COMMANDS, Caused};
 pub use identity::{
     IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
 };
@@ -31,6 +33,7 @@ pub use registry::{
 };
 
 use crate::codec::Stored;
+use crate::row::CauseList;
 
 /// A command in the log of a group.
 pub trait Command: Stored {
@@ -40,4 +43,9 @@ pub trait Command: Stored {
     /// The command version that introduced this command. Every program with that version can apply
     /// it. A command that gets an additional meaning counts as a new one.
     fn since(&self) -> u16;
+
+    /// The causes of what it changes in customers. A log has them from [`CAUSE_COMMANDS`] on.
+    fn causes(&self) -> CauseList {
+        CauseList::default()
+    }
 }

@@ -11,8 +11,8 @@ use acquaint_profile::rollup::StorySum;
 use acquaint_profile::{IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::stored;
-use crate::codec::{Stored, broken, decode_body, extended};
+use super::{Causes, stored};
+use crate::codec::{Stored, broken, decode_body, decode_first, extended};
 use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
@@ -167,12 +167,35 @@ pub struct StrandRow {
 pub struct StrandInteractionRow;
 
 /// Evidence to be delivered to the identity group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct OutboxRow {
     /// The workspace.
     pub workspace: WorkspaceId,
     /// The complete evidence of one strand and source.
     pub evidence: Evidence,
+    /// The causes of its change. A row without them has version 1.
+    pub causes: Causes,
+}
+
+impl Serialize for OutboxRow {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let causes = Some(self.causes).filter(|causes| *causes != Causes::UNNAMED);
+        extended((&self.workspace, &self.evidence), causes, serializer)
+    }
+}
+
+impl Stored for OutboxRow {
+    const NAME: &'static str = "OutboxRow";
+    const VERSION: u8 = 2;
+
+    fn version(&self) -> u8 {
+        if self.causes == Causes::UNNAMED { 1 } else { Self::VERSION }
+    }
+
+    fn decode_old(version: u8, body: &[u8]) -> Result<Self, Error> {
+        let (workspace, evidence) = decode_first::<Self, _>(version, body)?;
+        Ok(Self { workspace, evidence, causes: Causes::UNNAMED })
+    }
 }
 
 /// The interactions that a command added.
@@ -209,7 +232,6 @@ stored!(
     SeenRow,
     StrandRow,
     StrandInteractionRow,
-    OutboxRow,
     ChangeRow,
     StoredBytesRow
 );

@@ -7,6 +7,7 @@
 mod anchors;
 mod audit;
 mod backup;
+mod causes;
 mod consensus;
 mod erasure_survey;
 mod experience;
@@ -27,6 +28,7 @@ pub use anchors::{
 };
 pub use audit::{ALL_CUSTOMERS, AuditExtentRow, AuditRow, AuditedCustomerRow};
 pub use backup::BackupRow;
+pub use causes::{CauseList, Causes};
 pub use consensus::{EntryRow, MembersRow, MembershipRow, PayloadRow, PositionRow, VoteRow};
 pub use erasure_survey::{Claimants, ErasureSurvey, KeptIdentifier, MessagePrefix};
 pub use experience::{

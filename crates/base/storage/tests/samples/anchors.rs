@@ -22,6 +22,7 @@ pub(crate) fn commands() -> Vec<(&'static str, AnchorsCommand)> {
         anchor: PLACE.anchor,
         identifiers: super::evidence().identifiers,
         contribution: super::contribution(),
+        causes: Default::default(),
     };
     let revoke = RevokeMessage {
         workspace: WORKSPACE,

@@ -12,7 +12,7 @@ use acquaint_storage::command::{
     AnchorsCommand, COMMANDS, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage,
     RevokeStatements,
 };
-use acquaint_storage::row::{
+use acquaint_storage::row::{Causes, 
     FeedPosition, IdentityRow, OutboxRow, RefoldsRow, StrandRow, WatermarkRow,
 };
 use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Read, Slot};
@@ -112,7 +112,7 @@ impl Offline {
         for group in self.current.clone() {
             self.for_undelivered(group, |offline, rows| {
                 let mut divided = BTreeMap::<_, Vec<_>>::new();
-                for OutboxRow { workspace, evidence } in rows {
+                for OutboxRow { workspace, evidence, .. } in rows {
                     let identity = workspaces.get(&workspace).ok_or_else(without_rules)?;
                     divided.entry(*identity).or_default().push((workspace, evidence));
                 }
@@ -196,8 +196,9 @@ impl Offline {
         evidence: impl Iterator<Item = (WorkspaceId, Evidence)>,
     ) -> Result<(), Error> {
         let position = FeedPosition { index: self.watermark(identity, from)?.index + 1, seq: 0 };
-        let rows =
-            evidence.map(|(workspace, evidence)| ObserveRow { position, workspace, evidence });
+        let causes = Causes::MAINTENANCE;
+        let rows = evidence
+            .map(|(workspace, evidence)| ObserveRow { position, workspace, evidence, causes });
         match self.apply(identity, &IdentityCommand::Observe { from, rows: rows.collect() })? {
             IdentityOutcome::Observed { .. } => Ok(()),
             _ => Err(without_rules()),

@@ -24,7 +24,7 @@ use acquaint_consensus::{At, Machine};
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::detached_machine;
 use acquaint_storage::codec::{self, Stored};
-use acquaint_storage::command::{AnchorsCommand, Command, RevokeMessage};
+use acquaint_storage::command::{AnchorsCommand, Caused, Command, RevokeMessage};
 use acquaint_storage::row::{EntryRow, FeedCursor, PayloadRow, WorkspaceRow};
 use acquaint_storage::{GroupId, Key, KeyRange, Order, Read, SlotMap, Store, StoreOptions};
 
@@ -78,7 +78,7 @@ impl Offline {
                 continue;
             }
             if matches!(group, GroupId::Anchors(_)) && !AnchorsCommand::is_ingest(&command) {
-                match codec::decode(&command)? {
+                match codec::decode::<Caused<AnchorsCommand>>(&command)?.command {
                     // The identity group may end before it has received these rows.
                     AnchorsCommand::TrimOutbox { .. } => continue,
                     AnchorsCommand::Revoke(message) => self.revocations.push(message),

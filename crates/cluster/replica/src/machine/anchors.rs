@@ -4,15 +4,16 @@ use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::{FeedWriter, Outbox, Recent, Watermarks};
-use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome};
-use acquaint_storage::row::{FeedPosition, OutboxRow};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Caused};
+use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use super::fence::Fence;
-use super::ingest::{Ingest, Ingested};
+use super::ingest::Ingest;
+use super::outbox::{OutboxRows, Output};
 use super::reemit::reemit;
 use super::refold::{self, Reach};
 use super::revoke::revoke;
@@ -49,7 +50,7 @@ struct Gaps {
 struct Written {
     /// The index of the first command with such changes.
     first: Option<u64>,
-    rows: Vec<(FeedPosition, OutboxRow)>,
+    rows: OutboxRows,
 }
 
 impl AnchorsMachine {
@@ -87,18 +88,19 @@ impl AnchorsMachine {
 
 impl Machine for AnchorsMachine {
     fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
-        let mut rows = Vec::new();
-        let outcome = match codec::decode::<AnchorsCommand>(command)? {
+        let Caused { command, causes } = codec::decode::<Caused<AnchorsCommand>>(command)?;
+        let mut output = Output::new(at, causes.union());
+        let outcome = match command {
             AnchorsCommand::Ingest(mut messages) => {
                 match self.slots.not_owned(at, &messages, batch)? {
                     Some(version) => AnchorsOutcome::NotOwner { version },
                     None => {
-                        let workspace = messages.workspace;
+                        for (place, message) in messages.messages.iter_mut().enumerate() {
+                            message.causes = causes.at(place);
+                        }
+                        let ingest = Ingest::new(at, messages.workspace);
                         let stopped = self.fence.stop(&mut messages, batch)?;
-                        let Ingested { outcomes, outbox, added } =
-                            Ingest::new(at, workspace).run(messages, batch)?;
-                        rows = outbox;
-                        self.feed.put(at.index, added, batch)?;
+                        let outcomes = ingest.run(messages, &mut output, batch)?;
                         AnchorsOutcome::Ingested(stopped.complete(outcomes))
                     }
                 }
@@ -111,18 +113,18 @@ impl Machine for AnchorsMachine {
             }
             // Nothing writes the rows of this feed any more.
             AnchorsCommand::TrimChanges { .. } => AnchorsOutcome::Trimmed,
-            AnchorsCommand::Revoke(message) => revoke(at, &message, &mut rows, batch)?,
+            AnchorsCommand::Revoke(message) => revoke(&message, &mut output, batch)?,
             AnchorsCommand::Refold(change) => {
-                refold::apply(at, change, Reach::Interactions, &mut rows, &self.feed, batch)?
+                refold::apply(at, change, Reach::Interactions, &mut output, batch)?
             }
             AnchorsCommand::RevokeAnnotations(change) => {
                 let reach = Reach::AlsoAnnotations;
-                refold::apply(at, Some(change), reach, &mut rows, &self.feed, batch)?
+                refold::apply(at, Some(change), reach, &mut output, batch)?
             }
-            AnchorsCommand::Annotate(command) => refold::annotate(at, command, &self.feed, batch)?,
+            AnchorsCommand::Annotate(command) => refold::annotate(at, command, &mut output, batch)?,
             AnchorsCommand::Fence(marks) => self.fence.add(marks, batch)?,
             AnchorsCommand::Revise(command) => {
-                refold::revise(at, command, &mut rows, &self.feed, batch)?
+                refold::revise(at, command, &mut output, batch)?
             }
             AnchorsCommand::IndexStories { workspace, aliases } => {
                 refold::index_stories(workspace, &aliases, batch)?
@@ -136,9 +138,9 @@ impl Machine for AnchorsMachine {
             AnchorsCommand::RankTraits { workspace, rules } => {
                 refold::rank_traits(workspace, rules, batch)?
             }
-            AnchorsCommand::Reemit(page) => reemit(at, page, &mut rows, batch)?,
+            AnchorsCommand::Reemit(page) => reemit(page, &mut output, batch)?,
         };
-        self.written(at, rows);
+        self.written(at, output.write(&self.feed, batch)?);
         Ok(codec::encode(&outcome).into())
     }
 
@@ -189,8 +191,7 @@ impl Machine for AnchorsMachine {
 
 impl AnchorsMachine {
     /// Keeps the outbox rows of a command until they are readable.
-    fn written(&self, at: At, mut rows: Vec<(FeedPosition, OutboxRow)>) {
-        rows.sort_unstable_by_key(|(position, _)| *position);
+    fn written(&self, at: At, mut rows: OutboxRows) {
         let mut written = self.written.lock();
         written.first.get_or_insert(at.index);
         written.rows.append(&mut rows);

@@ -10,14 +10,14 @@ use acquaint_identity::{
     Effects, Evidence, Fact, FactId, FactRow, Refusal, Resolver, RowKey, Source, Statement, Undo,
 };
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::{IdentityCommand, IdentityOutcome, ObserveRow};
-use acquaint_storage::row::{AllChanged, FeedChange, FeedPosition, WatermarkRow};
+use acquaint_storage::command::{Caused, IdentityCommand, IdentityOutcome, ObserveRow};
+use acquaint_storage::row::{AllChanged, CauseList, Causes, FeedChange, FeedPosition, WatermarkRow};
 use acquaint_storage::{Batch, Error, Graph, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::rules::{self, Removal};
-use super::writing::{Decided, Writing, follow};
+use super::writing::{Writing, follow};
 use crate::serving_rules::{Epochs, ServingRules};
 
 /// The state machine of one identity group.
@@ -30,6 +30,8 @@ pub(crate) struct IdentityMachine {
     raised: Mutex<Vec<Raised>>,
     epochs: Arc<Epochs>,
     feed: FeedWriter,
+    /// The causes of the commands that have left work for steps. A restart forgets them.
+    left_over: Mutex<BTreeMap<WorkspaceId, Causes>>,
 }
 
 /// The progress of one command in the outbox of an anchors group.
@@ -49,7 +51,8 @@ impl IdentityMachine {
         epochs: Arc<Epochs>,
         feed: FeedWriter,
     ) -> Self {
-        Self { group, store, watermarks, raised: Mutex::default(), epochs, feed }
+        let (raised, left_over) = (Mutex::default(), Mutex::default());
+        Self { group, store, watermarks, raised, epochs, feed, left_over }
     }
 
     /// Reads and publishes the watermark rows at the start.
@@ -79,29 +82,30 @@ impl IdentityMachine {
 
 impl Machine for IdentityMachine {
     fn apply(&self, at: At, command: &[u8], batch: &mut Batch<'_>) -> Result<Bytes, Error> {
-        let command = codec::decode::<IdentityCommand>(command)?;
+        let Caused { command, causes: of_rows } = codec::decode::<Caused<_>>(command)?;
+        let causes = of_rows.union();
         let outcome = match command {
             IdentityCommand::DefineWorkspace { workspace, rules } => {
                 rules::define(at, workspace, rules, batch)?
             }
-            IdentityCommand::Observe { from, rows } => self.observe(at, from, rows, None, batch)?,
+            IdentityCommand::Observe { from, rows } => self.observe(at, from, with_causes(rows, &of_rows), None, batch)?,
             IdentityCommand::Overtake { from, rows, through } => {
-                self.observe(at, from, rows, Some(through), batch)?
+                self.observe(at, from, with_causes(rows, &of_rows), Some(through), batch)?
             }
             IdentityCommand::State { workspace, fact } => {
-                self.with_rules(at, workspace, batch, |resolver| resolver.fact(&fact))?
+                self.with_rules(at, workspace, causes, batch, |resolver| resolver.fact(&fact))?
             }
             IdentityCommand::UndoFact { workspace, fact, undo } => {
-                self.with_rules(at, workspace, batch, |resolver| resolver.undo(fact, &undo))?
+                self.with_rules(at, workspace, causes, batch, |resolver| resolver.undo(fact, &undo))?
             }
             IdentityCommand::EraseFact { workspace, fact } => {
-                self.erase_fact(at, workspace, fact, batch)?
+                self.erase_fact(at, workspace, fact, causes, batch)?
             }
             IdentityCommand::Step { workspace } => {
-                self.step(at, workspace, Removal::ByTable, batch)?
+                self.step(at, workspace, Removal::ByTable, causes, batch)?
             }
             IdentityCommand::StepByVertex { workspace } => {
-                self.step(at, workspace, Removal::ByVertex, batch)?
+                self.step(at, workspace, Removal::ByVertex, causes, batch)?
             }
             IdentityCommand::BuildRules { workspace, rules: new } => {
                 self.serving_rules(at, workspace, batch, |serving_rules, batch| {
@@ -109,7 +113,7 @@ impl Machine for IdentityMachine {
                 })?
             }
             IdentityCommand::SwitchRules { workspace, epoch } => {
-                self.switch(at, workspace, epoch, batch)?
+                self.switch(at, workspace, epoch, causes, batch)?
             }
             IdentityCommand::CancelRules { workspace, epoch } => {
                 self.serving_rules(at, workspace, batch, |serving_rules, batch| {
@@ -131,6 +135,7 @@ impl Machine for IdentityMachine {
 
     fn restored(&self) -> Result<(), Error> {
         self.feed.restored();
+        self.left_over.lock().clear();
         let raised = |(number, watermark)| Raised { number, watermark, ahead: BTreeMap::new() };
         *self.raised.lock() = self.stored_watermarks()?.into_iter().map(raised).collect();
         Ok(())
@@ -150,6 +155,11 @@ impl Machine for IdentityMachine {
 }
 
 type Decision = Result<Result<Effects, Refusal>, Error>;
+
+fn with_causes(mut rows: Vec<ObserveRow>, causes: &CauseList) -> Vec<ObserveRow> {
+    rows.iter_mut().enumerate().for_each(|(place, row)| row.causes = causes.at(place));
+    rows
+}
 
 impl IdentityMachine {
     /// Runs `act` with the serving rules of a workspace, which must be defined.
@@ -172,6 +182,7 @@ impl IdentityMachine {
         at: At,
         workspace: WorkspaceId,
         epoch: u32,
+        causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<IdentityOutcome, Error> {
         let outcome = self.serving_rules(at, workspace, batch, |serving_rules, batch| {
@@ -179,7 +190,7 @@ impl IdentityMachine {
         })?;
         if outcome == IdentityOutcome::Settled {
             let change = FeedChange::All(AllChanged::Rules(epoch));
-            self.feed.put(at.index, [(workspace, change)], batch)?;
+            self.feed.put_caused(at.index, [(workspace, change, causes.into())], batch)?;
         }
         Ok(outcome)
     }
@@ -188,7 +199,8 @@ impl IdentityMachine {
     /// command, so that no row is skipped; the delivery repeats it.
     ///
     /// The new watermark is `through`, or that of the last row. The order of evidence does not
-    /// matter, and a row that comes twice changes nothing.
+    /// matter, and a row that comes twice changes nothing. Rows with different causes are resolved
+    /// apart, so that each change of a profile has its own.
     fn observe(
         &self,
         at: At,
@@ -202,29 +214,32 @@ impl IdentityMachine {
         let last = || rows.iter().map(|row| row.position).max().unwrap_or_default();
         let watermark = through.unwrap_or_else(last).max(known);
         let mut ahead = BTreeMap::new();
-        let mut by_workspace: BTreeMap<WorkspaceId, Vec<Evidence>> = BTreeMap::new();
+        let mut by_workspace: BTreeMap<WorkspaceId, BTreeMap<Causes, Vec<Evidence>>> = BTreeMap::new();
         for row in rows.into_iter().filter(|row| row.position > known) {
             if row.position > watermark {
                 let last = ahead.entry(row.workspace).or_insert(row.position);
                 *last = row.position.max(*last);
             }
-            by_workspace.entry(row.workspace).or_default().push(row.evidence);
+            let by_causes = by_workspace.entry(row.workspace).or_default();
+            by_causes.entry(row.causes).or_default().push(row.evidence);
         }
-        let mut decisions: Vec<Decided> = Vec::with_capacity(by_workspace.len());
-        for (workspace, evidence) in by_workspace {
+        let mut defined = Vec::with_capacity(by_workspace.len());
+        for (workspace, by_causes) in by_workspace {
             let Some(serving_rules) = self.epochs.serving_rules(batch, at.group, workspace)? else {
                 return Ok(IdentityOutcome::UnknownWorkspace);
             };
-            let effects = {
-                let graph = Graph::new(&*batch, serving_rules.partition);
-                Resolver::new(&graph, &serving_rules.rules).observe(&evidence)?
-            };
-            decisions.push(follow(effects, &serving_rules, &self.epochs, batch)?);
+            defined.push((serving_rules, by_causes));
         }
-        let pending = decisions.iter().any(Decided::is_pending);
-        let mut writing = Writing::new(at);
-        for decided in decisions {
-            writing.write(decided, batch);
+        let (mut writing, mut pending) = (Writing::new(at), false);
+        for (serving_rules, by_causes) in defined {
+            for (causes, evidence) in by_causes {
+                let effects = {
+                    let graph = Graph::new(&*batch, serving_rules.partition);
+                    Resolver::new(&graph, &serving_rules.rules).observe(&evidence)?
+                };
+                writing.causes = causes;
+                pending |= self.write(effects, &serving_rules, &mut writing, batch)?;
+            }
         }
         writing.finish(&self.feed, batch)?;
         batch.put(&key, &WatermarkRow { position: watermark });
@@ -234,11 +249,32 @@ impl IdentityMachine {
         Ok(IdentityOutcome::Observed { watermark, pending })
     }
 
+    /// Writes the effects on the serving partition. Returns whether work is left for steps.
+    fn write(
+        &self,
+        effects: Effects,
+        serving_rules: &ServingRules,
+        writing: &mut Writing,
+        batch: &mut Batch<'_>,
+    ) -> Result<bool, Error> {
+        let (workspace, is_settled) = (serving_rules.partition.workspace, !effects.pending);
+        let decided = follow(effects, serving_rules, &self.epochs, batch)?;
+        if is_settled {
+            self.left_over.lock().remove(&workspace);
+        } else if decided.has_left_work() {
+            self.left_over.lock().entry(workspace).or_default().add(writing.causes);
+        }
+        let pending = decided.is_pending();
+        writing.write(decided, batch);
+        Ok(pending)
+    }
+
     /// Applies a fact or its withdrawal.
     fn with_rules(
         &self,
         at: At,
         workspace: WorkspaceId,
+        causes: Causes,
         batch: &mut Batch<'_>,
         fact: impl FnOnce(&Resolver<'_, Graph<'_, Batch<'_>>>) -> Decision,
     ) -> Result<IdentityOutcome, Error> {
@@ -251,10 +287,9 @@ impl IdentityMachine {
                 Ok(effects) => effects,
                 Err(refusal) => return Ok(IdentityOutcome::Refused(refusal)),
             };
-            let decided = follow(effects, &serving_rules, &self.epochs, batch)?;
-            let pending = decided.is_pending();
             let mut writing = Writing::new(at);
-            writing.write(decided, batch);
+            writing.causes = causes;
+            let pending = self.write(effects, &serving_rules, &mut writing, batch)?;
             writing.finish(&self.feed, batch)?;
             Ok(IdentityOutcome::Taken { pending })
         })
@@ -266,10 +301,11 @@ impl IdentityMachine {
         at: At,
         workspace: WorkspaceId,
         id: FactId,
+        causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<IdentityOutcome, Error> {
         let undo = Undo { author: String::new(), reason: String::new(), at_ms: 0 };
-        let outcome = self.with_rules(at, workspace, batch, |resolver| resolver.undo(id, &undo))?;
+        let outcome = self.with_rules(at, workspace, causes, batch, |resolver| resolver.undo(id, &undo))?;
         if !matches!(outcome, IdentityOutcome::Taken { .. }) {
             return Ok(outcome);
         }
@@ -289,6 +325,7 @@ impl IdentityMachine {
         at: At,
         workspace: WorkspaceId,
         removal: Removal,
+        causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<IdentityOutcome, Error> {
         self.serving_rules(at, workspace, batch, |serving_rules, batch| {
@@ -297,7 +334,11 @@ impl IdentityMachine {
                 let graph = Graph::new(&*batch, serving_rules.partition);
                 Resolver::new(&graph, &serving_rules.rules).step()?
             };
-            writing.write(follow(effects, &serving_rules, &self.epochs, batch)?, batch);
+            // A step of an earlier version must leave a row that every node can read.
+            let left_over = self.left_over.lock().get(&workspace).copied();
+            writing.causes = left_over.filter(|_| causes != Causes::UNNAMED).unwrap_or(causes);
+            self.write(effects, &serving_rules, &mut writing, batch)?;
+            writing.causes = causes;
             rules::advance(&serving_rules, &self.epochs, removal, &mut writing, batch)?;
             writing.finish(&self.feed, batch)?;
             let left = rules::left(batch, &self.epochs, at.group, workspace, 1)?;

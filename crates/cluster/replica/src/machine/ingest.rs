@@ -27,7 +27,7 @@ use acquaint_profile::{
 };
 use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
 use acquaint_storage::row::{
-    AddedInteractions, FactSections, FeedChange, FeedPosition, InteractionRow, NotableRow,
+    AddedInteractions, Causes, FactSections, FeedChange, FeedPosition, InteractionRow, NotableRow,
     OutboxRow, ReadingRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow,
     StrandRow,
 };
@@ -35,22 +35,13 @@ use acquaint_storage::{
     Batch, Error, InteractionId, Key, MessageHash, Read, RollupId, RollupUpdate, Slot,
 };
 
+use super::outbox::Output;
+use super::refold;
 use super::seen::{MessageAt, Seen};
-use super::{outbox, refold};
 use crate::rollups::{indexed, notable_key};
 
 /// The number of messages from which on rows are fetched together.
 const FETCHED_MESSAGES_MIN: usize = 4;
-
-/// The result of a command.
-pub(super) struct Ingested {
-    /// The outcomes of its messages.
-    pub(super) outcomes: Vec<MessageOutcome>,
-    /// The outbox rows that it wrote.
-    pub(super) outbox: Vec<(FeedPosition, OutboxRow)>,
-    /// The interactions that it added, for the local feed.
-    pub(super) added: Option<(WorkspaceId, FeedChange)>,
-}
 
 /// A command that is being applied.
 pub(super) struct Ingest {
@@ -60,9 +51,9 @@ pub(super) struct Ingest {
     added: BTreeMap<(IdentifierId, StrandId, Day), Content>,
     rollups: BTreeMap<RollupId, RollupUpdate>,
     strands: BTreeMap<Key, StrandRow>,
-    /// The (strand, source) pairs with changed evidence, and the sequence numbers of their outbox
-    /// rows.
-    outbox: BTreeMap<(Key, String), u32>,
+    /// The (strand, source) pairs with changed evidence, with the sequence numbers and the causes
+    /// of their outbox rows.
+    outbox: BTreeMap<(Key, String), (u32, Causes)>,
     /// The size of the new interaction rows.
     stored_bytes: usize,
     /// `None` while the group ranks consents by the first rule.
@@ -77,6 +68,7 @@ struct Content {
     sections: FactSections,
     /// Whether one is notable, or has a note or a text.
     has_words: bool,
+    causes: Causes,
 }
 
 impl Content {
@@ -115,8 +107,9 @@ impl Ingest {
     pub(super) fn run(
         mut self,
         command: IngestBatch,
+        output: &mut Output,
         batch: &mut Batch<'_>,
-    ) -> Result<Ingested, Error> {
+    ) -> Result<Vec<MessageOutcome>, Error> {
         self.refolds = batch.get(&Key::Refolds { group: self.at.group })?;
         self.rules =
             batch.get(&Key::Aliases { group: self.at.group, workspace: self.workspace })?;
@@ -134,23 +127,24 @@ impl Ingest {
             outcome.outbox = strand.and_then(|row| row.last_outbox);
         }
         self.count_bytes(batch)?;
-        let added = self.added();
-        let outbox = self.write(batch);
-        Ok(Ingested { outcomes, outbox, added })
+        self.report(output);
+        self.write(output, batch);
+        Ok(outcomes)
     }
 
-    /// The added interactions, for the local feed.
-    fn added(&mut self) -> Option<(WorkspaceId, FeedChange)> {
-        let added = std::mem::take(&mut self.added).into_iter();
-        let added: Vec<AddedInteractions> = added
-            .map(|((anchor, strand, day), content)| AddedInteractions {
+    /// Reports the added interactions to the local feed.
+    fn report(&self, output: &mut Output) {
+        let added: Vec<AddedInteractions> = (self.added.iter())
+            .map(|(&(anchor, strand, day), content)| AddedInteractions {
                 anchor,
                 strand,
                 day,
                 facts: content.facts(),
             })
             .collect();
-        (!added.is_empty()).then_some((self.workspace, FeedChange::Interactions(added)))
+        let change = (!added.is_empty()).then_some(FeedChange::Interactions(added));
+        let causes = self.added.values().map(|content| content.causes).collect();
+        output.report_caused(self.workspace, change, causes);
     }
 
     /// Adds the size of the new rows to that of the workspace.
@@ -187,7 +181,7 @@ impl Ingest {
         message: IngestMessage,
         batch: &mut Batch<'_>,
     ) -> Result<MessageOutcome, Error> {
-        let IngestMessage { mut interaction, by_day, identifiers, contribution, .. } = message;
+        let IngestMessage { mut interaction, by_day, identifiers, contribution, causes, .. } = message;
         self.load_strand(&location, batch)?;
         let met = self.message_at(&location).seen(location.strand, batch)?;
         if matches!(met, Seen::Duplicate(_)) {
@@ -200,12 +194,12 @@ impl Ingest {
         }
         self.follow_refolds(&location, &mut interaction, batch)?;
         let kept_apart =
-            self.roll_up(&location, &interaction, by_day, batch)? || interaction.is_taken_back();
+            self.roll_up(&location, &interaction, by_day, causes, batch)? || interaction.is_taken_back();
         if let Some(refolds) = &mut self.refolds {
             let strand = (self.workspace, location.anchor, location.strand);
             refold::add_late_evidence(refolds, strand, &interaction.source, &contribution, batch);
         }
-        self.observe(&location, &interaction, identifiers, &contribution);
+        self.observe(&location, &interaction, identifiers, &contribution, causes);
         self.stored_bytes += batch.put_measured(
             &self.interaction_key(&location, time),
             &InteractionRow {
@@ -277,6 +271,7 @@ impl Ingest {
         location: &InteractionLocation,
         interaction: &Interaction,
         by_day: bool,
+        causes: Causes,
         batch: &mut Batch<'_>,
     ) -> Result<bool, Error> {
         let (own, shelf) = indexed(interaction, self.rules.as_ref())?;
@@ -287,6 +282,7 @@ impl Ingest {
         let place = (location.anchor, location.strand, interaction.time.day());
         let has_texts = interaction.has_texts();
         let content = self.added.entry(place).or_default();
+        content.causes.add(causes);
         content.sections = content.sections.with(sections(&own));
         // A group without an index cannot tell which interactions are notable.
         content.has_words |= shelf.is_some()
@@ -337,6 +333,7 @@ impl Ingest {
         interaction: &Interaction,
         identifiers: Vec<EvidenceIdentifier>,
         contribution: &Contribution,
+        causes: Causes,
     ) {
         let key = self.strand_key(location);
         let strand = self.strands.entry(key.clone()).or_default();
@@ -356,29 +353,34 @@ impl Ingest {
         let changed = evidence.add(contribution);
         if changed {
             let next = u32::try_from(self.outbox.len()).unwrap_or(u32::MAX);
-            let seq = *self.outbox.entry((key, source.clone())).or_insert(next);
-            let position = FeedPosition { index: self.at.index, seq };
+            let (seq, known) = self.outbox.entry((key, source.clone())).or_insert((next, causes));
+            known.add(causes);
+            let position = FeedPosition { index: self.at.index, seq: *seq };
             strand.last_outbox = strand.last_outbox.max(Some(position));
         }
     }
 
-    /// Writes rollups, changed strands and the outbox. Returns the outbox rows.
-    fn write(self, batch: &mut Batch<'_>) -> Vec<(FeedPosition, OutboxRow)> {
+    /// Writes rollups, changed strands and the outbox.
+    fn write(self, output: &mut Output, batch: &mut Batch<'_>) {
         for rollup in self.rollups.into_values() {
             rollup.write(batch);
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;
-        for ((key, source), seq) in &self.outbox {
+        for ((key, source), &(seq, causes)) in &self.outbox {
             let strand = &self.strands[key];
             // The sources of a strand are adjacent.
             if written.replace(key) != Some(key) {
                 batch.put(key, strand);
             }
             let evidence = strand.sources[source].clone();
-            rows.push(outbox::put(self.at, *seq, self.workspace, evidence, batch));
+            rows.push((seq, OutboxRow { workspace: self.workspace, evidence, causes }));
         }
-        rows
+        rows.sort_unstable_by_key(|(seq, _)| *seq);
+        for (seq, row) in rows {
+            let position = output.emit_row(row);
+            debug_assert_eq!(position.seq, seq, "the strand names this row");
+        }
     }
 
     fn message_at(&self, location: &InteractionLocation) -> MessageAt {

@@ -1,22 +1,69 @@
-//! The outbox of an anchors group, which holds evidence for the identity group.
+//! The output of a command of an anchors group: evidence for the identity group, and a change for
+//! the local feed. Both name the causes of the command.
 
 use acquaint_consensus::At;
+use acquaint_feed::FeedWriter;
 use acquaint_identity::Evidence;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::row::{FeedPosition, OutboxRow};
-use acquaint_storage::{Batch, Key};
+use acquaint_storage::row::{CauseList, Causes, FeedChange, FeedPosition, OutboxRow};
+use acquaint_storage::{Batch, Error, Key};
 
-/// Writes evidence as row `seq` of the command at `at`. Returns the row with its position.
-pub(super) fn put(
+/// Outbox rows with their positions, in order.
+pub(super) type OutboxRows = Vec<(FeedPosition, OutboxRow)>;
+
+/// The output of one command so far.
+pub(super) struct Output {
     at: At,
-    seq: u32,
-    workspace: WorkspaceId,
-    evidence: Evidence,
-    batch: &mut Batch<'_>,
-) -> (FeedPosition, OutboxRow) {
-    let position = FeedPosition { index: at.index, seq };
-    let key = Key::Outbox { group: at.group, index: position.index, seq: position.seq };
-    let row = OutboxRow { workspace, evidence };
-    batch.put(&key, &row);
-    (position, row)
+    /// Those of the whole command.
+    causes: Causes,
+    rows: OutboxRows,
+    change: Option<(WorkspaceId, FeedChange, CauseList)>,
+}
+
+impl Output {
+    pub(super) fn new(at: At, causes: Causes) -> Self {
+        Self { at, causes, rows: Vec::new(), change: None }
+    }
+
+    /// Adds the next outbox row, and returns its position.
+    pub(super) fn emit(&mut self, workspace: WorkspaceId, evidence: Evidence) -> FeedPosition {
+        self.emit_row(OutboxRow { workspace, evidence, causes: self.causes })
+    }
+
+    /// The same for a row with causes of its own.
+    pub(super) fn emit_row(&mut self, row: OutboxRow) -> FeedPosition {
+        let seq = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
+        let position = FeedPosition { index: self.at.index, seq };
+        self.rows.push((position, row));
+        position
+    }
+
+    /// Sets the change for the feed.
+    pub(super) fn report(&mut self, workspace: WorkspaceId, change: Option<FeedChange>) {
+        self.report_caused(workspace, change, self.causes.into());
+    }
+
+    /// The same for a change whose items have causes of their own.
+    pub(super) fn report_caused(
+        &mut self,
+        workspace: WorkspaceId,
+        change: Option<FeedChange>,
+        causes: CauseList,
+    ) {
+        debug_assert!(self.change.is_none(), "a command has one row in the feed");
+        self.change = change.map(|change| (workspace, change, causes));
+    }
+
+    /// Writes it, and returns the outbox rows.
+    pub(super) fn write(
+        self,
+        feed: &FeedWriter,
+        batch: &mut Batch<'_>,
+    ) -> Result<OutboxRows, Error> {
+        for (FeedPosition { index, seq }, row) in &self.rows {
+            batch.put(&Key::Outbox { group: self.at.group, index: *index, seq: *seq }, row);
+        }
+        feed.put_caused(self.at.index, self.change, batch)?;
+        Ok(self.rows)
+    }
 }

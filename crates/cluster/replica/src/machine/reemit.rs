@@ -4,26 +4,22 @@
 //! was lost. A page is bounded, and returns the position of the next one. New evidence is delivered
 //! as usual.
 
-use acquaint_consensus::At;
 use acquaint_storage::command::{AnchorsOutcome, REEMIT_STRANDS_MAX, ReemitStrands, StrandPlace};
-use acquaint_storage::row::{FeedPosition, OutboxRow, StrandRow};
+use acquaint_storage::row::StrandRow;
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot};
 
-use super::outbox;
+use super::outbox::Output;
 
-/// Applies the command. Its outbox rows are added to `written`.
+/// Applies the command.
 pub(super) fn reemit(
-    at: At,
     command: ReemitStrands,
-    written: &mut Vec<(FeedPosition, OutboxRow)>,
+    output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
-    let (mut strands, mut rows) = (0_usize, 0_u32);
-    let mut last = None;
+    let (mut strands, mut outbox, mut last) = (0_usize, None, None);
     for (key, strand) in page(&command, batch)? {
         for evidence in strand.sources.into_values() {
-            written.push(outbox::put(at, rows, command.workspace, evidence, batch));
-            rows += 1;
+            outbox = Some(output.emit(command.workspace, evidence));
         }
         strands += 1;
         if let Key::Strand { anchor, strand, .. } = key {
@@ -32,7 +28,7 @@ pub(super) fn reemit(
     }
     Ok(AnchorsOutcome::Reemitted {
         strands: u32::try_from(strands).unwrap_or(u32::MAX),
-        outbox: written.last().map(|(position, _)| *position),
+        outbox,
         next: last.filter(|_| strands == REEMIT_STRANDS_MAX),
     })
 }

@@ -12,21 +12,19 @@
 //! - Without any fact, the evidence is the original one, except for its revision.
 //! - A strand with more interactions than one command may read is refused before any write.
 
-use acquaint_consensus::At;
 use acquaint_storage::command::{
     AnchorsOutcome, NotRevoked, REVOKE_FACTS_MAX, REVOKE_INTERACTIONS_MAX, RevokeMessage,
 };
-use acquaint_storage::row::{FeedPosition, InteractionRow, OutboxRow, SeenRow, StrandRow};
+use acquaint_storage::row::{InteractionRow, SeenRow, StrandRow};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot};
 
-use super::outbox;
+use super::outbox::Output;
 use super::seen::{MessageAt, Seen};
 
-/// Applies the command. Its outbox rows are added to `rows`.
+/// Applies the command.
 pub(super) fn revoke(
-    at: At,
     command: &RevokeMessage,
-    rows: &mut Vec<(FeedPosition, OutboxRow)>,
+    output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let Some((key, mut row)) = find(command, batch)? else {
@@ -54,8 +52,10 @@ pub(super) fn revoke(
         };
         batch.put(&key, &row);
         derive(&mut strand, &row.interaction.source, &interaction_keys, batch)?;
-        let written = write(at, command, &mut strand, &row.interaction.source, batch);
-        rows.extend(written);
+        if let Some(evidence) = strand.sources.get(&row.interaction.source) {
+            let position = output.emit(command.workspace, evidence.clone());
+            strand.last_outbox = strand.last_outbox.max(Some(position));
+        }
         batch.put(&strand_key, &strand);
     } else if changed {
         batch.put(&key, &row);
@@ -126,18 +126,4 @@ fn derive(
     }
     *known = sum;
     Ok(())
-}
-
-/// Writes the new evidence to the outbox, and returns the row.
-fn write(
-    at: At,
-    command: &RevokeMessage,
-    strand: &mut StrandRow,
-    source: &str,
-    batch: &mut Batch<'_>,
-) -> Option<(FeedPosition, OutboxRow)> {
-    let evidence = strand.sources.get(source)?.clone();
-    let row = outbox::put(at, 0, command.workspace, evidence, batch);
-    strand.last_outbox = strand.last_outbox.max(Some(row.0));
-    Some(row)
 }

@@ -63,8 +63,8 @@ impl UpcomingRows {
     pub(crate) fn push(&mut self, page: OutboxPage) {
         for (position, row) in page.rows {
             let bytes = row_bytes(&row);
-            let OutboxRow { workspace, evidence } = row;
-            self.rows.push(workspace, ObserveRow { position, workspace, evidence }, bytes);
+            let OutboxRow { workspace, evidence, causes } = row;
+            self.rows.push(workspace, ObserveRow { position, workspace, evidence, causes }, bytes);
             self.read_through = position;
         }
     }
@@ -128,7 +128,7 @@ mod tests {
     fn page(rows: impl IntoIterator<Item = (u64, WorkspaceId)>) -> OutboxPage {
         let (strand, anchor) = (StrandId([1; 16]), IdentifierId([2; 16]));
         let evidence = Evidence::new(strand, Source("web".to_owned()), anchor, Vec::new());
-        let row = |workspace| OutboxRow { workspace, evidence: evidence.clone() };
+        let row = |workspace| OutboxRow { workspace, evidence: evidence.clone(), causes: Default::default() };
         let rows = rows.into_iter().map(|(index, workspace)| (at(index), row(workspace)));
         OutboxPage { rows: rows.collect() }
     }

@@ -10,7 +10,7 @@ use acquaint_profile::{Monoid, Namespaces, Region, Timestamp, WorkspaceId, Works
 use acquaint_replica::members::FIRST_COMMANDS;
 use acquaint_replica::rollups::rollup_of;
 use acquaint_sample::{Options, generate};
-use acquaint_storage::command::{AnchorsCommand, IngestBatch, IngestMessage};
+use acquaint_storage::command::{AnchorsCommand, Caused, IngestBatch, IngestMessage};
 use acquaint_storage::row::{OrderSources, QuotasRow};
 use acquaint_storage::{GroupId, codec};
 
@@ -52,7 +52,9 @@ fn check(message: IngestMessage) {
     assert!(message.interaction.time.checked().is_ok(), "{}", message.interaction.time);
     let batch = IngestBatch { workspace: WORKSPACE, messages: vec![message] };
     let command = AnchorsCommand::Ingest(batch);
-    assert_eq!(codec::decode(&codec::encode(&command)).ok(), Some(command));
+    let bytes = Caused::encode(&command);
+    let decoded = codec::decode::<Caused<AnchorsCommand>>(&bytes).ok();
+    assert_eq!(decoded.map(|caused| codec::encode(&caused)), Some(bytes));
 }
 
 #[test]
@@ -81,6 +83,7 @@ fn received_messages() {
         received: Timestamp::parse_rfc3339("2026-01-31T12:00:00Z").expect("it is a time"),
         delivery: &Delivery::new(Some("request-1")),
         import_run: None,
+        history_ms: 3_600_000,
         rollup_version: FIRST_COMMANDS,
     };
     Target::new("received messages", corpus, 5_000).test(|input| {

@@ -30,10 +30,11 @@ use acquaint_profile::reading::{ACCOUNT_IN_CONTEXT, Reading};
 use acquaint_profile::rollup::{self, FactNotTaken};
 use acquaint_profile::{
     Channel, Error as ValueError, Flags, Identifier, IdentifierId, Identifiers, Interaction, Kind,
-    Strength, Timestamp, Value, strand_id,
+    MessageId, Strength, Timestamp, Value, strand_id,
 };
 use acquaint_query::notes;
 use acquaint_storage::command::IngestMessage;
+use acquaint_storage::row::Causes;
 use acquaint_story::{Due, made_matter_id};
 use serde_json::{Map, Value as Json};
 
@@ -61,6 +62,8 @@ pub(crate) struct Normalizer<'a> {
     pub(crate) rollup_version: u16,
     /// The run whose mark the messages get.
     pub(crate) import_run: Option<ImportRun>,
+    /// The age at its receipt beyond which a message is history, in milliseconds.
+    pub(crate) history_ms: i64,
 }
 
 /// A message that can be proposed.
@@ -223,6 +226,8 @@ impl Normalizer<'_> {
         let identifiers = self.workspace.evidence_identifiers(&interaction);
         let ids = identifiers.iter().map(|one| IdentifierId(one.id.0));
         let ids: Vec<IdentifierId> = ids.collect();
+        let is_history = interaction.message_id.is(MessageId::LINE)
+            || interaction.received.0.saturating_sub(interaction.time.0) > self.history_ms;
         Normalized {
             message: IngestMessage {
                 by_day: strength == Some(Strength::Weak),
@@ -231,6 +236,7 @@ impl Normalizer<'_> {
                 anchor: ids[0],
                 identifiers,
                 contribution: contribution::of(&interaction, trust),
+                causes: if is_history { Causes::IMPORT } else { Causes::LIVE },
                 interaction,
             },
             notes,

@@ -100,6 +100,7 @@ impl Ingest {
             received: self.local.clock().of_receipt(),
             delivery: &Delivery::new(None),
             import_run: None,
+            history_ms: self.local.config().experience.history_ms(),
             rollup_version: rollups::version_of_new(self.local.store())?,
         };
         let mut draft = draft(&normalizer, &key, request)?;

@@ -5,7 +5,7 @@ use acquaint_access::Workspace;
 use acquaint_profile::{Identifier, IdentifierId, Identifiers, Strength, strand_id};
 use acquaint_query::erased::remove_from_texts;
 use acquaint_storage::command::IngestMessage;
-use acquaint_storage::row::InteractionRow;
+use acquaint_storage::row::{Causes, InteractionRow};
 
 /// The message without these identifiers and all equal values. `None` if it has no others.
 pub(super) fn without(
@@ -25,6 +25,7 @@ pub(super) fn without(
         anchor: *ids.first()?,
         identifiers,
         contribution: row.contribution.clone(),
+        causes: Causes::MAINTENANCE,
         interaction,
     })
 }

@@ -87,6 +87,7 @@ async fn an_outbox_delivered_again_changes_nothing() {
                     position: FeedPosition { index: index + behind, seq: *seq },
                     workspace: row.workspace,
                     evidence: row.evidence.clone(),
+                    causes: row.causes,
                 }),
                 _ => None,
             })

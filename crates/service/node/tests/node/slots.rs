@@ -20,7 +20,7 @@ pub(super) fn last_ingest(node: &Node, group: GroupId) -> Option<Bytes> {
         }
     });
     let is_ingest = |command: &Bytes| {
-        !command.is_empty() && matches!(codec::decode(command), Ok(AnchorsCommand::Ingest(_)))
+        !command.is_empty() && AnchorsCommand::is_ingest(command)
     };
     commands.find(is_ingest)
 }

@@ -26,6 +26,8 @@ pub(crate) struct AccountChanges<'a> {
     /// The changed sums of the customers who are no members. Their account need not exist yet.
     non_members: BTreeMap<String, Totals>,
     passing: BTreeMap<String, Passing>,
+    /// The customers whose statements have come without a message, as by maintenance.
+    rebuilt: BTreeSet<IdentifierId>,
     pub(super) writes: Writes,
 }
 
@@ -45,6 +47,7 @@ impl<'a> AccountChanges<'a> {
             changed: BTreeMap::new(),
             non_members: BTreeMap::new(),
             passing: BTreeMap::new(),
+            rebuilt: BTreeSet::new(),
             writes: Writes::new(),
         }
     }
@@ -54,6 +57,7 @@ impl<'a> AccountChanges<'a> {
         &mut self,
         id: IdentifierId,
         new: Option<Affiliation>,
+        is_rebuilt: bool,
     ) -> Result<(), Error> {
         let old: Option<Affiliation> = match self.progress.customers {
             0 => None,
@@ -62,6 +66,7 @@ impl<'a> AccountChanges<'a> {
         if old == new {
             return Ok(());
         }
+        self.rebuilt.extend(is_rebuilt.then_some(id));
         self.progress.customers += u64::from(new.is_some());
         self.progress.customers -= u64::from(old.is_some());
         let stored = new.as_ref().map(encode).transpose()?;
@@ -160,7 +165,7 @@ impl<'a> AccountChanges<'a> {
         for (id, mut row) in std::mem::take(&mut self.changed) {
             let passing = self.passing.remove(&id).unwrap_or_default();
             if let Some(old) = self.renew_traits(&id, &mut row)?
-                && let Some(cause) = recency.cause(&old, &passing, &row.traits, &watched)
+                && let Some(cause) = recency.cause(&old, &passing, &row.traits, &watched, &self.rebuilt)
             {
                 self.begin_update(&id, cause)?;
             }

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_cx::account::AccountTrait;
 use acquaint_error::Error;
+use acquaint_identity::IdentifierId;
 use acquaint_profile::{MessageId, Value};
 use acquaint_query::accounts::rows::{AccountRow, AccountRows, Candidate, Table, age, decode};
 use acquaint_storage::row::MembershipCause;
@@ -109,7 +110,7 @@ impl AccountChanges<'_> {
 /// The criteria for news among the changes of accounts.
 #[derive(Clone, Copy)]
 pub(crate) struct Recency {
-    /// The earliest receipt of a new message, in milliseconds since 1970.
+    /// The start of a first scan, which finds old statements, in milliseconds since 1970. Else 0.
     pub(crate) since_ms: i64,
     /// The age at its receipt from which a message is history.
     pub(crate) history_ms: i64,
@@ -123,12 +124,14 @@ impl Recency {
         passing: &Passing,
         new: &Traits,
         watched: &BTreeSet<&str>,
+        rebuilt: &BTreeSet<IdentifierId>,
     ) -> Option<MembershipCause> {
         let causes = watched.iter().filter_map(|name| {
+            let is_old = new.get(*name).is_some_and(|one| rebuilt.contains(&one.author));
             let [old, new] = [old, new].map(|traits| traits.get(*name).map(|one| &one.stated));
             let [before, after] = [old, new].map(|one| one.map(|one| &one.entry.value));
             // An older value returns only if the newer one was taken back.
-            let newer = new.filter(|_| new > old);
+            let newer = new.filter(|_| new > old && !is_old);
             let mut between = passing.get(*name).into_iter().flatten();
             let has_changed = before != after || between.any(|value| Some(value) != after);
             has_changed.then(|| newer.map_or(MembershipCause::Rebuild, |one| self.of(one)))

@@ -1,7 +1,8 @@
 //! The changed customers who wait because their workspace has used up its turn.
 //!
 //! They are evaluated in the order of their arrival. Each waits once, so the backlog is no larger
-//! than the workspace. It keeps what later steps no longer know: the last merges and splits.
+//! than the workspace. It keeps what later steps no longer know: the last merges and splits, and
+//! the causes of the changes.
 
 use acquaint_error::Error;
 use acquaint_identity::IdentifierId;

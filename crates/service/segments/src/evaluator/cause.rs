@@ -1,21 +1,21 @@
 //! Finds out why the segments of a customer have changed.
 //!
-//! It compares two evaluations, and does not ask what led to the second. A message therefore fires
-//! also if a scan or a timer reaches its customer before the feed does.
-//! Whatever erasure, retention or other identity rules have done is a rebuild.
+//! The feed names the causes of merges and splits, and tells maintenance from messages. Two rows
+//! show whether a message has reached the customer, so it fires once: also if a scan or a timer
+//! comes before the feed. Time and definitions are causes that only the evaluator knows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_error::Error;
 use acquaint_feed::{Feed, NextChange};
-use acquaint_identity::{Cause, IdentifierId};
+use acquaint_identity::{Cause, IdentifierId, ProfileChange, ProfileView};
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;
 use acquaint_replica::Clock;
-use acquaint_storage::row::{ExperienceRow, FeedChange, MembershipCause, SegmentRow};
+use acquaint_storage::row::{Causes, ExperienceRow, FeedChange, MembershipCause, SegmentRow};
 use serde::{Deserialize, Serialize};
 
-use crate::evaluator::maintenance::News;
+use crate::evaluator::named::NamedCauses;
 use crate::rows::{CustomerRow, WorkspaceProgress};
 
 /// The changes of identity that one step reads, and the profile ids that it keeps of them.
@@ -28,32 +28,37 @@ const PREVIOUS_MAX: usize = 32;
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Origin {
     pub(crate) ids: BTreeSet<IdentifierId>,
-    is_by_operator: bool,
-    is_by_maintenance: bool,
+    causes: Causes,
     /// Whether one of them has become several.
     is_split: bool,
 }
 
 impl Origin {
     fn add(&mut self, other: &Self) {
-        self.is_by_operator |= other.is_by_operator;
-        self.is_by_maintenance |= other.is_by_maintenance;
+        self.causes.add(other.causes);
         self.is_split |= other.is_split;
         self.ids.extend(other.ids.iter().take(PREVIOUS_MAX - self.ids.len()));
     }
 }
 
-/// The merges and splits of a customer since the last evaluation.
+/// The merges and splits of a customer since the last evaluation, and the causes of all changes.
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Ancestry {
     origin: Option<Origin>,
     /// The rows of the other previous ids.
     others: BTreeMap<IdentifierId, CustomerRow>,
+    causes: Causes,
 }
 
 impl Ancestry {
     pub(crate) fn new(origin: Origin, others: BTreeMap<IdentifierId, CustomerRow>) -> Self {
-        Self { origin: Some(origin), others }
+        Self { causes: origin.causes, origin: Some(origin), others }
+    }
+
+    /// Adds the causes that the feed names for the customer at present.
+    pub(crate) fn add_named(&mut self, named: &NamedCauses, customer: &ProfileView) {
+        let previous = self.origin.iter().flat_map(|origin| &origin.ids);
+        self.causes.add(named.of(customer, previous.copied()));
     }
 
     /// Adds earlier merges and splits of the customer with this id.
@@ -61,6 +66,7 @@ impl Ancestry {
         if let Some(origin) = &earlier.origin {
             self.origin.get_or_insert_default().add(origin);
         }
+        self.causes.add(earlier.causes);
         let others = earlier.others.into_iter().filter(|(other, _)| *other != id);
         self.others.extend(others.take(PREVIOUS_MAX - self.others.len()));
     }
@@ -96,20 +102,12 @@ impl Lineage {
         while let NextChange::Change(change) = rows.next_change()? {
             let FeedChange::Profiles { changes, .. } = change else { continue };
             read += changes.len() + 1;
-            for change in changes.into_iter().filter(|change| !change.old.is_empty()) {
-                let is_by_operator = matches!(change.cause, Cause::Fact(_) | Cause::Undo(_));
-                // An erasure also withdraws the facts about its person.
-                let is_by_maintenance = matches!(
-                    change.cause,
-                    Cause::Retracted(_) | Cause::Rules(_)
-                ) || matches!(change.cause, Cause::Fact(id) | Cause::Undo(id) if id.is_of_safeguard())
-                    || change.old.iter().any(|id| is_being_erased(*id));
-                let mut origin = Origin {
-                    ids: BTreeSet::new(),
-                    is_by_operator,
-                    is_by_maintenance,
-                    is_split: change.new.len() > 1,
+            for (place, change) in changes.iter().enumerate().filter(|(_, one)| !one.old.is_empty()) {
+                let causes = match rows.causes().at(place) {
+                    Causes::UNNAMED => unnamed_causes(change, &is_being_erased),
+                    named => named,
                 };
+                let mut origin = Origin { ids: BTreeSet::new(), causes, is_split: change.new.len() > 1 };
                 for id in &change.old {
                     let first = || Origin { ids: [*id].into(), ..Origin::default() };
                     origin.add(&lineage.origins.remove(id).unwrap_or_else(first));
@@ -126,6 +124,17 @@ impl Lineage {
     }
 }
 
+/// The causes of a change by a command of an earlier version, as far as the change shows them.
+fn unnamed_causes(change: &ProfileChange, is_being_erased: impl Fn(IdentifierId) -> bool) -> Causes {
+    match change.cause {
+        // An erasure also withdraws the facts about its person.
+        _ if change.old.iter().any(|id| is_being_erased(*id)) => Causes::MAINTENANCE,
+        Cause::Fact(id) | Cause::Undo(id) if !id.is_of_safeguard() => Causes::OPERATOR,
+        Cause::Fact(_) | Cause::Undo(_) | Cause::Retracted(_) | Cause::Rules(_) => Causes::MAINTENANCE,
+        Cause::Strand(_) | Cause::Step => Causes::UNNAMED,
+    }
+}
+
 /// The state of a customer before an evaluation.
 pub(crate) struct Before<'a> {
     /// The row of the same id.
@@ -133,7 +142,6 @@ pub(crate) struct Before<'a> {
     pub(crate) ancestry: &'a Ancestry,
     /// After a complete scan, a customer without any row is new.
     pub(crate) progress: &'a WorkspaceProgress,
-    pub(crate) news: News,
 }
 
 impl Before<'_> {
@@ -141,48 +149,69 @@ impl Before<'_> {
         self.own.into_iter().chain(self.ancestry.others.values())
     }
 
-    /// The cause of the differences to a new row. `received_ms` is the customer's last receipt.
+    /// The cause of the differences to a new row.
     pub(crate) fn cause(
         &self,
         new: &CustomerRow,
-        received_ms: i64,
         at: Timestamp,
         history_ms: i64,
     ) -> MembershipCause {
         use MembershipCause::{Identity, Import, Message, Rebuild, Time};
-        let (origin, is_known) = (self.ancestry.origin.as_ref(), self.rows().next().is_some());
+        let (named, is_known) = (self.named(), self.rows().next().is_some());
         if !is_known && self.progress.built.is_none() {
-            return if new.live_ms > self.progress.began_ms { Message } else { Rebuild };
+            // The first scan finds every customer without a row. Only later messages are new.
+            let is_named_live = named.has(Causes::LIVE) && !named.has(Causes::IMPORT);
+            let has_message = is_named_live && new.live > 0 || new.live_ms > self.progress.began_ms;
+            return if has_message { Message } else { Rebuild };
         }
-        let further_live = new.live.saturating_sub(self.rows().map(|row| row.live).sum());
+        // Only maintenance gives a customer old messages that are no news. Without it a gain is
+        // new, also if the feed has named it before identity knew its customer.
+        let is_maintained = named.has(Causes::MAINTENANCE);
+        let is_new = |cause: Causes| !is_maintained || named.has(cause);
         let interactions: u64 = self.rows().map(|row| row.interactions).sum();
-        let has_lost = new.interactions < interactions + further_live;
-        let has_gained = self.rows().all(|row| new.interactions > row.interactions);
-        // The feed reports removed evidence like new evidence. But a removal merges nobody.
-        let is_removal = self.news.is_maintained
-            && origin.is_none_or(|one| !one.is_by_operator)
-            && (has_lost || origin.is_some() && !has_gained);
-        if is_removal || origin.is_some_and(|one| one.is_by_maintenance) {
-            return Rebuild;
+        let has_grown = new.interactions > interactions;
+        let has_message = is_new(Causes::LIVE) && self.has_gained_live(new);
+        let Some(origin) = self.ancestry.origin.as_ref().filter(|_| is_known) else {
+            let is_due = self.own.and_then(|own| own.timer).is_some_and(|timer| timer <= at);
+            return if has_message {
+                Message
+            } else if has_grown && is_new(Causes::IMPORT) {
+                Import
+            } else if is_due && !(is_maintained && new.interactions != interactions) {
+                // A sweep that has added and removed nothing does not hide the end of a window.
+                Time
+            } else {
+                Rebuild
+            };
+        };
+        if has_message || origin.causes.has(Causes::LIVE.with(Causes::OPERATOR)) {
+            Identity
+        } else if origin.causes.has(Causes::IMPORT) {
+            Import
+        } else if is_maintained {
+            Rebuild
+        } else if !has_grown && at.0 - new.live_ms <= history_ms {
+            // A command of an earlier version names no cause, and its merge follows its message.
+            Identity
+        } else {
+            Import
         }
-        // Maintenance also moves old messages to a customer.
-        let is_fresh = new.live_ms >= self.news.since_ms;
-        let has_message = is_fresh
-            && (further_live > 0
-                || new.live_ms > self.rows().map(|row| row.live_ms).max().unwrap_or(0));
-        let (has_grown, may_be_import) =
-            (new.interactions > interactions, received_ms >= self.news.since_ms);
-        // Identity can merge a step after the message that has caused it.
-        let is_recent = is_fresh && !has_grown && at.0 - new.live_ms <= history_ms;
-        match origin.filter(|_| is_known) {
-            Some(origin) if origin.is_by_operator || has_message || is_recent => Identity,
-            Some(_) if may_be_import => Import,
-            Some(_) => Rebuild,
-            None if has_message => Message,
-            None if has_grown && may_be_import => Import,
-            None if self.own.and_then(|own| own.timer).is_some_and(|timer| timer <= at) => Time,
-            None => Rebuild,
+    }
+
+    /// The causes that the feed has named for the changes since the old rows.
+    fn named(&self) -> Causes {
+        let is_current = self.own.is_some_and(|own| own.edition == self.progress.edition);
+        match self.progress.is_maintained && !is_current {
+            true => self.ancestry.causes.with(Causes::MAINTENANCE),
+            false => self.ancestry.causes,
         }
+    }
+
+    /// Whether a new row has a live message that the old ones lack. The receipt shows it after a
+    /// removal, and the number for a message that a later one has overtaken.
+    fn has_gained_live(&self, new: &CustomerRow) -> bool {
+        new.live_ms > self.rows().map(|row| row.live_ms).max().unwrap_or(0)
+            || new.live > self.rows().map(|row| row.live).sum()
     }
 
     /// Gives a new row the causes of its segments and of their audiences.

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use acquaint_cx::{Entry, Moment, WORK_MAX};
 use acquaint_error::Error;
 use acquaint_follower::{Change, Customer};
-use acquaint_identity::IdentifierId;
+use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
 use acquaint_query::accounts::rows::Affiliation;
 use acquaint_query::record::{Record, Records};
@@ -24,7 +24,7 @@ use crate::Segments;
 use crate::accounts::AccountChanges;
 use crate::evaluator::backlog::Waiting;
 use crate::evaluator::cause::{Ancestry, Before, Lineage};
-use crate::evaluator::maintenance::News;
+use crate::evaluator::named::NamedCauses;
 use crate::queues::Queued;
 use crate::rows::{CustomerRow, Encoded, Rows, WorkspaceProgress, Write};
 
@@ -43,9 +43,9 @@ pub(crate) struct Evaluator<'a> {
     pub(crate) has_backlog: bool,
     pub(crate) accounts: &'a AccountChanges<'a>,
     pub(crate) lineage: &'a Lineage,
+    pub(crate) named: &'a NamedCauses,
     pub(crate) at: Timestamp,
     pub(crate) history_ms: i64,
-    pub(crate) news: News,
     /// The start of the step by the real clock.
     pub(crate) began: Timestamp,
 }
@@ -57,6 +57,8 @@ pub(crate) struct Evaluated {
     pub(crate) new: Option<CustomerRow>,
     /// None if it stays as it is.
     pub(crate) affiliation: Option<Option<Affiliation>>,
+    /// Whether it has no new message, so that its statements about accounts are old ones.
+    pub(crate) is_rebuilt: bool,
     /// Its row, its record, and the end of its place in the backlog.
     pub(crate) writes: Vec<Write>,
 }
@@ -72,6 +74,7 @@ struct NewRow {
     row: CustomerRow,
     bytes: Vec<u8>,
     affiliation: Option<Option<Affiliation>>,
+    is_rebuilt: bool,
 }
 
 /// The receipts of a customer's interactions, in milliseconds since 1970.
@@ -124,10 +127,10 @@ impl Evaluator<'_> {
             writes.extend(self.records().delete(id)?);
             writes.extend(old.is_some().then(|| (self.rows.customer_key(id), None)));
             let old = old.map(|old| old.row);
-            return Ok(Evaluated { old, new: None, affiliation: Some(None), writes });
+            return Ok(Evaluated { old, new: None, affiliation: Some(None), is_rebuilt: true, writes });
         };
 
-        let (folded, ancestry) = (customer.folded(context)?, self.ancestry(id, waiting)?);
+        let (folded, ancestry) = (customer.folded(context)?, self.ancestry(&customer.view, waiting)?);
         let is_outdated = self.clears_records || change == Some(Change::Revision);
         let mut record = context.record(self.records(), &customer.view, folded, is_outdated)?;
         writes.extend(record.writes()?);
@@ -143,7 +146,7 @@ impl Evaluator<'_> {
             None => {
                 let (own, kept) = (old.as_ref().map(|old| &old.row), kept.map(|old| &old.row));
                 let before =
-                    Before { own, ancestry: &ancestry, progress: self.progress, news: self.news };
+                    Before { own, ancestry: &ancestry, progress: self.progress };
                 self.whole_row(context, customer, &before, kept, record)?
             }
         };
@@ -151,18 +154,19 @@ impl Evaluator<'_> {
             writes.push((self.rows.customer_key(id), Some(new.bytes)));
         }
         let (old, affiliation) = (old.map(|old| old.row), new.affiliation);
-        Ok(Evaluated { old, new: Some(new.row), affiliation, writes })
+        Ok(Evaluated { old, new: Some(new.row), affiliation, is_rebuilt: new.is_rebuilt, writes })
     }
 
     /// The writes that add a changed id to the backlog, and the time since which it waits there.
     pub(crate) fn defer(
         &self,
-        id: IdentifierId,
+        customer: &ProfileView,
         change: Option<Change>,
     ) -> Result<(Vec<Write>, Timestamp), Error> {
+        let id = customer.canonical;
         let known = self.waiting(id)?;
         let since = known.as_ref().map_or(self.at, |known| known.since);
-        let waiting = Waiting { since, ancestry: self.ancestry(id, known)? };
+        let waiting = Waiting { since, ancestry: self.ancestry(customer, known)? };
         let mut writes = Vec::from(waiting.put(self.rows, id)?);
         // No later step hears of this revision, and lookups take the record for free of it.
         if change == Some(Change::Revision) {
@@ -224,7 +228,6 @@ impl Evaluator<'_> {
             own: Some(old),
             ancestry: &ancestry,
             progress: self.progress,
-            news: self.news,
         };
         let mut row = CustomerRow {
             revision: self.progress.revision,
@@ -245,7 +248,7 @@ impl Evaluator<'_> {
         }
         row.timer = row.timer.into_iter().chain(row.segments_timer).min();
         before.explain(&mut row, &experience.row, MembershipCause::Rebuild);
-        Ok(NewRow { bytes: encoded.with_row(&row)?, row, affiliation: None })
+        Ok(NewRow { bytes: encoded.with_row(&row)?, row, affiliation: None, is_rebuilt: true })
     }
 
     /// Evaluates the contribution and the segments, except for those that are `kept`.
@@ -296,7 +299,8 @@ impl Evaluator<'_> {
         row.timer = ends.chain(moment.next_change()).chain(row.segments_timer).min();
 
         let ties = context.ties(view, folded)?;
-        let cause = match before.cause(&row, receipts.last_ms, self.at, self.history_ms) {
+        let own_cause = before.cause(&row, self.at, self.history_ms);
+        let cause = match own_cause {
             MembershipCause::Rebuild => {
                 self.accounts.news_of(&ties.all)?.unwrap_or(MembershipCause::Rebuild)
             }
@@ -312,6 +316,7 @@ impl Evaluator<'_> {
             bytes: Encoded::write(&row, &contribution)?,
             row,
             affiliation: Some(affiliation),
+            is_rebuilt: own_cause == MembershipCause::Rebuild,
         })
     }
 
@@ -347,8 +352,14 @@ impl Evaluator<'_> {
         if self.has_backlog { self.rows.waiting(id) } else { Ok(None) }
     }
 
-    /// The merges and splits of this step, and those for which their customers still wait.
-    fn ancestry(&self, id: IdentifierId, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
+    /// The changes of this step with their causes, and those for which the customer has waited.
+    fn ancestry(&self, customer: &ProfileView, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
+        let mut ancestry = self.merges_and_splits(customer.canonical, waiting)?;
+        ancestry.add_named(self.named, customer);
+        Ok(ancestry)
+    }
+
+    fn merges_and_splits(&self, id: IdentifierId, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
         let mut ancestry = waiting.map(|waiting| waiting.ancestry).unwrap_or_default();
         let Some(origin) = self.lineage.origins.get(&id) else { return Ok(ancestry) };
         let mut others = BTreeMap::new();

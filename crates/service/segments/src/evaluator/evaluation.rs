@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acquaint_access::Workspace;
 use acquaint_cx::Basis;
 use acquaint_error::Error;
+use acquaint_feed::FeedCursor;
 use acquaint_follower::{Change, Customer, IndexPart, Part, Workers, WorkspaceChanges};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
@@ -18,13 +19,13 @@ use acquaint_query::ReadContext;
 use acquaint_query::accounts::rows::{AccountRows, Table};
 use acquaint_query::record::{BasisRow, Records};
 use acquaint_storage::DerivedStore;
-use acquaint_storage::row::ExperienceRow;
+use acquaint_storage::row::{Causes, ExperienceRow};
 
 use crate::Segments;
 use crate::accounts::{AccountChanges, Recency};
 use crate::evaluator::cause::Lineage;
 use crate::evaluator::customer::{Evaluated, Evaluator};
-use crate::evaluator::maintenance::{Maintenance, News};
+use crate::evaluator::named::NamedCauses;
 use crate::evaluator::turn::Turn;
 use crate::rows::{CustomerRow, Rows, Scan, Timeline, WorkspaceProgress, Write, encode};
 
@@ -80,20 +81,21 @@ struct Step<'a> {
     lineage: Lineage,
     at: Timestamp,
     history_ms: i64,
-    news: News,
+    named: &'a NamedCauses,
     began: Timestamp,
     ids: BTreeSet<IdentifierId>,
     writes: Vec<Write>,
 }
 
-/// Does a step with the changes that were taken from a part, and gives them to its index too.
+/// Does a step with the changes that were taken from a part, and gives them to its index too. The
+/// part begins at the cursor `from`.
 pub(crate) fn step(
     segments: &Segments,
     store: &DerivedStore,
     workspace: &Workspace,
     part: &Part,
     changes: WorkspaceChanges,
-    maintenance: &mut Maintenance,
+    (named, from): (&mut NamedCauses, &FeedCursor),
 ) -> Result<Stepped, Error> {
     let (began, at) = (segments.local.clock().likely(), segments.now());
     let rows = Rows { view: store.view(), workspace: workspace.id };
@@ -109,12 +111,13 @@ pub(crate) fn step(
     if is_first {
         progress.lineage = context.view.feed_span(workspace.identity_group)?.through;
     }
-    maintenance.look(segments, workspace.id)?;
-    let news = maintenance.news(&progress);
-    let is_being_erased = |id| {
-        let erased = news.is_maintained.then(|| segments.erased(workspace.id, id)).flatten();
-        erased.is_some_and(|erased| erased.is_pending)
-    };
+    // Only segments need causes.
+    if workspace.experience.enabled().next().is_some() {
+        named.read(&segments.local.replica().feed, workers.latest(), from)?;
+    }
+    progress.is_maintained |= changes.all && named.of_all().has(Causes::MAINTENANCE);
+    let is_being_erased =
+        |id| segments.erased(workspace.id, id).is_some_and(|erased| erased.is_pending);
     let first_ms = if progress.built.is_none() { progress.began_ms } else { 0 };
     let derived = store.view();
     let (account_rows, records) = (
@@ -134,8 +137,8 @@ pub(crate) fn step(
         has_backlog: progress.backlog.is_some(),
         progress,
         at,
-        history_ms: i64::from(segments.local.config().experience.history_seconds) * 1_000,
-        news,
+        history_ms: segments.local.config().experience.history_ms(),
+        named,
         began,
         ids: BTreeSet::new(),
         writes: Vec::new(),
@@ -149,7 +152,7 @@ pub(crate) fn step(
 
     let Step { rows, mut progress, accounts, ids, mut writes, history_ms, .. } = step;
     let accounts =
-        accounts.settle(Recency { since_ms: news.since_ms.max(first_ms), history_ms }, at)?;
+        accounts.settle(Recency { since_ms: first_ms, history_ms }, at)?;
     progress.accounts = accounts.progress;
     writes.extend(accounts.writes);
     let is_built = !progress.is_stale;
@@ -158,10 +161,7 @@ pub(crate) fn step(
     }
     progress.members.retain(|_, members| *members > 0);
     progress.undecided.retain(|_, customers| *customers > 0);
-    if part.is_end && !progress.is_stale && progress.backlog.is_none() {
-        progress.current_ms = began.0;
-        maintenance.catch_up(began);
-    }
+    progress.is_maintained &= progress.is_stale;
     writes.push((rows.progress_key(), Some(encode(&progress)?)));
     // Entries from now on lack the properties that no definition reads any more.
     let basis = BasisRow { basis: Basis::of(definitions, aliases), cursor: part.cursor.clone() };
@@ -212,7 +212,7 @@ impl Step<'_> {
             lineage: &self.lineage,
             at: self.at,
             history_ms: self.history_ms,
-            news: self.news,
+            named: self.named,
             began: self.began,
         }
     }
@@ -376,12 +376,12 @@ impl Step<'_> {
 
     /// Adds the results of a profile id to the sums and the indexes.
     fn add(&mut self, id: IdentifierId, evaluated: Evaluated) -> Result<(), Error> {
-        let Evaluated { old, new, affiliation, writes } = evaluated;
+        let Evaluated { old, new, affiliation, is_rebuilt, writes } = evaluated;
         let is_first = self.ids.insert(id);
         debug_assert!(is_first, "a second result would be counted against the same old row");
         self.writes.extend(writes);
         if let Some(affiliation) = affiliation {
-            self.accounts.replace(id, affiliation)?;
+            self.accounts.replace(id, affiliation, is_rebuilt)?;
         }
         self.writes.extend(self.rows.requeue(id, old.as_ref(), new.as_ref()));
         let timer = |row: &Option<CustomerRow>| row.as_ref().and_then(|row| row.timer);
@@ -419,8 +419,8 @@ fn run(
         index.add(context, id, customer.as_ref(), change)?;
     }
     // The rows of an ended id go at once.
-    if may_wait && customer.is_some() {
-        let (writes, since) = evaluator.defer(id, task.change)?;
+    if let Some(customer) = customer.as_ref().filter(|_| may_wait) {
+        let (writes, since) = evaluator.defer(&customer.view, task.change)?;
         return Ok(Outcome::Waits(writes, since));
     }
     let evaluate =

@@ -5,8 +5,9 @@ mod backlog;
 mod cause;
 mod customer;
 mod differences;
+mod erased;
 mod evaluation;
-mod maintenance;
+mod named;
 mod recorder;
 mod standing;
 mod turn;
@@ -27,7 +28,7 @@ use acquaint_storage::{DerivedStore, Error as StorageError};
 
 use crate::Segments;
 use crate::evaluator::evaluation::Stepped;
-use crate::evaluator::maintenance::Maintenance;
+use crate::evaluator::named::NamedCauses;
 use crate::evaluator::recorder::Recorder;
 use crate::rows::{FOLDER, FORMAT, HEAD, Head, WorkspaceProgress, damaged, decode, encode};
 
@@ -63,7 +64,7 @@ struct State {
     /// The end of the evaluated changes.
     cursor: Option<FeedCursor>,
     workspaces: BTreeMap<WorkspaceId, Arc<WorkspaceProgress>>,
-    maintenance: BTreeMap<WorkspaceId, Maintenance>,
+    named: BTreeMap<WorkspaceId, NamedCauses>,
     /// Those of the workspaces that this node leads.
     recorders: BTreeMap<WorkspaceId, Recorder>,
 }
@@ -256,13 +257,12 @@ impl State {
             changed: None,
             cursor,
             workspaces: BTreeMap::new(),
-            maintenance: BTreeMap::new(),
+            named: BTreeMap::new(),
             recorders: BTreeMap::new(),
         })
     }
 
     fn step(&mut self, segments: &Segments, reader: &mut Reader) -> Result<Left, Error> {
-        let began = segments.local.clock().likely();
         let mut part = match &self.cursor {
             Some(cursor) => reader.next(&segments.local, cursor)?,
             None => Part::first(&segments.local)?,
@@ -273,7 +273,7 @@ impl State {
         }
         // A workspace that the registry of this node does not have yet begins with a scan.
         for workspace in segments.local.workspaces().all() {
-            self.step_in(segments, &workspace, &mut part, began, at)?;
+            self.step_in(segments, &workspace, &mut part, at)?;
         }
         part.finish();
         if has_changes {
@@ -292,7 +292,6 @@ impl State {
         segments: &Segments,
         workspace: &Workspace,
         part: &mut Part,
-        began: Timestamp,
         at: Timestamp,
     ) -> Result<(), Error> {
         let (id, definitions) = (workspace.id, &workspace.experience.row);
@@ -307,17 +306,15 @@ impl State {
         let is_idle = known.is_some_and(|known| {
             known.scan.is_none() && known.revision == definitions.evaluated && !known.is_due(at)
         });
-        let maintenance = self.maintenance.entry(id).or_default();
+        let from = self.cursor.as_ref().filter(|_| !part.is_lost).unwrap_or(&part.cursor);
+        let named = self.named.entry(id).or_default();
+        named.pass(from);
         if is_idle && !has_returned && changes.is_none() && !part.is_lost {
-            maintenance.look(segments, id)?;
-            if part.is_end {
-                maintenance.catch_up(began);
-            }
             return Ok(());
         }
         let changes = changes.unwrap_or_default();
         let Stepped { progress, ids, has_deleted } =
-            evaluation::step(segments, &self.store, workspace, part, changes, maintenance)?;
+            evaluation::step(segments, &self.store, workspace, part, changes, (named, from))?;
         self.workspaces.insert(id, Arc::new(progress));
         if let Some(recorder) = self.recorders.get_mut(&id) {
             // A new recorder waits for the end of the scan that a returned clock begins. It also

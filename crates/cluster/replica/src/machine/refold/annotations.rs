@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 
 use acquaint_consensus::At;
-use acquaint_feed::FeedWriter;
 use acquaint_profile::{Flags, Interaction, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Annotate, Original};
 use acquaint_storage::row::{
@@ -15,12 +14,13 @@ use acquaint_storage::row::{
 use acquaint_storage::{Batch, Error, Key, Read};
 
 use super::revise::{count_bytes, sized_row};
+use crate::machine::outbox::Output;
 
 /// Applies the command.
 pub(crate) fn annotate(
     at: At,
     Annotate { workspace, annotations }: Annotate,
-    feed: &FeedWriter,
+    output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let refolds: RefoldsRow = batch.get(&Key::Refolds { group: at.group })?.unwrap_or_default();
@@ -47,7 +47,7 @@ pub(crate) fn annotate(
         stored += 1;
     }
     let change = (stored > 0).then(|| FeedChange::Interactions(Vec::from_iter(changed)));
-    feed.put(at.index, change.map(|change| (workspace, change)), batch)?;
+    output.report(workspace, change);
     Ok(AnchorsOutcome::Annotated(stored))
 }
 

@@ -22,7 +22,6 @@ mod revised;
 mod sweep;
 
 use acquaint_consensus::At;
-use acquaint_feed::FeedWriter;
 use acquaint_profile::reading::{Aliases, Edition, OptOuts};
 use acquaint_profile::rollup::TraitRules;
 use acquaint_profile::{Flags, Interaction, MessageId, WorkspaceId};
@@ -30,6 +29,7 @@ use acquaint_storage::command::{AnchorsOutcome, REVOCATIONS_MAX, RevokeStatement
 use acquaint_storage::row::{ReadingRow, RefoldsRow, Selection, StoredBytesRow, Sweep};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Order, Read, Slot, SlotMap};
 
+use crate::machine::outbox::Output;
 use crate::rollups::indexed;
 use page::Page;
 
@@ -50,8 +50,7 @@ pub(super) fn apply(
     at: At,
     change: Option<RevokeStatements>,
     reach: Reach,
-    outbox: &mut revised::Outbox,
-    feed: &FeedWriter,
+    output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let map = batch.get::<SlotMap>(&Key::Slots { group: at.group })?;
@@ -67,14 +66,14 @@ pub(super) fn apply(
     }
     if let Some(next) = revised::next(&refolds, batch)? {
         let (workspace, mut page) = (refolds.sweeps[next].workspace, Page::default());
-        revised::advance(at, workspace, &mut refolds, &mut page, outbox, batch)?;
-        feed.put(at.index, page.change().map(|change| (workspace, change)), batch)?;
+        revised::advance(workspace, &mut refolds, &mut page, output, batch)?;
+        output.report(workspace, page.change());
     } else if let Some(mut sweep) = refolds.sweeps.pop_front() {
         let (workspace, mut page) = (sweep.workspace, Page::default());
         if !advance(&mut sweep, &mut refolds, slots, &mut page, batch)? {
             refolds.sweeps.push_front(sweep);
         }
-        feed.put(at.index, page.change().map(|change| (workspace, change)), batch)?;
+        output.report(workspace, page.change());
     }
     batch.put(&key, &refolds);
     Ok(AnchorsOutcome::Refolded)

@@ -11,7 +11,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_consensus::At;
-use acquaint_feed::FeedWriter;
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Day, Flags, Timestamp, WorkspaceId};
 use acquaint_storage::command::{AnchorsOutcome, Edit, Revise, Revision, StrandPlace};
@@ -23,8 +22,8 @@ use acquaint_storage::{
 };
 
 use super::page::Page;
-use super::revised::{self, Outbox};
-use super::{annotations, new_sweep, refolds};
+use super::{annotations, new_sweep, refolds, revised};
+use crate::machine::outbox::Output;
 use crate::machine::seen::MessageAt;
 use crate::rollups::notable_key;
 
@@ -32,8 +31,7 @@ use crate::rollups::notable_key;
 pub(crate) fn revise(
     at: At,
     Revise { workspace, revisions, retracted }: Revise,
-    outbox: &mut Outbox,
-    feed: &FeedWriter,
+    output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
     let (mut refolds, mut page) = (refolds(batch)?, Page::default());
@@ -66,8 +64,8 @@ pub(crate) fn revise(
     for place in retracted {
         delete_empty_rows(workspace, place, batch)?;
     }
-    revised::advance(at, workspace, &mut refolds, &mut page, outbox, batch)?;
-    feed.put(at.index, page.change().map(|change| (workspace, change)), batch)?;
+    revised::advance(workspace, &mut refolds, &mut page, output, batch)?;
+    output.report(workspace, page.change());
     batch.put(&Key::Refolds { group: at.group }, &refolds);
     Ok(AnchorsOutcome::Refolded)
 }

@@ -5,20 +5,16 @@
 
 use std::collections::BTreeMap;
 
-use acquaint_consensus::At;
 use acquaint_identity::{Contribution, Evidence, Source};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
 use acquaint_storage::row::{
-    FeedPosition, InteractionRow, OutboxRow, RefoldsRow, Selection, StrandRow, Sweep,
+    InteractionRow, RefoldsRow, Selection, StrandRow, Sweep,
 };
 use acquaint_storage::{Batch, Error, Key, KeyRange, Read, Slot};
 
 use super::anchor;
 use super::page::Page;
-use crate::machine::outbox;
-
-/// The outbox rows of a command.
-pub(super) type Outbox = Vec<(FeedPosition, OutboxRow)>;
+use crate::machine::outbox::Output;
 
 /// The place in the queue of the next revised strand or anchor that can continue.
 pub(super) fn next(refolds: &RefoldsRow, batch: &Batch<'_>) -> Result<Option<usize>, Error> {
@@ -32,11 +28,10 @@ pub(super) fn next(refolds: &RefoldsRow, batch: &Batch<'_>) -> Result<Option<usi
 
 /// Continues the work of a workspace until the page is full.
 pub(super) fn advance(
-    at: At,
     workspace: WorkspaceId,
     refolds: &mut RefoldsRow,
     page: &mut Page,
-    outbox: &mut Outbox,
+    output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<(), Error> {
     while !page.is_full()
@@ -48,7 +43,7 @@ pub(super) fn advance(
         if let Selection::RevisedStrand(strand, sums) = &mut sweep.selection {
             let strand = Strand { workspace, anchor, strand: *strand };
             match strand.add_page(sums, &mut sweep.after, page, batch)? {
-                true => strand.replace(at, sums, outbox, batch)?,
+                true => strand.replace(sums, output, batch)?,
                 false => refolds.sweeps.push_back(sweep),
             }
         } else if !anchor::refold(workspace, anchor, page, batch, |_| Ok(false))? {
@@ -135,9 +130,8 @@ impl Strand {
     /// Replaces the evidence that differs with its next revision. A retraction has ids only.
     fn replace(
         self,
-        at: At,
         sums: &mut Sums,
-        rows: &mut Outbox,
+        output: &mut Output,
         batch: &mut Batch<'_>,
     ) -> Result<(), Error> {
         let Self { workspace, anchor, strand } = self;
@@ -151,10 +145,7 @@ impl Strand {
             new.revision = old.revision;
             if new != old {
                 new.revision = old.revision.saturating_add(1);
-                let seq = u32::try_from(rows.len()).unwrap_or(u32::MAX);
-                let written = outbox::put(at, seq, workspace, new.clone(), batch);
-                row.last_outbox = Some(written.0);
-                rows.push(written);
+                row.last_outbox = Some(output.emit(workspace, new.clone()));
             }
             if !new.identifiers.is_empty() {
                 row.sources.insert(source, new);
