@@ -21,7 +21,7 @@ use crate::erasure::{
 use crate::experience::{
     CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
     ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery,
+    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery, Overview,
     PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
     SegmentRequest, SegmentsBody, SubscriptionRequest, TransitionsBody, TransitionsQuery,
 };
@@ -102,6 +102,17 @@ pub trait Service: Send + Sync {
     ) -> impl Reply<crate::profiles::ClaimedProfileBody> {
         let profile = self.profile(key, query);
         async { Ok(profile.await?.into()) }
+    }
+
+    /// Returns the figures of the population of a query, with some measures by its groups. By
+    /// default it reads them one by one.
+    fn overview(
+        &self,
+        query: &MeasureQuery,
+        trends: &[&str],
+        at: &ReadOptions,
+    ) -> impl Reply<Overview> {
+        Overview::in_parts(self, query, trends, at)
     }
 
     /// Returns many profiles. An unknown key does not affect the others.

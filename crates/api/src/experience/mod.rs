@@ -7,6 +7,7 @@ mod csv;
 mod customer;
 mod measure;
 mod opt_out;
+mod overview;
 mod queue;
 mod ranking;
 mod segment;
@@ -33,6 +34,7 @@ pub use measure::{
     MeasureQuery, MeasuresBody, PopulationQuery, PreviousBody, TouchpointBody,
 };
 pub use opt_out::{OptOutEntryBody, OptOutsBody, OptOutsQuery};
+pub use overview::Overview;
 pub use queue::{QueueEntryBody, QueueName, QueueSizeBody, QueuesBody, QueuesQuery, TaskKind};
 pub use ranking::{RANKING_CSV_HEADER, RankedCustomerBody, RankingBody};
 pub use segment::{

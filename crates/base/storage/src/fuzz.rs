@@ -8,10 +8,7 @@ use acquaint_fuzz::Target;
 use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
-use crate::command::{
-    AnchorsOutcome, Caused, IdentityOutcome, RegistryCommand,
-    RegistryOutcome,
-};
+use crate::command::{AnchorsOutcome, Caused, IdentityOutcome, RegistryCommand, RegistryOutcome};
 use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
 use crate::layout::Pack;
 use crate::row::{

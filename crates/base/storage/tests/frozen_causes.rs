@@ -2,7 +2,9 @@
 
 use acquaint_identity::IdentifierId;
 use acquaint_storage::command::{AnchorsCommand, Caused, Command, IdentityCommand, ObserveRow};
-use acquaint_storage::row::{CauseList, Causes, FeedChange, FeedChangeRow, FeedPosition, OutboxRow};
+use acquaint_storage::row::{
+    CauseList, Causes, FeedChange, FeedChangeRow, FeedPosition, OutboxRow,
+};
 use acquaint_storage::{GroupId, codec};
 
 use crate::frozen::{check, check_file};

@@ -140,7 +140,12 @@ impl Feed {
             rows: VecDeque::new(),
             is_read: false,
         });
-        Ok(Some(WorkspaceFeed { workspace, view, groups: groups.collect(), causes: CauseList::default() }))
+        Ok(Some(WorkspaceFeed {
+            workspace,
+            view,
+            groups: groups.collect(),
+            causes: CauseList::default(),
+        }))
     }
 
     /// The last change of a workspace in a group before a log index, with its own index.

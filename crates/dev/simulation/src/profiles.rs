@@ -19,7 +19,8 @@ use acquaint_storage::command::{
     AnchorsCommand, IdentityCommand, IngestBatch, IngestMessage, RegistryCommand,
 };
 use acquaint_storage::row::{
-    Causes, FeedChange, FeedChangeRow, InteractionRow, OrderSources, StrandRow, WatermarkRow, WorkspaceRow,
+    Causes, FeedChange, FeedChangeRow, InteractionRow, OrderSources, StrandRow, WatermarkRow,
+    WorkspaceRow,
 };
 use acquaint_storage::{
     Error, Graph, GroupId, Key, KeyRange, Order, PartitionId, Read, Slot, SlotMap, Store, codec,

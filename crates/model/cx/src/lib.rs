@@ -42,7 +42,7 @@ pub use moment::Moment;
 pub use number::Number;
 pub use population::{
     By, Contribution, Figure, Interval, Measure, Outcome, Outline, Question, Selection, Share, Sum,
-    Witness,
+    UsedMeasures, Witness,
 };
 pub use record::{Arrival, Basis, Entry, PageError};
 pub use settings::Settings;

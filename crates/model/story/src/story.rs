@@ -49,4 +49,11 @@ impl Story {
         story.unclaimed = of_servers.map(|own| Box::new(Unclaimed::within(&mut story, own)));
         story
     }
+
+    /// Adds routine reports. They are a part of nothing else, so the result is that of all reports.
+    pub fn add_routine(&mut self, reports: Vec<Report>) {
+        debug_assert!(reports.iter().all(|one| one.role == Role::Routine && one.opt_out.is_none()));
+        self.events.extend(reports);
+        self.events.sort_by(|a, b| b.cmp(a));
+    }
 }

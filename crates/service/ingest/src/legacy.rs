@@ -9,10 +9,10 @@ use std::sync::Arc;
 use acquaint_access::Workspace;
 use acquaint_api::tracking::Message;
 use acquaint_error::Error;
-use acquaint_storage::row::Causes;
 use acquaint_identity::Trust;
 use acquaint_profile::{Interaction, Timestamp};
 use acquaint_replica::rollups;
+use acquaint_storage::row::Causes;
 use acquaint_storage::row::{AccessKeyRow, AccessRight};
 
 use crate::Ingest;

@@ -1,4 +1,4 @@
-//! Parses responses for readers within the node: contexts, MCP tools and the console.
+//! Parses responses for readers within the node, where a lookup has not made their types.
 //!
 //! - The types of the API hold values as trees, which can take a hundred times their text. The
 //!   trees of a response have half of `read.bytes_max`.
@@ -128,7 +128,7 @@ fn reduced(json: &[u8], budget: u64) -> Result<Box<RawValue>, Error> {
     written(&profile)
 }
 
-fn fits(bytes: usize, budget: u64) -> bool {
+pub(crate) fn fits(bytes: usize, budget: u64) -> bool {
     bytes as u64 <= budget / 2
 }
 

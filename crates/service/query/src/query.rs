@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use acquaint_access::{Action, Caller, Disclosure, Operation, Scope, Trail, Workspace, now};
 use acquaint_api::profiles::{
-    DoctorBody, ExplanationBody, FactStatement, FactsBody, GraphBody, IdentifiersBody, Section,
-    TimelinePage,
+    ClaimedProfileBody, DoctorBody, ExplanationBody, FactStatement, FactsBody, GraphBody,
+    IdentifiersBody, Section, TimelinePage,
 };
 use acquaint_api::tracking::SourcesBody;
 use acquaint_api::{ErrorCode, ProfileKey};
@@ -25,6 +25,7 @@ use crate::explain::{self, graph};
 use crate::export::chunks::ExportTimes;
 use crate::export::{self, Safeguards, evidence};
 use crate::lookup::answer_cache::AnswerCache;
+use crate::lookup::{Form, Rendered};
 use crate::metrics::Metrics;
 use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
 use crate::threads::any_read;
@@ -98,12 +99,36 @@ impl Query {
         key: &ProfileKey,
         options: &LookupOptions,
     ) -> Result<Bytes, Error> {
+        self.lookup_in(Form::Json, caller, key, options).await?.into_json()
+    }
+
+    /// The same as types, within the budget of a read.
+    pub async fn lookup_body(
+        self: &Arc<Self>,
+        caller: &Caller,
+        key: &ProfileKey,
+        options: &LookupOptions,
+    ) -> Result<ClaimedProfileBody, Error> {
+        let form = Form::Typed { bytes_max: self.local.config().read.bytes_max };
+        match self.lookup_in(form, caller, key, options).await? {
+            Rendered::Typed(body) => Ok(Arc::unwrap_or_clone(body)),
+            Rendered::Json(json) => parsed::body(&self.reduce_for_parsing(json)?),
+        }
+    }
+
+    async fn lookup_in(
+        self: &Arc<Self>,
+        form: Form,
+        caller: &Caller,
+        key: &ProfileKey,
+        options: &LookupOptions,
+    ) -> Result<Rendered, Error> {
         if let Some(delay) = *test_delays::LOOKUP {
             tokio::time::sleep(delay).await;
         }
         let workspace = self.local.workspace(caller.workspace)?;
         self.usage.check_lookup_quota(&workspace, 1)?;
-        let read = |trail| self.look_up(caller, &workspace, key, options, trail);
+        let read = |trail| self.look_up(caller, &workspace, key, options, form, trail);
         self.audit.recorded_read(caller, &workspace, Action::ReadProfile, read).await
     }
 
@@ -148,29 +173,32 @@ impl Query {
         workspace: &Workspace,
         key: &ProfileKey,
         options: &LookupOptions,
+        form: Form,
         trail: Option<Trail>,
-    ) -> Result<Bytes, Error> {
+    ) -> Result<Rendered, Error> {
         let disclosure = Disclosure::to(caller, workspace)?;
         let kept = self.answers();
-        let last = kept.last(kept.question(workspace, &disclosure, key, options));
+        let last = kept.last(kept.question(workspace, &disclosure, key, options).in_form(form));
         if let Some(answer) = last.filter(|last| last.is_current(self.local.store()))
-            && let Some(json) = answer.json()
+            && let Some(rendered) = answer.rendered()
         {
             if let Some(trail) = trail {
                 trail.note(workspace, key, answer.id);
                 answer.other_members().iter().for_each(|member| trail.note_profile(*member));
             }
             self.metrics.answer_cache_hits.inc();
-            return Ok(json);
+            return Ok(rendered);
         }
         self.metrics.answer_cache_misses.inc();
-        let read = |_: &Query, context: &ReadContext<'_>| lookup::one(context, kept, key, options);
-        if let Some(json) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
-            return Ok(json);
+        let read = |_: &Query, context: &ReadContext<'_>| {
+            lookup::in_form(context, kept, key, options, form)
+        };
+        if let Some(rendered) = self.read_inline(caller, workspace, disclosure, &trail, read)? {
+            return Ok(rendered);
         }
         let (key, options) = (key.clone(), options.clone());
         let read = move |query: &Query, context: &ReadContext<'_>| {
-            lookup::one(context, query.answers(), &key, &options)
+            lookup::in_form(context, query.answers(), &key, &options, form)
         };
         self.read_in_pool(caller, self.local.config().read.bytes_max, trail, any_read(read))
             .await?

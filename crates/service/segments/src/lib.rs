@@ -20,6 +20,7 @@ mod masks;
 mod measures;
 mod members;
 mod metrics;
+mod overview;
 mod population;
 mod profile_id;
 mod queues;

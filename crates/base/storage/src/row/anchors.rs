@@ -227,11 +227,4 @@ pub struct StoredBytesRow {
     pub bytes: u64,
 }
 
-stored!(
-    FeedPosition,
-    SeenRow,
-    StrandRow,
-    StrandInteractionRow,
-    ChangeRow,
-    StoredBytesRow
-);
+stored!(FeedPosition, SeenRow, StrandRow, StrandInteractionRow, ChangeRow, StoredBytesRow);

@@ -12,8 +12,8 @@ use acquaint_storage::command::{
     AnchorsCommand, COMMANDS, IdentityCommand, IdentityOutcome, ObserveRow, RevokeMessage,
     RevokeStatements,
 };
-use acquaint_storage::row::{Causes, 
-    FeedPosition, IdentityRow, OutboxRow, RefoldsRow, StrandRow, WatermarkRow,
+use acquaint_storage::row::{
+    Causes, FeedPosition, IdentityRow, OutboxRow, RefoldsRow, StrandRow, WatermarkRow,
 };
 use acquaint_storage::{GroupId, Key, KeyRange, MessageHash, Read, Slot};
 
@@ -197,8 +197,12 @@ impl Offline {
     ) -> Result<(), Error> {
         let position = FeedPosition { index: self.watermark(identity, from)?.index + 1, seq: 0 };
         let causes = Causes::MAINTENANCE;
-        let rows = evidence
-            .map(|(workspace, evidence)| ObserveRow { position, workspace, evidence, causes });
+        let rows = evidence.map(|(workspace, evidence)| ObserveRow {
+            position,
+            workspace,
+            evidence,
+            causes,
+        });
         match self.apply(identity, &IdentityCommand::Observe { from, rows: rows.collect() })? {
             IdentityOutcome::Observed { .. } => Ok(()),
             _ => Err(without_rules()),

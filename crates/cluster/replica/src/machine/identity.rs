@@ -11,7 +11,9 @@ use acquaint_identity::{
 };
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{Caused, IdentityCommand, IdentityOutcome, ObserveRow};
-use acquaint_storage::row::{AllChanged, CauseList, Causes, FeedChange, FeedPosition, WatermarkRow};
+use acquaint_storage::row::{
+    AllChanged, CauseList, Causes, FeedChange, FeedPosition, WatermarkRow,
+};
 use acquaint_storage::{Batch, Error, Graph, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -88,7 +90,9 @@ impl Machine for IdentityMachine {
             IdentityCommand::DefineWorkspace { workspace, rules } => {
                 rules::define(at, workspace, rules, batch)?
             }
-            IdentityCommand::Observe { from, rows } => self.observe(at, from, with_causes(rows, &of_rows), None, batch)?,
+            IdentityCommand::Observe { from, rows } => {
+                self.observe(at, from, with_causes(rows, &of_rows), None, batch)?
+            }
             IdentityCommand::Overtake { from, rows, through } => {
                 self.observe(at, from, with_causes(rows, &of_rows), Some(through), batch)?
             }
@@ -96,7 +100,9 @@ impl Machine for IdentityMachine {
                 self.with_rules(at, workspace, causes, batch, |resolver| resolver.fact(&fact))?
             }
             IdentityCommand::UndoFact { workspace, fact, undo } => {
-                self.with_rules(at, workspace, causes, batch, |resolver| resolver.undo(fact, &undo))?
+                self.with_rules(at, workspace, causes, batch, |resolver| {
+                    resolver.undo(fact, &undo)
+                })?
             }
             IdentityCommand::EraseFact { workspace, fact } => {
                 self.erase_fact(at, workspace, fact, causes, batch)?
@@ -214,7 +220,8 @@ impl IdentityMachine {
         let last = || rows.iter().map(|row| row.position).max().unwrap_or_default();
         let watermark = through.unwrap_or_else(last).max(known);
         let mut ahead = BTreeMap::new();
-        let mut by_workspace: BTreeMap<WorkspaceId, BTreeMap<Causes, Vec<Evidence>>> = BTreeMap::new();
+        let mut by_workspace: BTreeMap<WorkspaceId, BTreeMap<Causes, Vec<Evidence>>> =
+            BTreeMap::new();
         for row in rows.into_iter().filter(|row| row.position > known) {
             if row.position > watermark {
                 let last = ahead.entry(row.workspace).or_insert(row.position);
@@ -305,7 +312,8 @@ impl IdentityMachine {
         batch: &mut Batch<'_>,
     ) -> Result<IdentityOutcome, Error> {
         let undo = Undo { author: String::new(), reason: String::new(), at_ms: 0 };
-        let outcome = self.with_rules(at, workspace, causes, batch, |resolver| resolver.undo(id, &undo))?;
+        let outcome =
+            self.with_rules(at, workspace, causes, batch, |resolver| resolver.undo(id, &undo))?;
         if !matches!(outcome, IdentityOutcome::Taken { .. }) {
             return Ok(outcome);
         }

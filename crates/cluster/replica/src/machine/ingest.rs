@@ -181,7 +181,8 @@ impl Ingest {
         message: IngestMessage,
         batch: &mut Batch<'_>,
     ) -> Result<MessageOutcome, Error> {
-        let IngestMessage { mut interaction, by_day, identifiers, contribution, causes, .. } = message;
+        let IngestMessage { mut interaction, by_day, identifiers, contribution, causes, .. } =
+            message;
         self.load_strand(&location, batch)?;
         let met = self.message_at(&location).seen(location.strand, batch)?;
         if matches!(met, Seen::Duplicate(_)) {
@@ -193,8 +194,8 @@ impl Ingest {
             interaction.flags |= Flags::ID_REUSED;
         }
         self.follow_refolds(&location, &mut interaction, batch)?;
-        let kept_apart =
-            self.roll_up(&location, &interaction, by_day, causes, batch)? || interaction.is_taken_back();
+        let kept_apart = self.roll_up(&location, &interaction, by_day, causes, batch)?
+            || interaction.is_taken_back();
         if let Some(refolds) = &mut self.refolds {
             let strand = (self.workspace, location.anchor, location.strand);
             refold::add_late_evidence(refolds, strand, &interaction.source, &contribution, batch);

@@ -128,7 +128,11 @@ mod tests {
     fn page(rows: impl IntoIterator<Item = (u64, WorkspaceId)>) -> OutboxPage {
         let (strand, anchor) = (StrandId([1; 16]), IdentifierId([2; 16]));
         let evidence = Evidence::new(strand, Source("web".to_owned()), anchor, Vec::new());
-        let row = |workspace| OutboxRow { workspace, evidence: evidence.clone(), causes: Default::default() };
+        let row = |workspace| OutboxRow {
+            workspace,
+            evidence: evidence.clone(),
+            causes: Default::default(),
+        };
         let rows = rows.into_iter().map(|(index, workspace)| (at(index), row(workspace)));
         OutboxPage { rows: rows.collect() }
     }

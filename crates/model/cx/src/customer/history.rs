@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_profile::reading::{Reading, Role, plain_name};
 use acquaint_profile::{Flags, Kind};
+use acquaint_story::Report;
 
 use super::Event;
 use super::questionnaire::Questionnaire;
@@ -81,6 +82,12 @@ impl History {
     /// The approximate size in memory.
     pub fn size_bytes(&self) -> usize {
         self.events().map(Event::size_bytes).sum()
+    }
+
+    /// The reports of its notable events.
+    pub fn reports(&self) -> impl Iterator<Item = &Report> {
+        let notable = self.shelves.iter().filter(|((is_routine, _), _)| !is_routine);
+        notable.flat_map(|(_, shelf)| shelf).filter_map(|event| event.report.as_deref())
     }
 
     pub(crate) fn events(&self) -> impl Iterator<Item = &Event> {

@@ -100,8 +100,7 @@ impl<'a> Customer<'a> {
         aliases: &'a Aliases,
         definitions: &'a Definitions,
     ) -> Self {
-        let reports = history.events().filter_map(|event| event.report.as_deref().cloned());
-        let story = Story::of(reports.collect(), &profile.order_rules(rules));
+        let story = Story::of(history.reports().cloned().collect(), &profile.order_rules(rules));
         let (events, by_name) = events::counted(history, &story);
         let totals = profile.orders(rules).into_iter();
         let mut customer = Self {
@@ -141,6 +140,11 @@ impl<'a> Customer<'a> {
         customer.frictions = customer.find_frictions();
         customer.signals = customer.find_signals();
         customer
+    }
+
+    /// The story of its notable events.
+    pub fn into_story(self) -> Story {
+        self.story
     }
 
     /// Whether older events are missing.

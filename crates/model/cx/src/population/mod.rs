@@ -19,7 +19,7 @@ mod witness;
 pub use contribution::Contribution;
 pub use interval::Interval;
 pub use measure::Measure;
-pub use outline::Outline;
+pub use outline::{Outline, UsedMeasures};
 pub use question::{By, Question};
 pub use selection::Selection;
 pub use share::Share;

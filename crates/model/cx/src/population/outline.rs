@@ -48,6 +48,22 @@ impl Outline {
     }
 }
 
+/// The measures in which some customers have a part, in any period.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct UsedMeasures(u64);
+
+impl UsedMeasures {
+    /// Adds those of a customer.
+    pub fn add(&mut self, outline: &Outline) {
+        self.0 |= outline.measures;
+    }
+
+    /// Whether it has a measure.
+    pub fn has(self, measure: Measure) -> bool {
+        self.0 & measure.bit() != 0
+    }
+}
+
 fn has_part(own: &Contribution, measure: Measure) -> bool {
     own.marks.iter().any(|mark| match mark.fact {
         Fact::Unscaled(survey) => measure.survey() == Some(survey),

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use acquaint_api::context::{ContextBody, ContextQuery};
 use acquaint_api::profiles::{
-    ExplanationBody, GraphBody, IdentifiersBody, LookupBody, LookupRequest, TimelinePage,
+    ClaimedProfileBody, ExplanationBody, GraphBody, IdentifiersBody, LookupBody, LookupRequest,
+    TimelinePage,
 };
 use acquaint_api::review::duplicates::{MatchRequest, MatchesBody};
 use acquaint_api::search::{SearchBody, SearchRequest};
@@ -38,6 +39,17 @@ impl Authorized<ProfilesRead> {
         }
         let freshness = self.node.local.ensure_fresh(at).await?;
         Ok(self.finish(freshness, self.node.query.lookup(&self.caller, key, options).await))
+    }
+
+    /// The same as types.
+    pub fn profile_body<'a>(
+        &'a self,
+        key: &'a ProfileKey,
+        options: &'a LookupOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, ClaimedProfileBody> {
+        let members = Vec::from_iter(options.reads_accounts().then(|| key.clone()));
+        self.read_members(members, at, self.node.query.lookup_body(&self.caller, key, options))
     }
 
     /// The context of a customer for an agent.

@@ -3,7 +3,7 @@
 use acquaint_api::experience::{
     CatalogBody, CommentsBody, ComputedTraitBody, ComputedTraitRequest, ComputedTraitsBody,
     ExperienceBody, ForecastBody, ForecastRequest, JourneyBody, MeasureBody, MeasureQuery,
-    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery,
+    MeasuresBody, MembersBody, MembersQuery, MembershipBody, OptOutsBody, OptOutsQuery, Overview,
     PersonaBody, PopulationQuery, QueuesBody, QueuesQuery, RankingBody, SegmentBody,
     SegmentRequest, SegmentsBody,
 };
@@ -117,6 +117,16 @@ impl Authorized<ProfilesRead> {
     /// The names and values that a condition can compare.
     pub fn catalog<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, CatalogBody> {
         self.read(at, self.node.segments.catalog(&self.caller))
+    }
+
+    /// The figures of the overview page.
+    pub fn overview<'a>(
+        &'a self,
+        query: &'a MeasureQuery,
+        trends: &'a [&'a str],
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Overview> {
+        self.read(at, self.node.segments.overview(&self.caller, query, trends))
     }
 
     /// The journey of a population.

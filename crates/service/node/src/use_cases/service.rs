@@ -156,6 +156,7 @@ impl Service for NodeService {
         ProfilesRead measure_ranking(name: &str, order: &str, query: &cx::MeasureQuery)
             -> cx::RankingBody;
         ProfilesRead journey(query: &cx::PopulationQuery) -> cx::JourneyBody;
+        ProfilesRead overview(query: &cx::MeasureQuery, trends: &[&str]) -> cx::Overview;
         ProfilesRead queues(query: &cx::QueuesQuery) -> cx::QueuesBody;
         ProfilesRead opt_outs(query: &cx::OptOutsQuery) -> cx::OptOutsBody;
         ProfilesRead comments(query: &cx::PopulationQuery) -> cx::CommentsBody;
@@ -241,8 +242,7 @@ impl Service for NodeService {
         let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
         let key = profile_key(key)?;
         let options = LookupOptions::try_from(query)?;
-        let json = reader.profile(&key, &options, &at).await?.outcome?;
-        Ok(reader.parsed(json)?)
+        Ok(reader.profile_body(&key, &options, &at).await?.outcome?)
     }
 
     async fn profiles(&self, request: &LookupRequest) -> Result<LookupBody, ServiceError> {

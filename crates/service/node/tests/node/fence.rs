@@ -10,7 +10,7 @@ use acquaint_audit::AuditWriter;
 use acquaint_consensus::TokioRuntime;
 use acquaint_node::{Node, Timestamp};
 use acquaint_replica::RunningWorker;
-use acquaint_storage::command::{AnchorsCommand, Caused, AnchorsOutcome, COMMANDS};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, COMMANDS, Caused};
 use acquaint_storage::row::{EntryRow, ErasureRow, ErasureSurvey, PayloadRow};
 use acquaint_storage::{GroupId, Key, NameHash, Read, codec};
 use serde_json::{from_value, json};
@@ -28,7 +28,8 @@ async fn a_late_command_stores_only_the_messages_of_others() {
     let PayloadRow::Command(command) = codec::decode::<EntryRow>(&entry).unwrap().payload else {
         panic!("no command")
     };
-    let Caused { command: AnchorsCommand::Ingest(mut late), .. } = codec::decode(&command).unwrap() else {
+    let Caused { command: AnchorsCommand::Ingest(mut late), .. } = codec::decode(&command).unwrap()
+    else {
         panic!("no messages")
     };
     late.messages.iter_mut().for_each(|one| one.interaction.message_id = "2".parse().unwrap());

@@ -19,9 +19,7 @@ pub(super) fn last_ingest(node: &Node, group: GroupId) -> Option<Bytes> {
             _ => None,
         }
     });
-    let is_ingest = |command: &Bytes| {
-        !command.is_empty() && AnchorsCommand::is_ingest(command)
-    };
+    let is_ingest = |command: &Bytes| !command.is_empty() && AnchorsCommand::is_ingest(command);
     commands.find(is_ingest)
 }
 

@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 use acquaint_access::{Disclosure, Workspace, now};
 use acquaint_api::ProfileKey;
+use acquaint_api::profiles::ClaimedProfileBody;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
 use acquaint_replica::Stamp;
@@ -28,6 +29,7 @@ use quick_cache::Weighter;
 use quick_cache::sync::Cache;
 
 use super::packed_json::PackedJson;
+use super::{Form, Rendered};
 use crate::accounts::dependencies::Dependencies;
 use crate::options::LookupOptions;
 
@@ -54,6 +56,13 @@ pub struct AnswerCache {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Question([u64; 2]);
 
+impl Question {
+    /// The question of the same lookup in a form.
+    pub(crate) fn in_form(self, form: Form) -> Self {
+        if form == Form::Json { self } else { Self(self.0.map(|half| !half)) }
+    }
+}
+
 /// A response, with the rows that it depends on.
 pub struct Answer {
     pub(super) content: Content,
@@ -74,7 +83,9 @@ pub(super) enum Content {
 
 /// The response about a customer who is likely to change again.
 pub(super) struct Plain {
-    json: Bytes,
+    rendered: Rendered,
+    /// Its size in memory.
+    bytes: usize,
     pub(super) view: Arc<ProfileView>,
     /// The rows that the profile view depends on.
     pub(super) identity: Footprint,
@@ -88,16 +99,27 @@ impl Content {
 
     pub(super) fn plain(json: &[u8], view: Arc<ProfileView>, identity: Footprint) -> Self {
         // A copy has no spare capacity, which the cache would not count.
-        Self::Plain(Box::new(Plain { json: Bytes::copy_from_slice(json), view, identity }))
+        let rendered = Rendered::Json(Bytes::copy_from_slice(json));
+        Self::Plain(Box::new(Plain { rendered, bytes: json.len(), view, identity }))
+    }
+
+    pub(super) fn typed(
+        body: &Arc<ClaimedProfileBody>,
+        bytes: usize,
+        view: Arc<ProfileView>,
+        identity: Footprint,
+    ) -> Self {
+        let rendered = Rendered::Typed(Arc::clone(body));
+        Self::Plain(Box::new(Plain { rendered, bytes, view, identity }))
     }
 }
 
 impl Answer {
     /// The response. Without one, the entry counts as missing.
-    pub(crate) fn json(&self) -> Option<Bytes> {
+    pub(crate) fn rendered(&self) -> Option<Rendered> {
         match &self.content {
-            Content::Packed(packed) => packed.unpack(),
-            Content::Plain(plain) => Some(plain.json.clone()),
+            Content::Packed(packed) => packed.unpack().map(Rendered::Json),
+            Content::Plain(plain) => Some(plain.rendered.clone()),
         }
     }
 
@@ -172,7 +194,7 @@ impl Weighter<Question, Arc<Answer>> for Bytewise {
         let content = match &answer.content {
             Content::Packed(packed) => packed.bytes(),
             Content::Plain(plain) => {
-                VIEW_BYTES + plain.view.members.len() * MEMBER_BYTES + plain.json.len()
+                VIEW_BYTES + plain.view.members.len() * MEMBER_BYTES + plain.bytes
             }
         };
         let stamps = answer.accounts.as_ref().map_or(0, |read| size_of_val(&*read.stamps));

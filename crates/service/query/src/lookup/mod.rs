@@ -1,4 +1,4 @@
-//! Lookups of one key or of many, as JSON.
+//! Lookups of one key or of many: as JSON, or as types for readers within the node.
 
 pub(crate) mod answer_cache;
 mod packed_json;
@@ -6,6 +6,8 @@ mod packed_json;
 use std::sync::Arc;
 
 use acquaint_access::{Disclosed, now};
+use acquaint_api::profiles::ClaimedProfileBody;
+use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::{ErrorCode, ErrorDetail, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
@@ -18,7 +20,7 @@ use crate::context::ReadContext;
 use crate::fold::Folded;
 use crate::options::LookupOptions;
 use crate::render::{self, ExperienceJson, ProfileJson, unwritten};
-use crate::{CLAIMANTS_MAX, Claimants, Depth, timeline};
+use crate::{CLAIMANTS_MAX, Claimants, parsed, timeline};
 
 /// The initial capacity, sufficient for the JSON of most profiles.
 const JSON_BYTES: usize = 2_048;
@@ -34,6 +36,33 @@ struct Refused<'a> {
     error: ErrorDetail,
 }
 
+/// The form in which a reader wants a profile.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Form {
+    Json,
+    /// Types, unless their values would exceed this budget of a read.
+    Typed {
+        bytes_max: u64,
+    },
+}
+
+/// A profile in one of the forms.
+#[derive(Clone)]
+pub(crate) enum Rendered {
+    Json(Bytes),
+    Typed(Arc<ClaimedProfileBody>),
+}
+
+impl Rendered {
+    /// The JSON. A lookup that asks for it gets no other form.
+    pub(crate) fn into_json(self) -> Result<Bytes, Error> {
+        match self {
+            Self::Json(json) => Ok(json),
+            Self::Typed(body) => Ok(serde_json::to_vec(&*body).map_err(unwritten)?.into()),
+        }
+    }
+}
+
 /// The profile of a key as JSON. It reuses the profile view of the last response if that is still
 /// valid, and caches the new one.
 pub fn one(
@@ -42,21 +71,34 @@ pub fn one(
     key: &ProfileKey,
     options: &LookupOptions,
 ) -> Result<Bytes, Error> {
-    let question = kept.question(context.workspace, &context.disclosure, key, options);
-    let (json, answer) = compute(context, kept.last(question), key, options)?;
+    in_form(context, kept, key, options, Form::Json)?.into_json()
+}
+
+/// The same in any form.
+pub(crate) fn in_form(
+    context: &ReadContext<'_>,
+    kept: &AnswerCache,
+    key: &ProfileKey,
+    options: &LookupOptions,
+    form: Form,
+) -> Result<Rendered, Error> {
+    let question =
+        kept.question(context.workspace, &context.disclosure, key, options).in_form(form);
+    let (rendered, answer) = compute(context, kept.last(question), key, options, form)?;
     if let Some(answer) = answer {
         kept.keep(question, answer);
     }
-    Ok(json)
+    Ok(rendered)
 }
 
-/// The JSON of a key's profile, with its entry for the cache if it can have one.
+/// The profile of a key, with its entry for the cache if it can have one.
 fn compute(
     context: &ReadContext<'_>,
     last: Option<Arc<Answer>>,
     key: &ProfileKey,
     options: &LookupOptions,
-) -> Result<(Bytes, Option<Answer>), Error> {
+    form: Form,
+) -> Result<(Rendered, Option<Answer>), Error> {
     context.begin_footprint();
     let view = match last.as_ref().map(|last| &last.content) {
         Some(Content::Plain(last)) if context.view.reuse(&last.identity) => {
@@ -73,7 +115,8 @@ fn compute(
     // First, because it reads the most interactions. The fold keeps them for the others.
     let mut experience = ExperienceJson::of(context, &disclosed, &view, folded, options, at)?;
     let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
-    let told = options.story.then(|| context.story(&view, folded, &disclosed, Depth::Recent));
+    let whole = experience.story.take();
+    let told = options.story.then(|| context.recent_story(whole, &view, folded, &disclosed));
     let told = told.transpose()?;
     let next_due = told.as_ref().and_then(|told| told.next_due(at));
     let story = told.map(|told| render::story::recent(told, &disclosed, at));
@@ -100,20 +143,52 @@ fn compute(
     };
     write(&mut json, &profile)?;
     context.view.spend(json.len())?;
+    let typed = typed(profile, &json, form);
     let is_large = options.has_interactions() && json.len() > WITH_INTERACTIONS_BYTES_MAX;
     // A page that ended early depends on the limits in the configuration.
     let footprints = context.view.footprint().zip(identity).filter(|_| is_complete && !is_large);
     let answer = footprints.map(|(footprint, identity)| {
-        let packed = if last.is_none() { Content::packed(&json) } else { None };
+        let id = view.canonical;
+        let content = match &typed {
+            Some((body, bytes)) => Content::typed(body, *bytes, view, identity),
+            None => (last.is_none().then(|| Content::packed(&json)).flatten())
+                .unwrap_or_else(|| Content::plain(&json, view, identity)),
+        };
         Answer {
-            id: view.canonical,
-            content: packed.unwrap_or_else(|| Content::plain(&json, view, identity)),
+            id,
+            content,
             footprint,
             accounts: accounts.map(Box::new),
             valid_until: ends.into_iter().flatten().min(),
         }
     });
-    Ok((json.into(), answer))
+    Ok((
+        typed.map_or_else(|| Rendered::Json(json.into()), |(body, _)| Rendered::Typed(body)),
+        answer,
+    ))
+}
+
+/// The types of a profile with their size in memory, if they are wanted and fit. The JSON measures
+/// them.
+fn typed(
+    profile: ProfileJson<'_>,
+    json: &[u8],
+    form: Form,
+) -> Option<(Arc<ClaimedProfileBody>, usize)> {
+    let Form::Typed { bytes_max } = form else { return None };
+    let bytes = parsed_bytes(json);
+    if !profile.options.verbose || profile.interactions.is_some() || !parsed::fits(bytes, bytes_max)
+    {
+        return None;
+    }
+    let body = profile.into_body();
+    debug_assert_eq!(
+        parsed::body::<ClaimedProfileBody>(json)
+            .ok()
+            .and_then(|own| serde_json::to_value(own).ok()),
+        serde_json::to_value(&body).ok(),
+    );
+    Some((Arc::new(body), bytes))
 }
 
 /// The other profiles that claim the address in a key, if the caller may see links.
@@ -202,7 +277,7 @@ fn cached_or_new(
     if let Some(known) = kept.last(question)
         && context.view.reuse(&known.footprint)
         && known.is_valid()
-        && let Some(json) = known.json()
+        && let Some(Rendered::Json(json)) = known.rendered()
     {
         context.note(key, known.id);
         for member in known.other_members() {

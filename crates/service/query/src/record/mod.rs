@@ -122,10 +122,12 @@ impl ReadContext<'_> {
         let (entries, latest) = record.pages.select(depth, self.part_bytes_max)?;
         entries.iter().for_each(note);
         let interactions = entries.len() as u64;
+        let notable = entries.iter().filter(|entry| entry.shelf().is_some());
+        let notable_bytes = notable.map(|entry| entry.arrival.bytes).sum();
         let mut history = History::of_entries(entries.into_iter().rev(), definitions);
         history.truncated |= record.coverage.floor.is_some() || latest < record.coverage.count;
         let mut past = self.past_with(view, folded, definitions, history)?;
-        past.interactions = interactions;
+        (past.interactions, past.notable_bytes) = (interactions, notable_bytes);
         Ok(past)
     }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use acquaint_access::Disclosed;
 use acquaint_api::experience::COMPUTED_FIELD;
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
-use acquaint_cx::ComputedTrait;
+use acquaint_cx::{ComputedTrait, Customer};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::{Timestamp, Value};
@@ -29,66 +29,83 @@ pub(crate) struct ComputedJson {
     pub(super) valid_until: Option<Timestamp>,
 }
 
-impl ComputedJson {
+/// The computed traits that a caller has asked for, and may see.
+pub(super) struct Wanted<'a> {
+    /// None if they were not requested, or if a consent is missing.
+    traits: Option<Vec<(&'a String, &'a ComputedTrait)>>,
+    withheld: Option<WithheldReason>,
+}
+
+impl<'a> Wanted<'a> {
     pub(super) fn of(
-        context: &ReadContext<'_>,
+        context: &'a ReadContext<'_>,
         disclosed: &Disclosed<'_>,
-        view: &ProfileView,
-        folded: &Folded,
         asked: ComputedFields,
-        at: Timestamp,
-    ) -> Result<Self, Error> {
+    ) -> Self {
         let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
         let all = experience.only_computed.computed().iter();
-        let mut wanted: Vec<_> = match asked {
+        let mut traits: Vec<_> = match asked {
             ComputedFields::None => Vec::new(),
             ComputedFields::Context => all.filter(|(_, one)| one.is_in_context()).collect(),
             ComputedFields::All => all.collect(),
         };
-        if wanted.is_empty() && asked != ComputedFields::All {
-            return Ok(Self::default());
+        if traits.is_empty() && asked != ComputedFields::All {
+            return Self { traits: None, withheld: None };
         }
-        let withheld = |reason| WithheldBody { field: COMPUTED_FIELD.to_owned(), reason };
         if !disclosed.has_consent() {
-            return Ok(Self {
-                withheld: Some(withheld(WithheldReason::Consent)),
-                ..Self::default()
-            });
+            return Self { traits: None, withheld: Some(WithheldReason::Consent) };
         }
-        let defined = wanted.len();
-        wanted.retain(|(name, _)| experience.shows_computed(name, disclosure));
-        let reason = disclosure.restriction().filter(|_| wanted.len() < defined);
-        let json = Self::evaluated(context, view, folded, &wanted, at)?;
-        Ok(Self { withheld: reason.map(withheld), ..json })
+        let defined = traits.len();
+        traits.retain(|(name, _)| experience.shows_computed(name, disclosure));
+        let withheld = disclosure.restriction().filter(|_| traits.len() < defined);
+        Self { traits: Some(traits), withheld }
     }
 
-    fn evaluated(
+    /// Whether there are some, and the whole history of the other fields serves them too. A mask
+    /// needs the identifiers of each interaction, which neither the profile nor the record lists.
+    pub(super) fn may_share(&self, context: &ReadContext<'_>) -> bool {
+        self.traits.as_ref().is_some_and(|traits| !traits.is_empty())
+            && !context.disclosure.hides_identifiers()
+    }
+
+    /// The values. `shared` is the customer of the other fields, if they are evaluated.
+    pub(super) fn evaluate(
+        self,
         context: &ReadContext<'_>,
         view: &ProfileView,
         folded: &Folded,
-        wanted: &[(&String, &ComputedTrait)],
+        shared: Option<&Customer<'_>>,
         at: Timestamp,
-    ) -> Result<Self, Error> {
-        if wanted.is_empty() {
-            return Ok(Self { values: Some(Map::new()), ..Self::default() });
-        }
+    ) -> Result<ComputedJson, Error> {
         let (workspace, disclosure) = (context.workspace, &context.disclosure);
+        let shared = shared.filter(|_| self.may_share(context));
+        let withheld =
+            self.withheld.map(|reason| WithheldBody { field: COMPUTED_FIELD.to_owned(), reason });
+        let Some(traits) = self.traits.as_ref().filter(|traits| !traits.is_empty()) else {
+            let values = self.traits.map(|_| Map::new());
+            return Ok(ComputedJson { values, withheld, ..ComputedJson::default() });
+        };
         let (definitions, mut sent) = (&workspace.experience.only_computed, BTreeSet::new());
-        let past = if disclosure.hides_identifiers() {
-            // An interaction can have identifiers that neither the profile nor the record lists.
-            context.past(view, folded, definitions, Depth::Notable, |interaction| {
-                sent.extend(interaction.identifiers.iter().map(|one| one.value.clone()));
-            })?
-        } else {
-            context.recorded_past(view, folded, definitions, Depth::Notable)?
+        let (past, own);
+        let customer = match shared {
+            Some(customer) => customer,
+            None => {
+                past = match disclosure.hides_identifiers() {
+                    true => context.past(view, folded, definitions, Depth::Notable, |one| {
+                        sent.extend(one.identifiers.iter().map(|one| one.value.clone()));
+                    })?,
+                    false => context.recorded_past(view, folded, definitions, Depth::Notable)?,
+                };
+                own = past.customer();
+                &own
+            }
         };
         let identifiers = identifiers(view).chain(sent.iter().map(String::as_str));
         let disclosed = disclosure.of_customer(workspace, identifiers, true);
 
-        let customer = past.customer();
         let moment = customer.at(at);
         let (mut values, mut is_truncated) = (Map::new(), customer.is_truncated());
-        for &(name, definition) in wanted {
+        for &(name, definition) in traits {
             let computed = moment.computed(definition);
             let value = computed.value.unwrap_or(Value::Null);
             let shown = match definition.shown_property() {
@@ -99,6 +116,6 @@ impl ComputedJson {
             is_truncated |= computed.is_truncated;
         }
         let valid_until = moment.next_change();
-        Ok(Self { values: Some(values), withheld: None, is_truncated, valid_until })
+        Ok(ComputedJson { values: Some(values), withheld, is_truncated, valid_until })
     }
 }

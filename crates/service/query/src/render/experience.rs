@@ -9,19 +9,38 @@ use acquaint_api::experience::{
     LifetimeValueBody, PointsBody, PointsReasonBody, StageBody,
 };
 use acquaint_api::profiles::{WithheldBody, WithheldReason};
-use acquaint_cx::{Data, Emotion, Measures, Number, Points, Score};
+use acquaint_cx::{Customer, Data, Emotion, Measures, Number, Points, Score};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
+use serde::ser::SerializeMap;
 
 use super::accounts::OwnAccounts;
-use super::computed::ComputedJson;
-use super::profile::ExperienceJson;
-use crate::{Depth, Folded, LookupOptions, ReadContext};
+use super::computed::Wanted;
+use crate::story::WholeStory;
+use crate::{Depth, ExperienceFields, Folded, LookupOptions, Past, ReadContext};
 
 /// The data that friction, bad experiences and risk read.
 pub static MEASURED_DATA: [Data; 5] =
     [Data::Orders, Data::Surveys, Data::Sentiment, Data::Activity, Data::Interactions];
+static EMOTION_DATA: [Data; 2] = [Data::Sentiment, Data::Interactions];
+
+/// The fields of a profile that are evaluated on request.
+#[derive(Default)]
+pub(crate) struct ExperienceJson {
+    pub(super) segments: Option<Vec<String>>,
+    pub(super) measures: Option<CustomerMeasuresBody>,
+    pub(super) stage: Option<StageBody>,
+    pub(super) emotion: Option<EmotionBody>,
+    pub(super) computed: Option<serde_json::Map<String, serde_json::Value>>,
+    pub(super) is_computed_truncated: bool,
+    pub(super) accounts: OwnAccounts,
+    pub(crate) withheld: Vec<WithheldBody>,
+    pub(crate) is_truncated: bool,
+    pub(crate) valid_until: Option<Timestamp>,
+    /// The story of the evaluation, if the caller has asked for the same one.
+    pub(crate) story: Option<WholeStory>,
+}
 
 impl ExperienceJson {
     pub(crate) fn of(
@@ -33,7 +52,18 @@ impl ExperienceJson {
         at: Timestamp,
     ) -> Result<Self, Error> {
         let (mut json, asked) = (Self::default(), options.experience);
-        let computed = ComputedJson::of(context, disclosed, view, folded, asked.computed, at)?;
+        let wanted = Wanted::of(context, disclosed, asked.computed);
+        // Without computed traits, a context costs the same after any number of clicks.
+        let is_recent = options.story && !asked.segments && !wanted.may_share(context);
+        let depth = if is_recent { Depth::Recent } else { Depth::Notable };
+        let definitions = &context.workspace.experience.definitions;
+        let is_asked = asked.segments || asked.measures || asked.stage || asked.emotion;
+        let past = (is_asked && disclosed.has_consent())
+            .then(|| context.recorded_past(view, folded, definitions, depth))
+            .transpose()?;
+        let customer = past.as_ref().map(Past::customer);
+
+        let computed = wanted.evaluate(context, view, folded, customer.as_ref(), at)?;
         json.computed = computed.values;
         json.is_computed_truncated = computed.is_truncated;
         json.withheld.extend(computed.withheld);
@@ -42,49 +72,75 @@ impl ExperienceJson {
             json.accounts = OwnAccounts::of(context, disclosed, view, folded)?;
             json.withheld.extend(json.accounts.withheld.take());
         }
-        if !(asked.segments || asked.measures || asked.stage || asked.emotion) {
-            return Ok(json);
+        if is_asked {
+            json.note_withheld(context, disclosed, asked);
         }
+        if let Some((past, customer)) = past.as_ref().zip(customer) {
+            json.evaluate(context, disclosed, asked, &customer, at);
+            json.story =
+                options.story.then(|| context.whole_story(past, customer, folded)).flatten();
+        }
+        Ok(json)
+    }
+
+    pub(super) fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
+        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
+        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
+        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
+        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))?;
+        self.computed.iter().try_for_each(|value| map.serialize_entry("computed", value))
+    }
+
+    fn note_withheld(
+        &mut self,
+        context: &ReadContext<'_>,
+        disclosed: &Disclosed<'_>,
+        asked: ExperienceFields,
+    ) {
         let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
-        let shows_segment = |name: &&String| experience.shows(name, disclosure);
-        let segments = || experience.enabled().map(|(name, _)| name);
-        let shows_stage = disclosure.shows_data(&experience.stage_reads);
-        let shows_emotion = disclosure.shows_data(&[Data::Sentiment, Data::Interactions]);
+        let shows_segments =
+            experience.enabled().all(|(name, _)| experience.shows(name, disclosure));
         for (field, is_asked, is_whole) in [
-            ("segments", asked.segments, segments().all(|name| shows_segment(&name))),
+            ("segments", asked.segments, shows_segments),
             ("measures", asked.measures, disclosure.shows_data(&MEASURED_DATA)),
-            ("stage", asked.stage, shows_stage),
-            ("emotion", asked.emotion, shows_emotion),
+            ("stage", asked.stage, disclosure.shows_data(&experience.stage_reads)),
+            ("emotion", asked.emotion, disclosure.shows_data(&EMOTION_DATA)),
         ] {
             let reason = match disclosed.has_consent() {
                 true => disclosure.restriction().filter(|_| !is_whole),
                 false => Some(WithheldReason::Consent),
             };
             let reason = reason.filter(|_| is_asked);
-            json.withheld.extend(reason.map(|reason| WithheldBody { field: field.into(), reason }));
+            self.withheld.extend(reason.map(|reason| WithheldBody { field: field.into(), reason }));
         }
-        if !disclosed.has_consent() {
-            return Ok(json);
-        }
-        // A context costs the same after any number of clicks.
-        let depth = if options.story && !asked.segments { Depth::Recent } else { Depth::Notable };
-        let past = context.recorded_past(view, folded, &experience.definitions, depth)?;
-        let customer = past.customer();
+    }
+
+    fn evaluate(
+        &mut self,
+        context: &ReadContext<'_>,
+        disclosed: &Disclosed<'_>,
+        asked: ExperienceFields,
+        customer: &Customer<'_>,
+        at: Timestamp,
+    ) {
+        let (experience, disclosure) = (&context.workspace.experience, &context.disclosure);
+        let shows_stage = disclosure.shows_data(&experience.stage_reads);
+        let shows_emotion = disclosure.shows_data(&EMOTION_DATA);
         let moment = customer.at(at);
-        let own = segments().filter(shows_segment).filter(|name| moment.is_member(name));
-        json.segments = asked.segments.then(|| own.cloned().collect());
+        let names = experience.enabled().map(|(name, _)| name);
+        let own = names.filter(|name| experience.shows(name, disclosure) && moment.is_member(name));
+        self.segments = asked.segments.then(|| own.cloned().collect());
         let stage = (asked.stage && shows_stage).then(|| moment.stage()).flatten();
-        json.stage =
+        self.stage =
             stage.map(|stage| StageBody { name: stage.name, since: stage.since.to_string() });
         if asked.measures || asked.emotion {
             let all = moment.measures();
-            json.emotion =
+            self.emotion =
                 (asked.emotion && shows_emotion).then(|| emotion(&all.emotion, disclosed));
-            json.measures = asked.measures.then(|| measures(&all, disclosure, disclosed));
+            self.measures = asked.measures.then(|| measures(&all, disclosure, disclosed));
         }
-        json.is_truncated = customer.is_truncated() || moment.is_over_budget();
-        json.valid_until = json.valid_until.into_iter().chain(moment.next_change()).min();
-        Ok(json)
+        self.is_truncated = customer.is_truncated() || moment.is_over_budget();
+        self.valid_until = self.valid_until.into_iter().chain(moment.next_change()).min();
     }
 }
 

@@ -5,6 +5,7 @@
 //!   [`Disclosed`](acquaint_access::Disclosed) customer.
 
 pub(crate) mod accounts;
+mod body;
 mod computed;
 pub(crate) mod event_names;
 pub(crate) mod experience;
@@ -20,11 +21,12 @@ pub(crate) mod trait_rules;
 use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 
+pub(crate) use experience::ExperienceJson;
 pub(crate) use identifiers::identifiers;
 pub(crate) use interaction::{exported, interaction, stored_interaction, traits};
 pub use name::customer_name;
 pub(crate) use name::stated_name;
-pub(crate) use profile::{ExperienceJson, ProfileJson, ProfileLine};
+pub(crate) use profile::{ProfileJson, ProfileLine};
 
 /// The text of a profile id.
 pub(crate) fn profile_id(id: acquaint_identity::IdentifierId) -> String {

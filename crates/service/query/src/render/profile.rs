@@ -7,7 +7,6 @@
 //!   formatted into the output.
 
 use acquaint_access::{Disclosed, Names};
-use acquaint_api::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
 use acquaint_api::profiles::{ClaimedProfileBody, Section, Thousandths as Shown, WithheldBody};
 use acquaint_api::story::StoryBody;
 use acquaint_identity::ProfileView;
@@ -16,7 +15,7 @@ use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::value::RawValue;
 
-use super::accounts::OwnAccounts;
+use super::experience::ExperienceJson;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
 use crate::Claimants;
@@ -47,44 +46,19 @@ pub(crate) struct ProfileJson<'a> {
     pub(crate) claimants: Claimants,
 }
 
-/// The fields of a profile that are evaluated on request.
-#[derive(Default)]
-pub(crate) struct ExperienceJson {
-    pub(super) segments: Option<Vec<String>>,
-    pub(super) measures: Option<CustomerMeasuresBody>,
-    pub(super) stage: Option<StageBody>,
-    pub(super) emotion: Option<EmotionBody>,
-    pub(super) computed: Option<serde_json::Map<String, serde_json::Value>>,
-    pub(super) is_computed_truncated: bool,
-    pub(super) accounts: OwnAccounts,
-    pub(crate) withheld: Vec<WithheldBody>,
-    pub(crate) is_truncated: bool,
-    pub(crate) valid_until: Option<Timestamp>,
-}
-
-impl ExperienceJson {
-    fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
-        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
-        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
-        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
-        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))?;
-        self.computed.iter().try_for_each(|value| map.serialize_entry("computed", value))
-    }
-}
-
 impl ProfileJson<'_> {
     /// The visible entries of a section. None if it is not visible, or not requested.
-    fn names(&self, section: Section) -> Option<&Names> {
+    pub(super) fn names(&self, section: Section) -> Option<&Names> {
         self.disclosed.names(section).filter(|_| self.options.has(section))
     }
 
     /// Whether a section without named entries is visible and requested.
-    fn wants(&self, section: Section) -> bool {
+    pub(super) fn wants(&self, section: Section) -> bool {
         self.names(section).is_some()
     }
 
     /// The names of the incomplete sections.
-    fn truncated(&self) -> Vec<&'static str> {
+    pub(super) fn truncated(&self) -> Vec<&'static str> {
         let mut parts: Vec<&str> = self.folded.profile.rollup.truncated().collect();
         // If the profile has too many identifiers to list, the data under the others is missing
         // too.
@@ -110,19 +84,19 @@ impl ProfileJson<'_> {
         parts
     }
 
+    /// The other profile ids, if they are requested and visible.
+    pub(super) fn aliases(&self) -> impl Iterator<Item = acquaint_identity::IdentifierId> {
+        let is_shown = self.options.verbose && self.disclosed.shows_all(Section::Identifiers);
+        let members = self.view.members.iter().take_while(move |_| is_shown);
+        let ids = members.flat_map(|member| &member.identifiers).map(|identifier| identifier.id);
+        ids.filter(|id| *id != self.view.canonical)
+    }
+
     fn identity<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
         map.serialize_entry("id", &id(self.view.canonical))?;
         let verbose = self.options.verbose;
-        if verbose && self.disclosed.shows_all(Section::Identifiers) {
-            let ids = self.view.members.iter();
-            let ids = ids.flat_map(|member| &member.identifiers);
-            let mut aliases = ids
-                .map(|identifier| identifier.id)
-                .filter(|id| *id != self.view.canonical)
-                .peekable();
-            if aliases.peek().is_some() {
-                map.serialize_entry("aliases", &Seq(|| aliases.clone().map(id)))?;
-            }
+        if self.aliases().next().is_some() {
+            map.serialize_entry("aliases", &Seq(|| self.aliases().map(id)))?;
         }
         if let Some(names) = self.names(Section::Identifiers) {
             let listed = Listed::of(self.context, self.disclosed, names, self.view);
@@ -398,16 +372,16 @@ impl Serialize for Orders<'_> {
     }
 }
 
-struct Survey<'a> {
-    scores: &'a Scores,
-    mean: Shown,
-    lowest: &'a Entry<Thousandths>,
-    highest: &'a Entry<Thousandths>,
-    last: &'a Entry<Thousandths>,
+pub(super) struct Survey<'a> {
+    pub(super) scores: &'a Scores,
+    pub(super) mean: Shown,
+    pub(super) lowest: &'a Entry<Thousandths>,
+    pub(super) highest: &'a Entry<Thousandths>,
+    pub(super) last: &'a Entry<Thousandths>,
 }
 
 impl<'a> Survey<'a> {
-    fn of(scores: &'a Scores) -> Option<Self> {
+    pub(super) fn of(scores: &'a Scores) -> Option<Self> {
         Some(Self {
             scores,
             mean: Shown::mean(scores.sum, scores.count)?,

@@ -8,17 +8,19 @@
 //!   come first, so a public key displaces nothing of theirs.
 //! - A strand under a shared anchor, and a profile that waits for its index, are read from their
 //!   latest interactions instead.
+//! - A lookup that also evaluates the customer continues the story of this evaluation, if that has
+//!   the same reports.
 
 mod index;
 mod page;
 mod past;
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_access::Disclosed;
 use acquaint_api::story::OPT_OUT_DETAIL;
-use acquaint_cx::Data;
+use acquaint_cx::{Customer, Data};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::reading::{Reading, Role, Shelf};
@@ -52,6 +54,15 @@ pub struct Told {
     pub truncated: bool,
 }
 
+/// The story of an evaluation, with all notable interactions and within the limits of a recent one.
+pub(crate) struct WholeStory {
+    story: Story,
+    /// The names of the events in its reports.
+    names: BTreeSet<String>,
+    /// The size of their rows.
+    bytes: usize,
+}
+
 impl Told {
     /// The next time after `at` at which a matter becomes overdue.
     pub fn next_due(&self, at: Timestamp) -> Option<Timestamp> {
@@ -71,7 +82,69 @@ impl ReadContext<'_> {
     ) -> Result<Told, Error> {
         let (reports, truncated) = self.reports(view, folded, disclosed, depth, Report::of)?;
         let rules = folded.profile.order_rules(self.workspace.order_rules());
-        let mut story = Story::of(reports, &rules);
+        self.tell(
+            Told { story: Story::of(reports, &rules), truncated },
+            view,
+            folded,
+            disclosed,
+            depth,
+        )
+    }
+
+    /// The story of an evaluated customer, if the caller would read the same notable reports.
+    pub(crate) fn whole_story(
+        &self,
+        past: &Past<'_>,
+        customer: Customer<'_>,
+        folded: &Folded,
+    ) -> Option<WholeStory> {
+        let (rollup, mut rows) = (&folded.profile.rollup, BTreeMap::<_, usize>::new());
+        for report in past.history.reports() {
+            *rows.entry((report.sender.public, report.role.shelf()?)).or_default() += 1;
+        }
+        // Each shelf may take half of the bytes that are left, so a quarter always fits.
+        let is_same = self.disclosure.restriction().is_none()
+            && rollup.has_story()
+            && !folded.truncated
+            && rows.values().sum::<usize>() as u64 == rollup.story.notable
+            && rows.iter().all(|((_, shelf), rows)| *rows <= Depth::Recent.rows_max(*shelf))
+            && past.notable_bytes <= self.part_bytes_max / 4;
+        is_same.then(|| {
+            let names =
+                BTreeSet::from_iter(past.history.reports().filter_map(|one| one.event.as_ref()));
+            let names = names.into_iter().cloned().collect();
+            WholeStory { story: customer.into_story(), names, bytes: past.notable_bytes }
+        })
+    }
+
+    /// The recent story of a profile. With a `whole` one, it reads only the latest routine events.
+    pub(crate) fn recent_story(
+        &self,
+        whole: Option<WholeStory>,
+        view: &ProfileView,
+        folded: &Folded,
+        disclosed: &Disclosed<'_>,
+    ) -> Result<Told, Error> {
+        let Some(WholeStory { mut story, names, bytes }) = whole else {
+            return self.story(view, folded, disclosed, Depth::Recent);
+        };
+        let mut reader = Reader::new(self, view, folded, disclosed, Report::of);
+        (reader.notable_names, reader.bytes_left) = (Some(names), reader.bytes_left - bytes);
+        reader.add_latest(&extent(&self.workspace.namespaces, view), &folded.profile.rollup)?;
+        story.add_routine(reader.reports);
+        let told = Told { story, truncated: reader.truncated };
+        self.tell(told, view, folded, disclosed, Depth::Recent)
+    }
+
+    /// Adds the marks that the caller may see, and removes the others.
+    fn tell(
+        &self,
+        Told { mut story, truncated }: Told,
+        view: &ProfileView,
+        folded: &Folded,
+        disclosed: &Disclosed<'_>,
+        depth: Depth,
+    ) -> Result<Told, Error> {
         let shows_all = self.disclosure.shows_data(&[Data::Interactions]);
         // The end of a mark would tell of a hidden decision. Single shelves go to other readers,
         // such as the members of an account.
@@ -106,16 +179,7 @@ impl ReadContext<'_> {
             return Ok((Vec::new(), false));
         }
         let (rollup, parts) = (&folded.profile.rollup, extent(&self.workspace.namespaces, view));
-        let mut reader = Reader {
-            context: self,
-            folded,
-            disclosed,
-            report,
-            read: BTreeSet::new(),
-            reports: Vec::new(),
-            bytes_left: self.part_bytes_max,
-            truncated: !is_complete(view, folded),
-        };
+        let mut reader = Reader::new(self, view, folded, disclosed, report);
         let shelves = index::shelves(self, &parts, folded, depth)?;
         reader.truncated |= shelves.truncated;
         for ((_, shelf), keys) in &shelves.keys {
@@ -143,9 +207,31 @@ struct Reader<'a> {
     reports: Vec<Report>,
     bytes_left: usize,
     truncated: bool,
+    /// The names of the events in the notable reports, if another story has all of these.
+    notable_names: Option<BTreeSet<String>>,
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
+    fn new(
+        context: &'a ReadContext<'a>,
+        view: &ProfileView,
+        folded: &'a Folded,
+        disclosed: &'a Disclosed<'a>,
+        report: fn(&Reading<'_>, &Reading<'_>) -> Report,
+    ) -> Self {
+        Self {
+            context,
+            folded,
+            disclosed,
+            report,
+            read: BTreeSet::new(),
+            reports: Vec::new(),
+            bytes_left: context.part_bytes_max,
+            truncated: !is_complete(view, folded),
+            notable_names: None,
+        }
+    }
+
     /// Adds the first interactions with these keys. Returns whether these were all.
     fn add(&mut self, keys: &[Key], rows_max: usize, with_routine: bool) -> Result<bool, Error> {
         let (reserved, aliases) = (self.bytes_left / 2, &self.context.workspace.story.aliases);
@@ -159,7 +245,12 @@ impl Reader<'_> {
             let row = self.folded.rows.borrow_mut().get(&self.context.view, key)?;
             self.bytes_left = self.bytes_left.saturating_sub(row.bytes);
             let sent = Reading::of(&row.interaction, aliases);
-            if sent.role == Role::Routine && !with_routine {
+            let is_wanted = if sent.role == Role::Routine {
+                with_routine
+            } else {
+                self.notable_names.is_none()
+            };
+            if !is_wanted {
                 continue;
             }
             self.read.insert(key.clone());
@@ -188,7 +279,8 @@ impl Reader<'_> {
         if self.add(&keys, LATEST_ROWS, true)? {
             return Ok(());
         }
-        let known: BTreeSet<_> = self.reports.iter().filter_map(|one| one.event.as_ref()).collect();
+        let own = self.reports.iter().filter_map(|one| one.event.as_ref());
+        let known: BTreeSet<_> = own.chain(self.notable_names.iter().flatten()).collect();
         let is_statement = |name: &str| FactEvent::of(name).is_some_and(FactEvent::is_statement);
         let missing = rollup.events.entries.iter();
         let missing = missing.filter(|(name, _)| !known.contains(name) && !is_statement(name));

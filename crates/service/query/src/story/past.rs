@@ -24,9 +24,11 @@ pub struct Past<'a> {
     definitions: &'a Definitions,
     profile: &'a Profile,
     identifiers: Vec<Identifier>,
-    history: History,
+    pub(super) history: History,
     /// The number of interactions that it rests on.
     pub interactions: u64,
+    /// The size of the rows of the notable ones.
+    pub(crate) notable_bytes: usize,
 }
 
 impl Past<'_> {
@@ -55,15 +57,20 @@ impl ReadContext<'_> {
         depth: Depth,
         mut note: impl FnMut(&Interaction),
     ) -> Result<Past<'a>, Error> {
-        let (mut history, mut interactions) = (History::default(), 0);
+        let (mut history, mut interactions, mut notable_bytes) = (History::default(), 0, 0);
         let end = self.visit_past(view, folded, depth, |row| {
             let reading = Reading::of(&row.interaction, &self.workspace.story.aliases);
             history.add(&reading, &reading, definitions);
             note(&row.interaction);
             interactions += 1;
+            notable_bytes += if reading.role.shelf().is_some() { row.bytes } else { 0 };
         })?;
         history.truncated |= end.is_some();
-        Ok(Past { interactions, ..self.past_with(view, folded, definitions, history)? })
+        Ok(Past {
+            interactions,
+            notable_bytes,
+            ..self.past_with(view, folded, definitions, history)?
+        })
     }
 
     /// The past without any event, for conditions that read none.
@@ -140,6 +147,14 @@ impl ReadContext<'_> {
         });
         let (workspace, profile, identifiers) =
             (self.workspace, &folded.profile, identifiers.collect());
-        Ok(Past { workspace, definitions, profile, identifiers, history, interactions: 0 })
+        Ok(Past {
+            workspace,
+            definitions,
+            profile,
+            identifiers,
+            history,
+            interactions: 0,
+            notable_bytes: 0,
+        })
     }
 }

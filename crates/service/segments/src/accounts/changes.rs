@@ -165,7 +165,8 @@ impl<'a> AccountChanges<'a> {
         for (id, mut row) in std::mem::take(&mut self.changed) {
             let passing = self.passing.remove(&id).unwrap_or_default();
             if let Some(old) = self.renew_traits(&id, &mut row)?
-                && let Some(cause) = recency.cause(&old, &passing, &row.traits, &watched, &self.rebuilt)
+                && let Some(cause) =
+                    recency.cause(&old, &passing, &row.traits, &watched, &self.rebuilt)
             {
                 self.begin_update(&id, cause)?;
             }

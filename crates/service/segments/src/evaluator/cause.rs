@@ -102,12 +102,14 @@ impl Lineage {
         while let NextChange::Change(change) = rows.next_change()? {
             let FeedChange::Profiles { changes, .. } = change else { continue };
             read += changes.len() + 1;
-            for (place, change) in changes.iter().enumerate().filter(|(_, one)| !one.old.is_empty()) {
+            for (place, change) in changes.iter().enumerate().filter(|(_, one)| !one.old.is_empty())
+            {
                 let causes = match rows.causes().at(place) {
                     Causes::UNNAMED => unnamed_causes(change, &is_being_erased),
                     named => named,
                 };
-                let mut origin = Origin { ids: BTreeSet::new(), causes, is_split: change.new.len() > 1 };
+                let mut origin =
+                    Origin { ids: BTreeSet::new(), causes, is_split: change.new.len() > 1 };
                 for id in &change.old {
                     let first = || Origin { ids: [*id].into(), ..Origin::default() };
                     origin.add(&lineage.origins.remove(id).unwrap_or_else(first));
@@ -125,12 +127,17 @@ impl Lineage {
 }
 
 /// The causes of a change by a command of an earlier version, as far as the change shows them.
-fn unnamed_causes(change: &ProfileChange, is_being_erased: impl Fn(IdentifierId) -> bool) -> Causes {
+fn unnamed_causes(
+    change: &ProfileChange,
+    is_being_erased: impl Fn(IdentifierId) -> bool,
+) -> Causes {
     match change.cause {
         // An erasure also withdraws the facts about its person.
         _ if change.old.iter().any(|id| is_being_erased(*id)) => Causes::MAINTENANCE,
         Cause::Fact(id) | Cause::Undo(id) if !id.is_of_safeguard() => Causes::OPERATOR,
-        Cause::Fact(_) | Cause::Undo(_) | Cause::Retracted(_) | Cause::Rules(_) => Causes::MAINTENANCE,
+        Cause::Fact(_) | Cause::Undo(_) | Cause::Retracted(_) | Cause::Rules(_) => {
+            Causes::MAINTENANCE
+        }
         Cause::Strand(_) | Cause::Step => Causes::UNNAMED,
     }
 }

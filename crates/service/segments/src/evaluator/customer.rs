@@ -127,10 +127,17 @@ impl Evaluator<'_> {
             writes.extend(self.records().delete(id)?);
             writes.extend(old.is_some().then(|| (self.rows.customer_key(id), None)));
             let old = old.map(|old| old.row);
-            return Ok(Evaluated { old, new: None, affiliation: Some(None), is_rebuilt: true, writes });
+            return Ok(Evaluated {
+                old,
+                new: None,
+                affiliation: Some(None),
+                is_rebuilt: true,
+                writes,
+            });
         };
 
-        let (folded, ancestry) = (customer.folded(context)?, self.ancestry(&customer.view, waiting)?);
+        let (folded, ancestry) =
+            (customer.folded(context)?, self.ancestry(&customer.view, waiting)?);
         let is_outdated = self.clears_records || change == Some(Change::Revision);
         let mut record = context.record(self.records(), &customer.view, folded, is_outdated)?;
         writes.extend(record.writes()?);
@@ -145,8 +152,7 @@ impl Evaluator<'_> {
             Some(old) => self.with_new_segments(context, customer, old, record)?,
             None => {
                 let (own, kept) = (old.as_ref().map(|old| &old.row), kept.map(|old| &old.row));
-                let before =
-                    Before { own, ancestry: &ancestry, progress: self.progress };
+                let before = Before { own, ancestry: &ancestry, progress: self.progress };
                 self.whole_row(context, customer, &before, kept, record)?
             }
         };
@@ -224,11 +230,7 @@ impl Evaluator<'_> {
         let definitions = &experience.definitions;
         let mut new = experience.enabled().filter(|(_, segment)| segment.revision > old.revision);
         let ancestry = Ancestry::default();
-        let before = Before {
-            own: Some(old),
-            ancestry: &ancestry,
-            progress: self.progress,
-        };
+        let before = Before { own: Some(old), ancestry: &ancestry, progress: self.progress };
         let mut row = CustomerRow {
             revision: self.progress.revision,
             edition: self.progress.edition,
@@ -353,13 +355,21 @@ impl Evaluator<'_> {
     }
 
     /// The changes of this step with their causes, and those for which the customer has waited.
-    fn ancestry(&self, customer: &ProfileView, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
+    fn ancestry(
+        &self,
+        customer: &ProfileView,
+        waiting: Option<Waiting>,
+    ) -> Result<Ancestry, Error> {
         let mut ancestry = self.merges_and_splits(customer.canonical, waiting)?;
         ancestry.add_named(self.named, customer);
         Ok(ancestry)
     }
 
-    fn merges_and_splits(&self, id: IdentifierId, waiting: Option<Waiting>) -> Result<Ancestry, Error> {
+    fn merges_and_splits(
+        &self,
+        id: IdentifierId,
+        waiting: Option<Waiting>,
+    ) -> Result<Ancestry, Error> {
         let mut ancestry = waiting.map(|waiting| waiting.ancestry).unwrap_or_default();
         let Some(origin) = self.lineage.origins.get(&id) else { return Ok(ancestry) };
         let mut others = BTreeMap::new();

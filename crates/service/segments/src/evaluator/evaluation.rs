@@ -151,8 +151,7 @@ pub(crate) fn step(
     step.scan_rows(&mut workers, &turn)?;
 
     let Step { rows, mut progress, accounts, ids, mut writes, history_ms, .. } = step;
-    let accounts =
-        accounts.settle(Recency { since_ms: first_ms, history_ms }, at)?;
+    let accounts = accounts.settle(Recency { since_ms: first_ms, history_ms }, at)?;
     progress.accounts = accounts.progress;
     writes.extend(accounts.writes);
     let is_built = !progress.is_stale;

@@ -10,13 +10,17 @@ use acquaint_api::experience::{
     IntervalBody, MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody,
     PopulationQuery, PreviousBody,
 };
-use acquaint_cx::{By, Data, Figure, Interval, Measure, Outcome, Question, Selection, Sum};
+use acquaint_cx::{
+    By, Data, Figure, Interval, Measure, Outcome, Outline, Question, Selection, Sum,
+};
 use acquaint_error::Error;
+use acquaint_identity::IdentifierId;
 use acquaint_profile::Day;
 use acquaint_query::json_number;
 
 use crate::Segments;
 use crate::masks::USUAL_CHANNELS;
+use crate::measures::period::Period;
 use crate::members::page_of;
 use crate::population::Population;
 use crate::segments::invalid;
@@ -33,8 +37,7 @@ impl Segments {
     ) -> Result<MeasuresBody, Error> {
         let period = self.period(caller, query)?;
         let read = move |population: &Population<'_>| {
-            let questions = Measure::all().map(|measure| period.question(measure));
-            let questions: Vec<_> = questions.filter(|one| population.shows(one)).collect();
+            let questions = population.shown_questions(&period);
             Ok(MeasuresBody { measures: population.bodies(&questions, &period.warnings)? })
         };
         self.read_population(caller, Action::ReadMeasures, query.segment.clone(), read).await
@@ -93,7 +96,7 @@ impl Segments {
     }
 
     /// The question of a query, and the warnings about its period.
-    fn question(
+    pub(crate) fn question(
         &self,
         caller: &Caller,
         name: &str,
@@ -141,7 +144,13 @@ impl Population<'_> {
         self.context.disclosure().shows_data(&reads)
     }
 
-    fn require(&self, question: &Question) -> Result<(), Error> {
+    /// The questions for the totals that the caller may read.
+    pub(crate) fn shown_questions(&self, period: &Period) -> Vec<Question> {
+        let questions = Measure::all().map(|measure| period.question(measure));
+        questions.filter(|one| self.shows(one)).collect()
+    }
+
+    pub(crate) fn require(&self, question: &Question) -> Result<(), Error> {
         let what = format!("the measure `{}`", question.measure.name());
         Ok(self.context.disclosure().require_data(self.shows(question), &what)?)
     }
@@ -178,13 +187,22 @@ impl Population<'_> {
         questions: &[Question],
         warnings: &[String],
     ) -> Result<Vec<MeasureBody>, Error> {
-        let earlier = Vec::from_iter(questions.iter().filter_map(Question::previous));
-        let mut sums = self.add_up(&[questions, &earlier].concat())?;
-        let mut earlier_sums = sums.split_off(questions.len()).into_iter();
-        let bodies = questions.iter().zip(sums).map(|(question, sum)| {
+        let mut sums = self.add_up(&with_earlier(questions))?.into_iter();
+        Ok(self.bodies_of(questions, &mut sums, warnings))
+    }
+
+    /// The same from the next sums, which are those of [`with_earlier`].
+    pub(crate) fn bodies_of(
+        &self,
+        questions: &[Question],
+        sums: &mut impl Iterator<Item = Sum>,
+        warnings: &[String],
+    ) -> Vec<MeasureBody> {
+        let own = Vec::from_iter(sums.take(questions.len()));
+        let bodies = questions.iter().zip(own).map(|(question, sum)| {
             let mut body = self.body(question, self.finish(question, sum));
             if let Some(Question { from, to, .. }) = question.previous()
-                && let Some(sum) = earlier_sums.next()
+                && let Some(sum) = sums.next()
             {
                 let Outcome { total, unit, .. } = sum.finish_in(body.measured_in.as_deref());
                 let MeasureGroupBody { value, n, interval, .. } = group((String::new(), total));
@@ -194,13 +212,23 @@ impl Population<'_> {
             }
             MeasureBody { warnings: warnings.to_vec(), ..body }
         });
-        Ok(bodies.collect())
+        bodies.collect()
     }
 
-    fn add_up(&self, questions: &[Question]) -> Result<Vec<Sum>, Error> {
+    pub(crate) fn add_up(&self, questions: &[Question]) -> Result<Vec<Sum>, Error> {
+        self.add_up_visiting(questions, |_, _| ())
+    }
+
+    /// One pass over the customers. `visit` gets each of them.
+    pub(crate) fn add_up_visiting(
+        &self,
+        questions: &[Question],
+        mut visit: impl FnMut(IdentifierId, &Outline),
+    ) -> Result<Vec<Sum>, Error> {
         let sums = questions.iter().cloned().map(Sum::new).collect::<Result<Vec<_>, _>>();
         let mut sums = sums.map_err(invalid)?;
-        self.for_each(None, |_, encoded| {
+        self.for_each(None, |id, encoded| {
+            visit(id, encoded.outline());
             let all = questions.iter().zip(&mut sums);
             let mut affected = all.filter(|(one, _)| encoded.outline().matters_to(one)).peekable();
             if affected.peek().is_some() {
@@ -212,7 +240,7 @@ impl Population<'_> {
         Ok(sums)
     }
 
-    fn finish(&self, question: &Question, sum: Sum) -> Outcome {
+    pub(crate) fn finish(&self, question: &Question, sum: Sum) -> Outcome {
         let mut outcome = sum.finish();
         if self.context.disclosure().hides_identifiers()
             && matches!(
@@ -268,6 +296,11 @@ impl Population<'_> {
             ..MeasureBody::default()
         }
     }
+}
+
+/// Questions, followed by those about their periods before.
+pub(crate) fn with_earlier(questions: &[Question]) -> Vec<Question> {
+    questions.iter().cloned().chain(questions.iter().filter_map(Question::previous)).collect()
 }
 
 pub(crate) fn group((key, figure): (String, Figure)) -> MeasureGroupBody {

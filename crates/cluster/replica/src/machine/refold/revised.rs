@@ -7,9 +7,7 @@ use std::collections::BTreeMap;
 
 use acquaint_identity::{Contribution, Evidence, Source};
 use acquaint_profile::{IdentifierId, StrandId, WorkspaceId};
-use acquaint_storage::row::{
-    InteractionRow, RefoldsRow, Selection, StrandRow, Sweep,
-};
+use acquaint_storage::row::{InteractionRow, RefoldsRow, Selection, StrandRow, Sweep};
 use acquaint_storage::{Batch, Error, Key, KeyRange, Read, Slot};
 
 use super::anchor;

@@ -11,10 +11,12 @@ mod topics;
 mod trend;
 mod words;
 
-use acquaint_api::experience::{CommentsBody, JourneyBody, MeasureBody, SegmentBody, SegmentState};
+use acquaint_api::experience::{
+    CommentsBody, JourneyBody, MeasureBody, Overview, SegmentBody, SegmentState,
+};
 use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
 use futures::FutureExt;
-use futures::future::{join, join_all, join5};
+use futures::future::join;
 use maud::{Markup, html};
 
 use crate::layout::{Area, Page};
@@ -55,24 +57,15 @@ const COMMENTS_MAX: usize = 6;
 const TOUCHPOINTS_MAX: usize = 12;
 
 pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page, ServiceError> {
-    let (population, at) = (period::population(fields), ReadOptions::default());
-    let query = measure::query(fields);
+    let (query, at) = (measure::query(fields), ReadOptions::default());
     // Each read waits a moment for a node that is behind, so they wait together.
-    let (segments, all, trends, journey, (said, topics)) = join5(
-        service.segments(&at).boxed(),
-        service.measures(&population, &at).boxed(),
-        join_all(TRENDS.map(|name| service.measure(name, &query, &at).boxed())),
-        service.journey(&population, &at).boxed(),
-        join(
-            service.comments(&population, &at).boxed(),
-            topics::of_detractors(service, fields).boxed(),
-        ),
-    )
-    .boxed()
-    .await;
-    let (segments, all) = (segments?.segments, all?.measures);
+    let (segments, overview) =
+        join(service.segments(&at).boxed(), service.overview(&query, &TRENDS, &at).boxed()).await;
+    let (segments, overview) = (segments?.segments, overview?);
     let undated = Url::of("/experience").keeping(fields, &["segment"]);
-    let elsewhere = elsewhere(service, &all, fields, &undated).boxed().await;
+    let elsewhere = elsewhere(service, &overview, fields, &undated).boxed().await;
+    let topics = topics::of_detractors(&overview, fields);
+    let Overview { measures: all, trends, journey, comments: said, .. } = overview;
     let forecast = service.experience().boxed().await.ok().and_then(|body| body.forecast);
     let trends = TRENDS.iter().zip(&trends).filter_map(|(name, trend)| {
         let total = with_data(&all, name)?;
@@ -127,12 +120,12 @@ fn controls(segments: &[SegmentBody], fields: &Fields) -> Markup {
 
 async fn elsewhere(
     service: &impl Service,
-    all: &[MeasureBody],
+    overview: &Overview,
     fields: &Fields,
     undated: &Url,
 ) -> Option<Markup> {
-    for name in BASICS {
-        let Some(one) = all.iter().find(|one| one.name == name) else { continue };
+    for name in BASICS.into_iter().filter(|name| !overview.unused.contains(*name)) {
+        let Some(one) = overview.measures.iter().find(|one| one.name == name) else { continue };
         let notice = period::elsewhere(service, one, fields, undated).await;
         if notice.is_some() {
             return notice;

@@ -3,11 +3,10 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
 
-use acquaint_api::experience::{MeasureBody, MeasureQuery};
-use acquaint_api::{ReadOptions, Service};
+use acquaint_api::experience::{MeasureBody, Overview};
 use maud::{Markup, html};
 
-use super::{figure, measure};
+use super::figure;
 use crate::request::Fields;
 use crate::view::{Url, card, day, number, table, text};
 
@@ -23,18 +22,10 @@ struct Answers {
 }
 
 /// The card. None if no answer has a topic, or if the card of the NPS shows a failure.
-pub(super) async fn of_detractors(service: &impl Service, fields: &Fields) -> Option<Markup> {
-    let at = ReadOptions::default();
-    let query = MeasureQuery { by: Some("topic".into()), ..measure::query(fields) };
-    let now =
-        service.measure("nps", &query, &at).await.ok().filter(|now| !now.groups.is_empty())?;
-    let mut before = None;
-    if let Some(period) = &now.previous {
-        let (from, to) = (Some(period.from.clone()), Some(period.to.clone()));
-        let query = MeasureQuery { from, to, within: None, ..query };
-        before = service.measure("nps", &query, &at).await.ok();
-    }
-    let topics = ranked(&now, before.as_ref());
+pub(super) fn of_detractors(overview: &Overview, fields: &Fields) -> Option<Markup> {
+    let now = overview.topics.as_ref().filter(|now| !now.groups.is_empty())?;
+    let before = overview.earlier_topics.as_ref();
+    let topics = ranked(now, before);
     let url = Url::measure("nps", fields).with("by", "topic");
     let rows = html! {
         @for (topic, answers) in topics.iter().take(TOPICS_MAX) {
