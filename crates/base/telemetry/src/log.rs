@@ -73,9 +73,11 @@ pub fn recent_problems() -> Vec<String> {
 }
 
 /// Names whose level also holds for other crates. A part can have parts itself.
-const PARTS: [(&str, &[&str]); 3] = [
+const PARTS: [(&str, &[&str]); 5] = [
     ("node", &["access", "backup", "config", "derived", "ingest", "query", "replica"]),
     ("derived", &["duplicates", "follower", "indexer", "segments", "webhooks"]),
+    ("segments", &["experience"]),
+    ("query", &["reports"]),
     ("replica", &["audit", "error", "usage"]),
 ];
 
@@ -217,6 +219,8 @@ mod tests {
     fn the_level_of_derived_data_holds_for_each_product() {
         let filter = filter("acquaint_derived=trace,acquaint_node=warn").unwrap().to_string();
         assert!(filter.contains("acquaint_indexer=trace"), "{filter}");
+        assert!(filter.contains("acquaint_experience=trace"), "{filter}");
+        assert!(filter.contains("acquaint_reports=warn"), "{filter}");
     }
 
     #[test]

@@ -43,9 +43,10 @@ pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{
-    AuditFilters, LookupOptions, RecallOptions, Safeguards, StoryPart, TimelineOptions, profile_api,
+    AuditFilters, LookupOptions, RecallOptions, StoryPart, TimelineOptions, profile_api,
 };
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
+pub use acquaint_reports::Safeguards;
 pub use admin::admission::{AdmittedNode, checked as checked_admission};
 pub use connectors::Connector;
 pub use node::Node;

@@ -20,13 +20,14 @@ use acquaint_config::{Config, Reloads};
 use acquaint_consensus::TokioRuntime;
 use acquaint_duplicates::Duplicates;
 use acquaint_error::Error;
+use acquaint_experience::Segments;
 use acquaint_indexer::Search;
 use acquaint_ingest::Ingest;
 use acquaint_lifecycle::Lifecycle;
 use acquaint_oauth::Issuer;
 use acquaint_query::Query;
 use acquaint_replica::{LocalReplica, Replica, RunningWorker, Worker, registered};
-use acquaint_segments::Segments;
+use acquaint_reports::Reports;
 use acquaint_storage::row::NodeRow;
 use acquaint_transport::TcpTransport;
 use acquaint_usage::Usage;
@@ -56,6 +57,8 @@ pub struct Node {
     pub ingest: Arc<Ingest>,
     /// The reads.
     pub query: Arc<Query>,
+    /// The reports and exports.
+    pub reports: Arc<Reports>,
     /// The search and its index.
     pub search: Arc<Search>,
     /// The matcher.
@@ -104,6 +107,7 @@ impl Node {
         let audit = Arc::new(Audit::new(&local)?);
         let usage = Arc::new(Usage::new(&local)?);
         let query = Arc::new(Query::new(&local, &audit, &usage)?);
+        let reports = Arc::new(Reports::new(&local, &audit, &usage, &query));
         let ingest = Arc::new(Ingest::new(&local, &audit, &usage, &query)?);
         let search = Arc::new(Search::open(&local, &audit, &usage, &query)?);
         let segments = Arc::new(Segments::new(&local, &audit, &usage, &query)?);
@@ -124,6 +128,7 @@ impl Node {
             audit,
             usage,
             ingest,
+            reports,
             query,
             search,
             segments,

@@ -343,7 +343,7 @@ pub(crate) fn of_profiles(
 }
 
 /// The cause of a change as the API names it, with the id of its fact or with its strand.
-pub(crate) fn cause(cause: Cause) -> (ChangeCause, Option<String>, Option<StrandId>) {
+pub fn cause(cause: Cause) -> (ChangeCause, Option<String>, Option<StrandId>) {
     match cause {
         Cause::Strand(strand) => (ChangeCause::Message, None, Some(strand)),
         Cause::Retracted(strand) => (ChangeCause::Retraction, None, Some(strand)),

@@ -149,7 +149,7 @@ impl<'a> ReadContext<'a> {
     }
 
     /// Includes the sharing profiles in errors, if the caller has `facts:read` and sees links.
-    pub(crate) fn naming_sharers(mut self, names: bool) -> Self {
+    pub fn naming_sharers(mut self, names: bool) -> Self {
         self.names_sharers = names && self.disclosure.shows_links();
         self
     }
@@ -194,7 +194,7 @@ impl<'a> ReadContext<'a> {
 
     /// Counts the JSON of a response against the budget. That of a small read is not larger than
     /// the budget, so it is not written twice.
-    pub(crate) fn count_json<T: Serialize>(&self, body: T) -> Result<T, Error> {
+    pub fn count_json<T: Serialize>(&self, body: T) -> Result<T, Error> {
         if self.view.spent() < self.part_bytes_max as u64 / PART_OF_BUDGET {
             return Ok(body);
         }
@@ -354,7 +354,7 @@ impl<'a> ReadContext<'a> {
     }
 
     /// The parts of a profile, which this node has at least in part.
-    pub(crate) fn extent(&self, profile: &ProfileView) -> Result<Vec<Part>, Error> {
+    pub fn extent(&self, profile: &ProfileView) -> Result<Vec<Part>, Error> {
         let parts = extent(&self.workspace.namespaces, profile);
         self.check_presence(&parts)?;
         Ok(parts)

@@ -46,7 +46,7 @@ impl ReadContext<'_> {
 
     /// The visible data of a customer. If the purpose needs a consent, this folds the whole
     /// profile.
-    pub(crate) fn disclosed(&self, profile: &ProfileView) -> Result<Disclosed<'_>, Error> {
+    pub fn disclosed(&self, profile: &ProfileView) -> Result<Disclosed<'_>, Error> {
         let has_consent = !self.disclosure.needs_consent() || self.has_consent(profile)?;
         Ok(self.disclosed_with(profile, has_consent))
     }
@@ -66,12 +66,12 @@ impl ReadContext<'_> {
 
     /// The form in which the caller sees data that belongs to no single customer. Whether it is
     /// visible at all must have been decided before, since no consent applies to it.
-    pub(crate) fn disclosed_apart(&self) -> Disclosed<'_> {
+    pub fn disclosed_apart(&self) -> Disclosed<'_> {
         self.disclosure.of_customer(self.workspace, [], true)
     }
 
     /// The same for an operator fact. Its reason can name any identifier of its customers.
-    pub(crate) fn disclosed_fact(&self, fact: &Fact) -> Result<Disclosed<'_>, Error> {
+    pub fn disclosed_fact(&self, fact: &Fact) -> Result<Disclosed<'_>, Error> {
         if !self.disclosure.hides_identifiers() {
             return Ok(self.disclosed_apart());
         }

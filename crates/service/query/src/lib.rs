@@ -1,4 +1,4 @@
-//! The queries about customers.
+//! The reads of customers.
 //!
 //! ```text
 //! lookup ─► cached answer? ─┬─► small, disk is quick? ─► on the thread of the request
@@ -17,15 +17,11 @@
 
 pub mod accounts;
 mod addressee;
-mod audit;
 pub mod changes;
 mod context;
 mod disclosed;
-mod doctor;
 pub mod erased;
-mod explain;
-mod export;
-mod facts;
+pub mod explain;
 mod fold;
 mod identity_rows;
 mod lookup;
@@ -37,11 +33,9 @@ mod profile_changes;
 mod query;
 mod recall;
 pub mod record;
-mod render;
-mod review;
-mod sources;
+pub mod render;
+mod safeguards;
 mod story;
-mod subject;
 mod threads;
 pub mod timeline;
 
@@ -49,11 +43,10 @@ pub use addressee::{Addressee, CLAIMANTS_MAX, Claimants, Holders};
 pub use changes::ChangesPage;
 pub use context::ReadContext;
 pub use disclosed::{identifiers, is_complete};
-pub use export::Safeguards;
-pub use export::chunks::ExportTimes;
 pub use fold::attribution::Attribution;
+pub use fold::extent::Part;
 pub use fold::shelves::Depth;
-pub use fold::{Fold, Folded};
+pub use fold::{Fold, Folded, astray};
 pub use lookup::one;
 pub use options::{
     AuditFilters, ExperienceFields, LookupOptions, TimelineOptions, page_size, profile_key,
@@ -65,3 +58,4 @@ pub use render::event_names::EventNames;
 pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};
 pub use story::{Past, StoryPart, Told};
+pub use threads::names_sharers;

@@ -44,6 +44,21 @@ pub struct ExperienceFields {
     pub(crate) computed: ComputedFields,
 }
 
+impl ExperienceFields {
+    /// All fields but the accounts, which have the statements and the matters of others.
+    pub fn own(with_computed: bool) -> Self {
+        let computed = if with_computed { ComputedFields::All } else { ComputedFields::None };
+        Self {
+            segments: true,
+            measures: true,
+            stage: true,
+            emotion: true,
+            accounts: false,
+            computed,
+        }
+    }
+}
+
 /// The computed traits of a lookup.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum ComputedFields {

@@ -2,14 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
-use acquaint_access::{Action, Caller, Disclosure, Operation, Scope, Trail, Workspace, now};
+use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
 use acquaint_api::profiles::{
-    ClaimedProfileBody, DoctorBody, ExplanationBody, FactStatement, FactsBody, GraphBody,
-    IdentifiersBody, Section, TimelinePage,
+    ClaimedProfileBody, ExplanationBody, GraphBody, IdentifiersBody, Section, TimelinePage,
 };
-use acquaint_api::tracking::SourcesBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_audit::Audit;
 use acquaint_error::Error;
@@ -18,27 +15,21 @@ use acquaint_replica::{LocalReplica, signed, test_delays};
 use acquaint_usage::Usage;
 use bytes::Bytes;
 use serde_json::Value;
-use tokio::sync::mpsc::Receiver;
 
 use crate::context::ReadContext;
 use crate::explain::{self, graph};
-use crate::export::chunks::ExportTimes;
-use crate::export::{self, Safeguards, evidence};
 use crate::lookup::answer_cache::AnswerCache;
 use crate::lookup::{Form, Rendered};
 use crate::metrics::Metrics;
-use crate::options::{AuditFilters, LookupOptions, TimelineOptions, check_page};
+use crate::options::{LookupOptions, TimelineOptions, check_page};
 use crate::threads::any_read;
 use crate::threads::disk_gate::DiskGate;
 use crate::threads::pool::ReadPool;
-use crate::{audit, doctor, facts, lookup, parsed, render, sources, timeline};
+use crate::{lookup, parsed, render, timeline};
 
 /// The longest page of a timeline that is tried on the thread of its request. A longer one would
 /// mostly be read twice.
 const INLINE_INTERACTIONS_MAX: usize = 100;
-
-/// The longest wait for the latest records of the audit log.
-pub(crate) const AUDIT_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The reads of a node, with their cache and their threads.
 pub struct Query {
@@ -322,92 +313,6 @@ impl Query {
         self.usage.check_lookups(caller, 2)?;
         self.read(caller, Action::ExplainIdentity, move |_, context| {
             context.count_json(explain::explain(context, &a, &b)?)
-        })
-        .await
-    }
-
-    /// The sources of the workspace, with the messages that all nodes have counted.
-    pub async fn list_sources(self: &Arc<Self>, caller: &Caller) -> Result<SourcesBody, Error> {
-        self.read(caller, Action::ListSources, |query, context| {
-            context.count_json(sources::list(query, context)?)
-        })
-        .await
-    }
-
-    /// The facts of the workspace, in the order in which they were added.
-    pub async fn list_facts(self: &Arc<Self>, caller: &Caller) -> Result<FactsBody, Error> {
-        self.read(caller, Action::ListFacts, |query, context| {
-            let mut list = facts::list(context)?;
-            for fact in &mut list.facts {
-                if let FactStatement::RevokeStatements { source, effect } = &mut fact.statement {
-                    *effect = Some(query.local.replica().revocation(context.workspace.id, source)?);
-                }
-            }
-            context.count_json(list)
-        })
-        .await
-    }
-
-    /// The problems of senders and identifiers that keep customers apart.
-    pub async fn examine_identity(self: &Arc<Self>, caller: &Caller) -> Result<DoctorBody, Error> {
-        let examine =
-            |query: &Query, context: &ReadContext<'_>| doctor::examine(query, context, now());
-        self.read_within(caller, Action::ExamineIdentity, doctor::BYTES_MAX, examine).await
-    }
-
-    /// All data of the workspace as NDJSON in canonical order, in chunks of whole lines. The
-    /// channel is bounded. Dropping the receiver ends the export.
-    pub async fn export(
-        self: &Arc<Self>,
-        caller: &Caller,
-        safeguards: Safeguards,
-    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        self.export_within(caller, safeguards, self.export_times()).await
-    }
-
-    /// The same, with other time limits. An early end sends an error last, so an export that ends
-    /// without an error is complete.
-    pub async fn export_within(
-        self: &Arc<Self>,
-        caller: &Caller,
-        safeguards: Safeguards,
-        times: ExportTimes,
-    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        self.stream(caller, Action::ExportCustomers, times, move |context, chunks| {
-            export::Export::new(context, chunks, safeguards).run()
-        })
-        .await
-    }
-
-    /// The inputs of the partition of the workspace as NDJSON, sent as by `export`.
-    pub async fn evidence(
-        self: &Arc<Self>,
-        caller: &Caller,
-    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        // A part of the evidence would give another partition.
-        let workspace = self.local.workspace(caller.workspace)?;
-        Disclosure::to(caller, &workspace)?.require_everything("the identity evidence")?;
-        self.stream(caller, Action::ExportEvidence, self.export_times(), |context, chunks| {
-            evidence::write(&context, chunks)
-        })
-        .await
-    }
-
-    /// The records of the audit log that pass the filters as NDJSON, oldest first, sent as by
-    /// `export`. They include all earlier requests to this node.
-    pub async fn audit_log(
-        self: &Arc<Self>,
-        caller: &Caller,
-        filters: AuditFilters,
-    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        // If the registry has no leader, the older records are still there.
-        let _ = tokio::time::timeout(AUDIT_FLUSH_TIMEOUT, self.audit.flush()).await;
-        let workspace = self.local.workspace(caller.workspace)?;
-        let customer = filters.customer.as_ref();
-        let customer = customer.and_then(|key| workspace.identifier_id(key));
-        let operation = Operation::from(Action::ReadAudit).about(customer);
-        self.stream(caller, operation, self.export_times(), move |context, chunks| {
-            audit::write(&context, chunks, &filters)
         })
         .await
     }

@@ -24,11 +24,11 @@ use acquaint_access::{Disclosure, now};
 use acquaint_api::changes::{ChangeBody, ChangeCause, ChangesBody};
 use acquaint_api::limits::{CHANGES_PAGE_DEFAULT, WEBHOOK_DEAD_LETTERS_MAX, WEBHOOKS_MAX};
 use acquaint_error::Error;
+use acquaint_experience::{Attempt, NextMessage};
 use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
 use acquaint_query::{ChangesPage, ReadContext, changes};
 use acquaint_replica::{Progress, WORKSPACES_MAX, Worker, delivery_of};
-use acquaint_segments::{Attempt, NextMessage};
 use acquaint_storage::command::{DeliveryChange, RegistryCommand, RegistryOutcome, WebhookReport};
 use acquaint_storage::row::{
     DeadLetterRow, DeliveryRow, PendingMessage, WebhookFailure, WebhookRow,

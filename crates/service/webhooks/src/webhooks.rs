@@ -5,9 +5,9 @@ use std::sync::Arc;
 use acquaint_api::ErrorCode;
 use acquaint_audit::Audit;
 use acquaint_error::{Cause, Error};
+use acquaint_experience::Segments;
 use acquaint_query::Query;
 use acquaint_replica::LocalReplica;
-use acquaint_segments::Segments;
 
 use crate::client::{self, Sender};
 use crate::metrics::Metrics;

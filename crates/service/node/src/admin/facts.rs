@@ -89,7 +89,7 @@ impl Node {
         let (at, author, reason) = (now(), String::new(), String::new());
         self.check_unerased(&workspace, &statement.ends(), at).await?;
         let fact = Fact { id: new_fact_id(at), statement, author, reason, at_ms: at.0 };
-        self.query.preview(caller, fact).await
+        self.reports.preview(caller, fact).await
     }
 
     /// The operation on a fact, with the customers that it names.

@@ -5,8 +5,9 @@ use acquaint_api::changes::{ChangesBody, ChangesQuery};
 use acquaint_api::experience::{TransitionsBody, TransitionsQuery};
 use acquaint_api::profiles::{ProfileChangesBody, SubjectQuery};
 use acquaint_error::Error;
-use acquaint_query::{AuditFilters, Safeguards};
+use acquaint_query::AuditFilters;
 use acquaint_replica::ReadGuarantee;
+use acquaint_reports::Safeguards;
 use bytes::Bytes;
 use tokio::sync::mpsc::Receiver;
 
@@ -57,17 +58,17 @@ impl Authorized<Export> {
         safeguards: Safeguards,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, Chunks> {
-        self.read(at, self.node.query.export(&self.caller, safeguards))
+        self.read(at, self.node.reports.export(&self.caller, safeguards))
     }
 
     /// All data of one person.
     pub fn export_subject(&self, key: ProfileKey, query: SubjectQuery) -> Running<'_, Chunks> {
-        Box::pin(self.node.query.export_subject(&self.caller, key, query))
+        Box::pin(self.node.reports.export_subject(&self.caller, key, query))
     }
 
     /// The inputs of the partition.
     pub fn evidence(&self) -> Running<'_, Chunks> {
-        Box::pin(self.node.query.evidence(&self.caller))
+        Box::pin(self.node.reports.evidence(&self.caller))
     }
 }
 
@@ -78,6 +79,6 @@ impl Authorized<AuditRead> {
         filters: AuditFilters,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, Chunks> {
-        self.read(at, self.node.query.audit_log(&self.caller, filters))
+        self.read(at, self.node.reports.audit_log(&self.caller, filters))
     }
 }

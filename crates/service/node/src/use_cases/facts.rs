@@ -21,7 +21,7 @@ impl Authorized<FactsRead> {
     /// The sources, with their messages by verdict.
     pub fn sources(&self) -> Running<'_, SourcesBody> {
         Box::pin(async move {
-            let mut sources = self.node.query.list_sources(&self.caller).await?;
+            let mut sources = self.node.reports.list_sources(&self.caller).await?;
             let workspace = self.node.local.workspace(self.caller.workspace)?;
             self.node.connectors.describe(&workspace.name, &mut sources);
             Ok(sources)
@@ -30,7 +30,7 @@ impl Authorized<FactsRead> {
 
     /// The facts of the workspace.
     pub fn facts<'a>(&'a self, at: &'a ReadGuarantee) -> Reading<'a, FactsBody> {
-        self.read(at, self.node.query.list_facts(&self.caller))
+        self.read(at, self.node.reports.list_facts(&self.caller))
     }
 
     /// The effect that a fact would have.
@@ -59,7 +59,7 @@ impl Authorized<FactsRead> {
         limit: Option<usize>,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, MergeCandidatesBody> {
-        self.read(at, self.node.query.list_candidates(&self.caller, page, limit))
+        self.read(at, self.node.reports.list_candidates(&self.caller, page, limit))
     }
 
     /// A page of the identifiers that many share.
@@ -69,7 +69,7 @@ impl Authorized<FactsRead> {
         limit: Option<usize>,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, HubsBody> {
-        self.read(at, self.node.query.list_hubs(&self.caller, page, limit))
+        self.read(at, self.node.reports.list_hubs(&self.caller, page, limit))
     }
 
     /// A page of the latest merges.
@@ -79,7 +79,7 @@ impl Authorized<FactsRead> {
         limit: Option<usize>,
         at: &'a ReadGuarantee,
     ) -> Reading<'a, MergesBody> {
-        self.read(at, self.node.query.list_merges(&self.caller, page, limit))
+        self.read(at, self.node.reports.list_merges(&self.caller, page, limit))
     }
 
     /// A page of the probable duplicates.
@@ -107,7 +107,7 @@ impl Authorized<FactsRead> {
 
     /// The problems that keep customers apart.
     pub fn doctor(&self) -> Running<'_, DoctorBody> {
-        Box::pin(self.node.query.examine_identity(&self.caller))
+        Box::pin(self.node.reports.examine_identity(&self.caller))
     }
 
     /// The same, with the warnings about the secrets of the workspace.

@@ -45,9 +45,10 @@ use acquaint_api::{
 use acquaint_error::Error;
 use acquaint_ingest::{IngestOptions, Messages};
 use acquaint_query::{
-    AuditFilters, LookupOptions, Safeguards, StoryPart, TimelineOptions, parsed, profile_key,
+    AuditFilters, LookupOptions, StoryPart, TimelineOptions, parsed, profile_key,
 };
 use acquaint_replica::ReadGuarantee;
+use acquaint_reports::Safeguards;
 use bytes::Bytes;
 
 use super::scopes::{

@@ -22,7 +22,7 @@ const FAIL_CLOSED: AuditReadsConfig = AuditReadsConfig { reads: 0.0, fail_closed
 
 /// The records of the first workspace, without those of reads of the audit log.
 async fn records(node: &Arc<Node>, filters: AuditFilters) -> Vec<AuditLine> {
-    let mut chunks = node.query.audit_log(&caller(node), filters).await.unwrap();
+    let mut chunks = node.reports.audit_log(&caller(node), filters).await.unwrap();
     let mut text = Vec::new();
     while let Some(chunk) = chunks.recv().await {
         text.extend_from_slice(&chunk.unwrap());

@@ -7,7 +7,8 @@ use acquaint_api::ErrorCode;
 use acquaint_api::profiles::LookupBody;
 use acquaint_config::Config;
 use acquaint_node::{Node, Safeguards};
-use acquaint_query::{ExportTimes, LookupOptions, TimelineOptions};
+use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_reports::ExportTimes;
 use futures::FutureExt;
 use serde_json::{Value, json};
 use tokio::sync::RwLock;
@@ -202,7 +203,7 @@ async fn a_read_ends_when_its_caller_has_gone() {
 
 async fn ended(node: &Arc<Node>, times: ExportTimes, pause: Duration) -> String {
     let mut chunks =
-        node.query.export_within(&caller(node), Safeguards::Included, times).await.unwrap();
+        node.reports.export_within(&caller(node), Safeguards::Included, times).await.unwrap();
     let mut last = None;
     while let Some(chunk) = chunks.recv().await {
         last = Some(chunk);

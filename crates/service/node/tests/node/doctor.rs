@@ -65,7 +65,7 @@ async fn examine(sent: Vec<Sent>) -> (Arc<Node>, DoctorBody, tempfile::TempDir) 
     for one in sent {
         send(&node, one).await;
     }
-    let report = node.query.examine_identity(&caller(&node)).await.unwrap();
+    let report = node.reports.examine_identity(&caller(&node)).await.unwrap();
     (node, report, directory)
 }
 
@@ -244,7 +244,7 @@ async fn blocked_identifiers_are_found() {
         reason: "a test".to_owned(),
     };
     node.put_fact(&caller(&node), &fact).await.unwrap();
-    let report = node.query.examine_identity(&caller(&node)).await.unwrap();
+    let report = node.reports.examine_identity(&caller(&node)).await.unwrap();
     assert_eq!(text(&report), "blocked_identifier - email 1\n");
     assert_eq!(report.findings[0].sample_identifiers, ["email:c3@example.com"]);
     node.shutdown().await;

@@ -76,7 +76,7 @@ async fn say_facts(node: &Arc<Node>) {
     say(node, FactStatement::Split { key }).await;
     let source = "anonymous".to_owned();
     say(node, FactStatement::Revoke { source }).await;
-    let listed = node.query.list_facts(&caller(node)).await.unwrap();
+    let listed = node.reports.list_facts(&caller(node)).await.unwrap();
     // The evidence of the source counts again.
     let revoked = &listed.facts[1].id;
     node.undo_fact(&caller(node), revoked).await.unwrap();

@@ -57,7 +57,7 @@ async fn every_node_shows_what_it_has_acknowledged() {
             for statement in [block, revoked] {
                 let stated = node.put_fact(&caller(node), &fact(statement)).await.unwrap();
                 let listed = async || {
-                    let facts = node.query.list_facts(&caller(node)).await.unwrap().facts;
+                    let facts = node.reports.list_facts(&caller(node)).await.unwrap().facts;
                     facts.iter().any(|fact| fact.id == stated.id)
                 };
                 assert!(listed().await, "{user}: {stated:?}");
@@ -146,7 +146,7 @@ async fn a_strong_read_on_any_node_includes_what_another_has_only_stored() {
         let block = FactStatement::Block { key: format!("phone:+120555501{round:02}") };
         let stated = writer.put_fact(&caller(writer), &fact(block)).await.unwrap();
         reader.local.ensure_fresh(&strong()).await.unwrap();
-        let facts = reader.query.list_facts(&caller(reader)).await.unwrap().facts;
+        let facts = reader.reports.list_facts(&caller(reader)).await.unwrap().facts;
         assert!(facts.iter().any(|fact| fact.id == stated.id), "{stated:?}");
         // Another node can undo it at once, although the request has no position.
         let third = &cluster.nodes[(round + 2) % 3];

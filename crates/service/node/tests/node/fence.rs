@@ -75,7 +75,7 @@ async fn erase_ada(node: &Node) {
 }
 
 async fn count_facts(node: &Node) -> usize {
-    node.query.list_facts(&caller(node)).await.unwrap().facts.len()
+    node.reports.list_facts(&caller(node)).await.unwrap().facts.len()
 }
 
 /// A fact between the plan and the marks of a request has such a time.

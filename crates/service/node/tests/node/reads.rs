@@ -6,7 +6,8 @@ use std::time::Duration;
 use acquaint_api::ErrorCode;
 use acquaint_api::profiles::{ExplanationVerdict, FactRequest, FactStatement, LookupBody, Section};
 use acquaint_node::Safeguards;
-use acquaint_query::{ExportTimes, LookupOptions, TimelineOptions};
+use acquaint_query::{LookupOptions, TimelineOptions};
+use acquaint_reports::ExportTimes;
 use serde_json::{Value, json};
 
 use super::support::{caller, export, ingest, key, lookup, lookup_with, open, track};
@@ -261,7 +262,7 @@ async fn an_export_that_is_not_read_ends_with_an_error() {
         duration_max: Duration::from_secs(60),
     };
     let mut chunks =
-        node.query.export_within(&caller(&node), Safeguards::Included, times).await.unwrap();
+        node.reports.export_within(&caller(&node), Safeguards::Included, times).await.unwrap();
     tokio::time::sleep(Duration::from_millis(500)).await;
     let mut last = None;
     while let Some(chunk) = chunks.recv().await {
@@ -289,7 +290,7 @@ async fn facts_list_in_the_order_they_were_stated() {
         tokio::time::sleep(std::time::Duration::from_millis(2)).await;
     }
     node.undo_fact(&caller(&node), &ids.remove(2)).await.unwrap();
-    let listed = node.query.list_facts(&caller(&node)).await.unwrap();
+    let listed = node.reports.list_facts(&caller(&node)).await.unwrap();
     assert!(!listed.truncated);
     assert_eq!(listed.facts.iter().map(|fact| fact.id.clone()).collect::<Vec<_>>(), ids);
     node.shutdown().await;

@@ -65,7 +65,7 @@ async fn reads(node: &Arc<Node>, user: &str) -> Vec<(&'static str, Option<Error>
     let (by_id, by_email) = (format!("user_id:{user}"), format!("email:{user}@example.com"));
     let page = TimelineOptions { limit: 10, ..TimelineOptions::default() };
     let keys = vec![by_email.clone()];
-    let mut export = node.query.export(&caller, Safeguards::Included).await.unwrap();
+    let mut export = node.reports.export(&caller, Safeguards::Included).await.unwrap();
     let mut exported = None;
     while let Some(chunk) = export.recv().await {
         exported = chunk.err();

@@ -166,6 +166,6 @@ async fn more_interactions_than_one_command_may_read_are_refused_and_nothing_is_
     let refused = try_revoke(&node, "user_id:u1", "m7").await.unwrap_err();
     assert!(refused.to_string().contains("revoke the source"), "{refused}");
     assert_same(&before, &rows(&node, |_| true), "after a refusal");
-    assert_eq!(node.query.list_facts(&caller(&node)).await.unwrap().facts.len(), 0);
+    assert_eq!(node.reports.list_facts(&caller(&node)).await.unwrap().facts.len(), 0);
     node.shutdown().await;
 }

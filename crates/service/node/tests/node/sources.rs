@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::support::{caller, ingest, open, track, try_ingest};
 
 async fn only_source(node: &std::sync::Arc<Node>) -> SourceBody {
-    let body = node.query.list_sources(&caller(node)).await.unwrap();
+    let body = node.reports.list_sources(&caller(node)).await.unwrap();
     assert_eq!((body.sources.len(), body.truncated), (1, false), "{body:?}");
     body.sources.into_iter().next().unwrap()
 }
@@ -44,7 +44,7 @@ fn messages(batch: u32) -> Vec<Value> {
 async fn messages_are_counted_across_restarts() {
     let directory = tempfile::tempdir().unwrap();
     let node = open(directory.path(), 2).await;
-    let empty = node.query.list_sources(&caller(&node)).await.unwrap();
+    let empty = node.reports.list_sources(&caller(&node)).await.unwrap();
     assert!(empty.sources.is_empty(), "{empty:?}");
     ingest(&node, &messages(1)).await;
     let first = only_source(&node).await;

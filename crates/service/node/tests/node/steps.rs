@@ -80,7 +80,7 @@ async fn say_all(node: &Arc<Node>) {
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
     settle(node).await;
-    let revoked = node.query.list_facts(&caller(node)).await.unwrap();
+    let revoked = node.reports.list_facts(&caller(node)).await.unwrap();
     let listed: Vec<_> = revoked.facts.iter().map(|fact| &fact.statement).collect();
     assert_eq!(listed, facts().iter().collect::<Vec<_>>());
     for fact in &revoked.facts {

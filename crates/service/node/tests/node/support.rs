@@ -118,7 +118,7 @@ pub(super) async fn export(node: &Arc<Node>) -> String {
 }
 
 pub(super) async fn export_of(node: &Arc<Node>, caller: &Caller) -> String {
-    let mut chunks = node.query.export(caller, Safeguards::Included).await.unwrap();
+    let mut chunks = node.reports.export(caller, Safeguards::Included).await.unwrap();
     let mut text = Vec::new();
     while let Some(chunk) = chunks.recv().await {
         text.extend_from_slice(&chunk.unwrap());

@@ -51,7 +51,7 @@ async fn visible(node: &Arc<Node>, caller: &Caller) -> BTreeMap<&'static str, St
     let lookup = node.query.lookup(caller, &ada(), &LookupOptions::default()).await;
     let options = TimelineOptions { limit: 100, ..TimelineOptions::default() };
     let timeline = node.query.timeline(caller, ada(), options).await;
-    let mut export = node.query.export(caller, Safeguards::Included).await.unwrap();
+    let mut export = node.reports.export(caller, Safeguards::Included).await.unwrap();
     let mut exported = Vec::new();
     while let Some(chunk) = export.recv().await {
         exported.extend_from_slice(&chunk.unwrap());
@@ -62,9 +62,9 @@ async fn visible(node: &Arc<Node>, caller: &Caller) -> BTreeMap<&'static str, St
         ("identifiers", format!("{:?}", node.query.identifiers(caller, ada()).await)),
         ("graph", format!("{:?}", node.query.graph(caller, ada()).await)),
         ("changes", format!("{:?}", changes_since_start(node, caller).await)),
-        ("facts", format!("{:?}", node.query.list_facts(caller).await)),
-        ("sources", format!("{:?}", node.query.list_sources(caller).await)),
-        ("findings", format!("{:?}", node.query.examine_identity(caller).await)),
+        ("facts", format!("{:?}", node.reports.list_facts(caller).await)),
+        ("sources", format!("{:?}", node.reports.list_sources(caller).await)),
+        ("findings", format!("{:?}", node.reports.examine_identity(caller).await)),
         ("export", String::from_utf8(exported).unwrap()),
     ])
 }

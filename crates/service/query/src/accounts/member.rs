@@ -8,13 +8,14 @@ use acquaint_api::accounts::{AccountMatterBody, AccountMemberBody};
 use acquaint_api::story::{MatterBody, MatterKind};
 use acquaint_cx::account::{Owners, Ties};
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::{AccountRows, MemberRow, Table, member_of};
+use acquaint_experience_rows::decode;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Timestamp, Value};
 use acquaint_story::{Matter, Report, Story};
 
 use super::masks::identifying_words;
-use super::rows::{AccountRows, MemberRow, Table, decode, member_of};
 use crate::{Depth, Folded, ReadContext, render};
 
 const MATTERS_MAX: usize = 10;

@@ -14,12 +14,11 @@ mod of_customer;
 mod pages;
 mod record;
 mod requests;
-pub mod rows;
 mod ties;
 
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::{AccountRows, Table};
 
-use self::rows::{AccountRows, Table};
 use crate::ReadContext;
 
 impl ReadContext<'_> {

@@ -9,12 +9,12 @@ use acquaint_api::accounts::{ACCOUNTS_FIELD, AccountBody};
 use acquaint_api::profiles::{Section, WithheldBody, WithheldReason};
 use acquaint_cx::Data;
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::AccountRows;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
 
 use super::member::Members;
 use super::pages::FEW_ROWS_MAX;
-use super::rows::AccountRows;
 use super::{record, ties};
 use crate::render::accounts::OwnAccounts;
 use crate::render::unwritten;

@@ -6,12 +6,13 @@ use acquaint_api::ErrorCode;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_cx::Data;
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
+use acquaint_experience_rows::decode;
 use data_encoding::HEXLOWER;
 use serde::Serialize;
 
 use super::member::Members;
 use super::record;
-use super::rows::{AccountRow, AccountRows, Table, decode};
 use crate::render::unwritten;
 use crate::{ReadContext, page_size};
 

@@ -8,13 +8,13 @@ use acquaint_api::profiles::{MoneyBody, WithheldBody, WithheldReason};
 use acquaint_cx::Data;
 use acquaint_cx::account::{OrderTotals, Totals};
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::{AccountRow, AccountRows, Table};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Value;
 use serde_json::Number;
 
 use super::masks::identifying_words;
 use super::member::Members;
-use super::rows::{AccountRow, AccountRows, Table};
 use crate::ReadContext;
 use crate::disclosed::identifiers;
 

@@ -7,9 +7,9 @@ use acquaint_api::ProfileKey;
 use acquaint_api::accounts::{AccountBody, AccountQuery, AccountsBody, AccountsQuery};
 use acquaint_cx::Data;
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::AccountRows;
 
 use super::pages;
-use super::rows::AccountRows;
 use crate::threads::any_read;
 use crate::{Query, ReadContext};
 

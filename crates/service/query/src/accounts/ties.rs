@@ -9,12 +9,14 @@ use std::hash::{Hash, Hasher};
 use acquaint_access::Disclosure;
 use acquaint_cx::account::{Membership, Memberships, Tie, Ties, TiesBuilder};
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::{
+    AccountRow, AccountRows, Affiliation, Candidate, SignedTies, Table,
+};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::rollup::Tally;
 use acquaint_profile::{Interaction, Kind, Monoid};
 use xxhash_rust::xxh3::Xxh3;
 
-use super::rows::{AccountRow, AccountRows, Affiliation, Candidate, SignedTies, Table};
 use crate::fold::extent::{Part, extent};
 use crate::{Folded, ReadContext, TimelineOptions, is_complete, timeline};
 

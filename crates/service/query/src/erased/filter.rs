@@ -6,7 +6,6 @@ use acquaint_access::Workspace;
 use acquaint_profile::{Identifier, Interaction, MessageId, Value};
 
 use super::texts::addresses;
-use crate::subject::unique_name;
 
 /// The length from which on a value is also replaced within longer texts. A shorter one, such as
 /// the login `42`, occurs by chance.
@@ -88,4 +87,13 @@ impl Filter<'_> {
         let remains = addresses(self.workspace, &text).iter().any(is_erased);
         if remains { ERASED.to_owned() } else { text }
     }
+}
+
+/// The name of a member, with a number if a replacement has made it equal to another one.
+pub fn unique_name(name: String, is_taken: impl Fn(&str) -> bool) -> String {
+    if !is_taken(&name) {
+        return name;
+    }
+    let mut numbered = (2..u32::MAX).map(|number| format!("{name} ({number})"));
+    numbered.find(|one| !is_taken(one)).unwrap_or_default()
 }

@@ -12,6 +12,7 @@ use acquaint_profile::Identifier;
 use crate::ReadContext;
 
 pub use filter::remove_from_texts;
+pub use filter::unique_name;
 pub use search::{SEARCHED_BYTES_MAX, TextMention, is_searchable, search_texts};
 pub use texts::{InTexts, in_texts};
 

@@ -66,7 +66,7 @@ fn rule(rule: LinkRule) -> String {
 }
 
 /// A refused link.
-pub(crate) fn refused(context: &ReadContext<'_>, refused: &Refused) -> Result<RefusalBody, Error> {
+pub fn refused(context: &ReadContext<'_>, refused: &Refused) -> Result<RefusalBody, Error> {
     let seen = Seen::of(context, &refused.seen)?;
     let values = match &refused.contradiction {
         Some(Contradiction::Vertices(a, b)) => Some([context.name(*a)?, context.name(*b)?]),

@@ -1,7 +1,7 @@
 //! Explains why two identifiers do, or do not, belong to one customer.
 
 pub(crate) mod graph;
-pub(crate) mod link_body;
+pub mod link_body;
 pub(crate) mod samples;
 
 use acquaint_access::Disclosed;

@@ -19,14 +19,15 @@ use acquaint_storage::{Key, RollupId, Slot};
 
 /// Some of the interactions under an anchor.
 #[derive(Clone)]
-pub(crate) struct Part {
-    pub(crate) anchor: IdentifierId,
+pub struct Part {
+    /// The anchor.
+    pub anchor: IdentifierId,
     /// The strength of the anchor, which determines its rollups.
-    pub(crate) strength: Strength,
+    pub strength: Strength,
     /// The only strand, if the part is limited to one.
-    pub(crate) strand: Option<StrandId>,
+    pub strand: Option<StrandId>,
     /// The only days, sorted and disjoint. None for all days.
-    pub(crate) days: Option<Vec<RangeInclusive<Day>>>,
+    pub days: Option<Vec<RangeInclusive<Day>>>,
 }
 
 impl Part {

@@ -23,6 +23,7 @@ use std::sync::Arc;
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
+use acquaint_experience_rows::accounts::SignedTies;
 use acquaint_profile::{Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
@@ -31,7 +32,6 @@ use acquaint_storage::{Key, KeyRange, Order, RollupId, View, codec};
 use self::extent::Part;
 use self::kept::KeptRows;
 use self::shelves::{Depth, Shelves};
-use crate::accounts::rows::SignedTies;
 
 /// The size of a large rollup, with as many traits as an anchor can have.
 const ROLLUP_BYTES: usize = 1 << 20;
@@ -316,6 +316,7 @@ pub(crate) fn interaction(place: &[u8]) -> Result<Key, Error> {
     }
 }
 
-pub(crate) fn astray() -> Error {
+/// The error for an index row without its interaction.
+pub fn astray() -> Error {
     Error::Inconsistent("a strand refers to a missing interaction".into())
 }

@@ -2,13 +2,14 @@
 
 use acquaint_cx::Definitions;
 use acquaint_error::Error;
+use acquaint_experience_rows::records::Records;
 use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::ProfileView;
 use acquaint_storage::row::FeedChange;
 use acquaint_storage::{Error as StorageError, GroupId};
 
+use super::Record;
 use super::pages::Pages;
-use super::{Record, Records};
 use crate::fold::extent::extent;
 use crate::{Depth, Folded, Past, ReadContext};
 

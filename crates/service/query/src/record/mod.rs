@@ -13,23 +13,21 @@
 
 mod lookup;
 mod pages;
-mod rows;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use acquaint_cx::{Definitions, Entry, History};
 use acquaint_error::Error;
+use acquaint_experience_rows::Write;
+use acquaint_experience_rows::records::{Coverage, Records};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Interaction;
 use acquaint_profile::reading::Reading;
 use acquaint_storage::{Key, Order};
 use xxhash_rust::xxh3::Xxh3;
 
-pub use rows::{BasisRow, Records, Write};
-
 use self::pages::Pages;
-use self::rows::Coverage;
 use crate::fold::extent::{Part, extent};
 use crate::fold::kept::Row;
 use crate::timeline::Merge;

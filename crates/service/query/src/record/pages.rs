@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use acquaint_cx::Entry;
 use acquaint_error::Error;
+use acquaint_experience_rows::Write;
+use acquaint_experience_rows::records::{Coverage, Head, Records, Summary};
+use acquaint_experience_rows::{damaged, encode};
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Timestamp;
 
-use super::rows::{Coverage, Head, Records, Summary, Write};
-use crate::accounts::rows::{damaged, encode};
 use crate::fold::shelves::{Depth, Place};
 
 /// The entries at which a page is full. Each message writes the latest page again.

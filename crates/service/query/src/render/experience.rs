@@ -27,7 +27,7 @@ static EMOTION_DATA: [Data; 2] = [Data::Sentiment, Data::Interactions];
 
 /// The fields of a profile that are evaluated on request.
 #[derive(Default)]
-pub(crate) struct ExperienceJson {
+pub struct ExperienceJson {
     pub(super) segments: Option<Vec<String>>,
     pub(super) measures: Option<CustomerMeasuresBody>,
     pub(super) stage: Option<StageBody>,
@@ -43,7 +43,8 @@ pub(crate) struct ExperienceJson {
 }
 
 impl ExperienceJson {
-    pub(crate) fn of(
+    /// Evaluates the fields that the options name, for the time `at`.
+    pub fn of(
         context: &ReadContext<'_>,
         disclosed: &Disclosed<'_>,
         view: &ProfileView,

@@ -58,13 +58,13 @@ struct InteractionJson<'a> {
 
 /// A line of an export.
 #[derive(Serialize)]
-pub(crate) struct InteractionLine<'a> {
+pub struct InteractionLine<'a> {
     interaction: InteractionJson<'a>,
 }
 
 /// The line of an interaction in an export. It has no time of receipt, because this differs between
 /// runs. The day is there if it counts as evidence.
-pub(crate) fn exported<'a>(
+pub fn exported<'a>(
     disclosed: &Disclosed<'a>,
     profile_id: Option<String>,
     interaction: &'a Interaction,
@@ -84,7 +84,7 @@ pub(crate) fn exported<'a>(
 }
 
 /// The JSON of an interaction that is visible. Without the consent of the customer, none is.
-pub(crate) fn interaction(
+pub fn interaction(
     disclosed: &Disclosed<'_>,
     interaction: &Interaction,
 ) -> Result<Box<RawValue>, Error> {
@@ -94,7 +94,7 @@ pub(crate) fn interaction(
 }
 
 /// The same with all that is stored: also with a revoked annotation.
-pub(crate) fn stored_interaction(
+pub fn stored_interaction(
     disclosed: &Disclosed<'_>,
     interaction: &Interaction,
 ) -> Result<Box<RawValue>, Error> {
@@ -157,7 +157,7 @@ fn identifiers_of(disclosed: &Disclosed<'_>, interaction: &Interaction) -> Vec<S
 }
 
 /// The visible traits of an interaction. Those of a group message belong to the group.
-pub(crate) fn traits<'a>(
+pub fn traits<'a>(
     disclosed: &Disclosed<'a>,
     interaction: &'a Interaction,
 ) -> impl Iterator<Item = (&'a String, &'a Value)> {

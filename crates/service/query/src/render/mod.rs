@@ -15,21 +15,21 @@ mod name;
 pub mod notes;
 mod profile;
 mod statements;
-pub(crate) mod story;
+pub mod story;
 pub(crate) mod trait_rules;
 
 use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 
-pub(crate) use experience::ExperienceJson;
+pub use experience::ExperienceJson;
 pub(crate) use identifiers::identifiers;
-pub(crate) use interaction::{exported, interaction, stored_interaction, traits};
+pub use interaction::{exported, interaction, stored_interaction, traits};
 pub use name::customer_name;
 pub(crate) use name::stated_name;
-pub(crate) use profile::{ProfileJson, ProfileLine};
+pub use profile::{ProfileJson, ProfileLine};
 
 /// The text of a profile id.
-pub(crate) fn profile_id(id: acquaint_identity::IdentifierId) -> String {
+pub fn profile_id(id: acquaint_identity::IdentifierId) -> String {
     ProfileId(IdentifierId(id.0)).to_string()
 }
 
@@ -39,6 +39,6 @@ pub(crate) fn date(day: Day) -> String {
 }
 
 /// The error for a response that cannot be serialized.
-pub(crate) fn unwritten(error: serde_json::Error) -> Error {
+pub fn unwritten(error: serde_json::Error) -> Error {
     Error::Inconsistent(format!("cannot write a response: {error}"))
 }

@@ -24,26 +24,31 @@ use crate::fold::Folded;
 use crate::options::LookupOptions;
 
 /// The serialized form of a profile.
-pub(crate) struct ProfileJson<'a> {
-    pub(crate) context: &'a ReadContext<'a>,
-    pub(crate) disclosed: &'a Disclosed<'a>,
-    pub(crate) view: &'a ProfileView,
-    pub(crate) folded: &'a Folded,
-    pub(crate) options: &'a LookupOptions,
+pub struct ProfileJson<'a> {
+    /// The read.
+    pub context: &'a ReadContext<'a>,
+    /// The part of the customer that the caller may see.
+    pub disclosed: &'a Disclosed<'a>,
+    /// The members.
+    pub view: &'a ProfileView,
+    /// Their fold.
+    pub folded: &'a Folded,
+    /// The requested sections.
+    pub options: &'a LookupOptions,
     /// The time at which preferences are evaluated.
-    pub(crate) at: Timestamp,
+    pub at: Timestamp,
     /// The story, if it was requested.
-    pub(crate) story: Option<StoryBody>,
+    pub story: Option<StoryBody>,
     /// The segments and measures that were requested.
-    pub(crate) experience: ExperienceJson,
+    pub experience: ExperienceJson,
     /// The latest interactions, if they were requested.
-    pub(crate) interactions: Option<Vec<Box<RawValue>>>,
+    pub interactions: Option<Vec<Box<RawValue>>>,
     /// Whether there are fewer of them than requested, because they are too large.
-    pub(crate) interactions_truncated: bool,
+    pub interactions_truncated: bool,
     /// The fields that the caller may not see.
-    pub(crate) withheld: Vec<WithheldBody>,
+    pub withheld: Vec<WithheldBody>,
     /// The profiles that claim the address of a lookup.
-    pub(crate) claimants: Claimants,
+    pub claimants: Claimants,
 }
 
 impl ProfileJson<'_> {
@@ -254,7 +259,7 @@ impl Serialize for ProfileJson<'_> {
 }
 
 /// A line of an export.
-pub(crate) struct ProfileLine<'a>(pub(crate) ProfileJson<'a>);
+pub struct ProfileLine<'a>(pub ProfileJson<'a>);
 
 impl Serialize for ProfileLine<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

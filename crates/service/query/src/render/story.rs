@@ -24,7 +24,7 @@ const RECENT_MATTERS_MAX: usize = 100;
 const ROUTINE_MAX: usize = 3;
 
 /// The recent part of a story.
-pub(crate) fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp) -> StoryBody {
+pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp) -> StoryBody {
     fn first<T>(
         name: &str,
         mut all: Vec<T>,

@@ -1,80 +1,24 @@
-//! The threads on which reads run: that of the request, the pool, or one for an export.
+//! The threads on which reads run: that of the request, or the pool.
 
 pub(crate) mod disk_gate;
 pub(crate) mod pool;
 
-use std::future::ready;
 use std::sync::Arc;
-use std::time::Duration;
 
-use acquaint_access::{Action, Caller, Disclosure, Operation, Scope, Trail, Workspace};
+use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
 use acquaint_error::Error;
 use acquaint_replica::AnyValue;
 use acquaint_storage::{Error as StorageError, ReadBudget};
 use acquaint_telemetry::Trace;
-use bytes::Bytes;
 use futures::future::BoxFuture;
-use tokio::sync::mpsc::{Receiver, channel};
-use tokio::sync::oneshot;
 
 use crate::Query;
 use crate::context::ReadContext;
-use crate::export::chunks::{Chunks, ExportTimes};
-
-/// Chunks of an export that are buffered for a slow receiver.
-const EXPORT_CHUNKS_MAX: usize = 4;
-
-/// The longest time without a read by the receiver. An export keeps old rows on disk.
-const EXPORT_STALL_MAX: Duration = Duration::from_secs(60);
 
 /// A read of any type. The way through the audit log and the pool is compiled once for all.
 type AnyRead = Box<dyn FnOnce(&Query, &ReadContext<'_>) -> Result<AnyValue, Error> + Send>;
 
 impl Query {
-    pub(crate) fn export_times(&self) -> ExportTimes {
-        let duration_max = Duration::from_secs(self.local.config().read.export_s_max);
-        ExportTimes { stall_max: EXPORT_STALL_MAX, duration_max }
-    }
-
-    pub(crate) async fn stream(
-        self: &Arc<Self>,
-        caller: &Caller,
-        operation: impl Into<Operation>,
-        times: ExportTimes,
-        write: impl FnOnce(ReadContext<'_>, Chunks<'_>) -> Result<(), Error> + Send + 'static,
-    ) -> Result<Receiver<Result<Bytes, Error>>, Error> {
-        let workspace = self.local.workspace(caller.workspace)?;
-        let disclosure = Disclosure::to(caller, &workspace)?;
-        // Its record is written before the first line.
-        self.audit.recorded_read(caller, &workspace, operation, |_| ready(Ok(()))).await?;
-        let (sender, receiver) = channel(EXPORT_CHUNKS_MAX);
-        let last = sender.clone();
-        let (begin, begun) = oneshot::channel();
-        let query = Arc::clone(self);
-        // An export has a thread of its own, because it can take hours. The server limits their
-        // number.
-        let written = tokio::task::spawn_blocking(move || {
-            let chunks = Chunks::new(&sender, times);
-            let context = ReadContext::new(&query.local, &workspace, disclosure, None)?;
-            // This fails only if the request is gone.
-            let _ = begin.send(());
-            write(context, chunks)
-        });
-        tokio::spawn(async move {
-            let written = written.await.unwrap_or_else(|error| {
-                Err(Error::Inconsistent(format!("an export panicked: {error}")))
-            });
-            if let Err(error) = written {
-                // This fails only if the receiver is gone.
-                let _ = last.send(Err(error)).await;
-            }
-        });
-        // The position of the response is taken after the view. Without a view, the channel has the
-        // error.
-        let _ = begun.await;
-        Ok(receiver)
-    }
-
     /// Runs a read in the pool, within the budget of a request.
     pub async fn read<T: Send + 'static>(
         self: &Arc<Self>,
@@ -85,7 +29,8 @@ impl Query {
         self.read_within(caller, action, self.local.config().read.bytes_max, read).await
     }
 
-    pub(crate) async fn read_within<T: Send + 'static>(
+    /// The same within another budget.
+    pub async fn read_within<T: Send + 'static>(
         self: &Arc<Self>,
         caller: &Caller,
         action: Action,
@@ -173,6 +118,6 @@ fn traced<T>(context: &ReadContext<'_>, result: Result<T, Error>) -> Result<T, E
 }
 
 /// Whether errors may name the profiles that share an identifier.
-pub(crate) fn names_sharers(caller: &Caller) -> bool {
+pub fn names_sharers(caller: &Caller) -> bool {
     caller.may(Scope::FactsRead)
 }

@@ -18,7 +18,7 @@ use crate::options::TimelineOptions;
 const CHUNK_KEYS_MAX: usize = 64;
 
 /// The keys of the interactions of all parts, in the order of the timeline.
-pub(crate) struct Merge<'a> {
+pub struct Merge<'a> {
     context: &'a ReadContext<'a>,
     cursors: Vec<Cursor>,
     /// The position of the next interaction of each part.
@@ -26,7 +26,8 @@ pub(crate) struct Merge<'a> {
 }
 
 impl<'a> Merge<'a> {
-    pub(crate) fn new(
+    /// Begins at the first interaction that the options select.
+    pub fn new(
         context: &'a ReadContext<'a>,
         parts: &[Part],
         options: &TimelineOptions,
@@ -41,12 +42,13 @@ impl<'a> Merge<'a> {
         Ok(merge)
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    /// Whether all keys were taken.
+    pub fn is_empty(&self) -> bool {
         self.heads.is_empty()
     }
 
     /// The next interactions, with their keys.
-    pub(crate) fn take(&mut self, rows_max: usize) -> Result<Vec<(TimelinePosition, Key)>, Error> {
+    pub fn take(&mut self, rows_max: usize) -> Result<Vec<(TimelinePosition, Key)>, Error> {
         let mut taken = Vec::with_capacity(rows_max.min(CHUNK_KEYS_MAX));
         while taken.len() < rows_max
             && let Some((_, number)) = self.heads.pop()
@@ -190,10 +192,6 @@ fn position_key(workspace: WorkspaceId, part: &Part, (time, row): TimelinePositi
 }
 
 /// The ranges of the interactions of a part in the period of `options`, below its page.
-pub(crate) fn ranges(
-    context: &ReadContext<'_>,
-    part: &Part,
-    options: &TimelineOptions,
-) -> Vec<KeyRange> {
+pub fn ranges(context: &ReadContext<'_>, part: &Part, options: &TimelineOptions) -> Vec<KeyRange> {
     Cursor::new(context, part, options, 0, Order::Ascending).ranges
 }

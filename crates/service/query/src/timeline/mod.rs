@@ -29,7 +29,7 @@ use bytes::Bytes;
 use serde::Serialize;
 use serde_json::value::RawValue;
 
-pub(crate) use merge::{Merge, ranges};
+pub use merge::{Merge, ranges};
 
 use crate::context::ReadContext;
 use crate::fold::extent::{Part, extent};

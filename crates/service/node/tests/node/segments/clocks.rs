@@ -36,7 +36,7 @@ async fn restart_after(shop: Shop, gap_ms: i64) -> Shop {
 
 async fn audited(node: &Arc<Node>) -> usize {
     while node.audit.prune_audit_records().await.unwrap() {}
-    let mut chunks = node.query.audit_log(&caller(node), AuditFilters::default()).await.unwrap();
+    let mut chunks = node.reports.audit_log(&caller(node), AuditFilters::default()).await.unwrap();
     let mut text = Vec::new();
     while let Some(chunk) = chunks.recv().await {
         text.extend_from_slice(&chunk.unwrap());

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use acquaint_api::Service;
 use acquaint_api::imports::{ImportRun, ImportUndoRequest};
+use acquaint_api::{ProfileQuery, Service};
 use acquaint_ingest::IngestOptions;
 use acquaint_node::Timestamp;
 use acquaint_query::{Depth, Past, ReadContext};
@@ -100,7 +100,20 @@ impl Shop {
         }
     }
 
-    async fn undo_import(&self, run: ImportRun) {
+    /// Compares the story that continues an evaluation with the one that is read alone.
+    async fn compare_stories(&self, when: &str) {
+        for user in USERS.map(|user| format!("user_id:{user}")) {
+            let mut stories = Vec::new();
+            for fields in [&["story"][..], &["story", "measures"], &["story", "segments"]] {
+                let fields = fields.iter().map(ToString::to_string).collect();
+                let query = ProfileQuery { fields, verbose: true, ..ProfileQuery::default() };
+                stories.push(self.service.profile(&user, &query).await.unwrap().story.unwrap());
+            }
+            assert_eq!([&stories[1], &stories[2]], [&stories[0]; 2], "{when}: {user}");
+        }
+    }
+
+    pub(super) async fn undo_import(&self, run: ImportRun) {
         let (node, mut request) = (&self.node, ImportUndoRequest::default());
         loop {
             let step = node.lifecycle.undo_import(&node.ingest, &caller(node), run, &request).await;
@@ -172,6 +185,7 @@ async fn records_follow_late_messages_retention_undo_and_restarts() {
             shop.settle().await;
             served += shop.compare_records(at, &when);
             shop.compare_members(at, &when).await;
+            shop.compare_stories(&when).await;
         }
         assert!(served > 120, "seed {seed}: {served} of 180 reads had a complete record");
         let measures = shop.measures().await;
@@ -223,7 +237,7 @@ async fn an_erased_customer_leaves_no_record() {
     let rows = || {
         let store = shop.node.local.derived().store().unwrap();
         let (view, workspace) = (store.view(), caller(&shop.node).workspace);
-        let range = acquaint_query::record::Records { view: &view, workspace }.range();
+        let range = acquaint_experience_rows::records::Records { view: &view, workspace }.range();
         let mut count = 0;
         let visit = |_: &[u8], _: &[u8]| {
             count += 1;

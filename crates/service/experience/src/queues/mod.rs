@@ -1,0 +1,130 @@
+//! Queues: the customers with a task, in the order of their oldest ones.
+//!
+//! - The evaluator keeps the order and the sizes, in every workspace and without any definition.
+//! - A page evaluates its own customers again, so it never shows a task that is done.
+
+mod entry;
+mod opt_outs;
+
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller};
+use acquaint_api::experience::{QueueName, QueueSizeBody, QueuesBody, QueuesQuery};
+use acquaint_api::limits::{QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX};
+use acquaint_api::{ErrorCode, PageToken};
+use acquaint_cx::Data;
+use acquaint_error::Error;
+use acquaint_experience_rows::queues::{Place, Queue, QueueSizes};
+use acquaint_identity::IdentifierId;
+use acquaint_profile::Timestamp;
+use acquaint_query::page_size;
+
+use crate::Segments;
+use crate::population::Population;
+
+impl Segments {
+    /// The sizes of the queues, and a page of one of them.
+    pub async fn queues(
+        self: &Arc<Self>,
+        caller: &Caller,
+        query: &QueuesQuery,
+    ) -> Result<QueuesBody, Error> {
+        let name = query.name;
+        let limit = page_size(query.limit, QUEUE_PAGE_DEFAULT, QUEUE_PAGE_MAX)?;
+        let from = query.page.as_deref().map(|page| place_of(page, name.map(Queue::Named)));
+        let from = from.transpose()?;
+        let read = move |population: &Population<'_>| {
+            let mut body = QueuesBody {
+                queues: population.queue_sizes()?,
+                building: population.building(),
+                truncated: population.progress.truncated > 0,
+                ..QueuesBody::default()
+            };
+            let Some(queue) = name else { return Ok(body) };
+            let disclosure = population.context.disclosure();
+            disclosure.require_data(population.shows_queue(queue), "this queue")?;
+            let places = population.places(Queue::Named(queue), from, limit + 1)?;
+            for place in places.iter().take(limit) {
+                body.entries.extend(population.queue_entry(queue, place.id)?);
+            }
+            body.next = places.get(limit).map(|place| token_of(*place, Queue::Named(queue)));
+            Ok(body)
+        };
+        let action = if name.is_some() { Action::ReadMembers } else { Action::ReadMeasures };
+        self.read_population(caller, action, None, read).await
+    }
+}
+
+impl Population<'_> {
+    /// A queue needs the same data as its measure in a condition.
+    fn shows_queue(&self, queue: QueueName) -> bool {
+        let disclosure = self.context.disclosure();
+        disclosure.shows_data(&[Data::Interactions])
+            && (queue != QueueName::Detractors || disclosure.shows_data(&[Data::Surveys]))
+    }
+
+    fn queue_sizes(&self) -> Result<Vec<QueueSizeBody>, Error> {
+        let visible =
+            Vec::from_iter(QueueName::ALL.into_iter().filter(|one| self.shows_queue(*one)));
+        if visible.is_empty() {
+            return Ok(Vec::new());
+        }
+        let sizes = self.visible_sizes()?;
+        let body = |name| QueueSizeBody {
+            name,
+            customers: sizes.customers[name as usize],
+            tasks: sizes.tasks[name as usize],
+            lapsed: if name == QueueName::Waiting { sizes.lapsed } else { 0 },
+        };
+        Ok(visible.into_iter().map(body).collect())
+    }
+
+    /// The sizes without the customers who lack the consent that the purpose needs.
+    fn visible_sizes(&self) -> Result<QueueSizes, Error> {
+        if !self.context.disclosure().needs_consent() {
+            return Ok(self.progress.queues.clone());
+        }
+        let mut sizes = QueueSizes::default();
+        self.for_each(None, |_, encoded| {
+            sizes.count(&encoded.row()?.queued, 1);
+            Ok(true)
+        })?;
+        Ok(sizes)
+    }
+
+    /// The first visible customers from a place on.
+    fn places(&self, queue: Queue, from: Option<Place>, limit: usize) -> Result<Vec<Place>, Error> {
+        let mut places = Vec::new();
+        self.rows.queue(queue, from, |place| {
+            // The read ends here if its caller has gone.
+            self.context.view.spend(0)?;
+            if self.has_consent(place.id)? {
+                places.push(place);
+            }
+            Ok(places.len() < limit)
+        })?;
+        Ok(places)
+    }
+
+    fn has_consent(&self, id: IdentifierId) -> Result<bool, Error> {
+        let Some(consent) = self.context.disclosure().consent() else { return Ok(true) };
+        Ok(self.rows.customer(id)?.is_some_and(|row| row.has_granted(consent, self.at)))
+    }
+}
+
+fn token_of(place: Place, queue: Queue) -> String {
+    let query = PageToken::digest([queue.as_str()]);
+    PageToken { query, time: place.since.0, row: place.id.0 }.to_string()
+}
+
+fn place_of(page: &str, queue: Option<Queue>) -> Result<Place, Error> {
+    match page.parse::<PageToken>() {
+        Ok(token) if token.query == PageToken::digest(queue.map(Queue::as_str)) => {
+            Ok(Place { since: Timestamp(token.time), id: IdentifierId(token.row) })
+        }
+        _ => {
+            let message = "`page`: expected the `next` of the previous page of this queue";
+            Err(Error::refused(ErrorCode::InvalidToken, message))
+        }
+    }
+}

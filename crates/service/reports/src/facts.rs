@@ -1,0 +1,69 @@
+//! The list of operator facts.
+
+use acquaint_api::limits::FACTS_MAX;
+use acquaint_api::profiles::{FactBody, FactStatement, FactsBody};
+use acquaint_error::Error;
+use acquaint_identity::{EvidenceIdentifier, FactRow, Statement};
+use acquaint_profile::Timestamp;
+use acquaint_query::ReadContext;
+
+/// Rows that one list reads. Undone facts keep their rows.
+const ROWS_MAX: usize = 10 * FACTS_MAX;
+
+/// Rows in one read.
+const PAGE_ROWS: usize = 500;
+
+/// The facts in force, in the order in which they were added.
+pub(crate) fn list(context: &ReadContext<'_>) -> Result<FactsBody, Error> {
+    context.disclosure().require_links("operator facts")?;
+    let mut list = FactsBody { facts: Vec::new(), truncated: false };
+    let mut after = None;
+    for _ in 0..ROWS_MAX / PAGE_ROWS {
+        let mut rows = context.resolve(|resolver| resolver.facts(after, PAGE_ROWS))?;
+        // Safeguards follow all facts of operators.
+        rows.retain(|row| !row.fact.id.is_of_safeguard());
+        for row in rows.iter().filter(|row| row.undone.is_none()) {
+            if list.facts.len() == FACTS_MAX || context.is_half_spent() {
+                return Ok(FactsBody { truncated: true, ..list });
+            }
+            list.facts.push(body(context, row)?);
+        }
+        match rows.last() {
+            Some(last) if rows.len() == PAGE_ROWS => after = Some(last.fact.id),
+            _ => return Ok(list),
+        }
+    }
+    Ok(FactsBody { truncated: true, ..list })
+}
+
+/// The response body of an operator fact.
+pub(crate) fn body(context: &ReadContext<'_>, row: &FactRow) -> Result<FactBody, Error> {
+    let disclosed = context.disclosed_fact(&row.fact)?;
+    let key = |identifier: &EvidenceIdentifier| {
+        let namespace = context.namespace(identifier.rank.0);
+        format!("{namespace}:{}", disclosed.identifier(namespace, &identifier.canonical))
+    };
+    Ok(FactBody {
+        id: row.fact.id.to_string(),
+        statement: match &row.fact.statement {
+            Statement::MustLink(a, b) => FactStatement::MustLink { a: key(a), b: key(b) },
+            Statement::NeverLink(a, b) => FactStatement::NeverLink { a: key(a), b: key(b) },
+            Statement::Block(a) => FactStatement::Block { key: key(a) },
+            Statement::Split(a) => FactStatement::Split { key: key(a) },
+            Statement::Revoke(source) => FactStatement::Revoke { source: source.0.clone() },
+            Statement::RevokeStatements(source) => {
+                FactStatement::RevokeStatements { source: source.0.clone(), effect: None }
+            }
+            Statement::Safeguard(_) => {
+                return Err(Error::Inconsistent("a safeguard is no operator fact".into()));
+            }
+            Statement::RevokeMessage(revoked) => FactStatement::RevokeMessage {
+                key: key(&revoked.identifier),
+                message: disclosed.message_id(&revoked.message_id).into_owned(),
+            },
+        },
+        author: disclosed.text(&row.fact.author).into_owned(),
+        reason: disclosed.text(&row.fact.reason).into_owned(),
+        time: Timestamp(row.fact.at_ms).to_string(),
+    })
+}

@@ -1,0 +1,168 @@
+//! The consents that a fact would change.
+//!
+//! A customer is followed by their strongest identifier. Each profile before the fact is compared
+//! with the one that has this identifier afterwards, and each new profile with the one that it
+//! leaves.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acquaint_access::now;
+use acquaint_api::review::ConsentChangeBody;
+use acquaint_error::Error;
+use acquaint_identity::{
+    Member, Preview, ProfileView, Reader, RowKey, RowPrefix, RowValue, Scope, Source,
+};
+use acquaint_profile::rollup::Consent;
+use acquaint_profile::{Day, Flags, IdentifierId, Interaction, Monoid, Profile, StrandId};
+use acquaint_query::Attribution;
+use acquaint_query::ReadContext;
+use acquaint_query::{is_complete, render};
+use acquaint_replica::rollups::rollup_in;
+
+use crate::subject::for_each_interaction;
+
+/// The strands of a source whose customers are examined, at most.
+const STRANDS_MAX: usize = 256;
+/// The interactions of a customer that are folded again, at most.
+const INTERACTIONS_MAX: u64 = 2_000;
+
+/// Whether each purpose with a decision is granted.
+type Decisions = BTreeMap<String, bool>;
+
+/// The changes that a preview has found.
+#[derive(Default)]
+pub(super) struct ConsentChanges {
+    pub(super) changes: Vec<ConsentChangeBody>,
+    /// Whether a limit has left some out.
+    pub(super) is_cut: bool,
+}
+
+impl ConsentChanges {
+    /// The changes by a fact that regroups identifiers.
+    pub(super) fn of_profiles(context: &ReadContext<'_>, preview: &Preview) -> Result<Self, Error> {
+        let mut found = Self::default();
+        let before = found.fold_all(context, &preview.before)?;
+        let after = found.fold_all(context, &preview.after)?;
+        let mut followed = BTreeSet::new();
+        for (view, _) in before.iter().chain(&after) {
+            let Some(member) = view.members.first() else { continue };
+            let has_member = |(view, _): &&(&ProfileView, Decisions)| {
+                view.members
+                    .iter()
+                    .any(|one| one.vertex == member.vertex && one.scope != Scope::Strands)
+                    || view.root == member.vertex
+            };
+            if let (Some((_, old)), Some((view, new))) =
+                (before.iter().find(has_member), after.iter().find(has_member))
+                && followed.insert(member.vertex)
+            {
+                found.compare(context, (member, view), old, new);
+            }
+        }
+        Ok(found)
+    }
+
+    /// The changes by taking back the statements of a source. Only its grants go.
+    pub(super) fn of_source(context: &ReadContext<'_>, source: &Source) -> Result<Self, Error> {
+        let prefix = RowPrefix::SourceStrands(source.id());
+        let strands = context.rows().scan(&prefix, None, STRANDS_MAX + 1)?;
+        let mut found = Self { is_cut: strands.len() > STRANDS_MAX, ..Self::default() };
+        let (mut owners, mut ids) = (Attribution::default(), BTreeSet::new());
+        for (key, _) in strands.into_iter().take(STRANDS_MAX) {
+            if let RowKey::SourceStrand { source, strand } = key
+                && let Some(RowValue::Evidence(seen)) =
+                    context.rows().get(&RowKey::Evidence { strand, source })?
+            {
+                let (anchor, strand) = (IdentifierId(seen.anchor.0), StrandId(strand.0));
+                for day in &seen.days {
+                    ids.extend(owners.of(context, anchor, strand, Day(day.0))?);
+                }
+            }
+        }
+        for id in ids {
+            if context.is_half_spent() {
+                found.is_cut = true;
+                break;
+            }
+            if let Some(view) = context.customer(id)? {
+                found.take_back(context, &view, source)?;
+            }
+        }
+        Ok(found)
+    }
+
+    fn take_back(
+        &mut self,
+        context: &ReadContext<'_>,
+        view: &ProfileView,
+        source: &Source,
+    ) -> Result<(), Error> {
+        let before = context.fold(view)?.profile;
+        let has_grant = before
+            .consents()
+            .any(|held| held.entry.source == source.0 && held.entry.value != Consent::Refused);
+        let Some(member) = view.members.first().filter(|_| has_grant) else { return Ok(()) };
+        if before.rollup.seen.count > INTERACTIONS_MAX {
+            self.is_cut = true;
+            return Ok(());
+        }
+        let mut after = acquaint_profile::fold([]);
+        for_each_interaction(context, &context.extent(view)?, |one| {
+            let mut flags = one.flags;
+            flags |= if one.source == source.0 { Flags::REVOKED } else { Flags::NONE };
+            let stated = rollup_in(context.workspace, &Interaction { flags, ..one.clone() })?;
+            after.rollup.consents.absorb(stated.consents);
+            Ok::<_, Error>(())
+        })?;
+        self.compare(context, (member, view), &decisions(&before), &decisions(&after));
+        Ok(())
+    }
+
+    fn fold_all<'v>(
+        &mut self,
+        context: &ReadContext<'_>,
+        views: &'v [ProfileView],
+    ) -> Result<Vec<(&'v ProfileView, Decisions)>, Error> {
+        let mut folded = Vec::new();
+        for view in views {
+            if context.is_half_spent() {
+                self.is_cut = true;
+                break;
+            }
+            let sum = context.fold(view)?;
+            self.is_cut |= !is_complete(view, &sum);
+            folded.push((view, decisions(&sum.profile)));
+        }
+        Ok(folded)
+    }
+
+    /// Adds the differences for an identifier, which is given with its later profile.
+    fn compare(
+        &mut self,
+        context: &ReadContext<'_>,
+        (member, view): (&Member, &ProfileView),
+        old: &Decisions,
+        new: &Decisions,
+    ) {
+        let disclosed = context.disclosed_apart();
+        let Some(shown) = disclosed.names(acquaint_api::profiles::Section::Consents) else {
+            return;
+        };
+        let purposes = BTreeSet::from_iter(old.keys().chain(new.keys()));
+        for purpose in purposes.into_iter().filter(|one| old.get(*one) != new.get(*one)) {
+            if shown.include(purpose) {
+                let key = context.label(member.vertex, member.rank, &member.key);
+                let id = render::profile_id(context.noted(view.canonical));
+                let mut change = ConsentChangeBody::new(key, id, purpose.clone());
+                change.before = old.get(purpose).copied();
+                change.after = new.get(purpose).copied();
+                self.changes.push(change);
+            }
+        }
+    }
+}
+
+fn decisions(profile: &Profile) -> Decisions {
+    let at = now();
+    profile.consents().map(|held| (held.subject.clone(), held.entry.value.is_granted(at))).collect()
+}

@@ -1,0 +1,104 @@
+//! The review of identity decisions: candidates, hubs, recent merges, and the effect of a fact.
+//!
+//! - These reads show identifiers of any customer. Beside `facts:read` they need a scope that reads
+//!   profiles, and a purpose that includes links.
+//! - Each page examines a bounded number of rows. Its token is the last of them, and is valid on
+//!   every node.
+
+mod candidates;
+mod consents;
+mod hubs;
+mod merges;
+mod preview;
+
+use std::str::FromStr;
+use std::sync::Arc;
+
+use acquaint_access::{Action, Caller, Scope};
+use acquaint_api::ErrorCode;
+use acquaint_api::limits::{REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX};
+use acquaint_api::review::{FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody};
+use acquaint_error::Error;
+use acquaint_identity::Fact;
+use acquaint_query::ReadContext;
+use acquaint_query::page_size;
+use serde::Serialize;
+
+use crate::Reports;
+
+impl Reports {
+    /// The effect that a fact would have.
+    pub async fn preview(
+        self: &Arc<Self>,
+        caller: &Caller,
+        fact: Fact,
+    ) -> Result<FactEffectBody, Error> {
+        self.review(caller, Action::PreviewFact, move |context| preview::body(context, &fact)).await
+    }
+
+    /// A page of the refused links that no operator has decided on.
+    pub async fn list_candidates(
+        self: &Arc<Self>,
+        caller: &Caller,
+        page: Option<&str>,
+        limit: Option<usize>,
+    ) -> Result<MergeCandidatesBody, Error> {
+        let (after, limit) = (page.map(parse_pair).transpose()?, size(limit)?);
+        let read = move |context: &ReadContext<'_>| candidates::page(context, after, limit);
+        self.review(caller, Action::ListCandidates, read).await
+    }
+
+    /// A page of the hubs that no operator has decided on.
+    pub async fn list_hubs(
+        self: &Arc<Self>,
+        caller: &Caller,
+        page: Option<&str>,
+        limit: Option<usize>,
+    ) -> Result<HubsBody, Error> {
+        let (after, limit) = (page.map(parse).transpose()?, size(limit)?);
+        self.review(caller, Action::ListHubs, move |context| hubs::page(context, after, limit))
+            .await
+    }
+
+    /// A page of the merges and splits in the feed of this node, latest first.
+    pub async fn list_merges(
+        self: &Arc<Self>,
+        caller: &Caller,
+        page: Option<&str>,
+        limit: Option<usize>,
+    ) -> Result<MergesBody, Error> {
+        let (before, limit) = (page.map(parse_pair).transpose()?, size(limit)?);
+        let read = move |context: &ReadContext<'_>| merges::page(context, before, limit);
+        self.review(caller, Action::ListMerges, read).await
+    }
+
+    async fn review<T: Serialize + Send + 'static>(
+        self: &Arc<Self>,
+        caller: &Caller,
+        action: Action,
+        read: impl FnOnce(&ReadContext<'_>) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        caller.require(Scope::ProfilesRead)?;
+        self.usage.check_lookups(caller, 1)?;
+        self.query
+            .read(caller, action, |_, context| {
+                context.disclosure().require_links("the review of identities")?;
+                context.count_json(read(context)?)
+            })
+            .await
+    }
+}
+
+fn size(limit: Option<usize>) -> Result<usize, Error> {
+    page_size(limit, REVIEW_PAGE_DEFAULT, REVIEW_PAGE_MAX)
+}
+
+fn parse<T: FromStr>(token: &str) -> Result<T, Error> {
+    let message = "invalid `page`: expected the `next` of the previous page";
+    token.parse().map_err(|_| Error::refused(ErrorCode::InvalidToken, message))
+}
+
+fn parse_pair<A: FromStr, B: FromStr>(token: &str) -> Result<(A, B), Error> {
+    let (first, second) = token.split_once('-').unwrap_or_default();
+    Ok((parse(first)?, parse(second)?))
+}

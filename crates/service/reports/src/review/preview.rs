@@ -1,0 +1,41 @@
+//! The response body of the preview of a fact.
+
+use acquaint_api::ErrorCode;
+use acquaint_api::review::{FactEffectBody, PreviewBody, PreviewedProfileBody};
+use acquaint_error::Error;
+use acquaint_identity::{Fact, Preview, ProfileView, Statement};
+use acquaint_query::ReadContext;
+use acquaint_query::render;
+
+use super::consents::ConsentChanges;
+
+/// The identifiers of one profile, at most.
+const IDENTIFIERS_MAX: usize = 100;
+
+/// The effect of a fact.
+pub(super) fn body(context: &ReadContext<'_>, fact: &Fact) -> Result<FactEffectBody, Error> {
+    for end in fact.statement.ends() {
+        context.noted(end.id);
+    }
+    let preview = Preview::of(&context.rows(), &context.serving_rules().rules, fact)?
+        .map_err(|refusal| Error::refused(ErrorCode::InvalidRequest, refusal.to_string()))?;
+    let consents = match &fact.statement {
+        Statement::RevokeStatements(source) => ConsentChanges::of_source(context, source)?,
+        _ => ConsentChanges::of_profiles(context, &preview)?,
+    };
+    let profiles = PreviewBody {
+        before: preview.before.iter().map(|view| profile(context, view)).collect(),
+        after: preview.after.iter().map(|view| profile(context, view)).collect(),
+        complete: preview.is_complete && !consents.is_cut,
+    };
+    Ok(FactEffectBody::new(profiles, consents.changes))
+}
+
+fn profile(context: &ReadContext<'_>, view: &ProfileView) -> PreviewedProfileBody {
+    let members = view.members.iter().take(IDENTIFIERS_MAX);
+    PreviewedProfileBody {
+        id: render::profile_id(context.noted(view.canonical)),
+        identifiers: members.map(|one| context.label(one.vertex, one.rank, &one.key)).collect(),
+        truncated: view.truncated || view.members.len() > IDENTIFIERS_MAX,
+    }
+}

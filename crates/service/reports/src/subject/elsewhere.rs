@@ -1,0 +1,82 @@
+//! The messages that have an address or number of the person only in their texts.
+//!
+//! Only the key of the request and what a server has sent are searched for. Otherwise a web page
+//! could claim the address of a stranger, and get their orders.
+
+use std::collections::BTreeSet;
+
+use acquaint_api::ProfileKey;
+use acquaint_error::Error;
+use acquaint_identity::{KeyId, Reader, RowKey, RowValue, Trust};
+use acquaint_profile::{Identifier, Timestamp};
+use acquaint_query::Part;
+use acquaint_query::erased::{TextMention, is_searchable, search_texts};
+use acquaint_query::{Attribution, ReadContext};
+use acquaint_storage::{Key, SlotMap};
+
+use super::person::{Person, check_count};
+
+/// The result of the search.
+#[derive(Default)]
+pub(super) struct Elsewhere {
+    /// The messages that the person has presumably sent as a guest, latest last.
+    pub(super) as_guest: Vec<(Timestamp, Key)>,
+    /// Whether messages of others have the person.
+    pub(super) has_mentions: bool,
+    /// Whether the workspace is too large for a search.
+    pub(super) is_skipped: bool,
+}
+
+impl Elsewhere {
+    /// `known` has the certain and the inferred parts of the person.
+    pub(super) fn search(
+        context: &ReadContext<'_>,
+        slots: &SlotMap,
+        (person, key): (&Person, &ProfileKey),
+        known: &[Part],
+    ) -> Result<Self, Error> {
+        let mut found = Self { is_skipped: !is_searchable(context, slots)?, ..Self::default() };
+        if found.is_skipped {
+            return Ok(found);
+        }
+        let wanted = proven(context, person, context.vertex(key)?)?;
+        let is_wanted = |one: &Identifier| {
+            context.place_in_graph(one).is_some_and(|(_, vertex)| wanted.contains(&vertex))
+        };
+        let whole = known.iter().filter(|part| part.days.is_none());
+        let whole: BTreeSet<_> = whole.map(|part| (part.anchor, part.strand)).collect();
+        let (own, mut owners) =
+            (person.view.as_ref().map(|view| view.canonical), Attribution::default());
+        search_texts(context, &is_wanted, &mut |mention: TextMention| {
+            let ((anchor, strand), time) = (mention.place, mention.interaction.time);
+            if [None, Some(strand)].iter().any(|strand| whole.contains(&(anchor, *strand)))
+                || own.is_some() && owners.of(context, anchor, strand, time.day())? == own
+            {
+                return Ok(());
+            }
+            match mention.found.sender {
+                Some(_) => found.as_guest.push((time, mention.key)),
+                None => found.has_mentions = true,
+            }
+            check_count("messages as a guest", found.as_guest.len())
+        })?;
+        found.as_guest.sort();
+        Ok(found)
+    }
+}
+
+fn proven(
+    context: &ReadContext<'_>,
+    person: &Person,
+    requested: KeyId,
+) -> Result<BTreeSet<KeyId>, Error> {
+    let mut proven = BTreeSet::from([requested]);
+    for &vertex in &person.vertices {
+        if let Some(RowValue::Vertex(row)) = context.rows().get(&RowKey::Vertex { vertex })?
+            && row.trust() == Trust::Server
+        {
+            proven.insert(vertex);
+        }
+    }
+    Ok(proven)
+}
