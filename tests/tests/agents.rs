@@ -119,7 +119,8 @@ async fn call_every_tool(clients: [AgentClient; 2]) {
             assert!(unknown["text"].as_str().unwrap().contains("profile_not_found"), "{unknown}");
         }
     }
-    let (_, preferences) = nodes[1].get("/v1/profiles/user_id:ada/preferences").await;
+    let (_, preferences) =
+        nodes[1].get("/v1/profiles/user_id:ada/preferences?consistency=strong").await;
     assert_eq!(preferences["preferences"][0]["value"], "m", "{preferences}");
 }
 

@@ -217,14 +217,8 @@ fn rows_of_anchors_are_frozen() {
         ("known", StrandRow { sources, last_outbox: Some(POSITION) }),
     ]);
     check(&[("strand-interaction", StrandInteractionRow)]);
-    check(&[(
-        "outbox",
-        OutboxRow {
-            workspace: WORKSPACE,
-            evidence: samples::evidence(),
-            causes: Default::default(),
-        },
-    )]);
+    let (evidence, causes) = (samples::evidence(), Default::default());
+    check(&[("outbox", OutboxRow { workspace: WORKSPACE, evidence, causes })]);
     check(&[("change", change)]);
     check(&[("position", POSITION)]);
 }
@@ -256,12 +250,8 @@ fn rows_of_identity_are_frozen() {
 
 #[test]
 fn rows_of_the_feed_are_frozen() {
-    let row = |change| FeedChangeRow {
-        number: 300,
-        previous: 70_000,
-        change,
-        causes: Default::default(),
-    };
+    let (number, previous) = (300, 70_000);
+    let row = |change| FeedChangeRow { number, previous, change, causes: Default::default() };
     let added = AddedInteractions {
         anchor: IdentifierId([0xA1; 16]),
         strand: STRAND,
@@ -371,12 +361,8 @@ fn commands_of_anchors_are_frozen() {
 
 #[test]
 fn commands_of_identity_are_frozen() {
-    let row = ObserveRow {
-        position: POSITION,
-        workspace: WORKSPACE,
-        evidence: samples::evidence(),
-        causes: Default::default(),
-    };
+    let (evidence, causes) = (samples::evidence(), Default::default());
+    let row = ObserveRow { position: POSITION, workspace: WORKSPACE, evidence, causes };
     let (a, b) = (samples::evidence_identifier(0x11), samples::evidence_identifier(0x22));
     let state =
         |statement| IdentityCommand::State { workspace: WORKSPACE, fact: samples::fact(statement) };

@@ -15,6 +15,7 @@ use acquaint_error::Error;
 use acquaint_identity::IdentifierId;
 use acquaint_profile::Day;
 use acquaint_query::json_number;
+use parking_lot::Mutex;
 
 use crate::Segments;
 use crate::measures::group;
@@ -33,19 +34,22 @@ const COMPLAINERS_MAX: usize = 100;
 pub(crate) struct Complainers {
     days: RangeInclusive<Day>,
     /// Whether the last one is in the period, its day, and the customer.
-    latest: BTreeSet<(bool, Day, IdentifierId)>,
+    latest: Mutex<BTreeSet<(bool, Day, IdentifierId)>>,
 }
 
 impl Complainers {
     pub(crate) fn new(period: &Period) -> Self {
-        Self { days: period.days.clone(), latest: BTreeSet::new() }
+        Self { days: period.days.clone(), latest: Mutex::default() }
     }
 
-    pub(crate) fn add(&mut self, id: IdentifierId, outline: &Outline) {
-        let day = outline.last_complaint().filter(|day| day >= self.days.start());
-        self.latest.extend(day.map(|day| (self.days.contains(&day), day, id)));
-        if self.latest.len() > COMPLAINERS_MAX {
-            self.latest.pop_first();
+    pub(crate) fn add(&self, id: IdentifierId, outline: &Outline) {
+        let Some(day) = outline.last_complaint().filter(|day| day >= self.days.start()) else {
+            return;
+        };
+        let mut latest = self.latest.lock();
+        latest.insert((self.days.contains(&day), day, id));
+        if latest.len() > COMPLAINERS_MAX {
+            latest.pop_first();
         }
     }
 }
@@ -82,8 +86,8 @@ impl Segments {
         let period = self.period(caller, query)?;
         let read = move |population: &Population<'_>| {
             population.require_comments()?;
-            let mut complainers = Complainers::new(&period);
-            population.add_up_visiting(&[], |id, outline| complainers.add(id, outline))?;
+            let complainers = Complainers::new(&period);
+            population.add_up_visiting(&[], &|id, outline| complainers.add(id, outline))?;
             population.comments(complainers, &period)
         };
         self.read_population(caller, Action::ReadMembers, query.segment.clone(), read).await
@@ -147,7 +151,7 @@ impl Population<'_> {
         let context = self.context;
         let (definitions, mut comments) =
             (&context.workspace.experience.definitions, Vec::<(_, _, _)>::new());
-        for candidate @ (_, day, id) in latest.into_iter().rev() {
+        for candidate @ (_, day, id) in latest.into_inner().into_iter().rev() {
             // A customer whose last complaint is older than a full list adds nothing to it.
             if let Some(&(oldest, _, _)) = comments.get(COMMENTS_MAX - 1)
                 && day < self.zone().day(oldest)

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller};
 use acquaint_api::experience::{MeasureBody, MeasureQuery, Overview, PopulationQuery};
-use acquaint_cx::{Measure, Question, Sum, UsedMeasures};
+use acquaint_cx::{Measure, Question, Sum};
 use acquaint_error::Error;
 
 use crate::Segments;
@@ -78,12 +78,11 @@ impl Population<'_> {
         let may_see_journey = self.require_journey(&of_journey);
         pass.questions.extend(of_journey.iter().filter(|_| may_see_journey.is_ok()).cloned());
 
-        let (mut complainers, mut used) = (Complainers::new(&period), UsedMeasures::default());
-        let sums = self.add_up_visiting(&pass.questions, |id, outline| {
-            complainers.add(id, outline);
-            used.add(outline);
-        });
-        pass.sums = sums?.into_iter();
+        let complainers = Complainers::new(&period);
+        let sums =
+            self.add_up_visiting(&pass.questions, &|id, outline| complainers.add(id, outline))?;
+        let used = sums.used;
+        pass.sums = sums.all.into_iter();
 
         let measures = self.bodies_of(&shown, &mut pass.sums, &period.warnings);
         let trends = trends.into_iter().map(|asked| Ok(pass.take(self, asked)?)).collect();

@@ -43,6 +43,25 @@ pub(crate) struct Population<'a> {
     passes: Option<IntCounter>,
 }
 
+/// The customers of a population among the rows, for any thread.
+pub(crate) struct Members<'a> {
+    pub(crate) rows: &'a Rows<'a>,
+    segment: Option<&'a SegmentRow>,
+    consent: Option<&'a str>,
+    at: Timestamp,
+}
+
+impl Members<'_> {
+    pub(crate) fn includes(&self, customer: Encoded<'_>) -> Result<bool, Error> {
+        if self.consent.is_none() && self.segment.is_none() {
+            return Ok(true);
+        }
+        let row = customer.row()?;
+        Ok(self.segment.is_none_or(|segment| row.is_in(segment))
+            && self.consent.is_none_or(|consent| row.has_granted(consent, self.at)))
+    }
+}
+
 impl<'a> Population<'a> {
     pub(crate) fn new(
         store: &'a DerivedStore,
@@ -90,24 +109,29 @@ impl<'a> Population<'a> {
         after: Option<IdentifierId>,
         mut visit: impl FnMut(IdentifierId, Encoded<'_>) -> Result<bool, Error>,
     ) -> Result<(), Error> {
-        let (consent, view) = (self.context.disclosure().consent(), &self.context.view);
-        // While a jump of the clock is unconfirmed, a consent ends by the later of the two times.
-        let at = self.at.max(acquaint_access::now());
-        self.passes.iter().for_each(IntCounter::inc);
+        let members = self.begin_pass();
         self.rows.customers(after, |id, encoded| {
-            // Each customer has the whole budget. The read ends here if its caller has gone.
-            view.refund(view.spent());
-            view.spend(0)?;
-            if consent.is_some() || self.segment.is_some() {
-                let row = encoded.row()?;
-                if self.segment.as_ref().is_some_and(|segment| !row.is_in(segment))
-                    || consent.is_some_and(|consent| !row.has_granted(consent, at))
-                {
-                    return Ok(true);
-                }
-            }
-            visit(id, encoded)
+            self.check_caller()?;
+            if members.includes(encoded)? { visit(id, encoded) } else { Ok(true) }
         })
+    }
+
+    /// Counts a pass, and returns its customers.
+    pub(crate) fn begin_pass(&self) -> Members<'_> {
+        self.passes.iter().for_each(IntCounter::inc);
+        Members {
+            rows: &self.rows,
+            segment: self.segment.as_ref(),
+            consent: self.context.disclosure().consent(),
+            // While a jump of the clock is unconfirmed, a consent ends by the later of the two times.
+            at: self.at.max(acquaint_access::now()),
+        }
+    }
+
+    /// Gives the next customer the whole budget. Fails if the caller has gone.
+    pub(crate) fn check_caller(&self) -> Result<(), Error> {
+        self.context.view.refund(self.context.view.spent());
+        Ok(self.context.view.spend(0)?)
     }
 
     /// The numbers of the members of segments. Usually the sums have them.

@@ -17,14 +17,14 @@ use std::sync::Arc;
 
 use acquaint_error::Error;
 use acquaint_feed::FeedCursor;
-use acquaint_profile::{Day, IdentifierId, StrandId, WorkspaceId};
-use acquaint_query::{Attribution, ReadContext};
+use acquaint_profile::{IdentifierId, WorkspaceId};
 use acquaint_replica::LocalReplica;
-use acquaint_storage::row::{AddedInteractions, AllChanged, FactSections, FeedChange};
+use acquaint_storage::row::{AllChanged, FactSections, FeedChange};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use crate::Workers;
+use crate::change::{Change, Changed, Owners, Places, Profiles};
 
 /// The different anchors and profile ids after which no further page of the feed is read.
 const SUBJECTS_ENOUGH: usize = 4_096;
@@ -32,41 +32,6 @@ const SUBJECTS_ENOUGH: usize = 4_096;
 const CHANGES_ENOUGH: usize = 16_384;
 /// The reported profiles that a reader remembers: about 32 MiB.
 const REPORTED_MAX: usize = 1 << 20;
-
-/// The extent of the change of a profile. Each includes those before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Change {
-    /// It has further routine events, which state nothing and have no words.
-    Activity,
-    /// It has further interactions of any kind, or other members.
-    Content,
-    /// Stored interactions may have changed or gone.
-    Revision,
-}
-
-impl Change {
-    fn of(added: &AddedInteractions) -> Self {
-        match added.facts.contains(FactSections::ONLY_ACTIVITY) {
-            true => Self::Activity,
-            false if added.is_revision() => Self::Revision,
-            false => Self::Content,
-        }
-    }
-
-    /// Notes it for a subject, unless that has a greater one. Returns whether it did.
-    fn raise<K: Ord>(self, changes: &mut BTreeMap<K, Self>, subject: K) -> bool {
-        let is_greater = changes.get(&subject).is_none_or(|known| *known < self);
-        if is_greater {
-            changes.insert(subject, self);
-        }
-        is_greater
-    }
-}
-
-/// Profile ids with their changes.
-type Profiles = BTreeMap<acquaint_identity::IdentifierId, Change>;
-/// The same for the strands and days under an anchor.
-type Places = BTreeMap<(StrandId, Day), Change>;
 
 /// A reader of the local feed.
 pub struct Follower {
@@ -268,30 +233,20 @@ impl WorkspaceChanges {
 
     /// The profile ids that the changes belong to now. Some can have ended. The views must be opened
     /// after the changes were read.
-    pub fn profiles(self, workers: &mut Workers<'_>) -> Result<Profiles, Error> {
-        let (mut profiles, anchors) = (self.ids, Vec::from_iter(self.added));
-        let owners =
-            workers.map(&anchors, |context, (anchor, places)| owners(context, *anchor, places))?;
-        for (id, change) in owners.into_iter().flatten() {
+    pub fn profiles(
+        self,
+        workers: &mut Workers<'_>,
+    ) -> Result<BTreeMap<acquaint_identity::IdentifierId, Changed>, Error> {
+        let (owners, anchors) = (Owners::new(&self.reported), Vec::from_iter(self.added));
+        let found = workers
+            .map(&anchors, |context, (anchor, places)| owners.of(context, *anchor, places))?;
+        let mut profiles = self.ids;
+        for (id, change) in found.into_iter().flatten() {
             change.raise(&mut profiles, id);
         }
-        let mut reported = self.reported.lock();
+        let (mut views, mut reported) = (owners.into_views(), self.reported.lock());
         profiles.retain(|id, change| change.raise(&mut reported, *id));
-        Ok(profiles)
+        let changed = |(id, change)| (id, Changed { change, view: views.remove(&id) });
+        Ok(profiles.into_iter().map(changed).collect())
     }
-}
-
-/// The profiles of some interactions under an anchor.
-fn owners(
-    context: &ReadContext<'_>,
-    anchor: IdentifierId,
-    places: &Places,
-) -> Result<Profiles, Error> {
-    let (mut attribution, mut owners) = (Attribution::default(), Profiles::new());
-    for (&(strand, day), change) in places {
-        if let Some(id) = attribution.of(context, anchor, strand, day)? {
-            change.raise(&mut owners, id);
-        }
-    }
-    Ok(owners)
 }

@@ -8,6 +8,7 @@
 //! - A node has one reader. It never blocks ingest, and its threads yield to requests.
 //! - Derived data can be deleted. A new build gives the same answers.
 
+mod change;
 mod customer;
 mod follower;
 mod index;
@@ -16,8 +17,9 @@ mod priority;
 mod reader;
 mod workers;
 
+pub use change::{Change, Changed};
 pub use customer::Customer;
-pub use follower::{Change, FeedPart, Followed, Follower, WorkspaceChanges};
+pub use follower::{FeedPart, Followed, Follower, WorkspaceChanges};
 pub use index::{Ending, Index, IndexPart};
 pub use index_feeder::IndexFeeder;
 pub use priority::{NICENESS, thread_time, with_niceness};

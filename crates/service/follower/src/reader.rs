@@ -12,9 +12,7 @@ use acquaint_feed::FeedCursor;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::LocalReplica;
 
-use crate::{
-    Customer, Ending, FeedPart, Followed, Follower, Index, IndexPart, Workers, WorkspaceChanges,
-};
+use crate::{Ending, FeedPart, Followed, Follower, Index, IndexPart, Workers, WorkspaceChanges};
 
 /// The reader of a node.
 pub struct Reader {
@@ -45,7 +43,8 @@ impl Reader {
     /// A reader with an index, if the node has one.
     pub fn new(local: &LocalReplica, index: Option<Weak<dyn Index>>) -> Self {
         let follower = Follower::new(local, FeedCursor::default());
-        Self { follower, index, was_turn_of_index: false, served: [false; 2] }
+        // The evaluator has the first turn, so that a scan finds the changed customers done.
+        Self { follower, index, was_turn_of_index: true, served: [false; 2] }
     }
 
     /// The index.
@@ -173,8 +172,8 @@ impl Part {
             let Some(index) = self.index() else { break };
             let mut workers = Workers::open(local, &workspace, changes.subjects())?;
             let profiles = Vec::from_iter(changes.profiles(&mut workers)?);
-            workers.map(&profiles, |context, &(id, change)| {
-                index.add(context, id, context.customer(id)?.map(Customer::new).as_ref(), change)
+            workers.map(&profiles, |context, (id, changed)| {
+                index.add(context, *id, changed.customer(context, *id)?.as_ref(), changed.change)
             })?;
         }
         self.finish();

@@ -159,7 +159,9 @@ impl Indexing {
             && update.activities.is_empty()
             && update.removed.is_empty()
             && update.expired.is_empty());
-        if is_building || has_documents || self.committed.elapsed() > COMMIT_INTERVAL {
+        // After a failure the queue is empty, and only a commit shows whether the index works.
+        let is_due = self.failures > 0 || self.committed.elapsed() > COMMIT_INTERVAL;
+        if is_building || has_documents || is_due {
             commit(search.index(), update, &mut progress, is_building)?;
             hold(search, progress.feed.clone());
             self.committed = Instant::now();

@@ -58,6 +58,11 @@ impl UsedMeasures {
         self.0 |= outline.measures;
     }
 
+    /// Adds those of other customers.
+    pub fn merge(&mut self, other: Self) {
+        self.0 |= other.0;
+    }
+
     /// Whether it has a measure.
     pub fn has(self, measure: Measure) -> bool {
         self.0 & measure.bit() != 0

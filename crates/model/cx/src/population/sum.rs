@@ -64,10 +64,45 @@ pub struct Sum {
     unit: Option<Unit>,
     survey: Option<Survey>,
     totals: BTreeMap<Option<Unit>, Cell>,
-    groups: BTreeMap<(Group<'static>, Option<Unit>), Cell>,
+    groups: Groups,
     customers: u64,
     left_out: u64,
     truncated: bool,
+}
+
+/// The cells of the groups. With their places in the map, a borrowed name finds its cell.
+#[derive(Debug, Clone, Default)]
+struct Groups {
+    places: BTreeMap<(Group<'static>, Option<Unit>), usize>,
+    cells: Vec<Cell>,
+    /// Whether groups were dropped.
+    truncated: bool,
+}
+
+impl Groups {
+    /// The cell of a group. The last names stay, whatever the order of the customers is.
+    fn cell(&mut self, group: Group<'_>, unit: Option<Unit>) -> Option<&mut Cell> {
+        let key = (group, unit);
+        let places: &BTreeMap<(Group<'_>, Option<Unit>), usize> = &self.places;
+        if let Some(&place) = places.get(&key) {
+            return Some(&mut self.cells[place]);
+        }
+        let mut place = self.cells.len();
+        if place < GROUPS_MAX {
+            self.cells.push(Cell::default());
+        } else {
+            self.truncated = true;
+            places.first_key_value().filter(|(first, _)| **first < key)?;
+            (_, place) = self.places.pop_first()?;
+            self.cells[place] = Cell::default();
+        }
+        self.places.insert((key.0.into_owned(), unit), place);
+        Some(&mut self.cells[place])
+    }
+
+    fn iter(&self) -> impl Iterator<Item = (&(Group<'static>, Option<Unit>), &Cell)> {
+        self.places.iter().map(|(key, place)| (key, &self.cells[*place]))
+    }
 }
 
 #[derive(Debug, Clone, Default)]
@@ -98,7 +133,7 @@ impl Sum {
             survey: question.measure.survey(),
             question,
             totals: BTreeMap::new(),
-            groups: BTreeMap::new(),
+            groups: Groups::default(),
             customers: 0,
             left_out: 0,
             truncated: false,
@@ -115,15 +150,8 @@ impl Sum {
         });
         if question.by.is_some() {
             question.terms(own, question.by, self.unit, &mut |unit, group, term| {
-                self.groups.entry((group.into_owned(), unit)).or_default().add(
-                    self.customers,
-                    term,
-                    shape,
-                );
-                // The last names stay, whatever the order of the customers is.
-                if self.groups.len() > GROUPS_MAX {
-                    self.groups.pop_first();
-                    self.truncated = true;
+                if let Some(cell) = self.groups.cell(group, unit) {
+                    cell.add(self.customers, term, shape);
                 }
             });
         }
@@ -132,6 +160,19 @@ impl Sum {
             self.left_out +=
                 marks.filter(|mark| mark.fact == Fact::Unscaled(survey)).count() as u64;
         }
+    }
+
+    /// Adds the sum of other customers for the same question.
+    pub fn merge(&mut self, other: &Self) {
+        debug_assert_eq!(self.question, other.question);
+        for (unit, cell) in &other.totals {
+            self.totals.entry(*unit).or_default().merge(cell);
+        }
+        for ((group, unit), cell) in other.groups.iter() {
+            self.groups.cell(group.clone(), *unit).into_iter().for_each(|own| own.merge(cell));
+        }
+        self.left_out += other.left_out;
+        self.truncated |= other.truncated || other.groups.truncated;
     }
 
     /// The answer.
@@ -160,7 +201,7 @@ impl Sum {
             other_units: self.totals.keys().flatten().map(Unit::to_string).collect(),
             hidden_groups: hidden.len() as u64,
             left_out: self.left_out,
-            truncated: self.truncated,
+            truncated: self.truncated || self.groups.truncated,
         }
     }
 }
@@ -185,6 +226,22 @@ impl Cell {
         }
         self.customers += u64::from(self.last_customer != customer);
         self.last_customer = customer;
+    }
+
+    fn merge(&mut self, other: &Self) {
+        self.num += other.num;
+        self.den += other.den;
+        self.squares += other.squares;
+        self.customers += other.customers;
+        self.inferred += other.inferred;
+        for (start, bin) in &other.bins {
+            let own = self.bins.entry(*start).or_default();
+            own.count += bin.count;
+            own.longest = own.longest.max(bin.longest);
+        }
+        for (class, count) in &other.classes {
+            *self.classes.entry(class).or_default() += count;
+        }
     }
 
     fn figure(&self, shape: Shape, unit: Option<Unit>) -> Figure {

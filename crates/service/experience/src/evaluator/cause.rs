@@ -289,12 +289,14 @@ impl Before<'_> {
     ) -> bool {
         match (self.rows().map(|row| row.revision).min(), self.progress.built) {
             (Some(revision), _) => revision < segment.revision,
+            // The scan has not met this customer, however long ago its message was received.
+            (None, Some(built)) if built >= segment.revision => false,
             // A change of the future is that of a fast clock, and came before this message.
             _ if cause == MembershipCause::Message => {
                 let ahead_ms = segment.changed_ms.saturating_sub(new.known_ms);
                 new.live_ms <= segment.changed_ms && ahead_ms <= Clock::TOLERANCE_MS
             }
-            (None, Some(built)) => built < segment.revision,
+            (None, Some(_)) => true,
             (None, None) => self.progress.began_ms <= segment.changed_ms,
         }
     }

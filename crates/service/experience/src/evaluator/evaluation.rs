@@ -16,7 +16,7 @@ use acquaint_experience_rows::customers::{CustomerRow, Rows, Scan, Timeline, Wor
 use acquaint_experience_rows::records::{BasisRow, Records};
 use acquaint_experience_rows::{Write, encode};
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{Change, Customer, IndexPart, Part, Workers, WorkspaceChanges};
+use acquaint_follower::{Changed, Customer, IndexPart, Part, Workers, WorkspaceChanges};
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::Timestamp;
 use acquaint_query::ReadContext;
@@ -51,10 +51,10 @@ pub(crate) struct Stepped {
 }
 
 /// The reasons to evaluate a profile id.
-#[derive(Clone, Copy, Default)]
+#[derive(Default)]
 struct Task {
     /// The change that the feed has reported.
-    change: Option<Change>,
+    changed: Option<Changed>,
     /// Whether its timer is due, or it has a part in a merge or a split.
     is_due: bool,
     /// Whether it is a member of a changed account.
@@ -221,12 +221,12 @@ impl Step<'_> {
     fn follow(
         &mut self,
         workers: &mut Workers<'_>,
-        changed: BTreeMap<IdentifierId, Change>,
+        changed: BTreeMap<IdentifierId, Changed>,
         index: Option<&dyn IndexPart>,
     ) -> Result<(), Error> {
         let mut tasks: BTreeMap<IdentifierId, Task> = BTreeMap::new();
-        for (id, change) in changed {
-            tasks.entry(id).or_default().change = Some(change);
+        for (id, changed) in changed {
+            tasks.entry(id).or_default().changed = Some(changed);
         }
         // Before the evaluations, which set new timers.
         for id in self.take_timers()?.into_iter().chain(std::mem::take(&mut self.lineage.ids)) {
@@ -406,24 +406,26 @@ fn run(
     turn: &Turn,
     index: Option<&dyn IndexPart>,
 ) -> Result<Outcome, Error> {
+    let change = task.changed.as_ref().map(|changed| changed.change);
     // An account must not lose the statements of a merged member in the meantime.
     let is_successor =
         evaluator.progress.accounts.customers > 0 && evaluator.lineage.origins.contains_key(&id);
     let may_wait = !(task.is_first || task.is_member || is_successor) && turn.is_over();
-    if let Some(since) = task.waiting.filter(|_| may_wait && task.change.is_none() && !task.is_due)
-    {
+    if let Some(since) = task.waiting.filter(|_| may_wait && change.is_none() && !task.is_due) {
         return Ok(Outcome::Waits(Vec::new(), since));
     }
-    let customer = context.customer(id)?.map(Customer::new);
-    if let Some((index, change)) = index.zip(task.change) {
+    let customer = match &task.changed {
+        Some(changed) => changed.customer(context, id)?,
+        None => context.customer(id)?.map(Customer::new),
+    };
+    if let Some((index, change)) = index.zip(change) {
         index.add(context, id, customer.as_ref(), change)?;
     }
     // The rows of an ended id go at once.
     if let Some(customer) = customer.as_ref().filter(|_| may_wait) {
-        let (writes, since) = evaluator.defer(&customer.view, task.change)?;
+        let (writes, since) = evaluator.defer(&customer.view, change)?;
         return Ok(Outcome::Waits(writes, since));
     }
-    let evaluate =
-        || evaluator.evaluate(context, id, customer.as_ref(), task.change, task.is_member);
+    let evaluate = || evaluator.evaluate(context, id, customer.as_ref(), change, task.is_member);
     Ok(Outcome::Evaluated(Box::new(turn.spend(evaluate)?)))
 }

@@ -1,5 +1,6 @@
 //! The measures of a population, and the customers behind each number.
 
+mod pass;
 pub(crate) mod period;
 mod ranking;
 
@@ -10,11 +11,8 @@ use acquaint_api::experience::{
     IntervalBody, MeasureBody, MeasureGroupBody, MeasureQuery, MeasuresBody, MembersBody,
     PopulationQuery, PreviousBody,
 };
-use acquaint_cx::{
-    By, Data, Figure, Interval, Measure, Outcome, Outline, Question, Selection, Sum,
-};
+use acquaint_cx::{By, Data, Figure, Interval, Measure, Outcome, Question, Selection, Sum};
 use acquaint_error::Error;
-use acquaint_identity::IdentifierId;
 use acquaint_profile::Day;
 use acquaint_query::json_number;
 
@@ -213,31 +211,6 @@ impl Population<'_> {
             MeasureBody { warnings: warnings.to_vec(), ..body }
         });
         bodies.collect()
-    }
-
-    pub(crate) fn add_up(&self, questions: &[Question]) -> Result<Vec<Sum>, Error> {
-        self.add_up_visiting(questions, |_, _| ())
-    }
-
-    /// One pass over the customers. `visit` gets each of them.
-    pub(crate) fn add_up_visiting(
-        &self,
-        questions: &[Question],
-        mut visit: impl FnMut(IdentifierId, &Outline),
-    ) -> Result<Vec<Sum>, Error> {
-        let sums = questions.iter().cloned().map(Sum::new).collect::<Result<Vec<_>, _>>();
-        let mut sums = sums.map_err(invalid)?;
-        self.for_each(None, |id, encoded| {
-            visit(id, encoded.outline());
-            let all = questions.iter().zip(&mut sums);
-            let mut affected = all.filter(|(one, _)| encoded.outline().matters_to(one)).peekable();
-            if affected.peek().is_some() {
-                let contribution = encoded.contribution()?;
-                affected.for_each(|(_, sum)| sum.add(&contribution));
-            }
-            Ok(true)
-        })?;
-        Ok(sums)
     }
 
     pub(crate) fn finish(&self, question: &Question, sum: Sum) -> Outcome {

@@ -61,13 +61,13 @@ fn resolve(node: &Node, changes: WorkspaceChanges) -> Resolved {
     let (mut resolved, before) = (Resolved::default(), workers.context().view.spent());
     let profiles = changes.profiles(&mut workers).unwrap();
     let context = workers.context();
-    for (id, change) in profiles {
+    for (id, changed) in profiles {
         let text = ProfileId(IdentifierId(id.0)).to_string();
-        match context.customer(id).unwrap() {
+        match changed.customer(context, id).unwrap() {
             Some(_) => resolved.customers.push(text),
             None => resolved.ended.push(text),
         }
-        resolved.greatest = resolved.greatest.max(Some(change));
+        resolved.greatest = resolved.greatest.max(Some(changed.change));
     }
     Resolved { bytes: context.view.spent() - before, ..resolved }
 }

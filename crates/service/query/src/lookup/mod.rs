@@ -113,9 +113,9 @@ fn compute(
     let at = now();
     let disclosed = context.disclosed_of(&view, folded);
     // First, because it reads the most interactions. The fold keeps them for the others.
-    let mut experience = ExperienceJson::of(context, &disclosed, &view, folded, options, at)?;
+    let (mut experience, whole) =
+        ExperienceJson::of(context, &disclosed, &view, folded, options, at)?;
     let (interactions, is_complete) = latest(context, &disclosed, &view, folded, options)?;
-    let whole = experience.story.take();
     let told = options.story.then(|| context.recent_story(whole, &view, folded, &disclosed));
     let told = told.transpose()?;
     let next_due = told.as_ref().and_then(|told| told.next_due(at));

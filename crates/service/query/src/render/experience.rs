@@ -13,10 +13,10 @@ use acquaint_cx::{Customer, Data, Emotion, Measures, Number, Points, Score};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
 use acquaint_profile::Timestamp;
-use serde::ser::SerializeMap;
 
 use super::accounts::OwnAccounts;
 use super::computed::Wanted;
+use super::profile::ExperienceJson;
 use crate::story::WholeStory;
 use crate::{Depth, ExperienceFields, Folded, LookupOptions, Past, ReadContext};
 
@@ -25,25 +25,9 @@ pub static MEASURED_DATA: [Data; 5] =
     [Data::Orders, Data::Surveys, Data::Sentiment, Data::Activity, Data::Interactions];
 static EMOTION_DATA: [Data; 2] = [Data::Sentiment, Data::Interactions];
 
-/// The fields of a profile that are evaluated on request.
-#[derive(Default)]
-pub struct ExperienceJson {
-    pub(super) segments: Option<Vec<String>>,
-    pub(super) measures: Option<CustomerMeasuresBody>,
-    pub(super) stage: Option<StageBody>,
-    pub(super) emotion: Option<EmotionBody>,
-    pub(super) computed: Option<serde_json::Map<String, serde_json::Value>>,
-    pub(super) is_computed_truncated: bool,
-    pub(super) accounts: OwnAccounts,
-    pub(crate) withheld: Vec<WithheldBody>,
-    pub(crate) is_truncated: bool,
-    pub(crate) valid_until: Option<Timestamp>,
-    /// The story of the evaluation, if the caller has asked for the same one.
-    pub(crate) story: Option<WholeStory>,
-}
-
 impl ExperienceJson {
-    /// Evaluates the fields that the options name, for the time `at`.
+    /// Evaluates the fields that the options name, for the time `at`. Also returns the story of
+    /// the evaluation, if the caller has asked for the same one.
     pub fn of(
         context: &ReadContext<'_>,
         disclosed: &Disclosed<'_>,
@@ -51,7 +35,7 @@ impl ExperienceJson {
         folded: &Folded,
         options: &LookupOptions,
         at: Timestamp,
-    ) -> Result<Self, Error> {
+    ) -> Result<(Self, Option<WholeStory>), Error> {
         let (mut json, asked) = (Self::default(), options.experience);
         let wanted = Wanted::of(context, disclosed, asked.computed);
         // Without computed traits, a context costs the same after any number of clicks.
@@ -76,20 +60,9 @@ impl ExperienceJson {
         if is_asked {
             json.note_withheld(context, disclosed, asked);
         }
-        if let Some((past, customer)) = past.as_ref().zip(customer) {
-            json.evaluate(context, disclosed, asked, &customer, at);
-            json.story =
-                options.story.then(|| context.whole_story(past, customer, folded)).flatten();
-        }
-        Ok(json)
-    }
-
-    pub(super) fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
-        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
-        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
-        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
-        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))?;
-        self.computed.iter().try_for_each(|value| map.serialize_entry("computed", value))
+        let Some((past, customer)) = past.as_ref().zip(customer) else { return Ok((json, None)) };
+        json.evaluate(context, disclosed, asked, &customer, at);
+        Ok((json, options.story.then(|| context.whole_story(past, customer, folded)).flatten()))
     }
 
     fn note_withheld(

@@ -21,12 +21,11 @@ pub(crate) mod trait_rules;
 use acquaint_error::Error;
 use acquaint_profile::{Day, IdentifierId, ProfileId};
 
-pub use experience::ExperienceJson;
 pub(crate) use identifiers::identifiers;
 pub use interaction::{exported, interaction, stored_interaction, traits};
 pub use name::customer_name;
 pub(crate) use name::stated_name;
-pub use profile::{ProfileJson, ProfileLine};
+pub use profile::{ExperienceJson, ProfileJson, ProfileLine};
 
 /// The text of a profile id.
 pub fn profile_id(id: acquaint_identity::IdentifierId) -> String {

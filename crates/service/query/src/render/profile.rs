@@ -7,6 +7,7 @@
 //!   formatted into the output.
 
 use acquaint_access::{Disclosed, Names};
+use acquaint_api::experience::{CustomerMeasuresBody, EmotionBody, StageBody};
 use acquaint_api::profiles::{ClaimedProfileBody, Section, Thousandths as Shown, WithheldBody};
 use acquaint_api::story::StoryBody;
 use acquaint_identity::ProfileView;
@@ -15,7 +16,7 @@ use acquaint_profile::{Day, IdentifierId, ProfileId, Thousandths, Timestamp};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::value::RawValue;
 
-use super::experience::ExperienceJson;
+use super::accounts::OwnAccounts;
 use super::identifiers::Listed;
 use super::statements::{ConsentOn, Preference, Trait};
 use crate::Claimants;
@@ -49,6 +50,31 @@ pub struct ProfileJson<'a> {
     pub withheld: Vec<WithheldBody>,
     /// The profiles that claim the address of a lookup.
     pub claimants: Claimants,
+}
+
+/// The fields of a profile that are evaluated on request.
+#[derive(Default)]
+pub struct ExperienceJson {
+    pub(super) segments: Option<Vec<String>>,
+    pub(super) measures: Option<CustomerMeasuresBody>,
+    pub(super) stage: Option<StageBody>,
+    pub(super) emotion: Option<EmotionBody>,
+    pub(super) computed: Option<serde_json::Map<String, serde_json::Value>>,
+    pub(super) is_computed_truncated: bool,
+    pub(super) accounts: OwnAccounts,
+    pub(crate) withheld: Vec<WithheldBody>,
+    pub(crate) is_truncated: bool,
+    pub(crate) valid_until: Option<Timestamp>,
+}
+
+impl ExperienceJson {
+    fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error> {
+        self.segments.iter().try_for_each(|value| map.serialize_entry("segments", value))?;
+        self.measures.iter().try_for_each(|value| map.serialize_entry("measures", value))?;
+        self.stage.iter().try_for_each(|value| map.serialize_entry("stage", value))?;
+        self.emotion.iter().try_for_each(|value| map.serialize_entry("emotion", value))?;
+        self.computed.iter().try_for_each(|value| map.serialize_entry("computed", value))
+    }
 }
 
 impl ProfileJson<'_> {

@@ -55,7 +55,7 @@ pub struct Told {
 }
 
 /// The story of an evaluation, with all notable interactions and within the limits of a recent one.
-pub(crate) struct WholeStory {
+pub struct WholeStory {
     story: Story,
     /// The names of the events in its reports.
     names: BTreeSet<String>,

@@ -165,7 +165,7 @@ impl Export<'_, '_> {
             options,
             at,
             story: Some(render::story::recent(told, disclosed, at)),
-            experience: ExperienceJson::of(context, disclosed, view, folded, options, at)?,
+            experience: ExperienceJson::of(context, disclosed, view, folded, options, at)?.0,
             interactions: None,
             interactions_truncated: false,
             withheld: Vec::new(),

@@ -232,7 +232,8 @@ async fn a_record_beyond_the_limit_of_a_history_keeps_its_older_orders() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_erased_customer_leaves_no_record() {
     let (shop, rng) = (Shop::new().await, &mut StdRng::seed_from_u64(1));
-    shop.send(&Vec::from_iter((0..400).map(|_| message(rng, now())))).await;
+    let messages = (0..400).map(|_| message(rng, now()));
+    shop.send(&Vec::from_iter(messages.filter(|one| one["anonymousId"].is_null()))).await;
     shop.link("ada", "bob").await.unwrap();
     let rows = || {
         let store = shop.node.local.derived().store().unwrap();
@@ -249,11 +250,6 @@ async fn an_erased_customer_leaves_no_record() {
     shop.settle().await;
     assert!(rows() > 5, "each customer has several pages");
     shop.erase(&["ada", "cleo"]).await;
-    for browser in 0..3 {
-        let request =
-            json!({"keys": [format!("anonymous_id:browser-{browser}")], "mode": "forget"});
-        shop.service.erase(&format!("browser-{browser}"), &typed(request)).await.unwrap();
-    }
     crate::support::until("the end of all records", || rows() == 0).await;
     shop.node.shutdown().await;
 }

@@ -117,8 +117,11 @@ async fn members_share_one_record_and_cached_answers_follow_it() {
 
     let hits = || counter(&shop.node, "acquaint_answer_cache_hits_total");
     let before = hits();
-    card(&shop.service, "annabel").await;
-    assert!(hits() > before);
+    // The first sweeps of a new node can still write her rows.
+    for _ in 0..100 {
+        card(&shop.service, "annabel").await;
+    }
+    assert!(hits() > before + 50);
     // No row of the cached answer is about Cleo.
     ingest(&shop.node, &[group("cleo", "acme", now(), json!({"plan": null, "kind": "Household"}))])
         .await;
