@@ -10,6 +10,8 @@ use acquaint_profile::WorkspaceId;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
+use crate::Revisions;
+
 /// The news of all groups of a node.
 #[derive(Debug)]
 pub struct FeedNews {
@@ -17,11 +19,17 @@ pub struct FeedNews {
     all: watch::Sender<u64>,
     /// The workspaces that somebody waits for.
     workspaces: Mutex<BTreeMap<WorkspaceId, watch::Sender<u64>>>,
+    /// The latest revisions.
+    pub revisions: Revisions,
 }
 
 impl Default for FeedNews {
     fn default() -> Self {
-        Self { all: watch::Sender::new(0), workspaces: Mutex::default() }
+        Self {
+            all: watch::Sender::new(0),
+            workspaces: Mutex::default(),
+            revisions: Revisions::default(),
+        }
     }
 }
 

@@ -63,7 +63,19 @@ impl FeedWriter {
         let group = self.group;
         let mut state = self.state.lock();
         let mut workspaces = Vec::new();
+        let mut changes = changes.into_iter().peekable();
+        if changes.peek().is_none() {
+            return Ok(());
+        }
+        let previous = match state.last {
+            Some(last) => last,
+            None => last_entry(group, index, batch)?,
+        };
+        if state.last.is_none() {
+            self.news.revisions.begin(group, previous);
+        }
         for (workspace, change, causes) in changes {
+            self.news.revisions.note(group, index, &change);
             let last = match state.last_of.get(&workspace) {
                 Some(last) => *last,
                 None => last_change(workspace, group, index, batch)?,
@@ -75,13 +87,6 @@ impl FeedWriter {
             state.changed.insert(workspace);
             workspaces.push(workspace);
         }
-        if workspaces.is_empty() {
-            return Ok(());
-        }
-        let previous = match state.last {
-            Some(last) => last,
-            None => last_entry(group, index, batch)?,
-        };
         batch.put(&Key::FeedEntry { group, index }, &FeedEntryRow { previous, workspaces });
         state.last = Some(index);
         Ok(())
@@ -104,6 +109,7 @@ impl FeedWriter {
     /// Reads the last rows again: a snapshot has replaced the state of the group.
     pub fn restored(&self) {
         *self.state.lock() = State::default();
+        self.news.revisions.forget(self.group);
         self.news.wake_all();
     }
 }

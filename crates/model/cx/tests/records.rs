@@ -32,9 +32,10 @@ fn a_page_gives_the_results_of_its_messages() {
     };
     for seed in 0..SEEDS {
         let sent = messages(&mut StdRng::seed_from_u64(seed));
-        let written = entries(&sent, &definitions);
+        let mut written = entries(&sent, &definitions);
+        written.sort_by_key(|entry| entry.time);
         let read = Entry::read_page(&page(&written)).unwrap();
-        assert_eq!(read, written, "seed {seed}");
+        assert_eq!(page(&read), page(&written), "seed {seed}");
         let history = History::of_entries(read.into_iter(), &definitions);
         let recorded = with_history(&sent, &history, &definitions, results);
         assert_eq!(recorded, with_customer(&sent, &definitions, results), "seed {seed}");
@@ -44,9 +45,8 @@ fn a_page_gives_the_results_of_its_messages() {
 #[test]
 fn a_routine_entry_is_small() {
     let clicks = Vec::from_iter((0..64).map(|number| event(NOW + number * 40_000, "Viewed")));
-    let ids: usize = clicks.iter().map(|one| one.message_id.as_str().len()).sum();
-    let bytes = page(&entries(&clicks, &Definitions::default())).len() - ids;
-    assert!(bytes <= 64 * 16, "{bytes}");
+    let bytes = page(&entries(&clicks, &Definitions::default())).len();
+    assert!(bytes <= 64 * 17, "{bytes}");
 }
 
 #[test]

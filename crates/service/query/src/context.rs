@@ -70,6 +70,8 @@ pub struct ReadContext<'a> {
     pub(crate) masks: RefCell<BTreeMap<String, Vec<KeyId>>>,
     /// The rows of accounts.
     pub(crate) derived: Option<&'a DerivedRows>,
+    /// The node, unless the context is that of a bare replica.
+    pub(crate) local: Option<&'a LocalReplica>,
     /// The accounts that were read for an answer, while one is computed for the cache.
     pub(crate) dependencies: RefCell<Option<Dependencies>>,
     /// The serving rules, and the number of pending rows.
@@ -97,7 +99,7 @@ impl<'a> ReadContext<'a> {
         let part_bytes_max = usize::try_from(part_bytes_max).unwrap_or(usize::MAX);
         let context =
             Self::of_replica(local.replica(), workspace, disclosure, budget, part_bytes_max)?;
-        Ok(Self { derived: Some(local.derived()), ..context })
+        Ok(Self { derived: Some(local.derived()), local: Some(local), ..context })
     }
 
     /// A context for a thread of a runtime. Its reads fail if they are large.
@@ -139,6 +141,7 @@ impl<'a> ReadContext<'a> {
             disclosure,
             masks: RefCell::default(),
             derived: None,
+            local: None,
             dependencies: RefCell::default(),
             serving,
             recent: None,

@@ -1,10 +1,11 @@
 //! Events: the part of an interaction that measures and conditions read.
 
+use std::cmp::Ordering;
 use std::ops::Deref;
 use std::sync::Arc;
 
 use acquaint_profile::reading::{MatterStep, OrderStep, Reading, Role, Side, plain_name};
-use acquaint_profile::{Kind, MessageId, Money, Thousandths, Timestamp, Value};
+use acquaint_profile::{Interaction, Kind, MessageId, Money, Thousandths, Timestamp, Value};
 use acquaint_story::{AGENTS, Report, Topic};
 use serde::{Deserialize, Serialize};
 
@@ -69,6 +70,7 @@ pub(crate) type Properties = Arc<[(Path, Vec<Value>)]>;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Event {
     pub(crate) time: Timestamp,
+    /// A record leaves it empty for a routine event that is the only one of its time.
     pub(crate) message_id: MessageId,
     pub(crate) shape: Arc<Shape>,
     pub(crate) properties: Properties,
@@ -77,6 +79,7 @@ pub(crate) struct Event {
 impl Deref for Event {
     type Target = Shape;
 
+    #[inline]
     fn deref(&self) -> &Shape {
         &self.shape
     }
@@ -162,6 +165,14 @@ impl Event {
             shape: Arc::new(shape),
             properties: properties.into(),
         }
+    }
+
+    /// Its order beside the event of a message. One without an id is the only one of its time.
+    pub(crate) fn cmp_message(&self, message: &Interaction) -> Ordering {
+        self.time.cmp(&message.time).then_with(|| match self.message_id.as_str() {
+            "" => Ordering::Equal,
+            _ => self.message_id.cmp(&message.message_id),
+        })
     }
 
     pub(crate) fn values(&self, path: &Path) -> &[Value] {

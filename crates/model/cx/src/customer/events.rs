@@ -1,6 +1,7 @@
 //! The events of a customer as measures and conditions count them: each order and answer once.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use acquaint_profile::reading::{OrderStep, Role};
 use acquaint_profile::{Day, Profile, Timestamp};
@@ -27,8 +28,13 @@ pub(super) fn counted<'a>(history: &'a History, story: &Story) -> (Vec<&'a Event
     let (mut events, mut by_name) = (Vec::from_iter(history.events()), ByName::new());
     events.sort();
     keep_last_answers(&mut events);
-    events.retain(|&event| {
-        let mut list = |name: &'a str| by_name.entry(name).or_default().push(event);
+    let mut kept = Vec::with_capacity(events.len());
+    // The routine events of a page of a record share their shapes, which spares finding their lists.
+    let is_alike =
+        |one: &&Event, next: &&Event| one.report.is_none() && Arc::ptr_eq(&one.shape, &next.shape);
+    for same in events.chunk_by(is_alike) {
+        let event = same[0];
+        let mut list = |name: &'a str| by_name.entry(name).or_default().extend(same);
         let placed = event.report.as_ref().filter(|_| event.role == Role::Order(OrderStep::Placed));
         let order = placed.and_then(|one| origins.get(&(&one.time, &one.message_id, &one.sender)));
         let counts = placed.is_none() || order == Some(&true);
@@ -43,9 +49,11 @@ pub(super) fn counted<'a>(history: &'a History, story: &Story) -> (Vec<&'a Event
         if order.is_some() && !is_payment {
             list(ORDERED);
         }
-        placed.is_none() || order.is_some()
-    });
-    (events, by_name)
+        if placed.is_none() || order.is_some() {
+            kept.extend(same);
+        }
+    }
+    (kept, by_name)
 }
 
 /// The starts of the days with a visit. The profile adds the UTC days that the events lack.

@@ -1,6 +1,6 @@
 //! The bounded set of a customer's events.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, VecDeque};
 
 use acquaint_profile::reading::{Reading, Role, plain_name};
 use acquaint_profile::{Flags, Kind};
@@ -20,8 +20,8 @@ pub const NOTABLE_MAX: usize = 8_000;
 /// The newest events of a customer. Clicks displace no orders, and public keys nothing of a server.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct History {
-    /// The events by whether they are routine, and whether they are public.
-    shelves: BTreeMap<(bool, bool), BTreeSet<Event>>,
+    /// The events by whether they are routine, and whether they are public. Each list is sorted.
+    shelves: BTreeMap<(bool, bool), VecDeque<Event>>,
     /// Whether older events are missing.
     pub truncated: bool,
     /// Whether the customer has only ids of browsers and devices.
@@ -48,7 +48,10 @@ impl History {
         if event.names().any(|one| definitions.previewed.contains(one)) {
             shown.properties.iter().for_each(|one| self.properties.add(one.given, one.value));
         }
-        shelf.insert(event);
+        // Most readers add the oldest or the latest event, which moves no other.
+        if let Err(place) = shelf.binary_search(&event) {
+            shelf.insert(place, event);
+        }
         self.truncated |= drop_oldest(shelf, is_routine);
     }
 
@@ -68,9 +71,11 @@ impl History {
         }
         let mut history = Self::default();
         for (is_routine, lists) in [false, true].into_iter().zip(lists) {
-            for (is_public, list) in [false, true].into_iter().zip(lists) {
+            for (is_public, mut list) in [false, true].into_iter().zip(lists) {
                 if !list.is_empty() {
-                    let mut shelf = BTreeSet::from_iter(list);
+                    list.sort();
+                    list.dedup();
+                    let mut shelf = VecDeque::from(list);
                     history.truncated |= drop_oldest(&mut shelf, is_routine);
                     history.shelves.insert((is_routine, is_public), shelf);
                 }
@@ -101,11 +106,9 @@ pub(crate) fn is_event(reading: &Reading<'_>) -> bool {
 }
 
 /// Keeps a shelf within its limit. Returns whether it has dropped an event.
-fn drop_oldest(shelf: &mut BTreeSet<Event>, is_routine: bool) -> bool {
+fn drop_oldest(shelf: &mut VecDeque<Event>, is_routine: bool) -> bool {
     let surplus = shelf.len().saturating_sub(if is_routine { ROUTINE_MAX } else { NOTABLE_MAX });
-    for _ in 0..surplus {
-        shelf.pop_first();
-    }
+    shelf.drain(..surplus);
     surplus > 0
 }
 

@@ -196,8 +196,7 @@ impl Moment<'_> {
         let own = plain_name(sent);
         for plain in BTreeSet::from([&*own, &*reading.event, ORDER_COMPLETED, "order_refunded"]) {
             let events = self.customer.named(plain);
-            let wanted = (interaction.time, &interaction.message_id);
-            let found = events.binary_search_by_key(&wanted, |one| (one.time, &one.message_id));
+            let found = events.binary_search_by(|one| one.cmp_message(interaction));
             let Ok(index) = found else { continue };
             let name = if plain == own { sent.to_owned() } else { title(plain) };
             visit(Term::new(TermKind::Event, &name));

@@ -2,9 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use acquaint_profile::Timestamp;
+
 use self::Basis::{Buyers, Each, Lost, Purchasers, Repeaters, Retained, Standing};
 use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score, Total};
 use super::contribution::Fact;
+use super::kinds::{
+    ANSWER, CART, CASE, FEEDBACK, FRICTION, INVITATION, Kinds, LEAVING, MOOD, SALE, STAGE, TOUCH,
+};
 use crate::customer::RESPONSE_MS_MAX;
 use crate::number::ONE;
 use crate::settings::Survey::{Ces, Csat, Nps, Review};
@@ -103,52 +108,53 @@ pub(super) const POINTS: Shape = Mean("score", 1);
 const SECONDS: Shape = Mean("seconds", 1);
 pub(super) const FEELING: Shape = Mean("sentiment", 3);
 
-type Row = (&'static str, &'static [Data], Basis, Shape, fn(Fact) -> Option<Term>, &'static str);
+type Row =
+    (&'static str, &'static [Data], Basis, Shape, fn(Fact) -> Option<Term>, &'static str, Kinds);
 
 #[rustfmt::skip]
 static MEASURES: &[Row] = &[
-    ("nps", SURVEYS, Each, Score, promotion, "Promoters minus detractors, of 100 answers"),
-    ("csat", SURVEYS, Each, Percent, |f| positive(f, Csat), "Answers in the top two boxes"),
-    ("csat.mean", SURVEYS, Each, POINTS, |f| score(f, Csat), "Mean satisfaction"),
-    ("ces", SURVEYS, Each, POINTS, |f| score(f, Ces), "Mean customer effort score"),
-    ("ces.easy", SURVEYS, Each, Percent, |f| ease(f).and(positive(f, Ces)), "Answers from 5 to 7"),
-    ("ces.net", SURVEYS, Each, Score, ease, "Answers of 6 and 7 minus those up to 3, of 100"),
-    ("response_rate", ASKED, Each, Percent, response, "Surveys answered, of those sent"),
-    ("review.mean", EVENTS, Each, POINTS, |f| score(f, Review), "Mean rating of reviews"),
-    ("sentiment", SENTIMENT, Each, FEELING, sentiment, "Mean sentiment"),
-    ("peak_end", SENTIMENT, Each, FEELING, peak_end, "Mean remembered sentiment of cases"),
-    ("orders", ORDERS, Each, Count, order, "Orders"),
-    ("aov", ORDERS, Each, MONEY, |f| revenue(f, false), "Average order value"),
-    ("clv.historic", ORDERS, Buyers, MONEY, |f| revenue(f, true), "Net revenue of a buyer"),
-    ("purchase_frequency", ORDERS, Buyers, Mean("count", 2), order, "Orders of a buyer"),
-    ("repeat_purchase_rate", ORDERS, Repeaters, Percent, order, "Buyers with two or more orders"),
-    ("purchase_rate", SHOPPING, Purchasers, Percent, |f| order(f).or(visit(f)), "Visitors who buy"),
-    ("cart_abandoned", EVENTS, Each, Percent, cart, "Carts without an order in 24 hours"),
-    ("retention", ACTIVITY, Retained, Percent, visit, "Visitors of the period before who returned"),
-    ("churn", ACTIVITY, Lost, Percent, visit, "Visitors of the period before who stayed away"),
-    ("cancelled", EVENTS, Buyers, Count, |f| once(f == Fact::Cancelled), "Customers who cancelled"),
-    ("first_response", EVENTS, Each, Quantile(50), wait, "Median time to the first response"),
-    ("first_response.p90", EVENTS, Each, Quantile(90), wait, "Time of 9 in 10 first responses"),
-    ("first_response.mean", EVENTS, Each, SECONDS, wait, "Mean time to the first response"),
-    ("within_2h", EVENTS, Each, Percent, timely, "First responses within two hours"),
-    ("resolution", EVENTS, Each, Quantile(50), resolution, "Median time to close a case"),
-    ("resolution.p90", EVENTS, Each, Quantile(90), resolution, "Time to close 9 in 10 cases"),
-    ("resolution.mean", EVENTS, Each, SECONDS, resolution, "Mean time to close a case"),
-    ("fcr", EVENTS, Each, Percent, settled, "Cases resolved at the first contact"),
-    ("reopen_rate", EVENTS, Each, Percent, reopened, "Closed cases that were opened again"),
-    ("handovers", EVENTS, Each, Mean("count", 2), handovers, "Handovers in a case"),
-    ("loop_closed", EVENTS, Each, Percent, |f| addressed(f, false), "Feedback that was addressed"),
-    ("loop_closed.days", EVENTS, Each, Mean("days", 1), loop_days, "Mean time to address feedback"),
-    ("loop_closed.employees", EVENTS, Each, Percent, |f| addressed(f, true), "Feedback of employees that was addressed"),
-    ("stages", ALL, Standing, Count, |_| None, "Customers in a stage at the end of the period"),
-    ("transitions", ALL, Each, Count, transition, "Changes from one stage to another"),
-    ("touches", EVENTS, Each, Count, touches, "Events, page views and screen views"),
-    ("friction", ALL, Each, PerThousand, friction_rate, "Friction events in 1,000 touches"),
-    ("friction.events", ALL, Each, Count, friction, "Friction events"),
-    ("drop_offs", EVENTS, Each, Count, |f| once(f == Fact::DropOff), "Last visits before 30 silent days"),
-    ("revenue", ORDERS, Each, Total, |f| revenue(f, false), "Revenue before refunds"),
-    ("revenue.net", ORDERS, Each, Total, |f| revenue(f, true), "Revenue minus refunds"),
-    ("waiting", EVENTS, Each, Count, waiting, "Cases that wait for a first response"),
+    ("nps", SURVEYS, Each, Score, promotion, "Promoters minus detractors, of 100 answers", ANSWER),
+    ("csat", SURVEYS, Each, Percent, |f| positive(f, Csat), "Answers in the top two boxes", ANSWER),
+    ("csat.mean", SURVEYS, Each, POINTS, |f| score(f, Csat), "Mean satisfaction", ANSWER),
+    ("ces", SURVEYS, Each, POINTS, |f| score(f, Ces), "Mean customer effort score", ANSWER),
+    ("ces.easy", SURVEYS, Each, Percent, |f| ease(f).and(positive(f, Ces)), "Answers from 5 to 7", ANSWER),
+    ("ces.net", SURVEYS, Each, Score, ease, "Answers of 6 and 7 minus those up to 3, of 100", ANSWER),
+    ("response_rate", ASKED, Each, Percent, response, "Surveys answered, of those sent", INVITATION),
+    ("review.mean", EVENTS, Each, POINTS, |f| score(f, Review), "Mean rating of reviews", ANSWER),
+    ("sentiment", SENTIMENT, Each, FEELING, sentiment, "Mean sentiment", MOOD),
+    ("peak_end", SENTIMENT, Each, FEELING, peak_end, "Mean remembered sentiment of cases", MOOD),
+    ("orders", ORDERS, Each, Count, order, "Orders", SALE),
+    ("aov", ORDERS, Each, MONEY, |f| revenue(f, false), "Average order value", SALE),
+    ("clv.historic", ORDERS, Buyers, MONEY, |f| revenue(f, true), "Net revenue of a buyer", SALE),
+    ("purchase_frequency", ORDERS, Buyers, Mean("count", 2), order, "Orders of a buyer", SALE),
+    ("repeat_purchase_rate", ORDERS, Repeaters, Percent, order, "Buyers with two or more orders", SALE),
+    ("purchase_rate", SHOPPING, Purchasers, Percent, |f| order(f).or(visit(f)), "Visitors who buy", SALE | TOUCH),
+    ("cart_abandoned", EVENTS, Each, Percent, cart, "Carts without an order in 24 hours", CART),
+    ("retention", ACTIVITY, Retained, Percent, visit, "Visitors of the period before who returned", TOUCH),
+    ("churn", ACTIVITY, Lost, Percent, visit, "Visitors of the period before who stayed away", TOUCH),
+    ("cancelled", EVENTS, Buyers, Count, |f| once(f == Fact::Cancelled), "Customers who cancelled", LEAVING),
+    ("first_response", EVENTS, Each, Quantile(50), wait, "Median time to the first response", CASE),
+    ("first_response.p90", EVENTS, Each, Quantile(90), wait, "Time of 9 in 10 first responses", CASE),
+    ("first_response.mean", EVENTS, Each, SECONDS, wait, "Mean time to the first response", CASE),
+    ("within_2h", EVENTS, Each, Percent, timely, "First responses within two hours", CASE),
+    ("resolution", EVENTS, Each, Quantile(50), resolution, "Median time to close a case", CASE),
+    ("resolution.p90", EVENTS, Each, Quantile(90), resolution, "Time to close 9 in 10 cases", CASE),
+    ("resolution.mean", EVENTS, Each, SECONDS, resolution, "Mean time to close a case", CASE),
+    ("fcr", EVENTS, Each, Percent, settled, "Cases resolved at the first contact", CASE),
+    ("reopen_rate", EVENTS, Each, Percent, reopened, "Closed cases that were opened again", CASE),
+    ("handovers", EVENTS, Each, Mean("count", 2), handovers, "Handovers in a case", CASE),
+    ("loop_closed", EVENTS, Each, Percent, |f| addressed(f, false), "Feedback that was addressed", FEEDBACK),
+    ("loop_closed.days", EVENTS, Each, Mean("days", 1), loop_days, "Mean time to address feedback", FEEDBACK),
+    ("loop_closed.employees", EVENTS, Each, Percent, |f| addressed(f, true), "Feedback of employees that was addressed", FEEDBACK),
+    ("stages", ALL, Standing, Count, |_| None, "Customers in a stage at the end of the period", STAGE),
+    ("transitions", ALL, Each, Count, transition, "Changes from one stage to another", STAGE),
+    ("touches", EVENTS, Each, Count, touches, "Events, page views and screen views", TOUCH),
+    ("friction", ALL, Each, PerThousand, friction_rate, "Friction events in 1,000 touches", FRICTION | TOUCH),
+    ("friction.events", ALL, Each, Count, friction, "Friction events", FRICTION),
+    ("drop_offs", EVENTS, Each, Count, |f| once(f == Fact::DropOff), "Last visits before 30 silent days", LEAVING),
+    ("revenue", ORDERS, Each, Total, |f| revenue(f, false), "Revenue before refunds", SALE),
+    ("revenue.net", ORDERS, Each, Total, |f| revenue(f, true), "Revenue minus refunds", SALE),
+    ("waiting", EVENTS, Each, Count, waiting, "Cases that wait for a first response", CASE),
 ];
 
 /// A measure of a population.
@@ -197,6 +203,7 @@ impl Measure {
     }
 
     /// Whether it compares its period with the one before.
+    #[inline]
     pub fn needs_period(self) -> bool {
         matches!(self.basis(), Retained | Lost)
     }
@@ -213,12 +220,30 @@ impl Measure {
         1 << self.0
     }
 
+    /// The kinds of the facts that can have a term.
+    #[inline]
+    pub(super) fn kinds(self) -> Kinds {
+        MEASURES[self.0].6
+    }
+
+    #[inline]
     pub(super) fn basis(self) -> Basis {
         MEASURES[self.0].2
     }
 
+    #[inline]
     pub(super) fn shape(self) -> Shape {
         MEASURES[self.0].3
+    }
+
+    /// The term of a fact at a time.
+    #[inline]
+    pub(super) fn term_at(self, fact: &Fact, now: Timestamp) -> Option<Term> {
+        if self.kinds() & fact.kind() == 0 {
+            debug_assert!(self.term(fact.at(now)).is_none(), "{} lacks a kind", self.name());
+            return None;
+        }
+        self.term(fact.at(now))
     }
 
     pub(super) fn term(self, fact: Fact) -> Option<Term> {

@@ -8,6 +8,7 @@
 
 mod contribution;
 mod interval;
+mod kinds;
 mod measure;
 mod outline;
 mod question;

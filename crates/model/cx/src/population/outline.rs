@@ -20,7 +20,9 @@ pub struct Outline {
 impl Outline {
     /// The outline of a contribution.
     pub fn of(own: &Contribution) -> Self {
-        let measures = Measure::all().filter(|measure| has_part(own, *measure));
+        let kinds = own.marks.iter().fold(0, |kinds, mark| kinds | mark.fact.kind());
+        let possible = Measure::all().filter(|measure| measure.kinds() & kinds != 0);
+        let measures = possible.filter(|measure| has_part(own, *measure));
         Self {
             measures: measures.map(Measure::bit).sum(),
             last_fact: own.marks.last().map(|mark| mark.day),
@@ -74,6 +76,6 @@ fn has_part(own: &Contribution, measure: Measure) -> bool {
         Fact::Unscaled(survey) => measure.survey() == Some(survey),
         Fact::Stage { .. } if measure.basis() == Basis::Standing => true,
         // Time changes the value of a term, and not whether there is one.
-        fact => measure.term(fact.at(Timestamp::MIN)).is_some(),
+        ref fact => measure.term_at(fact, Timestamp::MIN).is_some(),
     })
 }

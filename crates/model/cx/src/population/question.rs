@@ -284,7 +284,7 @@ impl<'a> Part<'_, 'a> {
     fn each(&self, marks: Range<usize>, emit: Emit<'_, 'a>) {
         let (measure, of_customer) = (self.question.measure, self.group_of_customer());
         for (index, mark) in marks.clone().zip(&self.own.marks[marks]).rev() {
-            let Some(mut term) = measure.term(mark.fact.at(self.question.now)) else { continue };
+            let Some(mut term) = measure.term_at(&mark.fact, self.question.now) else { continue };
             term.mark = index as u32;
             term.is_inferred = mark.gloss.is_some_and(|gloss| {
                 gloss.is_fact_inferred || gloss.is_topic_inferred && self.by == Some(By::Topic)

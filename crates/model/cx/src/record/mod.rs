@@ -63,6 +63,7 @@ impl Entry {
     }
 
     /// Whether a public key has sent it, and its shelf. None unless it is notable.
+    #[inline]
     pub fn shelf(&self) -> Option<(bool, Shelf)> {
         let event = self.event.as_ref()?;
         Some((event.is_public, event.role.shelf()?))

@@ -1,7 +1,7 @@
 //! The stored form of entries. A page has each shape and each list of properties once, so a routine
-//! entry takes about 14 bytes beside the id of its message. This id orders the events of one time.
+//! entry takes about 15 bytes. It has the id of its message only if that orders the events of one
+//! time.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -19,19 +19,19 @@ const DECODED_BYTES_MAX: usize = 256 << 20;
 pub struct PageError(pub String);
 
 #[derive(Serialize, Deserialize)]
-struct Page<'a> {
+struct Page<Id> {
     shapes: Vec<Arc<Shape>>,
     properties: Vec<Properties>,
-    rows: Vec<Row<'a>>,
+    rows: Vec<Row<Id>>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Row<'a> {
+struct Row<Id> {
     /// The milliseconds since the row before it.
     step_ms: i64,
     arrival: Arrival,
     /// The indexes of its shape and its properties, and its id.
-    event: Option<(usize, usize, Cow<'a, MessageId>)>,
+    event: Option<(usize, usize, Id)>,
 }
 
 /// The distinct values of a page, in the order of their first use.
@@ -54,14 +54,18 @@ impl<'a, T: Ord + ?Sized> Table<'a, T> {
 }
 
 impl Entry {
-    /// Appends the page of these entries to `bytes`.
+    /// Appends the page of these entries, which are in the order of time, to `bytes`.
     pub fn write_page(entries: &[Self], bytes: &mut Vec<u8>) -> Result<(), PageError> {
+        debug_assert!(entries.is_sorted_by_key(|entry| entry.time));
         let (mut shapes, mut properties, mut last) = (Table::new(), Table::new(), 0);
-        let rows = Vec::from_iter(entries.iter().map(|entry| Row {
+        let rows = Vec::from_iter(entries.iter().enumerate().map(|(place, entry)| Row {
             step_ms: entry.time.0 - std::mem::replace(&mut last, entry.time.0),
             arrival: entry.arrival,
             event: entry.event.as_ref().map(|event| {
-                let id = Cow::Borrowed(&event.message_id);
+                let around = &entries[place.saturating_sub(1)..entries.len().min(place + 2)];
+                let is_alone = around.iter().filter(|one| one.time == entry.time).count() == 1;
+                let id =
+                    if is_alone && event.report.is_none() { "" } else { event.message_id.as_str() };
                 (shapes.index(&event.shape), properties.index(&event.properties), id)
             }),
         }));
@@ -74,7 +78,7 @@ impl Entry {
     /// The entries of a page.
     pub fn read_page(bytes: &[u8]) -> Result<Vec<Self>, PageError> {
         let config = bincode::config::standard().with_limit::<DECODED_BYTES_MAX>();
-        let (Page { shapes, properties, rows }, _) =
+        let (Page::<MessageId> { shapes, properties, rows }, _) =
             bincode::serde::decode_from_slice(bytes, config)
                 .map_err(|error| PageError(error.to_string()))?;
         let (mut entries, mut time) = (Vec::with_capacity(rows.len() + 1), Timestamp(0));
@@ -83,7 +87,7 @@ impl Entry {
             let event = event.map(|(shape, values, id)| {
                 let (shape, values) = shapes.get(shape).zip(properties.get(values))?;
                 let (shape, properties) = (Arc::clone(shape), Arc::clone(values));
-                Some(Event { time, message_id: id.into_owned(), shape, properties })
+                Some(Event { time, message_id: id, shape, properties })
             });
             let event = event.map(|found| found.ok_or_else(|| PageError("invalid index".into())));
             entries.push(Self { time, arrival, event: event.transpose()? });

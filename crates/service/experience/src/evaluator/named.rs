@@ -19,9 +19,9 @@ use acquaint_storage::row::{
     AddedInteractions, AllChanged, CauseList, Causes, FactSections, FeedChange,
 };
 
-/// The anchors and profile ids with causes of their own: about 32 MiB. The causes of further ones
+/// The anchors and profile ids with causes of their own: about 25 MiB. The causes of further ones
 /// count for all customers.
-const SUBJECTS_MAX: usize = 1 << 19;
+const SUBJECTS_MAX: usize = 450_000;
 
 /// The named causes of a workspace.
 #[derive(Default)]

@@ -3,20 +3,17 @@
 use acquaint_cx::Definitions;
 use acquaint_error::Error;
 use acquaint_experience_rows::records::Records;
-use acquaint_feed::{Feed, FeedCursor, NextChange};
+use acquaint_feed::{Feed, FeedCursor};
 use acquaint_identity::ProfileView;
-use acquaint_storage::row::FeedChange;
-use acquaint_storage::{Error as StorageError, GroupId};
+use acquaint_storage::{Error as StorageError, Slot};
 
 use super::Record;
 use super::pages::Pages;
-use crate::fold::extent::extent;
+use crate::fold::extent::{Part, extent};
 use crate::{Depth, Folded, Past, ReadContext};
 
 /// The longest history whose interactions cost less than the check of its record.
 const SHORT_ROWS_MAX: u64 = 12;
-/// The changes in the feed that cost as much as decoding one interaction.
-const CHANGES_PER_ROW: u64 = 4;
 /// The bytes for which an entry counts against the budget of a read. A long record thus leaves the
 /// thread of its request.
 const ENTRY_BYTES: usize = 64;
@@ -67,7 +64,7 @@ impl ReadContext<'_> {
         };
         self.view.spend(rows as usize * ENTRY_BYTES)?;
         let mut record = Record { id: view.canonical, coverage, pages, added: None };
-        if !self.is_unrevised(view, &basis.cursor, rows * CHANGES_PER_ROW)?
+        if !self.is_unrevised(view, &basis.cursor)?
             || !self.complete(&mut record, view, folded, definitions)?
         {
             return Ok(None);
@@ -75,46 +72,25 @@ impl ReadContext<'_> {
         self.past_in(record, view, folded, definitions, depth, |_| ()).map(Some)
     }
 
-    /// Whether the feed shows, within `changes_max`, that no stored interaction of a profile has
-    /// changed after a cursor.
-    fn is_unrevised(
-        &self,
-        view: &ProfileView,
-        cursor: &FeedCursor,
-        changes_max: u64,
-    ) -> Result<bool, Error> {
-        // The footprint of the fold covers every row of these anchors. A range of the feed would
-        // end it, and keep the response out of the cache.
+    /// Whether no stored interaction of a profile has changed after a cursor.
+    fn is_unrevised(&self, view: &ProfileView, cursor: &FeedCursor) -> Result<bool, Error> {
+        let Some(local) = self.local else { return Ok(false) };
+        // The footprint of the fold covers every row of these anchors. A row of the feed would end
+        // it, and keep the response out of the cache.
         let footprint = self.view.footprint();
-        let is_unrevised = self.search_revision(view, cursor, changes_max);
-        footprint.iter().for_each(|footprint| self.view.begin_footprint(footprint));
-        is_unrevised
-    }
-
-    fn search_revision(
-        &self,
-        view: &ProfileView,
-        cursor: &FeedCursor,
-        mut changes_left: u64,
-    ) -> Result<bool, Error> {
-        let groups = cursor.groups().map(|(group, _)| group);
-        let feed = Feed::new(groups.filter(|group| matches!(group, GroupId::Anchors(_))).collect());
-        let Some(mut changes) = feed.of_workspace(self.workspace.id, cursor, &self.view)? else {
-            return Ok(false);
-        };
-        let parts = extent(&self.workspace.namespaces, view);
-        loop {
-            let added = match changes.next_change()? {
-                NextChange::Change(FeedChange::Interactions(added)) => added,
-                NextChange::End => return Ok(true),
-                NextChange::Change(_) | NextChange::Lost => return Ok(false),
+        let mut is_unrevised = true;
+        for Part { anchor, .. } in extent(&self.workspace.namespaces, view) {
+            let group = local.slot_map().group_of(Slot::of(&anchor));
+            let latest = match local.replica().feed_news.revisions.latest(group, anchor) {
+                Some(index) => index,
+                // Any change before the start of the node can be one.
+                None => Feed::last_before(self.workspace.id, group, u64::MAX, &self.view)?
+                    .map_or(0, |(index, _)| index),
             };
-            let mut revised = added.iter().filter(|one| one.is_revision());
-            let is_own = revised.any(|one| parts.iter().any(|part| part.anchor == one.anchor));
-            match changes_left.checked_sub(added.len() as u64).filter(|_| !is_own) {
-                Some(left) => changes_left = left,
-                None => return Ok(false),
-            }
+            // A snapshot can bring revisions that the feed does not have.
+            is_unrevised &= latest.max(self.view.feed_span(group)?.after) <= cursor.at(group);
         }
+        footprint.iter().for_each(|footprint| self.view.begin_footprint(footprint));
+        Ok(is_unrevised)
     }
 }
