@@ -108,6 +108,7 @@ pub(super) enum Fact {
 
 impl Fact {
     /// The fact at a time. A wait lasts until the next full hour, so a figure holds for an hour.
+    #[inline]
     pub(super) fn at(self, now: Timestamp) -> Self {
         match self {
             Self::Unanswered(since) => {
@@ -133,9 +134,19 @@ impl Contribution {
         &self.marks[self.indexes(from, to)]
     }
 
+    #[inline]
     pub(super) fn indexes(&self, from: Day, to: Day) -> Range<usize> {
-        let end = self.marks.partition_point(|mark| mark.day <= to);
-        self.marks[..end].partition_point(|mark| mark.day < from)..end
+        // Most periods have all marks of a customer at one of their ends, or at both.
+        let end = match self.marks.last() {
+            Some(last) if last.day > to => self.marks.partition_point(|mark| mark.day <= to),
+            _ => self.marks.len(),
+        };
+        match self.marks.first() {
+            Some(first) if first.day < from => {
+                self.marks[..end].partition_point(|mark| mark.day < from)..end
+            }
+            _ => 0..end,
+        }
     }
 
     pub(super) fn mark(&self, index: u32) -> &Mark {

@@ -10,10 +10,11 @@ use acquaint_storage::{Error as StorageError, Slot};
 use super::Record;
 use super::pages::Pages;
 use crate::fold::extent::{Part, extent};
+use crate::timeline::SHORT_ROWS_MAX;
 use crate::{Depth, Folded, Past, ReadContext};
 
-/// The longest history whose interactions cost less than the check of its record.
-const SHORT_ROWS_MAX: u64 = 12;
+/// The interactions that cost as much as the walk of one anchor, by which a record is completed.
+const ROWS_PER_PART: usize = 12;
 /// The bytes for which an entry counts against the budget of a read. A long record thus leaves the
 /// thread of its request.
 const ENTRY_BYTES: usize = 64;
@@ -47,9 +48,12 @@ impl ReadContext<'_> {
         definitions: &'a Definitions,
         depth: Depth,
     ) -> Result<Option<Past<'a>>, Error> {
-        let rows = folded.profile.rollup.seen.count.min(depth.latest_max() as u64);
+        let (count, parts) =
+            (folded.profile.rollup.seen.count, extent(&self.workspace.namespaces, view));
+        // A short history is one range for each anchor, and is often in the cache of rows.
+        let is_short = count <= (ROWS_PER_PART * parts.len()).min(SHORT_ROWS_MAX) as u64;
         // The rows of a remote group can have a revision that the local feed lacks yet.
-        if rows <= SHORT_ROWS_MAX || self.view.has_remote_groups() {
+        if is_short || self.view.has_remote_groups() {
             return Ok(None);
         }
         let Some(store) = self.derived.and_then(|derived| derived.store()) else { return Ok(None) };
@@ -62,9 +66,9 @@ impl ReadContext<'_> {
         let Some((coverage, pages)) = Pages::read(records, view.canonical)? else {
             return Ok(None);
         };
-        self.view.spend(rows as usize * ENTRY_BYTES)?;
+        self.view.spend(depth.latest_max().min(count as usize) * ENTRY_BYTES)?;
         let mut record = Record { id: view.canonical, coverage, pages, added: None };
-        if !self.is_unrevised(view, &basis.cursor)?
+        if !self.is_unrevised(&parts, &basis.cursor)?
             || !self.complete(&mut record, view, folded, definitions)?
         {
             return Ok(None);
@@ -73,13 +77,13 @@ impl ReadContext<'_> {
     }
 
     /// Whether no stored interaction of a profile has changed after a cursor.
-    fn is_unrevised(&self, view: &ProfileView, cursor: &FeedCursor) -> Result<bool, Error> {
+    fn is_unrevised(&self, parts: &[Part], cursor: &FeedCursor) -> Result<bool, Error> {
         let Some(local) = self.local else { return Ok(false) };
         // The footprint of the fold covers every row of these anchors. A row of the feed would end
         // it, and keep the response out of the cache.
         let footprint = self.view.footprint();
         let mut is_unrevised = true;
-        for Part { anchor, .. } in extent(&self.workspace.namespaces, view) {
+        for &Part { anchor, .. } in parts {
             let group = local.slot_map().group_of(Slot::of(&anchor));
             let latest = match local.replica().feed_news.revisions.latest(group, anchor) {
                 Some(index) => index,

@@ -43,7 +43,7 @@ const PAGE_ROWS_MAX: usize = 20_000;
 
 /// The interactions of a short history. Its keys are read whole and in ascending order: a step
 /// back in a write buffer costs a whole search.
-const SHORT_ROWS_MAX: usize = 128;
+pub(crate) const SHORT_ROWS_MAX: usize = 128;
 
 /// A short history is read whole if a page has one of so many of its interactions. A row in a range
 /// costs a fraction of a single one.
