@@ -102,13 +102,22 @@ impl Follower {
     ///
     /// After an error, the caller must [rewind](Self::rewind).
     pub fn next(&mut self, local: &LocalReplica) -> Result<Followed, Error> {
+        self.next_until(local, None)
+    }
+
+    /// The same without changes after `last`, if that is given.
+    pub(crate) fn next_until(
+        &mut self,
+        local: &LocalReplica,
+        last: Option<&FeedCursor>,
+    ) -> Result<Followed, Error> {
         // Before the rows are read: later news end the next wait.
         self.news.mark_unchanged();
         let (feed, view) = (&local.replica().feed, local.store().view());
         let mut workspaces: BTreeMap<WorkspaceId, WorkspaceChanges> = BTreeMap::new();
         let (mut subjects, mut changes) = (0, 0);
         let end = feed.end(&view)?;
-        let until = self.end_of_backlog(&end);
+        let until = last.cloned().or_else(|| self.end_of_backlog(&end));
         while let Some(page) = feed.between(&self.cursor, until.as_ref(), &view)? {
             for (workspace, change) in page.changes {
                 let known = workspaces.entry(workspace).or_default();

@@ -1,8 +1,8 @@
 //! The one reader of changed customers, with the evaluator and the search index as its outputs.
 //!
-//! Each output stores a cursor of its own, and gets every part that continues it. Usually both have
-//! the same one. After a restart or a failure the parts begin at the two in turn, until the earlier
-//! one has caught up.
+//! Each output stores a cursor of its own. Usually both have the same one. After a restart or a
+//! failure the parts begin at the two in turn, until the earlier one has caught up. The index gets
+//! every part that continues its cursor, and the evaluator only those that begin at its own.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -60,17 +60,19 @@ impl Reader {
         let apart = of_index.as_ref().filter(|cursor| *cursor != own);
         self.was_turn_of_index = apart.is_some() && !self.was_turn_of_index;
         let from = apart.filter(|_| self.was_turn_of_index).unwrap_or(own);
-        let served = [own.includes(from), of_index.as_ref().is_some_and(|one| one.includes(from))];
-        let (feed, is_lost) = self.read(local, from, served)?;
+        // An index that is behind stops at the evaluator's cursor, or that would repeat its work.
+        let last = (from != own && own.includes(from)).then_some(own);
+        let served = [from == own, of_index.as_ref().is_some_and(|one| one.includes(from))];
+        let (feed, is_lost) = self.read(local, from, last, served)?;
 
         // An output that is ahead of a lost cursor finds out in its own turn whether it is lost too.
         let has_part =
             |cursor: &FeedCursor| if is_lost { cursor == from } else { cursor.includes(from) };
         let is_left_out = of_index.as_ref().is_some_and(|cursor| !has_part(cursor));
         let index = index.filter(|index| has_part(index.cursor()));
-        let mut part = Part::new(feed, is_lost, index, has_part(own));
+        let mut part = Part::new(feed, is_lost, index, from == own);
         part.more |= is_left_out;
-        if has_part(own) {
+        if from == own {
             part.cursor.advance(own);
             return Ok(part);
         }
@@ -86,7 +88,7 @@ impl Reader {
             self.follower.ignore_news();
             return Ok(false);
         };
-        let (feed, is_lost) = self.read(local, &index.cursor().clone(), [false, true])?;
+        let (feed, is_lost) = self.read(local, &index.cursor().clone(), None, [false, true])?;
         let part = Part::new(feed, is_lost, Some(index), false);
         let more = part.more;
         part.feed_index(local).inspect_err(|_| self.forget()).map(|()| more)
@@ -107,6 +109,7 @@ impl Reader {
         &mut self,
         local: &LocalReplica,
         from: &FeedCursor,
+        last: Option<&FeedCursor>,
         served: [bool; 2],
     ) -> Result<(FeedPart, bool), Error> {
         // An output that has missed a part lacks the profiles that were reported there.
@@ -115,7 +118,7 @@ impl Reader {
             self.follower.rewind(from.clone());
         }
         self.forget();
-        let followed = self.follower.next(local)?;
+        let followed = self.follower.next_until(local, last)?;
         self.served = served;
         Ok(match followed {
             Followed::Changes(part) => (part, false),

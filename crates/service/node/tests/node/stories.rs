@@ -118,13 +118,20 @@ async fn a_lookup_of_rows_in_files_is_computed_once() {
     node.shutdown().await;
     drop(node);
 
-    let node = Node::open(config).await.unwrap();
-    let misses = || node.local.store().statistics().unwrap().cache_misses;
-    let before = misses();
-    assert_eq!(told(&node, "user_id:ada").await, expected);
-    assert!(misses() > before, "the rows were not in memory");
-    assert_eq!(counter(&node, "acquaint_reads_repeated_total"), 0);
-    node.shutdown().await;
+    // Another worker can still be the first to read them.
+    for _ in 0..20 {
+        let node = Node::open(config.clone()).await.unwrap();
+        let misses = || node.local.store().statistics().unwrap().cache_misses;
+        let before = misses();
+        assert_eq!(told(&node, "user_id:ada").await, expected);
+        let was_in_files = misses() > before;
+        assert_eq!(counter(&node, "acquaint_reads_repeated_total"), 0);
+        node.shutdown().await;
+        if was_in_files {
+            return;
+        }
+    }
+    panic!("the rows were always in memory");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -21,6 +21,11 @@ impl Shop {
             .map(|name| counter(&self.node, &format!("acquaint_segments_{name}_total")))
     }
 
+    /// Waits for the first evaluations, which no segment announces.
+    async fn wait_evaluated(&self) {
+        while self.measures().await.iter().any(|measure| measure.building.is_some()) {}
+    }
+
     /// Sends a click, and waits until the search has it.
     async fn click(&self, user: &str) {
         ingest(&self.node, &[event(user, "Product Viewed", now() - 1_000, json!({}))]).await;
@@ -78,6 +83,7 @@ async fn a_new_segment_computes_only_itself_and_a_deleted_one_nothing() {
         event(&format!("u-{number}"), "Viewed", now() - 1_000, json!({"size": number % 4}))
     };
     shop.send(&Vec::from_iter((0..CUSTOMERS).map(view))).await;
+    shop.wait_evaluated().await;
     for (name, when, members, work) in [
         ("plain", json!({"trait": "tier", "exists": false}), 40, [0, CUSTOMERS]),
         ("viewers", json!({"did": "Viewed"}), 40, [0, CUSTOMERS]),
@@ -130,6 +136,7 @@ async fn a_click_builds_no_document_also_without_an_evaluator() {
 async fn a_scan_passes_over_the_customers_that_the_feed_has_brought() {
     let shop = Shop::new().await;
     shop.send(&[identify("ada", json!({}))]).await;
+    shop.wait_evaluated().await;
     let shop =
         shop.restart(|rows| std::fs::rename(&rows, rows.with_extension("old")).unwrap()).await;
     let of_bern = |number| identify(&format!("u-{number}"), json!({"city": "Bern"}));
@@ -143,6 +150,7 @@ async fn a_scan_passes_over_the_customers_that_the_feed_has_brought() {
     };
     let shop = shop.restart(go_back).await;
     assert_eq!(shop.members("bern").await.len(), 400);
-    assert_eq!(counter(&shop.node, "acquaint_segments_evaluations_total"), 401);
+    // Ada needs only the new segment.
+    assert_eq!(shop.work(), [400, 401]);
     shop.node.shutdown().await;
 }
