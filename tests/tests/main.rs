@@ -54,3 +54,4 @@ mod webhooks;
 mod worked_examples;
 mod workspaces;
 mod worst_day;
+mod written_bytes;

@@ -51,7 +51,7 @@ fn converted_sample() -> String {
     unpack_sample(&server);
     let content = inspect(&server, &[]);
     assert!(content.contains("InteractionRow") && content.contains("format: 1 }"));
-    content.replace("format: 1 }", "format: 2 }")
+    content.replace("format: 1 }", "format: 3 }")
 }
 
 async fn complete(server: &mut Server, expected: &str) {
@@ -120,7 +120,7 @@ async fn the_logs_shrink_when_a_node_stops_or_is_idle() {
     let (first, second) = messages.split_at(messages.len() / 2);
     let how = ImportOptions { batch_messages: 100, in_flight: 1 };
     import(&server, first, how).await;
-    assert!(write_ahead_bytes(&server) > 4 * SMALL);
+    assert!(write_ahead_bytes(&server) > 2 * SMALL);
     assert!(server.stop().await.success());
     assert!(write_ahead_bytes(&server) < SMALL);
     assert!(!inspect(&server, &["--family", "log"]).contains("IngestMessage"));

@@ -9,6 +9,7 @@ use data_encoding::HEXLOWER;
 
 use crate::codec::{self, Stored, VALUE_BYTES_MAX};
 use crate::command::{AnchorsOutcome, Caused, IdentityOutcome, RegistryCommand, RegistryOutcome};
+use crate::compact::{Compactor, Expander};
 use crate::keys::{FORMAT_MARKER_KEY, Meta, NODE_KEY, log_key, parse_log_key};
 use crate::layout::Pack;
 use crate::row::{
@@ -148,12 +149,26 @@ fn stored_values() {
 #[test]
 fn packs() {
     let corpus = frozen("records-").into_iter().map(|(_, record)| record);
-    Target::new("packs", corpus.filter(|record| Pack::decode(record).is_ok()), 10_000).test(
+    // The keys of the frozen records are no longer than this one.
+    let decode = |record: &[u8]| Pack::decode(&[7; 32], record);
+    Target::new("packs", corpus.filter(|record| decode(record).is_ok()), 10_000).test(|input| {
+        let Ok(pack) = decode(input) else { return false };
+        let again = Pack::encode(pack.spilled(), &pack.rows().collect::<Vec<_>>());
+        assert!(again.rows().eq(pack.rows()) && again.spilled() == pack.spilled());
+        assert_eq!(pack.without_marks().spilled(), pack.spilled());
+        true
+    });
+}
+
+#[test]
+fn compact_forms() {
+    let (mut corpus, key) = (frozen("records-3"), [7; 80]);
+    corpus.extend(frozen(".v"));
+    Target::new("compact forms", corpus.into_iter().map(|(_, bytes)| bytes), 10_000).test(
         |input| {
-            let Ok(pack) = Pack::decode(input) else { return false };
-            let again = Pack::encode(pack.spilled(), &pack.rows().collect::<Vec<_>>());
-            assert!(again.rows().eq(pack.rows()) && again.spilled() == pack.spilled());
-            true
+            let record = Compactor::default().record(&key, input).to_vec();
+            assert_eq!(Expander::default().value(&key, &record).ok(), Some(input));
+            Expander::default().value(&key, input).is_ok()
         },
     );
 }

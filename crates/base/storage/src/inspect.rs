@@ -81,13 +81,15 @@ impl Store {
         prefix: &[u8],
         mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
-        if family_to_show == Family::Data {
-            return self.view().sweep(&KeyRange::with_prefix(prefix.to_vec()), row);
+        let range = KeyRange::with_prefix(prefix.to_vec());
+        match family_to_show {
+            Family::Data => return self.view().sweep(&range, row),
+            Family::Log => return self.for_each_log(&range, Order::Ascending, row),
+            Family::Meta => {}
         }
         let mut options = ReadOptions::default();
         options.set_iterate_lower_bound(prefix);
-        let rows =
-            self.db().raw_iterator_cf_opt(family(self.db(), family_to_show.name())?, options);
+        let rows = self.db().raw_iterator_cf_opt(family(self.db(), META)?, options);
         for_each(rows, Order::Ascending, self.read_error("read a range"), |key, value| {
             if key.starts_with(prefix) { row(key, value) } else { ControlFlow::Break(()) }
         })

@@ -28,6 +28,7 @@ pub mod command;
 pub mod legacy;
 pub mod row;
 
+mod compact;
 mod digest;
 mod error;
 #[cfg(test)]
@@ -54,11 +55,12 @@ pub use keys::{
     AuditClass, InteractionId, Key, KeyDigest, KeyRange, LogMeta, MessageHash, NameHash,
     RETIRED_KINDS, StateMeta,
 };
+pub use layout::expanded_record;
 pub use log::LogBatch;
 pub use rollup::{RollupId, RollupUpdate};
 pub use slot::Slot;
 pub use slot_map::SlotMap;
-pub use snapshot::stream::{IncomingStream, OutgoingStream, StreamPage};
+pub use snapshot::stream::{IncomingStream, OutgoingStream, SNAPSHOT_FORMAT, StreamPage};
 pub use snapshot::{Checkpoint, Incoming, Manifest, SnapshotFile, SnapshotFiles};
 pub use store::derived::{DerivedStore, DerivedView};
 pub use store::held_view::HeldView;

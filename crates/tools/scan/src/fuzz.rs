@@ -6,7 +6,7 @@ use acquaint_fuzz::Target;
 use rocksdb::DBCompressionType;
 
 use crate::tests::write_table;
-use crate::{records, table};
+use crate::{batch, records, table};
 
 #[test]
 fn scanned_tables() {
@@ -14,7 +14,7 @@ fn scanned_tables() {
     let corpus = [DBCompressionType::None, DBCompressionType::Lz4, DBCompressionType::Zstd]
         .map(|compression| std::fs::read(write_table(directory.path(), compression)).unwrap());
     Target::new("scanned_tables", corpus, 2_000)
-        .test(|input| table::decode(input, &mut |_| {}).is_some());
+        .test(|input| table::decode(input, &mut |_, _| {}).is_some());
 }
 
 #[test]
@@ -23,6 +23,17 @@ fn scanned_logs() {
     Target::new("scanned_logs", corpus, 2_000).test(|input| {
         let mut bytes = 0;
         let decoded = records::decode(input, &mut |record| bytes += record.len());
+        assert!(bytes <= input.len());
+        decoded.is_ok()
+    });
+}
+
+#[test]
+fn scanned_batches() {
+    let corpus = [b"sequence\x03\0\0\0\x05\x04\x01k\x03one\x00\x01k\x0E\x02\x01a\x01z".to_vec()];
+    Target::new("scanned_batches", corpus, 2_000).test(|input| {
+        let mut bytes = 0;
+        let decoded = batch::decode(input, &mut |key, value| bytes += key.len() + value.len());
         assert!(bytes <= input.len());
         decoded.is_ok()
     });

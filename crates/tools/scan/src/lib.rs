@@ -8,7 +8,10 @@
 //! | `*.sst` | all entries of a RocksDB table, also deleted and overwritten ones |
 //! | `NUMBER.log`, `MANIFEST-*` | the records of a RocksDB log |
 //! | `*.store`, `*.term` | all documents and terms of a search segment, also deleted ones |
+//!
+//! A value in a table or a write-ahead log can have the compact form of the store, and is expanded.
 
+mod batch;
 #[cfg(test)]
 mod fuzz;
 mod records;

@@ -6,9 +6,10 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use acquaint_storage::expanded_record;
 use aho_corasick::AhoCorasick;
 
-use crate::{records, segment, table};
+use crate::{batch, records, segment, table};
 
 /// The bytes in one read.
 const CHUNK_BYTES: u64 = 1 << 20;
@@ -119,14 +120,32 @@ fn read(path: &Path, overlap: usize, visit: &mut dyn FnMut(&[u8])) -> io::Result
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     match name.rsplit_once('.') {
         _ if chunk.is_empty() => Ok(()),
-        Some((_, "sst")) => table::decode(&fs::read(path)?, visit)
+        Some((_, "sst")) => table::decode(&fs::read(path)?, &mut of_records(visit))
             .ok_or_else(|| io::Error::other("incomplete table, or one of an unknown format")),
         Some((_, "store")) => segment::documents(path, visit),
         Some((_, "term")) => segment::terms(path, visit),
         Some((number, "log")) if number.parse::<u64>().is_ok() => {
-            records::decode(File::open(path)?, visit)
+            write_ahead_log(File::open(path)?, visit)
         }
         None if name.starts_with("MANIFEST-") => records::decode(File::open(path)?, visit),
         _ => Ok(()),
+    }
+}
+
+fn write_ahead_log(file: File, visit: &mut dyn FnMut(&[u8])) -> io::Result<()> {
+    let mut decoded = Ok(());
+    records::decode(file, &mut |record| {
+        visit(record);
+        decoded = decoded.and(batch::decode(record, &mut of_records(visit)));
+    })?;
+    decoded.map_err(|kind| io::Error::other(format!("unknown type {kind} of a write")))
+}
+
+/// Visits the key and the value of a record, and what that value can stand for.
+fn of_records(visit: &mut dyn FnMut(&[u8])) -> impl FnMut(&[u8], &[u8]) {
+    |key, value| {
+        visit(key);
+        visit(value);
+        visit(&expanded_record(key, value));
     }
 }

@@ -30,10 +30,10 @@ struct Handle {
 }
 
 /// The unread part of some bytes.
-struct Input<'a>(&'a [u8]);
+pub(crate) struct Input<'a>(pub(crate) &'a [u8]);
 
 /// Visits every key and value. None if the table is incomplete or has another format.
-pub(crate) fn decode(file: &[u8], visit: &mut dyn FnMut(&[u8])) -> Option<()> {
+pub(crate) fn decode(file: &[u8], visit: &mut dyn FnMut(&[u8], &[u8])) -> Option<()> {
     let meta = map(file, meta_index(file)?)?;
     let handle = |name: &str| Input(meta.get(name.as_bytes())?).handle();
     let properties = map(file, handle("rocksdb.properties")?)?;
@@ -46,8 +46,7 @@ pub(crate) fn decode(file: &[u8], visit: &mut dyn FnMut(&[u8])) -> Option<()> {
     let mut count = 0;
     for block in blocks.into_iter().chain(handle("rocksdb.range_del")) {
         for_each(file, block, |key, value| {
-            visit(key);
-            visit(value);
+            visit(key, value);
             count += 1;
         })?;
     }
@@ -128,7 +127,7 @@ fn index(file: &[u8], handle: Handle) -> Option<Vec<Handle>> {
 }
 
 impl Input<'_> {
-    fn varint(&mut self) -> Option<usize> {
+    pub(crate) fn varint(&mut self) -> Option<usize> {
         let mut number = 0;
         for shift in (0..usize::BITS).step_by(7) {
             let byte = self.0.split_off_first()?;

@@ -60,6 +60,36 @@ fn compressed_values_and_shortened_keys_are_found() {
 }
 
 #[test]
+fn a_text_in_the_compact_form_is_found_in_packs_rows_and_logs() {
+    let (directory, group) = (tempfile::tempdir().unwrap(), GroupId::Anchors(0));
+    let store = Store::open(&StoreOptions::new(directory.path())).unwrap();
+    let texts = ["pack", "row", "log"].map(|place| format!("{place}-{SECRET}"));
+    let (mut rows, mut log) = (store.batch(group), LogBatch::new());
+    rows.put(&Key::Outbox { group, index: 1, seq: 0 }, &SubscriptionRow([texts[0].clone()].into()));
+    rows.put(&Key::Fence { group }, &SubscriptionRow([texts[1].clone()].into()));
+    log.append(group, 1, texts[2].as_str());
+    store.write_log(log).and_then(|()| rows.commit()).unwrap();
+    let found_in = |ending: &str| {
+        let findings = scan(directory.path(), &texts).unwrap();
+        assert!(findings.unreadable.is_empty(), "{findings:?}");
+        let paths = findings.found.into_values().flatten();
+        Vec::from_iter(paths.filter(|path| path.extension().is_some_and(|own| own == ending)))
+    };
+    let logs = found_in("log");
+    assert_eq!(logs.len(), 3);
+    let bytes = fs::read(&logs[0]).unwrap();
+    assert!(!String::from_utf8_lossy(&bytes).contains(SECRET));
+    store.flush().unwrap();
+    assert_eq!(found_in("sst").len(), 3);
+
+    // A crash can cut off the last write after its text.
+    let torn = directory.path().join("1.log");
+    let end = bytes.windows(7).rposition(|word| word == b"example").unwrap() + 7;
+    fs::write(&torn, &bytes[..end]).unwrap();
+    assert!(has(&torn, texts[0].trim_end_matches(".com")));
+}
+
+#[test]
 fn half_a_table_is_reported() {
     let directory = tempfile::tempdir().unwrap();
     let path = write_table(directory.path(), DBCompressionType::Lz4);

@@ -10,21 +10,29 @@
 //!   costs RocksDB far more than its bytes, and a range within a pack needs no iterator.
 //! - A table that outgrows its limit in a pack is *spilled*: from then on its rows are *loose*,
 //!   with a record each. The work for a kiosk or a huge customer therefore stays bounded.
+//! - Records have the [compact form](crate::compact). The cache holds them expanded.
 //! - The layout is local to a node. Readers, digests and backups see rows, so two replicas may
 //!   spill differently, and the limits can change without a migration.
 
 mod conversion;
+#[cfg(test)]
+mod form_tests;
 mod history;
+mod marks;
 mod pack;
 mod place;
+mod plain;
 mod reader;
 #[cfg(test)]
 mod tests;
 mod walk;
 mod writer;
 
+pub(crate) use conversion::PROGRESS_KEY;
 #[cfg(test)]
 pub(crate) use pack::Pack;
 pub(crate) use place::{Layout, ShortKey, owner_of, owner_of_range};
+pub(crate) use plain::Forms;
+pub use plain::expanded_record;
 pub(crate) use reader::{Reader, Records};
 pub(crate) use writer::{Changed, write_rows};

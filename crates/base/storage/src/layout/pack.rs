@@ -1,20 +1,24 @@
 //! The value of a pack. Frozen.
 //!
 //! ```text
-//! pack   version (1), spilled tables (4: a bit for each letter), rows in the order of their keys
+//! record version (1), then in version 1 the pack, and in version 2 its compact form
+//! pack   spilled tables (4: a bit for each letter), rows in the order of their keys
 //! row    table (1), length (1) and rest of the key, length + 1 (LEB128) and value
 //! ```
 //!
 //! The length 0 stands for the value of the row before. So an anchor with one day has its rollup
-//! once.
+//! once. In version 2, [marks](super::marks) stand for most rows of messages.
 
 use std::sync::Arc;
 
+use super::marks::{self, MARK_BYTES, MARKS, Mark};
 use super::place::{Place, is_pinned};
 use crate::Error;
+use crate::compact::{Compactor, expand};
 
-const VERSION: u8 = 1;
-const HEADER_BYTES: usize = 5;
+const PLAIN: u8 = 1;
+pub(super) const VERSION: u8 = 2;
+const HEADER_BYTES: usize = 4;
 
 /// A checked pack, or its absence. Clones share the bytes.
 #[derive(Clone, Debug, Default)]
@@ -43,22 +47,51 @@ impl Tables {
 }
 
 impl Pack {
-    /// Checks and copies the value of a record.
-    pub(crate) fn decode(bytes: &[u8]) -> Result<Self, Error> {
+    /// Expands and checks the value of a record.
+    pub(crate) fn decode(key: &[u8], record: &[u8]) -> Result<Self, Error> {
         let broken = |message: &str| Error::Decode {
             name: "Pack",
-            version: bytes.first().copied().unwrap_or_default(),
+            version: record.first().copied().unwrap_or_default(),
             message: message.to_owned(),
         };
-        let Some(([VERSION, ..], rest)) = bytes.split_first_chunk::<HEADER_BYTES>() else {
-            return Err(broken("expected a header of version 1"));
+        let mut buffer = Vec::new();
+        let bytes = match record {
+            [PLAIN, bytes @ ..] => bytes,
+            [VERSION, codes @ ..] => expand(key, codes, &mut buffer)?,
+            _ => return Err(broken("expected version 1 or 2")),
         };
-        let mut rows = Rows { bytes: rest, previous: None };
-        rows.by_ref().for_each(drop);
-        match rows.bytes.is_empty() {
+        let after_header = bytes.get(HEADER_BYTES..).ok_or_else(|| broken("it has no header"))?;
+        let mut rows = Rows { bytes: after_header, previous: None };
+        let is_whole =
+            |row: PackedRow<'_>| row.table != MARKS || row.value.len().is_multiple_of(MARK_BYTES);
+        match rows.all(is_whole) && rows.bytes.is_empty() {
             true => Ok(Self(Some(bytes.into()))),
             false => Err(broken("a row is incomplete")),
         }
+    }
+
+    /// The value of its record, or `None` if it is absent.
+    pub(crate) fn record<'a>(&self, key: &[u8], compactor: &'a mut Compactor) -> Option<&'a [u8]> {
+        Some(compactor.compact(VERSION, key, self.0.as_deref()?))
+    }
+
+    /// The value of its record in version 1.
+    pub(super) fn plain_record(&self) -> Vec<u8> {
+        [&[PLAIN], self.without_marks().bytes()].concat()
+    }
+
+    /// Like [`Pack::encode`], with marks in place of the rows for which they can stand.
+    pub(super) fn encode_with_marks(spilled: Tables, mut rows: Vec<PackedRow<'_>>) -> Self {
+        let added = marks::take_marks(&mut rows);
+        if added.is_empty() {
+            return Self::encode(spilled, &rows);
+        }
+        let known = rows.first().filter(|row| row.table == MARKS).map(|row| row.value);
+        let value = &[known.unwrap_or_default(), &added].concat();
+        // The new binding can have the shorter life of the value.
+        let mut rows: Vec<PackedRow<'_>> = rows;
+        rows.splice(..usize::from(known.is_some()), [PackedRow { table: MARKS, rest: &[], value }]);
+        Self::encode(spilled, &rows)
     }
 
     /// A pack of rows in the order of their keys. It is absent if it would say nothing.
@@ -68,7 +101,6 @@ impl Pack {
         }
         let size: usize = rows.iter().map(|row| row.bytes() + 5).sum();
         let mut bytes = Vec::with_capacity(HEADER_BYTES + size);
-        bytes.push(VERSION);
         bytes.extend_from_slice(&spilled.0.to_be_bytes());
         let mut previous = None;
         for row in rows {
@@ -95,7 +127,7 @@ impl Pack {
 
     pub(crate) fn spilled(&self) -> Tables {
         match *self.bytes() {
-            [_, a, b, c, d, ..] => Tables(u32::from_be_bytes([a, b, c, d])),
+            [a, b, c, d, ..] => Tables(u32::from_be_bytes([a, b, c, d])),
             _ => Tables::default(),
         }
     }
@@ -107,6 +139,27 @@ impl Pack {
     pub(super) fn rows_of(&self, table: u8) -> impl Iterator<Item = PackedRow<'_>> {
         let rows = self.rows().take_while(move |row| row.table <= table);
         rows.filter(move |row| row.table == table)
+    }
+
+    pub(super) fn marks(&self) -> impl ExactSizeIterator<Item = Mark> {
+        Mark::all(self.rows_of(MARKS).next().map_or(&[], |row| row.value))
+    }
+
+    /// Whether a mark can stand for this row.
+    pub(super) fn has_mark_of(&self, place: &Place<'_>) -> bool {
+        marks::stand_for(place.table) && self.marks().any(|one| one.can_be(place.table, place.rest))
+    }
+
+    /// The same pack with rows in place of its marks.
+    pub(crate) fn without_marks(&self) -> Self {
+        let of_marks = Vec::from_iter(self.marks().map(|mark| mark.rows()));
+        if of_marks.is_empty() {
+            return self.clone();
+        }
+        let mut rows = Vec::from_iter(self.rows().filter(|row| row.table != MARKS));
+        rows.extend(of_marks.iter().flat_map(|own| [own.seen(), own.of_strand()]));
+        rows.sort_unstable_by_key(|row| (row.table, row.rest));
+        Self::encode(self.spilled(), &rows)
     }
 
     /// Whether the row is here, if it exists.

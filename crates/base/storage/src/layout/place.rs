@@ -2,6 +2,7 @@
 
 use std::ops::Deref;
 
+use super::marks::{OF_STRAND_BYTES, SEEN_BYTES};
 use crate::KeyRange;
 use crate::keys::{identity_key as graph, kind};
 use crate::store::engine::{FLAT, HISTORY, ROWS};
@@ -17,7 +18,7 @@ const LOCAL: u8 = 4;
 pub(crate) enum Layout {
     /// Format 1: every row is a record of one column family.
     Flat,
-    /// Format 2.
+    /// Formats 2 and 3.
     Packed,
 }
 
@@ -32,16 +33,19 @@ pub(super) struct Shape {
     pub(super) tables: &'static [(u8, usize)],
 }
 
+/// The messages whose marks stay in the head. Each further one costs two records in its place.
+const MARKS_MAX: usize = 8;
+
 /// The head of an anchor. Every message writes it, so the tables that grow with each are small.
 const HEAD: Shape = Shape {
     scope_bytes: 2,
     id_bytes: 20,
     tables: &[
-        (kind::SEEN, 1_280),
+        (kind::SEEN, MARKS_MAX * SEEN_BYTES),
         (kind::NOTABLE, 512),
         (kind::ROLLUP, 2_048),
         (kind::STRAND, 2_048),
-        (kind::STRAND_INTERACTION, 1_024),
+        (kind::STRAND_INTERACTION, MARKS_MAX * OF_STRAND_BYTES),
     ],
 };
 

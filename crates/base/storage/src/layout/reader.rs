@@ -9,6 +9,7 @@ use rocksdb::{DB, ReadOptions, ReadTier, Snapshot};
 use super::pack::Pack;
 use super::place::{Layout, ShortKey};
 use crate::Error;
+use crate::compact::Expander;
 use crate::store::damage::Damage;
 use crate::store::engine::{FLAT, HISTORY, PACKS, ROWS, family};
 use crate::store::footprint::Changes;
@@ -107,6 +108,9 @@ impl<'a> Reader<'a> {
         let (records, layout) = (self.records, self.records.layout);
         if let Some(place) = layout.place(key) {
             let pack = self.pack(place.pack)?;
+            if pack.has_mark_of(&place) {
+                return read(pack.without_marks().get(&place));
+            }
             if pack.covers(&place) {
                 return read(pack.get(&place));
             }
@@ -117,16 +121,19 @@ impl<'a> Reader<'a> {
         }
         let family = family(records.db, layout.family(key))?;
         let found = records.db.get_pinned_cf_opt(family, key, self.options());
-        let row = found.map_err(self.records.damage.read_error("read a row"))?;
+        let record = found.map_err(self.records.damage.read_error("read a row"))?;
+        let mut expander = Expander::default();
+        let row = record.as_deref().map(|record| expander.value(key, record)).transpose()?;
         if let Some(key) = cached {
-            records.add_to_cache(key, row.as_deref().map(Arc::from), at);
+            records.add_to_cache(key, row.map(Arc::from), at);
         }
-        read(row.as_deref())
+        read(row)
     }
 
     /// Calls `read` with the index and the value of each row that exists, in any order.
     pub(crate) fn get_all(&self, keys: &[Vec<u8>], read: Found<'_>) -> Result<(), Error> {
         let (db, layout) = (self.records.db, self.records.layout);
+        let mut expander = Expander::default();
         for (first, chunk) in (0..).step_by(BATCH_ROWS_MAX).zip(keys.chunks(BATCH_ROWS_MAX)) {
             self.fetch(chunk)?;
             let mut loose = Vec::new();
@@ -145,7 +152,7 @@ impl<'a> Reader<'a> {
                 let found = db.batched_multi_get_cf_opt(family, wanted, false, self.options());
                 for (index, row) in indexes().zip(found) {
                     if let Some(row) = row.map_err(self.records.damage.read_error("read rows"))? {
-                        read(index, &row)?;
+                        read(index, expander.value(&keys[index], &row)?)?;
                     }
                 }
             }
@@ -207,7 +214,7 @@ impl<'a> Reader<'a> {
 
     /// Decodes, caches and keeps a record whose read began at the time `at`.
     fn decode(&self, key: ShortKey, record: Option<&[u8]>, at: u64) -> Result<Pack, Error> {
-        let pack = record.map(Pack::decode).transpose()?.unwrap_or_default();
+        let pack = record.map(|record| Pack::decode(&key, record)).transpose()?.unwrap_or_default();
         // A batch adds the packs that it writes.
         if self.snapshot.is_some()
             && let Some(key) = CacheKey::of_pack(key)

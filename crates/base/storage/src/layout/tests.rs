@@ -8,24 +8,23 @@ use std::path::Path;
 
 use acquaint_identity::{KeyId, Rank, RowKey};
 use acquaint_profile::{Day, IdentifierId, StrandId, Timestamp, WorkspaceId};
-use data_encoding::HEXLOWER;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use rocksdb::{DB, IteratorMode, SstFileWriter};
+use rocksdb::{DB, IteratorMode, SstFileWriter, WriteBatch};
 
 use super::Pack;
 use crate::keys::FORMAT_MARKER_KEY;
-use crate::store::engine::{self, FAMILIES, FLAT, META, PACKS, STATE, family};
+use crate::store::engine::{self, FAMILIES, FLAT, META, PACKS, family};
 use crate::store::format_marker::FormatMarker;
 use crate::*;
 
-type Model = BTreeMap<Vec<u8>, Vec<u8>>;
-type Changes = Vec<(Key, Option<Vec<u8>>)>;
+pub(super) type Model = BTreeMap<Vec<u8>, Vec<u8>>;
+pub(super) type Changes = Vec<(Key, Option<Vec<u8>>)>;
 
-const ANCHORS: GroupId = GroupId::Anchors(0);
-const TABLES: u8 = 12;
+pub(super) const ANCHORS: GroupId = GroupId::Anchors(0);
+pub(super) const TABLES: u8 = 12;
 
-fn key(table: u8, scope: u8, id: u8, number: u8) -> Key {
+pub(super) fn key(table: u8, scope: u8, id: u8, number: u8) -> Key {
     let (slot, workspace) = (Slot::new(u16::from(scope) * 255).unwrap(), WorkspaceId(1));
     let (anchor, vertex, other) = (IdentifierId([id; 16]), KeyId([id; 16]), [number; 16]);
     let (time, row, strand) = (Timestamp(number.into()), InteractionId(other), StrandId(other));
@@ -77,11 +76,11 @@ fn any_range() -> impl Strategy<Value = (KeyRange, bool, usize)> {
     (range, any::<bool>(), prop::sample::select(&[1, 3, usize::MAX][..]))
 }
 
-fn options(path: &Path) -> StoreOptions {
+pub(super) fn options(path: &Path) -> StoreOptions {
     StoreOptions { sync: false, ..StoreOptions::new(path) }
 }
 
-fn stage<'a>(store: &'a Store, model: &mut Model, changes: Changes) -> Batch<'a> {
+pub(super) fn stage<'a>(store: &'a Store, model: &mut Model, changes: Changes) -> Batch<'a> {
     let mut batch = store.batch(ANCHORS);
     for (key, value) in changes {
         model.remove(&key.encode());
@@ -96,7 +95,7 @@ fn every_key() -> Vec<Key> {
     ids.flat_map(|(table, id)| (0..8).map(move |n| key(table, n % 2, id, n / 2))).collect()
 }
 
-fn check(rows: &impl Read, model: &Model, ranges: &[(KeyRange, bool, usize)]) {
+pub(super) fn check(rows: &impl Read, model: &Model, ranges: &[(KeyRange, bool, usize)]) {
     let all = (KeyRange::with_prefix(Vec::new()), true, usize::MAX);
     for (range, is_ascending, limit) in ranges.iter().chain([&all]) {
         let mut wanted: Vec<_> = model.clone().into_iter().collect();
@@ -217,10 +216,11 @@ fn a_small_anchor_is_one_record_and_a_kiosk_keeps_a_small_head() {
     for number in 0..=255 {
         let changes = (1..=4).map(|table| (key(table, 0, 7, number), Some(vec![number; 50])));
         stage(&store, &mut Model::new(), changes.collect()).commit().unwrap();
-        assert!(number > 8 || store.count_records().unwrap() == 1);
+        assert!(number > 2 || store.count_records().unwrap() == 1);
     }
     let mut packs = store.db().iterator_cf(family(store.db(), PACKS).unwrap(), IteratorMode::Start);
-    let head = Pack::decode(&packs.next().unwrap().unwrap().1).unwrap();
+    let (key, record) = packs.next().unwrap().unwrap();
+    let head = Pack::decode(&key, &record).unwrap();
     assert_eq!(head.rows().map(|row| row.value).collect::<Vec<_>>(), [[0; 50]], "the total");
     assert_eq!(store.count_records().unwrap(), 4 * 256);
 }
@@ -240,6 +240,37 @@ fn an_interrupted_conversion_begins_again() {
             check(&store.view(), &model, &[]);
             assert_eq!(store.property(FLAT, "rocksdb.total-sst-files-size").unwrap(), Some(0));
         }
+    }
+}
+
+#[test]
+fn a_conversion_resumes_at_each_place_of_its_progress() {
+    let noise = |number: u32| xxhash_rust::xxh3::xxh3_64(&number.to_le_bytes()).to_le_bytes();
+    let large = Vec::from_iter((0..5_000).flat_map(noise));
+    let mut model = sample();
+    model.values_mut().step_by(2).for_each(|value| value.clone_from(&large));
+    let whole = tempfile::tempdir().unwrap();
+    drop(write_flat(whole.path(), &model, FAMILIES.len()));
+    let store = Store::open(&options(whole.path())).unwrap();
+    // The log of the database has the batches of the conversion, each with its progress.
+    let updates = store.db().get_updates_since(model.len() as u64).unwrap();
+    let batches = Vec::from_iter(updates.map(|update| update.unwrap().1));
+    let has_progress = |batch: &WriteBatch| batch.data().windows(10).any(|at| at == b"conversion");
+    let batches = Vec::from_iter(batches.into_iter().take_while(has_progress));
+    assert!(batches.len() >= 3, "{}", batches.len());
+    for written in 1..=batches.len() {
+        let directory = tempfile::tempdir().unwrap();
+        let db = write_flat(directory.path(), &model, FAMILIES.len());
+        for batch in &batches[..written] {
+            db.write(WriteBatch::from_data(batch.data())).unwrap();
+        }
+        // A conversion that began again would write this first row.
+        let first = model.first_key_value().unwrap().0;
+        db.put_cf(family(&db, FLAT).unwrap(), first, b"changed").unwrap();
+        drop(db);
+        let resumed = Store::open(&options(directory.path())).unwrap();
+        check(&resumed.view(), &model, &[]);
+        assert_eq!(resumed.count_records().unwrap(), store.count_records().unwrap());
     }
 }
 
@@ -286,33 +317,4 @@ fn snapshots_of_both_formats_replace_the_rows_of_their_group() {
         .install(&first.checkpoint().unwrap().export(ANCHORS, &slot_map, &folder).unwrap())
         .unwrap();
     check(&second.view(), &model, &[]);
-}
-
-#[test]
-fn the_frozen_records_of_format_2_hold_their_rows() {
-    let (directory, mut model) = (tempfile::tempdir().unwrap(), Model::new());
-    let store = Store::open(&options(directory.path())).unwrap();
-    let value = |table, number| vec![table; if (table, number) == (7, 1) { 1_100 } else { 130 }];
-    let rows = (0..TABLES).flat_map(|t| [0, 1].map(|n| (key(t, 1, 7, n), Some(value(t, n)))));
-    let batch = stage(&store, &mut model, rows.collect());
-    let crate_dir = std::env::var_os("CARGO_MANIFEST_DIR").unwrap();
-    let path = Path::new(&crate_dir).join("tests/frozen/records-2.txt");
-    if !path.exists() && std::env::var_os("ACQUAINT_TEST_FREEZE").is_some() {
-        batch.commit().unwrap();
-        let mut text = String::new();
-        for name in STATE {
-            let family = family(store.db(), name).unwrap();
-            for record in store.db().full_iterator_cf(family, IteratorMode::Start) {
-                let (key, value) = record.unwrap();
-                text += &format!("{name}:{} {}\n", HEXLOWER.encode(&key), HEXLOWER.encode(&value));
-            }
-        }
-        std::fs::write(&path, text).unwrap();
-    }
-    for line in std::fs::read_to_string(path).unwrap().lines() {
-        let parts: Vec<&str> = line.split([':', ' ']).collect();
-        let bytes = |at: usize| HEXLOWER.decode(parts[at].as_bytes()).unwrap();
-        store.db().put_cf(store.db().cf_handle(parts[0]).unwrap(), bytes(1), bytes(2)).unwrap();
-    }
-    check(&store.view(), &model, &[]);
 }

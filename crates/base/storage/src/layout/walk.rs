@@ -7,9 +7,11 @@ use std::ops::ControlFlow;
 
 use rocksdb::{DBRawIterator, ReadOptions};
 
+use super::marks;
 use super::pack::{Pack, PackedRow};
 use super::place::{Layout, Shape, table_at};
 use super::reader::Reader;
+use crate::compact::Expander;
 use crate::keys::{hex, successor};
 use crate::store::damage::Damage;
 use crate::store::engine::{HISTORY, PACKS, ROWS, family, range_options, row_range_options};
@@ -60,6 +62,7 @@ struct Walk<'w> {
     order: Order,
     fills_cache: bool,
     loose: Vec<Cursor<'w>>,
+    expander: Expander,
     visit: Visit<'w>,
 }
 
@@ -75,7 +78,8 @@ impl Reader<'_> {
         if range.is_empty() {
             return Ok(());
         }
-        match (Walk { reader: self, range, order, fills_cache, loose: Vec::new(), visit }).run() {
+        let (loose, expander) = Default::default();
+        match (Walk { reader: self, range, order, fills_cache, loose, expander, visit }).run() {
             Ok(()) | Err(Stop::Asked) => Ok(()),
             Err(Stop::Failed(error)) => Err(error),
         }
@@ -181,7 +185,7 @@ impl<'w> Walk<'w> {
         }
         let mut cursor = self.open(PACKS, &packs)?;
         while let Some((key, record)) = cursor.records.item() {
-            self.pack(shape, key, &Pack::decode(record)?, table)?;
+            self.pack(shape, key, &Pack::decode(key, record)?, table)?;
             cursor.advance()?;
         }
         Ok(())
@@ -189,6 +193,7 @@ impl<'w> Walk<'w> {
 
     /// Visits the rows of a table in a pack, and the loose rows before them.
     fn pack(&mut self, shape: &Shape, key: &[u8], pack: &Pack, table: u8) -> Result<(), Stop> {
+        let pack = if marks::stand_for(table) { &pack.without_marks() } else { pack };
         let (mut key, order) = (shape.row_key(key, table, &[]), self.order);
         let (prefix_bytes, mut is_empty) = (key.len(), true);
         let of_row = |row: PackedRow<'_>| {
@@ -219,10 +224,11 @@ impl<'w> Walk<'w> {
             let heads = self.loose.iter().enumerate();
             let heads = heads.filter_map(|(at, cursor)| Some((cursor.records.item()?, at)));
             let next = heads.reduce(|a, b| if is_before(a.0.0, b.0.0) { a } else { b });
-            let Some(((key, value), at)) = next else { return Ok(()) };
+            let Some(((key, record), at)) = next else { return Ok(()) };
             if end.is_some_and(|end| !is_before(key, end)) {
                 return Ok(());
             }
+            let value = self.expander.value(key, record)?;
             (self.visit)(key, value).continue_value().ok_or(Stop::Asked)?;
             self.loose[at].advance()?;
         }

@@ -6,9 +6,12 @@ use std::sync::Arc;
 
 use rocksdb::WriteBatch;
 
+use super::marks::{MARKS, OF_STRAND_BYTES, SEEN_BYTES};
 use super::pack::{Pack, PackedRow, Tables};
-use super::place::{Place, is_pinned};
-use super::reader::Reader;
+use super::place::{Layout, Place, is_pinned};
+use super::reader::{Reader, Records};
+use crate::compact::Compactor;
+use crate::keys::kind::{SEEN, STRAND_INTERACTION};
 use crate::store::engine::{PACKS, family};
 use crate::store::row_cache::{CacheKey, Cached};
 use crate::{Error, KeyRange, Order};
@@ -27,6 +30,7 @@ struct Writer<'a> {
     reader: &'a Reader<'a>,
     changed: &'a Changed,
     writes: &'a mut WriteBatch,
+    compactor: Compactor,
 }
 
 /// Adds the records of changed rows to `writes`. Returns those that belong in the cache.
@@ -36,14 +40,14 @@ pub(crate) fn write_rows(
     writes: &mut WriteBatch,
 ) -> Result<Vec<(CacheKey, Cached)>, Error> {
     let layout = reader.records.layout;
-    let mut writer = Writer { reader, changed, writes };
+    let mut writer = Writer { reader, changed, writes, compactor: Compactor::default() };
     let (mut packed, mut cached) = (Vec::with_capacity(changed.len()), Vec::new());
     for (key, value) in changed {
         let value = value.as_deref();
         match layout.place(key) {
             Some(place) => packed.push(Change { place, key, value }),
             None => {
-                writer.set(layout.family(key), key, value)?;
+                writer.set_loose(key, value)?;
                 cached.extend(CacheKey::of_row(key).map(|key| (key, value.map(Arc::from))));
             }
         }
@@ -57,25 +61,48 @@ pub(crate) fn write_rows(
     Ok(cached)
 }
 
+/// Whether changes meet a mark, or can make one of its tables spill. Usually they add one mark.
+fn needs_rows_of_marks(pack: &Pack, changes: &[Change<'_>]) -> bool {
+    let marks = pack.marks().len();
+    let can_spill = |(table, bytes_of_mark): (u8, usize)| {
+        let own = changes.iter().filter(|change| change.place.table == table);
+        let added = own.map(|change| change.place.rest.len() + change.value.map_or(0, <[u8]>::len));
+        let bytes: usize = pack.rows_of(table).map(|row| row.bytes()).chain(added).sum();
+        Some(marks * bytes_of_mark + bytes) > changes[0].place.shape.bytes_max(table)
+    };
+    let tables = [(SEEN, SEEN_BYTES), (STRAND_INTERACTION, OF_STRAND_BYTES)];
+    let meets_mark = |change: &Change<'_>| pack.has_mark_of(&change.place);
+    marks > 0 && (changes.iter().any(meets_mark) || tables.into_iter().any(can_spill))
+}
+
 impl Writer<'_> {
-    fn set(&mut self, name: &'static str, key: &[u8], value: Option<&[u8]>) -> Result<(), Error> {
-        let family = family(self.reader.records.db, name)?;
+    fn set_loose(&mut self, key: &[u8], value: Option<&[u8]>) -> Result<(), Error> {
+        let Records { db, layout, .. } = self.reader.records;
+        let family = family(db, layout.family(key))?;
         match value {
-            Some(value) => self.writes.put_cf(family, key, value),
+            // Format 1 has no compact form.
+            Some(value) if layout == Layout::Flat => self.writes.put_cf(family, key, value),
+            Some(value) => self.writes.put_cf(family, key, self.compactor.record(key, value)),
             None => self.writes.delete_cf(family, key),
         }
         Ok(())
     }
 
-    fn set_loose(&mut self, key: &[u8], value: Option<&[u8]>) -> Result<(), Error> {
-        self.set(self.reader.records.layout.family(key), key, value)
+    fn set_pack(&mut self, key: &[u8], pack: &Pack) -> Result<(), Error> {
+        let family = family(self.reader.records.db, PACKS)?;
+        match pack.record(key, &mut self.compactor) {
+            Some(record) => self.writes.put_cf(family, key, record),
+            None => self.writes.delete_cf(family, key),
+        }
+        Ok(())
     }
 
     /// Applies the changes of one pack, and returns it.
     fn pack(&mut self, changes: &[Change<'_>]) -> Result<Pack, Error> {
         let owner = &changes[0].place;
         let old = self.reader.pack(owner.pack)?;
-        let (mut stored, mut rows) = (old.rows().peekable(), Vec::with_capacity(32));
+        let base = if needs_rows_of_marks(&old, changes) { &old.without_marks() } else { &old };
+        let (mut stored, mut rows) = (base.rows().peekable(), Vec::with_capacity(32));
         for Change { place, key, value } in changes {
             if !old.covers(place) {
                 self.set_loose(key, *value)?;
@@ -94,9 +121,13 @@ impl Writer<'_> {
             spilled = self.with_rows(owner, spilled)?;
         }
         self.spill(owner, &mut rows, &mut spilled)?;
-        let new = Pack::encode(spilled, &rows);
+        let new = Pack::encode_with_marks(spilled, rows);
+        debug_assert!(
+            new.marks().len() == 0 || !spilled.has(SEEN) && !spilled.has(STRAND_INTERACTION),
+            "a change of a spilled table would miss its marks"
+        );
         if new.bytes() != old.bytes() {
-            self.set(PACKS, &owner.pack, new.0.as_deref())?;
+            self.set_pack(&owner.pack, &new)?;
         }
         Ok(new)
     }
@@ -108,7 +139,7 @@ impl Writer<'_> {
         rows: &mut Vec<PackedRow<'_>>,
         spilled: &mut Tables,
     ) -> Result<(), Error> {
-        let can_leave = |row: &PackedRow<'_>| !is_pinned(row.table, row.rest);
+        let can_leave = |row: &PackedRow<'_>| row.table != MARKS && !is_pinned(row.table, row.rest);
         for of_table in rows.chunk_by(|a, b| a.table == b.table) {
             let (table, leaving) = (of_table[0].table, of_table.iter().copied().filter(can_leave));
             let bytes: usize = leaving.clone().map(|row| row.bytes()).sum();

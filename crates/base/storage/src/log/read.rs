@@ -9,6 +9,7 @@ use rocksdb::ReadOptions;
 
 use crate::{
     Error, GroupId, KeyRange, LogMeta, Order, Store,
+    compact::Expander,
     keys::{log_key, log_key_end, parse_log_key},
     store::engine::{LOG, family, for_each, range_options},
 };
@@ -91,14 +92,24 @@ impl Store {
         self.meta(group, fact.into())
     }
 
-    fn for_each_log(
+    pub(crate) fn for_each_log(
         &self,
         keys: &KeyRange,
         order: Order,
-        row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
+        mut row: impl FnMut(&[u8], &[u8]) -> ControlFlow<()>,
     ) -> Result<(), Error> {
         let options = range_options(ReadOptions::default(), keys);
         let entries = self.db().raw_iterator_cf_opt(family(self.db(), LOG)?, options);
-        for_each(entries, order, self.read_error("read the log"), row)
+        let (mut expander, mut broken) = (Expander::default(), None);
+        for_each(entries, order, self.read_error("read the log"), |key, record| {
+            match expander.value(key, record) {
+                Ok(entry) => row(key, entry),
+                Err(error) => {
+                    broken = Some(error);
+                    ControlFlow::Break(())
+                }
+            }
+        })?;
+        broken.map_or(Ok(()), Err)
     }
 }

@@ -102,8 +102,14 @@ pub(crate) fn table_options(cache: &Cache) -> BlockBasedOptions {
 pub(crate) fn family_options(name: &str, cache: &Cache) -> Options {
     let mut table = table_options(cache);
     let mut options = Options::default();
-    // Also at the last level: see `docs/internals/write-path.md`.
-    options.set_compression_type(DBCompressionType::Lz4);
+    // LZ4 also at the last level: see `docs/internals/write-path.md`.
+    // An entry of a log is large, so its compact form leaves no repetitions.
+    let is_compact = name == LOG;
+    options.set_compression_type(if is_compact {
+        DBCompressionType::None
+    } else {
+        DBCompressionType::Lz4
+    });
     match name {
         PACKS | HISTORY | ROWS => {
             table.set_bloom_filter(BLOOM_BITS, false);

@@ -232,6 +232,8 @@ pub(super) fn is_of_every_command(key: &[u8]) -> bool {
         [kind::STORED_BYTES | kind::ALIASES, _, _, _, _]
         | [kind::WATERMARK, _, _]
         | [kind::REFOLDS] => true,
+        // Each proposal asks for the version of commands.
+        [kind::SETTING, name @ ..] => name == b"commands",
         [kind::IDENTITY, ..] => key.get(TABLE_AT).is_some_and(is_table_of_every_command),
         _ => false,
     }

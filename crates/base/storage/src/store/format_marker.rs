@@ -9,20 +9,22 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Store,
-    engine::{FAMILIES, META, STATE, family},
+    engine::{FAMILIES, META, PACKS, STATE, family},
 };
 use crate::{
     Error,
     codec::{self, Stored},
     keys::FORMAT_MARKER_KEY,
-    layout::Layout,
+    layout::PROGRESS_KEY,
 };
 
-/// The format of keys and column families. A change that this program could not read needs the next
-/// number.
-pub const FORMAT: u32 = 2;
+/// The format of keys, records and column families. A change that this program could not read needs
+/// the next number.
+pub const FORMAT: u32 = 3;
+/// The format with packs, but without the compact form. Its records are valid in format 3.
+pub(crate) const PLAIN_FORMAT: u32 = 2;
 /// The format with a record for each row.
-const FLAT_FORMAT: u32 = 1;
+pub(crate) const FLAT_FORMAT: u32 = 1;
 
 /// The product name in the marker.
 const PRODUCT: &str = "acquaint";
@@ -77,8 +79,8 @@ pub(crate) fn families(path: &Path, db_path: &Path) -> Result<Vec<&'static str>,
     Ok(FAMILIES.into_iter().filter(is_opened).collect())
 }
 
-/// The layout that the marker names. `None` for an empty store without one.
-pub(crate) fn check(store: &Store) -> Result<Option<Layout>, Error> {
+/// The format that the marker names. `None` for an empty store without one.
+pub(crate) fn check(store: &Store) -> Result<Option<u32>, Error> {
     let found = store.db().get_cf(family(store.db(), META)?, FORMAT_MARKER_KEY);
     let Some(bytes) = found.map_err(store.read_error("read the format marker"))? else {
         if store.is_read_only() || !is_empty(store)? {
@@ -88,15 +90,18 @@ pub(crate) fn check(store: &Store) -> Result<Option<Layout>, Error> {
     };
     let row: FormatMarker = codec::decode(&bytes)?;
     match (row.product.as_str(), row.format) {
-        (PRODUCT, FORMAT) => Ok(Some(Layout::Packed)),
-        (PRODUCT, FLAT_FORMAT) => Ok(Some(Layout::Flat)),
+        (PRODUCT, FLAT_FORMAT..=FORMAT) => Ok(Some(row.format)),
         (product, format) => Err(wrong(store.path(), format!("{product} format {format}"))),
     }
 }
 
-/// Writes the marker of this program's format. It is on disk when this returns.
+/// Writes the marker of this program's format, which ends a conversion. It is on disk when this
+/// returns.
 pub(crate) fn write(store: &Store) -> Result<(), Error> {
     let mut batch = WriteBatch::default();
+    if store.conversion_progress()?.is_some() {
+        batch.delete_cf(family(store.db(), PACKS)?, PROGRESS_KEY);
+    }
     batch.put_cf(
         family(store.db(), META)?,
         FORMAT_MARKER_KEY,

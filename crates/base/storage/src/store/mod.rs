@@ -83,6 +83,7 @@ use self::{
 };
 use crate::{
     Error, GroupId, LogBatch, StateMeta, codec,
+    compact::Compactor,
     keys::{Meta, NODE_KEY},
     layout::{Layout, Records},
     log::LogWrite,
@@ -232,9 +233,16 @@ impl Store {
     pub fn write_log(&self, batch: LogBatch) -> Result<(), Error> {
         let (log, meta) = (family(self.db(), LOG)?, family(self.db(), META)?);
         let mut writes = WriteBatch::default();
+        let mut compactor = Compactor::default();
         for write in batch.writes {
             match write {
-                LogWrite::PutLog { key, value } => writes.put_cf(log, key, value),
+                // Format 1 has no compact form.
+                LogWrite::PutLog { key, value } if self.layout() == Layout::Flat => {
+                    writes.put_cf(log, key, value);
+                }
+                LogWrite::PutLog { key, value } => {
+                    writes.put_cf(log, key, compactor.record(&key, &value));
+                }
                 LogWrite::DeleteLog { from, to } => writes.delete_range_cf(log, from, to),
                 LogWrite::PutMeta { key, value } => writes.put_cf(meta, key, value),
             }

@@ -2,14 +2,17 @@
 //!
 //! ```text
 //! format 1 ─► check the space ─► add column families ─► convert ─► marker ─► delete the flat rows
+//! format 2 ─► marker
 //! ```
 //!
 //! - The marker commits the conversion. It follows the new records in the write-ahead log.
+//! - The records of format 2 stay, and each gets the compact form with its next change.
 //! - A read-only store stays flat. So does one of release 25b63bb, which the node rebuilds.
 
 use std::sync::Arc;
 
 use super::engine::{FLAT, STATE, family_options};
+use super::format_marker::{FLAT_FORMAT, PLAIN_FORMAT};
 use super::{FORMAT, Inner, Store, format_marker};
 use crate::layout::Layout;
 use crate::legacy::legacy_node;
@@ -20,20 +23,26 @@ impl Store {
     pub(super) fn upgrade(&mut self) -> Result<(), Error> {
         let all = KeyRange::with_prefix(Vec::new());
         match format_marker::check(self)? {
-            Some(Layout::Packed) => {}
-            Some(Layout::Flat) if self.is_read_only() || legacy_node(self)?.is_some() => {
+            Some(PLAIN_FORMAT) if !self.is_read_only() => {
+                format_marker::write(self)?;
+                tracing::info!("the store now has format {FORMAT}");
+            }
+            Some(FLAT_FORMAT) if self.is_read_only() || legacy_node(self)?.is_some() => {
                 return Ok(());
             }
-            Some(Layout::Flat) => {
+            Some(FLAT_FORMAT) => {
                 self.check_space_to_convert()?;
                 tracing::info!("converting the store to format {FORMAT}");
                 // It writes the whole store again.
                 self.set_compactions(true)?;
-                self.add_families()?;
-                let rows = self.convert(&all)?;
+                if self.conversion_progress()?.is_none() {
+                    self.add_families()?;
+                }
+                let rows = self.convert_all()?;
                 format_marker::write(self)?;
                 tracing::info!(rows, "converted the store to format {FORMAT}");
             }
+            Some(_) => {}
             None => {
                 self.add_families()?;
                 format_marker::write(self)?;
@@ -62,7 +71,8 @@ impl Store {
         Err(Error::NoSpaceToConvert { path, needed_bytes, free_bytes: space.free_bytes })
     }
 
-    /// Creates the column families of format 2. Those of an interrupted conversion are replaced.
+    /// Creates the column families of the state. The records of a conversion that has left no
+    /// progress are deleted.
     fn add_families(&mut self) -> Result<(), Error> {
         for name in STATE {
             let mut exists = self.db().cf_handle(name).is_some();

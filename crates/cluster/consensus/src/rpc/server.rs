@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acquaint_storage::row::{EntryRow, PositionRow, VoteRow};
-use acquaint_storage::{FORMAT, GroupId, Manifest, codec};
+use acquaint_storage::{GroupId, Manifest, SNAPSHOT_FORMAT, codec};
 use acquaint_telemetry::{RequestId, Trace};
 use acquaint_transport::{Handler, Lane, NodeId};
 use bytes::Bytes;
@@ -189,7 +189,9 @@ impl<R: Runtime> Inner<R> {
                 group.check_confirmed(from, encoding::log_id(entry)).await;
                 Answer::Done
             }
-            Request::Stream { step: StreamStep::Begin { format, .. }, .. } if format != FORMAT => {
+            Request::Stream { step: StreamStep::Begin { format, .. }, .. }
+                if format != SNAPSHOT_FORMAT =>
+            {
                 unknown_format(group.id(), format)
             }
             Request::Stream { vote, serial, step, .. } => {
@@ -241,7 +243,7 @@ impl<R: Runtime> Inner<R> {
     }
 
     async fn offer(&self, format: u32, manifest: Manifest) -> Answer {
-        if format > FORMAT {
+        if format > SNAPSHOT_FORMAT {
             return unknown_format(manifest.group, format);
         }
         match (self.group(manifest.group), self.receiver()) {

@@ -10,6 +10,7 @@ use rocksdb::{Options, SstFileWriter};
 
 use super::page::{Record, StreamPage, failed, parts};
 use crate::codec::VALUE_BYTES_MAX;
+use crate::layout::Forms;
 use crate::snapshot::files::{FILE_BYTES, STREAMED, UNFINISHED, checksum, write_manifest};
 use crate::store::directory::remove_dir;
 use crate::store::engine::family_options;
@@ -37,6 +38,7 @@ pub struct IncomingStream {
     pending: Vec<u8>,
     pages: u64,
     is_complete: bool,
+    forms: Forms,
     store: Store,
 }
 
@@ -65,6 +67,7 @@ impl IncomingStream {
             pending: Vec::new(),
             pages: 0,
             is_complete: false,
+            forms: Forms::default(),
             store: store.clone(),
         })
     }
@@ -121,6 +124,7 @@ impl IncomingStream {
             self.close_file()?;
         }
         let mut file = self.file.take().map_or_else(|| self.open_file(family), Ok)?;
+        let value = self.forms.compact(family, key, value)?;
         file.writer.with_dependent_mut(|_, writer| writer.put(key, value)).map_err(failed)?;
         file.rows += 1;
         (self.file, self.last_part) = (Some(file), part);

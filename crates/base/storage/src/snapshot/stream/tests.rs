@@ -9,8 +9,9 @@ use tempfile::TempDir;
 
 use super::page::Record;
 use super::{IncomingStream, OutgoingStream, StreamPage};
+use crate::layout::Forms;
 use crate::store::directory::directories;
-use crate::store::engine::{STATE, family};
+use crate::store::engine::{PACKS, STATE, family};
 use crate::{FileScrub, GroupId, ScrubStep, SlotMap, Store, StoreOptions};
 
 const GROUP: GroupId = GroupId::Anchors(0);
@@ -26,7 +27,11 @@ fn fill(store: &Store, group: GroupId, byte: u8) {
     for range in SlotMap::new(2).ranges(group) {
         for (name, number) in (0..20u8).flat_map(|number| STATE.map(|name| (name, number))) {
             let key = [range.from.clone(), vec![number]].concat();
-            let value = vec![byte; usize::from(number) * 30];
+            let value = vec![byte; usize::from(number) * 6];
+            // In the packs it is the value of one row.
+            let pack = [&[1, 0, 0, 0, 0, b'r', 0, number * 6 + 1], &value[..]].concat();
+            let plain = if name == PACKS { pack } else { value };
+            let value = Forms::default().compact(name, &key, &plain).unwrap().to_vec();
             store.db().put_cf(family(store.db(), name).unwrap(), key, value).unwrap();
         }
     }
@@ -85,7 +90,7 @@ fn a_faulty_stream_is_refused_and_leaves_no_file() {
     let page = |records: &[(u8, [u8; 3])]| {
         let mut content = Vec::new();
         for (part, key) in records {
-            Record { part: *part, key, value: b"value" }.append_to(&mut content);
+            Record { part: *part, key, value: b"\x01\0\0\0\0r\0\x01" }.append_to(&mut content);
         }
         StreamPage::new(0, true, &content).unwrap()
     };
