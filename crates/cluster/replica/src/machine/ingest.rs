@@ -25,7 +25,7 @@ use acquaint_identity::{Contribution, Evidence, EvidenceIdentifier, Source};
 use acquaint_profile::{
     Day, Flags, IdentifierId, Interaction, Monoid, Rollup, StrandId, Timestamp, WorkspaceId,
 };
-use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome};
+use acquaint_storage::command::{IngestBatch, IngestMessage, MessageOutcome, StrandPlace};
 use acquaint_storage::row::{
     AddedInteractions, Causes, FactSections, FeedChange, FeedPosition, InteractionRow, NotableRow,
     OutboxRow, ReadingRow, RefoldsRow, RollupRow, SeenRow, StoredBytesRow, StrandInteractionRow,
@@ -50,10 +50,10 @@ pub(super) struct Ingest {
     /// The added interactions by anchor, strand and day.
     added: BTreeMap<(IdentifierId, StrandId, Day), Content>,
     rollups: BTreeMap<RollupId, RollupUpdate>,
-    strands: BTreeMap<Key, StrandRow>,
+    strands: BTreeMap<StrandPlace, StrandRow>,
     /// The (strand, source) pairs with changed evidence, with the sequence numbers and the causes
     /// of their outbox rows.
-    outbox: BTreeMap<(Key, String), (u32, Causes)>,
+    outbox: BTreeMap<(StrandPlace, String), (u32, Causes)>,
     /// The size of the new interaction rows.
     stored_bytes: usize,
     /// `None` while the group ranks consents by the first rule.
@@ -116,14 +116,14 @@ impl Ingest {
         let locations: Vec<InteractionLocation> =
             command.messages.iter().map(InteractionLocation::of).collect();
         if locations.len() >= FETCHED_MESSAGES_MIN {
-            self.fetch(&locations, &command.messages, batch)?;
+            self.fetch(&locations, batch)?;
         }
         let mut outcomes = Vec::with_capacity(locations.len());
         for (location, message) in locations.iter().zip(command.messages) {
             outcomes.push(self.message(*location, message, batch)?);
         }
         for (outcome, location) in outcomes.iter_mut().zip(&locations) {
-            let strand = self.strands.get(&self.strand_key(location));
+            let strand = self.strands.get(&location.place());
             outcome.outbox = strand.and_then(|row| row.last_outbox);
         }
         self.count_bytes(batch)?;
@@ -158,21 +158,10 @@ impl Ingest {
         Ok(())
     }
 
-    /// Fetches all rows that the messages need.
-    fn fetch(
-        &self,
-        locations: &[InteractionLocation],
-        messages: &[IngestMessage],
-        batch: &mut Batch<'_>,
-    ) -> Result<(), Error> {
-        let mut keys = BTreeSet::new();
-        for (location, message) in locations.iter().zip(messages) {
-            keys.insert(self.strand_key(location));
-            keys.insert(self.message_at(location).key(None));
-            let rollups = self.rollup_ids(location, &message.interaction, message.by_day);
-            keys.extend(rollups.map(RollupId::key));
-        }
-        batch.fetch(keys.iter())
+    /// Fetches the heads of the anchors. A row brings the whole pack that it is in.
+    fn fetch(&self, locations: &[InteractionLocation], batch: &mut Batch<'_>) -> Result<(), Error> {
+        let total = |anchor| RollupId { workspace: self.workspace, anchor, day: None }.key();
+        batch.fetch(&Vec::from_iter(locations.iter().map(|location| total(location.anchor))))
     }
 
     fn message(
@@ -321,8 +310,8 @@ impl Ingest {
         location: &InteractionLocation,
         batch: &Batch<'_>,
     ) -> Result<(), Error> {
-        if let Entry::Vacant(strand) = self.strands.entry(self.strand_key(location)) {
-            let row = batch.get::<StrandRow>(strand.key())?;
+        if let Entry::Vacant(strand) = self.strands.entry(location.place()) {
+            let row = batch.get::<StrandRow>(&strand_key(self.workspace, location.place()))?;
             strand.insert(row.unwrap_or_default());
         }
         Ok(())
@@ -336,8 +325,8 @@ impl Ingest {
         contribution: &Contribution,
         causes: Causes,
     ) {
-        let key = self.strand_key(location);
-        let strand = self.strands.entry(key.clone()).or_default();
+        let place = location.place();
+        let strand = self.strands.entry(place).or_default();
         let source = &interaction.source;
         if !strand.sources.contains_key(source) {
             let silent = Evidence::new(
@@ -354,7 +343,7 @@ impl Ingest {
         let changed = evidence.add(contribution);
         if changed {
             let next = u32::try_from(self.outbox.len()).unwrap_or(u32::MAX);
-            let (seq, known) = self.outbox.entry((key, source.clone())).or_insert((next, causes));
+            let (seq, known) = self.outbox.entry((place, source.clone())).or_insert((next, causes));
             known.add(causes);
             let position = FeedPosition { index: self.at.index, seq: *seq };
             strand.last_outbox = strand.last_outbox.max(Some(position));
@@ -362,19 +351,19 @@ impl Ingest {
     }
 
     /// Writes rollups, changed strands and the outbox.
-    fn write(self, output: &mut Output, batch: &mut Batch<'_>) {
+    fn write(mut self, output: &mut Output, batch: &mut Batch<'_>) {
         for rollup in self.rollups.into_values() {
             rollup.write(batch);
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;
-        for ((key, source), &(seq, causes)) in &self.outbox {
-            let strand = &self.strands[key];
-            // The sources of a strand are adjacent.
-            if written.replace(key) != Some(key) {
-                batch.put(key, strand);
+        for ((place, source), (seq, causes)) in self.outbox {
+            let strand = self.strands.get_mut(&place).expect("a changed strand was read");
+            // The sources of a strand are adjacent, so it is written before the first one leaves.
+            if written.replace(place) != Some(place) {
+                batch.put(&strand_key(self.workspace, place), strand);
             }
-            let evidence = strand.sources[source].clone();
+            let evidence = strand.sources.remove(&source).expect("a changed source has evidence");
             rows.push((seq, OutboxRow { workspace: self.workspace, evidence, causes }));
         }
         rows.sort_unstable_by_key(|(seq, _)| *seq);
@@ -408,18 +397,17 @@ impl Ingest {
             row: location.row,
         }
     }
+}
 
-    fn strand_key(&self, location: &InteractionLocation) -> Key {
-        Key::Strand {
-            slot: location.slot,
-            workspace: self.workspace,
-            anchor: location.anchor,
-            strand: location.strand,
-        }
-    }
+fn strand_key(workspace: WorkspaceId, StrandPlace { anchor, strand }: StrandPlace) -> Key {
+    Key::Strand { slot: Slot::of(&anchor), workspace, anchor, strand }
 }
 
 impl InteractionLocation {
+    fn place(&self) -> StrandPlace {
+        StrandPlace { anchor: self.anchor, strand: self.strand }
+    }
+
     fn of(message: &IngestMessage) -> Self {
         let (anchor, strand) = (message.anchor, message.strand);
         let hash = MessageHash::of(message.interaction.message_id.as_str());

@@ -124,7 +124,9 @@ impl<'a> Pages<'a> {
         depth: Depth,
         bytes_max: usize,
     ) -> Result<(Vec<Entry>, u64), Error> {
-        let (mut selected, mut bytes, mut is_full) = (Vec::new(), 0, false);
+        let mut selected =
+            Vec::with_capacity(depth.latest_max().min(self.all.len() * PAGE_ENTRIES));
+        let (mut bytes, mut is_full) = (0, false);
         let mut shelves: BTreeMap<Place, (usize, Vec<Entry>)> = BTreeMap::new();
         for place in (0..self.all.len()).rev() {
             if is_full && !self.all[place].summary.has_notable {
