@@ -3,7 +3,7 @@
 use acquaint_identity::{Reader, RowKey, RowPrefix, RowValue};
 use acquaint_profile::WorkspaceId;
 
-use crate::{Batch, Error, GroupId, Key, KeyRange, Order, Read, row::IdentityRow};
+use crate::{Batch, Error, GroupId, Key, KeyRange, Order, Read, codec, row::IdentityRow};
 
 /// The identity partition of a workspace under the rules of one epoch. Its rows include the inputs,
 /// which all epochs share.
@@ -70,15 +70,26 @@ impl<R: Read> Reader for Graph<'_, R> {
         after: Option<&RowKey>,
         limit: usize,
     ) -> Result<Vec<(RowKey, RowValue)>, Error> {
+        self.scan_with(prefix, after, limit, &|_| None)
+    }
+
+    fn scan_with(
+        &self,
+        prefix: &RowPrefix,
+        after: Option<&RowKey>,
+        limit: usize,
+        known: &dyn Fn(&RowKey) -> Option<RowValue>,
+    ) -> Result<Vec<(RowKey, RowValue)>, Error> {
         let PartitionId { group, workspace, epoch } = self.partition;
         let mut range = KeyRange::identity(group, workspace, epoch, prefix);
         if let Some(after) = after {
             range = range.after(&self.partition.key(*after));
         }
         let mut rows = Vec::new();
-        for (key, IdentityRow(value)) in self.rows.scan(&range, Order::Ascending, limit)? {
-            if let Key::Identity { row, .. } = key {
-                rows.push((row, value));
+        for (key, bytes) in self.rows.scan_bytes(&range, Order::Ascending, limit)? {
+            if let Key::Identity { row, .. } = Key::decode(&key)? {
+                let decode = || codec::decode(&bytes).map(|IdentityRow(value)| value);
+                rows.push((row, known(&row).map_or_else(decode, Ok)?));
             }
         }
         Ok(rows)

@@ -20,6 +20,7 @@ use crate::model::{
     BuildCursor, Cause, Effects, FactId, FactRow, KeyId, Reader, RowKey, RowPrefix, RowValue,
     Rules, SourceId, Stage, Statement, StrandId,
 };
+use crate::store::decoded::Decoded;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -83,7 +84,8 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn follow(&self, decided: &Effects) -> Result<Effects, R::Error> {
-        let mut graph = Graph::new(&self.inputs, self.rules);
+        let rows = Decoded::of(&self.inputs);
+        let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Step);
         for (key, value) in &decided.writes {
             if !self.inputs.cursor.has_passed(key) {
@@ -119,7 +121,8 @@ impl<'a, R: Reader> EpochBuild<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn advance(&self) -> Result<BuildStep, R::Error> {
-        let mut graph = Graph::new(&self.inputs, self.rules);
+        let rows = Decoded::of(&self.inputs);
+        let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Step);
         let pending = graph.scan(&RowPrefix::Pending, None, 1)?;
         let cursor = if pending.is_empty() {

@@ -11,6 +11,7 @@ use crate::model::{
     StrandId, Subgraph, Undo, VertexRow,
 };
 use crate::query::{claims, explain, lookup, profile_changes, subgraph};
+use crate::store::decoded::Decoded;
 use crate::store::graph::Graph;
 use crate::worklist::Worklist;
 
@@ -78,12 +79,13 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn observe(&self, evidence: &[Evidence]) -> Result<Effects, R::Error> {
-        let mut graph = self.graph();
+        let rows = Decoded::of(self.reader);
+        let mut graph = Graph::new(&rows, self.rules);
         // Without pending tasks, fewer rows can exist below new vertices.
         graph.pending_before()?;
         let mut work = Worklist::new(Cause::Step);
         let keys: Vec<RowKey> = evidence.iter().map(Evidence::key).collect();
-        let stored = self.reader.multi_get(&keys)?;
+        let stored = rows.multi_get(&keys)?;
         // The first evidence of a strand changes all of its vertices.
         let first = evidence.iter().zip(&stored).filter(|(_, stored)| stored.is_none());
         graph.fetch_vertices(first.flat_map(|(new, _)| &new.identifiers))?;
@@ -111,7 +113,8 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn retract(&self, strand: StrandId, source: &Source) -> Result<Effects, R::Error> {
-        let mut graph = self.graph();
+        let rows = Decoded::of(self.reader);
+        let mut graph = Graph::new(&rows, self.rules);
         let old = graph.evidence(&RowKey::Evidence { strand, source: source.id() })?;
         let mut work = Worklist::new(Cause::Retracted(strand));
         sources::store(&mut graph, old.as_ref(), None, &mut work)?;
@@ -123,7 +126,8 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn step(&self) -> Result<Effects, R::Error> {
-        let graph = self.graph();
+        let rows = Decoded::of(self.reader);
+        let graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Step);
         drain::resume(&graph, &mut work)?;
         finish(graph, work)
@@ -135,7 +139,8 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn fact(&self, fact: &Fact) -> Result<Result<Effects, Refusal>, R::Error> {
-        let mut graph = self.graph();
+        let rows = Decoded::of(self.reader);
+        let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Fact(fact.id));
         match facts::apply(&mut graph, fact, &mut work)? {
             Ok(()) => finish(graph, work).map(Ok),
@@ -149,7 +154,8 @@ impl<'a, R: Reader> Resolver<'a, R> {
     /// # Errors
     /// If the rows cannot be read.
     pub fn undo(&self, fact: FactId, undo: &Undo) -> Result<Result<Effects, Refusal>, R::Error> {
-        let mut graph = self.graph();
+        let rows = Decoded::of(self.reader);
+        let mut graph = Graph::new(&rows, self.rules);
         let mut work = Worklist::new(Cause::Undo(fact));
         match facts::withdraw(&mut graph, fact, undo, &mut work)? {
             Ok(()) => finish(graph, work).map(Ok),

@@ -32,4 +32,18 @@ pub trait Reader {
         after: Option<&RowKey>,
         limit: usize,
     ) -> Result<Vec<(RowKey, RowValue)>, Self::Error>;
+
+    /// Like [`Reader::scan`], but a row that `known` returns need not be decoded.
+    ///
+    /// # Errors
+    /// If the rows cannot be read.
+    fn scan_with(
+        &self,
+        prefix: &RowPrefix,
+        after: Option<&RowKey>,
+        limit: usize,
+        _known: &dyn Fn(&RowKey) -> Option<RowValue>,
+    ) -> Result<Vec<(RowKey, RowValue)>, Self::Error> {
+        self.scan(prefix, after, limit)
+    }
 }

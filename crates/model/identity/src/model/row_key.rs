@@ -98,7 +98,7 @@ impl RowKey {
 }
 
 /// A range of keys with a common prefix.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RowPrefix {
     /// All evidence that counts.
     Evidence,

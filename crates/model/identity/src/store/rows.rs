@@ -53,6 +53,12 @@ impl Hasher for IdHasher {
         self.add(u64::from(number));
     }
 
+    /// The variant of an enum.
+    #[inline]
+    fn write_isize(&mut self, number: isize) {
+        self.add(number as u64);
+    }
+
     /// The length of an id, which is always the same.
     #[inline]
     fn write_usize(&mut self, _: usize) {}
@@ -199,7 +205,7 @@ fn table_and_id(key: &RowKey) -> (usize, [u8; 16]) {
 const TABLES: usize = 23;
 
 /// Whether the keys of a range begin with different ids, so that it covers the whole table.
-fn is_whole_table(prefix: &RowPrefix) -> bool {
+pub(super) fn is_whole_table(prefix: &RowPrefix) -> bool {
     match prefix {
         RowPrefix::Evidence
         | RowPrefix::Vertices

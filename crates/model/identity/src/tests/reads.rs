@@ -53,6 +53,55 @@ fn reads(world: &World, evidence: &[Evidence]) -> String {
     recording.reads.into_inner().join(", ")
 }
 
+/// A reader that records the rows that it has to decode.
+struct Finding<'a>(&'a Memory, RefCell<Vec<RowKey>>);
+
+impl Reader for Finding<'_> {
+    type Error = Infallible;
+
+    fn get(&self, key: &RowKey) -> Result<Option<RowValue>, Infallible> {
+        Ok(self.0.get(key)?.inspect(|_| self.1.borrow_mut().push(*key)))
+    }
+
+    fn scan(
+        &self,
+        prefix: &RowPrefix,
+        after: Option<&RowKey>,
+        limit: usize,
+    ) -> Result<Vec<(RowKey, RowValue)>, Infallible> {
+        self.scan_with(prefix, after, limit, &|_| None)
+    }
+
+    fn scan_with(
+        &self,
+        prefix: &RowPrefix,
+        after: Option<&RowKey>,
+        limit: usize,
+        known: &dyn Fn(&RowKey) -> Option<RowValue>,
+    ) -> Result<Vec<(RowKey, RowValue)>, Infallible> {
+        let rows = self.0.scan(prefix, after, limit)?;
+        self.1.borrow_mut().extend(rows.iter().map(|row| row.0).filter(|key| known(key).is_none()));
+        Ok(rows)
+    }
+}
+
+#[test]
+fn a_command_decodes_each_row_once() {
+    let (mut world, mut twice) = (World::new(rules()), Vec::new());
+    let strands = ["a1", "u1 e1 a1", "u1 a1", "e1 a3", "e2 a2", "u1 e2 p1 a2", "u2 a1", "p1 l1"];
+    for (day, strand) in (1..).zip([strands, strands].concat()) {
+        let evidence = [named("ada", stated(strand, &[day]))];
+        let finding = Finding(&world.memory, RefCell::default());
+        Resolver::new(&finding, &world.rules).observe(&evidence).unwrap();
+        let mut found = finding.1.into_inner();
+        found.sort_unstable();
+        let again = found.windows(2).filter(|pair| pair[0] == pair[1]);
+        twice.extend(again.map(|pair| format!("{day} {strand}: {}", table(&pair[0]))));
+        world.observe(&evidence);
+    }
+    assert_eq!(twice, [""; 0]);
+}
+
 fn stated(identifiers: &str, days: &[u32]) -> Evidence {
     trusted(Trust::Server, seen(identifiers, days))
 }
