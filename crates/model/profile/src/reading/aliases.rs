@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::OptOut;
-use super::role::is_about_order;
+use super::role::{is_about_order, named_matter};
 use crate::FactEvent;
 
 /// Standard names by the names in messages. Both are [plain](plain_name).
@@ -32,6 +32,11 @@ impl Aliases {
     /// Whether an event with this name is an opt-out.
     pub fn is_opt_out(&self, name: &str) -> bool {
         OptOut::of(&self.event(name)).is_some()
+    }
+
+    /// Whether an event with this name can be a step of a matter.
+    pub fn is_about_matter(&self, name: &str) -> bool {
+        named_matter(&self.event(name)).is_some()
     }
 
     /// The fact that the properties of an event belong to. All steps of an order belong to it.

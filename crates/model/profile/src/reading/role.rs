@@ -382,15 +382,20 @@ fn order(reading: &Reading<'_>) -> Option<Role> {
     }))
 }
 
-fn matter(reading: &Reading<'_>) -> Option<Role> {
-    let event = reading.event.strip_prefix("support_").unwrap_or(&reading.event);
-    let (noun, verb) = event.split_once('_')?;
+/// The kind of matter that an event with this standard name is about, and its verb.
+pub(super) fn named_matter(event: &str) -> Option<(MatterKind, &str)> {
+    let (noun, verb) = event.strip_prefix("support_").unwrap_or(event).split_once('_')?;
     let kind = match noun {
         "promise" => MatterKind::Promise,
         "ticket" | "case" => MatterKind::Ticket,
         "feedback" => MatterKind::Feedback,
         _ => return None,
     };
+    Some((kind, verb))
+}
+
+fn matter(reading: &Reading<'_>) -> Option<Role> {
+    let (kind, verb) = named_matter(&reading.event)?;
     let closes = |word| {
         matches!(word, "kept" | "fulfilled" | "solved" | "resolved" | "closed" | "addressed")
     };

@@ -34,11 +34,14 @@ impl OrderRules<'_> {
 
     /// Whether the orders of a sender count.
     pub fn counts(&self, sender: &Sender) -> bool {
+        self.counts_source(&sender.source, sender.public)
+    }
+
+    /// The same by the name of a source, and whether its key is not a server's.
+    pub fn counts_source(&self, source: &str, public: bool) -> bool {
         match self.sources.is_empty() {
-            true => !(sender.public && self.servers_only),
-            false => {
-                self.sources.contains(&sender.source) || self.sources.contains(Self::ALL_SOURCES)
-            }
+            true => !(public && self.servers_only),
+            false => self.sources.contains(source) || self.sources.contains(Self::ALL_SOURCES),
         }
     }
 

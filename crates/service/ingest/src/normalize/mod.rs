@@ -212,9 +212,21 @@ impl Normalizer<'_> {
     }
 
     pub(crate) fn command(&self, mut interaction: Interaction, trust: Trust) -> Normalized {
-        let reading = Reading::of(&interaction, &self.workspace.story.aliases);
-        let (facts_not_taken, matter_id) = (facts_not_taken(&reading), made_matter_id(&reading));
-        let is_kept_apart = order_sources::is_kept_apart(self.workspace.order_rules(), &reading);
+        let (aliases, order_rules) = (&self.workspace.story.aliases, self.workspace.order_rules());
+        // The replica reads every interaction. Only these can have a note that needs it earlier.
+        let may_have_note = |event: &str| {
+            aliases.is_about_matter(event)
+                || !order_sources::counts(order_rules, &interaction)
+                    && aliases.fact_event(event).is_some()
+        };
+        let (facts_not_taken, matter_id, is_kept_apart) =
+            if interaction.tracked_event().is_some_and(may_have_note) {
+                let reading = Reading::of(&interaction, aliases);
+                let is_kept_apart = order_sources::is_kept_apart(order_rules, &reading);
+                (facts_not_taken(&reading), made_matter_id(&reading), is_kept_apart)
+            } else {
+                (rollup::facts_not_taken(&interaction), None, false)
+            };
         if !facts_not_taken.is_empty() {
             interaction.flags |= Flags::FACT_NOT_TAKEN;
         }

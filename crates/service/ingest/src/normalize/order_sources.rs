@@ -6,8 +6,7 @@
 //! - Otherwise servers are the sources ([`crate::server_orders`]).
 
 use acquaint_profile::reading::{OrderStep, Reading, Role};
-use acquaint_profile::rollup::Sender;
-use acquaint_profile::{Flags, Interaction, OrderRules};
+use acquaint_profile::{Flags, Interaction, OrderRules, Trust};
 use acquaint_storage::row::OrderSources;
 
 /// The flag of an order or refund, if the sources are configured.
@@ -27,5 +26,10 @@ pub(crate) fn flags(sources: &OrderSources, interaction: &Interaction) -> Flags 
 pub(crate) fn is_kept_apart(rules: OrderRules<'_>, reading: &Reading<'_>) -> bool {
     use OrderStep::{Cancelled, Placed, Refunded};
     matches!(reading.role, Role::Order(Placed | Cancelled | Refunded))
-        && !rules.counts(&Sender::of(reading))
+        && !counts(rules, reading.interaction)
+}
+
+/// Whether the orders of the sender of an interaction count at present.
+pub(crate) fn counts(rules: OrderRules<'_>, interaction: &Interaction) -> bool {
+    rules.counts_source(&interaction.source, interaction.trust != Trust::Server)
 }
