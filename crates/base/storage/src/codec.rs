@@ -14,7 +14,8 @@
 //!   with a key of their anchor.
 //! - A body must have exactly the length of its value.
 
-use serde::{Serialize, de::DeserializeOwned};
+use acquaint_profile::rollup::Fields;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::Error;
 
@@ -96,6 +97,34 @@ pub fn decode<T: Stored>(bytes: &[u8]) -> Result<T, Error> {
         decode_body(T::NAME, *version, body)
     } else {
         T::decode_old(*version, body)
+    }
+}
+
+/// The rest of a body that is decoded field by field.
+pub(crate) struct Body<'a> {
+    name: &'static str,
+    pub(crate) version: u8,
+    rest: &'a [u8],
+}
+
+impl<'a> Body<'a> {
+    /// The body of an unencrypted value.
+    pub(crate) fn of<T: Stored>(bytes: &'a [u8]) -> Option<Self> {
+        let [version, PLAIN, rest @ ..] = bytes else { return None };
+        Some(Self { name: T::NAME, version: *version, rest })
+    }
+}
+
+impl<'a> Fields<'a> for Body<'a> {
+    type Error = Error;
+
+    fn next<T: Deserialize<'a>>(&mut self) -> Result<T, Error> {
+        let Self { name, version, rest } = *self;
+        let config = bincode::config::standard().with_limit::<VALUE_BYTES_MAX>();
+        let (field, length) = bincode::serde::borrow_decode_from_slice(rest, config)
+            .map_err(|error| Error::Decode { name, version, message: error.to_string() })?;
+        self.rest = &rest[length..];
+        Ok(field)
     }
 }
 

@@ -15,6 +15,7 @@
 
 use std::{cmp::Reverse, mem};
 
+use acquaint_profile::rollup::{PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, WorkspaceId};
 
 use crate::{Batch, Error, Key, Read, Slot, View, codec, row::RollupRow};
@@ -49,8 +50,9 @@ impl RollupId {
         self,
         view: &View<'_>,
         (mut row, bytes): (RollupRow, usize),
+        reader: &PartReader,
     ) -> Result<(RollupRow, usize), Error> {
-        let overflow_bytes = self.join(view, &mut row, <[u8]>::len)?;
+        let overflow_bytes = self.join(view, &mut row, reader, <[u8]>::len)?;
         Ok((row, bytes + overflow_bytes.unwrap_or(0)))
     }
 
@@ -74,6 +76,7 @@ impl RollupId {
         self,
         rows: &impl Read,
         main: &mut RollupRow,
+        reader: &PartReader,
         read: impl FnOnce(&[u8]) -> T,
     ) -> Result<Option<T>, Error> {
         if !main.has_overflow {
@@ -81,7 +84,7 @@ impl RollupId {
         }
         let key = self.overflow_key();
         let found = rows.get_bytes(&key, |bytes| {
-            let overflow: RollupRow = codec::decode(bytes)?;
+            let overflow = RollupRow::decode_parts(bytes, reader)?;
             // The smaller maps are inserted into the larger ones.
             let smaller = mem::replace(&mut main.rollup, overflow.rollup);
             main.rollup.absorb(smaller);
@@ -130,7 +133,8 @@ impl RollupUpdate {
         batch: &Batch<'_>,
     ) -> Result<bool, Error> {
         if self.row.has_overflow && can_change_overflow(&added.rollup) {
-            self.overflow = self.id.join(batch, &mut self.row, <[u8]>::to_vec)?;
+            let reader = PartReader::new(Parts::ALL);
+            self.overflow = self.id.join(batch, &mut self.row, &reader, <[u8]>::to_vec)?;
         }
         let is_overruled = self.row.rollup.overrules(&added.rollup);
         merge(&mut self.row.rollup, &added.rollup);

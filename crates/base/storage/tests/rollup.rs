@@ -1,6 +1,8 @@
 //! Stored rollups, compared with a sum in memory while they grow beyond one row and shrink again.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use acquaint_profile::reading::{Aliases, Reading};
+use acquaint_profile::rollup::{PartReader, Parts, TraitRule, TraitRules};
 use acquaint_profile::{Day, IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
 use acquaint_storage::{
     Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
@@ -49,8 +51,13 @@ impl Stored {
     }
 
     fn read(&self) -> Result<(RollupRow, usize), Error> {
+        self.read_parts(&PartReader::new(Parts::ALL))
+    }
+
+    fn read_parts(&self, reader: &PartReader) -> Result<(RollupRow, usize), Error> {
         let view = self.store.view();
-        ID.complete(&view, view.multi_get_sized(&[ID.key()])?.remove(0).unwrap())
+        let sized = |row: &[u8]| Ok((RollupRow::decode_parts(row, reader)?, row.len()));
+        ID.complete(&view, view.get_bytes(&ID.key(), sized)?.unwrap(), reader)
     }
 
     /// All rows of the store.
@@ -70,6 +77,65 @@ fn message(kind: Kind, time: i64, traits: &Value) -> Interaction {
 /// Traits with these numbers in their names, and texts of one size.
 fn traits(numbers: std::ops::Range<usize>, bytes: usize) -> Value {
     numbers.map(|number| (format!("t{number}"), "x".repeat(bytes))).collect()
+}
+
+#[test]
+fn a_reader_of_some_parts_gets_those_of_the_whole() {
+    let values = json!({"none": null, "yes": true, "number": -4, "part": 0.25, "text": "é",
+        "list": [1, ["a"], {"b": 2}], "map": {"c": {"d": [null]}}});
+    let preference = json!({"value": [1], "scope": "web", "expires_at": "2999-01-01T00:00:00Z"});
+    let order = json!({"order_id": "o-1", "total": 9.5, "currency": "EUR",
+        "products": [{"product_id": "p-1", "price": 9.5, "quantity": 1}]});
+    let track = |event, properties: &Value| {
+        samples::interaction(Kind::Track, event, "{}", &properties.to_string())
+    };
+    let interactions = [
+        message(Kind::Identify, 0, &values),
+        message(Kind::Group, 1, &values),
+        message(Kind::Identify, 2, &json!({"preferences": {"size": "M", "colour": preference}})),
+        track("Order Completed", &order),
+        track("Order Refunded", &order),
+        track("Order Completed", &json!({"total": 3})),
+        track("Consent Updated", &json!({"purpose": "email", "granted": false})),
+        track("Survey Answered", &json!({"survey": "nps", "score": 9, "sentiment": 0.5})),
+        // With it, the rollup has an overflow row.
+        message(Kind::Identify, 3, &traits(0..9, 900)),
+    ];
+    let rule: TraitRule = serde_json::from_value(json!({"keep": "oldest"})).unwrap();
+    let (mut stored, aliases) = (Stored::new(), Aliases::default());
+    let mut batch_of = |rollup: Rollup| {
+        let mut batch = stored.store.batch(GROUP);
+        let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+        update.add(&RollupRow::new(rollup, true), &batch).unwrap();
+        update.write(&mut batch);
+        batch.commit().unwrap();
+        stored.sum = stored.read().unwrap().0.rollup;
+        for bits in 0..32 {
+            let [events, traits, preferences, groups, ledger] =
+                [1, 2, 4, 8, 16].map(|bit| bits & bit != 0);
+            let reader = PartReader::new(Parts { events, traits, preferences, groups, ledger });
+            let mut expected = stored.sum.clone();
+            expected.events.entries.retain(|_, _| events);
+            expected.traits.entries.retain(|_, _| traits);
+            expected.preferences.entries.retain(|_, _| preferences);
+            expected.groups.entries.retain(|_, _| groups);
+            if !ledger {
+                expected.story.ledger = Monoid::empty();
+            }
+            assert_eq!(stored.read_parts(&reader).unwrap().0.rollup, expected);
+            assert!(!reader.may_hide_truncation(&expected));
+        }
+    };
+    // Rows of versions 3, 4 and 5.
+    interactions[..3].iter().for_each(|one| batch_of(Rollup::of(one)));
+    for rules in [TraitRules::default(), TraitRules::from([("text".to_owned(), rule)])] {
+        for one in &interactions {
+            let mut rollup = Rollup::of(one).with_story(&Reading::of(one, &aliases));
+            rollup.apply_trait_rules(&rules);
+            batch_of(rollup);
+        }
+    }
+    assert!(stored.sum.has_precedences() && stored.rows().len() == 2);
 }
 
 /// Few names, so that small values replace large ones. Rarely, values or names exceed a limit.

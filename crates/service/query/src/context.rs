@@ -21,6 +21,7 @@ use acquaint_api::{ErrorCode, ProfileKey, Successors};
 use acquaint_consensus::Runtime;
 use acquaint_error::Error;
 use acquaint_identity::{HubSide, IdentifierId, KeyId, Lookup, ProfileView, Rank, Resolver};
+use acquaint_profile::rollup::{PartReader, Parts};
 use acquaint_profile::{Identifier, NamespaceSpec, ProfileId};
 use acquaint_replica::{DerivedRows, LocalReplica, Replica, ServingRules, ServingState};
 use acquaint_storage::{Error as StorageError, Graph, Key, ReadBudget, View};
@@ -334,7 +335,14 @@ impl<'a> ReadContext<'a> {
 
     /// Folds all interactions of a profile.
     pub fn fold(&self, profile: &ProfileView) -> Result<Folded, Error> {
+        self.fold_parts(profile, Parts::ALL)
+    }
+
+    /// The same for a reader of only some parts. The others lack entries.
+    pub fn fold_parts(&self, profile: &ProfileView, wanted: Parts) -> Result<Folded, Error> {
         let mut sum = self.empty_fold();
+        sum.reader = PartReader::new(wanted);
+        let spent_before = self.view.spent();
         let parts = extent(&self.workspace.namespaces, profile);
         let whole: Vec<_> =
             (parts.iter().filter(|part| part.is_whole())).map(|part| part.anchor).collect();
@@ -347,6 +355,11 @@ impl<'a> ReadContext<'a> {
                 break;
             }
             sum.add_part(part)?;
+        }
+        // A response names all truncated sections, also those that it does not have.
+        if sum.reader.may_hide_truncation(&sum.rollup) {
+            self.view.refund(self.view.spent() - spent_before);
+            return self.fold(profile);
         }
         Ok(sum.into())
     }

@@ -6,6 +6,7 @@ use acquaint_error::Error;
 use acquaint_identity::{
     Fact, IdentifierId, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowValue, Statement,
 };
+use acquaint_profile::rollup::Parts;
 
 use crate::context::ReadContext;
 use crate::fold::Folded;
@@ -53,7 +54,7 @@ impl ReadContext<'_> {
 
     /// Whether a customer has granted the consent that the purpose needs.
     pub(crate) fn has_consent(&self, profile: &ProfileView) -> Result<bool, Error> {
-        let folded = self.fold(profile)?;
+        let folded = self.fold_parts(profile, Parts::default())?;
         Ok(self.disclosure.has_consent(&folded.profile, is_complete(profile, &folded)))
     }
 

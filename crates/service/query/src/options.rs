@@ -15,6 +15,7 @@ use acquaint_api::story::STORY_FIELD;
 use acquaint_api::{ErrorCode, PageToken, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
+use acquaint_profile::rollup::Parts;
 
 use crate::render::event_names::EventNames;
 
@@ -78,6 +79,20 @@ impl LookupOptions {
     /// Whether the response can depend on an account.
     pub fn reads_accounts(&self) -> bool {
         self.experience.accounts || self.experience.segments || self.experience.stage
+    }
+
+    /// The parts of the rollups that the response needs.
+    pub(crate) fn parts(&self) -> Parts {
+        if self.has_interactions() || self.experience != ExperienceFields::default() {
+            return Parts::ALL;
+        }
+        Parts {
+            events: self.has(Section::Events),
+            traits: self.has(Section::Traits),
+            preferences: self.has(Section::Preferences),
+            groups: self.has(Section::Groups),
+            ledger: self.has(Section::Orders),
+        }
     }
 
     /// Whether a section is requested.

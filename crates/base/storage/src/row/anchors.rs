@@ -7,12 +7,12 @@ use std::{
 };
 
 use acquaint_identity::{Contribution, Evidence, FactId};
-use acquaint_profile::rollup::StorySum;
+use acquaint_profile::rollup::{Fields, PartReader, Parts, StorySum};
 use acquaint_profile::{IdentifierId, Interaction, Rollup, StrandId, Timestamp, WorkspaceId};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{Causes, stored};
-use crate::codec::{Stored, broken, decode_body, decode_first, extended};
+use crate::codec::{self, Body, Stored, broken, decode_body, decode_first, extended};
 use crate::{Error, InteractionId};
 
 /// A position in the outbox or the change feed of a group: a log entry, and the number of a row
@@ -95,6 +95,24 @@ impl RollupRow {
     /// A row without an overflow row.
     pub fn new(rollup: Rollup, has_texts: bool) -> Self {
         Self { rollup, has_texts, has_overflow: false }
+    }
+
+    /// Decodes only some parts of a row. One of an early version has all of them.
+    pub fn decode_parts(bytes: &[u8], reader: &PartReader) -> Result<Self, Error> {
+        let body = Body::of::<Self>(bytes).filter(|body| matches!(body.version, 3..=5));
+        let Some(mut body) = body.filter(|_| reader.parts() != Parts::ALL) else {
+            return codec::decode(bytes);
+        };
+        let mut rollup = reader.rollup(&mut body)?;
+        let (has_texts, has_overflow) = body.next()?;
+        if body.version >= 4 {
+            rollup.story = reader.story(&mut body)?;
+        }
+        if body.version == 5 && reader.parts().traits {
+            let wrong = |message: &str| broken::<Self>(Self::VERSION, message.to_owned());
+            rollup.set_precedences(body.next()?).map_err(wrong)?;
+        }
+        Ok(Self { rollup, has_texts, has_overflow })
     }
 
     /// The row with a body of version 4.

@@ -103,15 +103,6 @@ impl<'a> View<'a> {
         reads.is_some_and(|reads| reads.reuse(self.store.changes(), footprint))
     }
 
-    /// Like [`Read::multi_get`], with the stored size of each row in bytes.
-    pub fn multi_get_sized<T: Stored>(
-        &self,
-        keys: &[Key],
-    ) -> Result<Vec<Option<(T, usize)>>, Error> {
-        let sized = |bytes: &[u8]| Ok((codec::decode(bytes)?, bytes.len()));
-        self.multi_get_bytes(keys, sized)
-    }
-
     /// The encoded rows, for a reader that decodes one at a time.
     pub fn multi_get_encoded(&self, keys: &[Key]) -> Result<Vec<Option<Vec<u8>>>, Error> {
         self.multi_get_bytes(keys, |bytes| Ok(bytes.to_vec()))
@@ -124,7 +115,7 @@ impl<'a> View<'a> {
     }
 
     /// Calls `read` with the bytes of each row.
-    fn multi_get_bytes<T>(
+    pub fn multi_get_bytes<T>(
         &self,
         keys: &[Key],
         read: impl Fn(&[u8]) -> Result<T, Error>,

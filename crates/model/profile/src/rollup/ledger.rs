@@ -99,6 +99,13 @@ impl Ledger {
         self.books.is_empty()
     }
 
+    /// The number of its entries, and that of the senders and their currencies.
+    pub(super) fn size(&self) -> (usize, usize) {
+        let books = || self.books.values();
+        let entries = books().map(|book| book.entries.len()).sum();
+        (entries, books().map(|book| 1 + book.sums.entries.len()).sum())
+    }
+
     /// Whether some totals are sums of messages, and not of orders.
     pub(super) fn is_truncated(&self) -> bool {
         self.lacks_senders || self.books.values().any(|book| book.sums.truncated)

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use acquaint_access::{Caller, Workspace};
 use acquaint_api::tracking::Report;
 use acquaint_error::Error;
-use acquaint_profile::rollup::{Consent, Entry, StatementKey};
+use acquaint_profile::rollup::{Consent, Entry, PartReader, Parts, StatementKey};
 use acquaint_profile::{
     Form, IdentifierId, Identifiers, Interaction, MessageId, Strength, Timestamp, WorkspaceId,
 };
@@ -106,10 +106,12 @@ fn trusted_consents(
     anchor: IdentifierId,
 ) -> Result<Consents, acquaint_storage::Error> {
     let id = RollupId { workspace, anchor, day: None };
-    let Some(main) = view.multi_get_sized::<RollupRow>(&[id.key()])?.pop().flatten() else {
+    let reader = PartReader::new(Parts::default());
+    // The main row has all consents.
+    let Some(main) = view.get_bytes(&id.key(), |row| RollupRow::decode_parts(row, &reader))? else {
         return Ok(Vec::new());
     };
-    let entries = id.complete(view, main)?.0.rollup.consents.entries.into_iter();
+    let entries = main.rollup.consents.entries.into_iter();
     let trusted = entries.filter(|(key, _)| !key.public);
     Ok(trusted.map(|(StatementKey { subject, .. }, entry)| (subject, entry)).collect())
 }

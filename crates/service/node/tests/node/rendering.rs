@@ -77,10 +77,13 @@ async fn every_section_in_every_form_is_written_as_the_contract_has_it() {
             };
             let body = lookup_with(&node, "user_id:u-1", &options).await.unwrap();
             let json = serde_json::to_value(&body).unwrap();
+            let all = LookupOptions { sections: None, ..options };
+            let all = json!(lookup_with(&node, "user_id:u-1", &all).await.unwrap());
             for section in Section::ALL {
                 let wanted = sections.as_ref().is_none_or(|of| of.contains(&section));
                 let part = &json[section.as_str()];
                 assert_eq!(part.is_null(), !wanted, "{}: {part}", section.as_str());
+                assert!(!wanted || *part == all[section.as_str()], "{part}");
                 let is_empty = part.as_object().is_some_and(|part| part.is_empty())
                     || part.as_array().is_some_and(|part| part.is_empty());
                 assert!(!is_empty, "{} is empty", section.as_str());
@@ -89,5 +92,21 @@ async fn every_section_in_every_form_is_written_as_the_contract_has_it() {
             assert_eq!(body.interactions.is_some(), interactions > 0);
         }
     }
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lookup_of_one_section_names_another_that_only_the_sum_of_two_anchors_truncates() {
+    let dir = tempfile::tempdir().unwrap();
+    let node = open(dir.path(), 2).await;
+    let traits = |prefix: &str| Value::from_iter((0..200).map(|n| (format!("{prefix}{n}"), n)));
+    let messages = [
+        json!({"type": "identify", "messageId": "a", "anonymousId": "b-1", "traits": traits("a")}),
+        json!({"type": "identify", "messageId": "b", "anonymousId": "b-1", "userId": "u-1", "traits": traits("b")}),
+    ];
+    ingest(&node, &messages).await;
+    let sections = Some(BTreeSet::from([Section::Consents]));
+    let options = LookupOptions { sections, ..Default::default() };
+    assert_eq!(lookup_with(&node, "user_id:u-1", &options).await.unwrap().truncated, ["traits"]);
     node.shutdown().await;
 }

@@ -24,6 +24,7 @@ use std::sync::Arc;
 use acquaint_access::Workspace;
 use acquaint_error::Error;
 use acquaint_experience_rows::accounts::SignedTies;
+use acquaint_profile::rollup::{PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Profile, Rollup, StrandId, Strength, Timestamp};
 use acquaint_replica::rollups::rollup_in;
 use acquaint_storage::row::{InteractionRow, RollupRow};
@@ -92,6 +93,8 @@ pub struct Fold<'a> {
     pub rollup: Rollup,
     /// Whether an added interaction may have a note or a text.
     pub has_texts: bool,
+    /// The parts of stored rollups that it needs.
+    pub(crate) reader: PartReader,
     pub(crate) rows_left: usize,
     bytes_left: usize,
     bytes_max: usize,
@@ -110,6 +113,7 @@ impl<'a> Fold<'a> {
             workspace,
             rollup: Rollup::empty(),
             has_texts: false,
+            reader: PartReader::new(Parts::ALL),
             rows_left: rows_max,
             bytes_left: bytes_max,
             bytes_max,
@@ -160,12 +164,14 @@ impl<'a> Fold<'a> {
             }
             let keys: Vec<Key> =
                 anchors.iter().map(|anchor| self.total_of(*anchor).key()).collect();
-            let rows = self.view.multi_get_sized::<RollupRow>(&keys)?;
+            let sized = |row: &[u8]| Ok((RollupRow::decode_parts(row, &self.reader)?, row.len()));
+            let rows = self.view.multi_get_bytes(&keys, sized)?;
             for (anchor, row) in anchors.iter().zip(rows) {
                 if let Some(main) = row
                     && !self.is_full()
                 {
-                    let (row, row_bytes) = self.total_of(*anchor).complete(self.view, main)?;
+                    let id = self.total_of(*anchor);
+                    let (row, row_bytes) = id.complete(self.view, main, &self.reader)?;
                     self.add(row, row_bytes);
                     found += 1;
                 }
@@ -182,13 +188,13 @@ impl<'a> Fold<'a> {
     ) -> Result<(), Error> {
         let range =
             KeyRange::rollups_of_days(self.workspace.id, &anchor, *days.start(), *days.end());
-        let view = self.view;
-        self.add_range(range, |key, row| {
+        self.add_range(range, |sum, key, row| {
             let Key::Rollup { workspace, anchor, day, .. } = Key::decode(key)? else {
                 return Err(Error::Inconsistent("a range of rollups has another row".into()));
             };
             let id = RollupId { workspace, anchor, day };
-            Ok(id.complete(view, (codec::decode(row)?, row.len()))?)
+            let main = (RollupRow::decode_parts(row, &sum.reader)?, row.len());
+            Ok(id.complete(sum.view, main, &sum.reader)?)
         })
     }
 
@@ -201,8 +207,9 @@ impl<'a> Fold<'a> {
         let (from, to) = (days.start().start(), after(*days.end()));
         let range =
             KeyRange::interactions_between(self.workspace.id, &anchor, Some(from), Some(to));
-        let rules = self.workspace;
-        self.add_range(range, |_, row| Ok((sum_of_one(codec::decode(row)?, rules)?, row.len())))
+        self.add_range(range, |sum, _, row| {
+            Ok((sum_of_one(codec::decode(row)?, sum.workspace)?, row.len()))
+        })
     }
 
     /// Adds the rows of a range, one after the other, until a limit is reached. `rollup` turns a
@@ -210,7 +217,7 @@ impl<'a> Fold<'a> {
     fn add_range(
         &mut self,
         range: KeyRange,
-        rollup: impl Fn(&[u8], &[u8]) -> Result<(RollupRow, usize), Error>,
+        rollup: impl Fn(&Self, &[u8], &[u8]) -> Result<(RollupRow, usize), Error>,
     ) -> Result<(), Error> {
         let view = self.view;
         let mut decoded = Ok(());
@@ -218,7 +225,7 @@ impl<'a> Fold<'a> {
             if self.is_full() {
                 return ControlFlow::Break(());
             }
-            match rollup(key, row) {
+            match rollup(self, key, row) {
                 Ok((rollup, bytes)) => {
                     self.add(rollup, bytes);
                     ControlFlow::Continue(())

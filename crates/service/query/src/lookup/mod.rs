@@ -108,7 +108,7 @@ fn compute(
         _ => Arc::new(context.profile(key)?),
     };
     let identity = context.view.footprint();
-    let folded = &context.fold(&view)?;
+    let folded = &context.fold_parts(&view, options.parts())?;
 
     let at = now();
     let disclosed = context.disclosed_of(&view, folded);
