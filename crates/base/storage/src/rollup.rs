@@ -144,6 +144,13 @@ impl RollupUpdate {
 
     /// Writes the main row, and the overflow row if it has changed.
     pub fn write(mut self, batch: &mut Batch<'_>) {
+        if !self.row.has_overflow && self.overflow.is_none() {
+            let whole = codec::encode(&self.row);
+            // Most rows are so small that their parts need not be measured.
+            if whole.len() <= UNDIVIDED_BYTES_MAX {
+                return batch.set_bytes(&self.id.key(), Some(whole));
+            }
+        }
         if !self.row.has_overflow {
             let overflow = take_overflow(&mut self.row.rollup);
             let overflow = overflow.map(|rollup| codec::encode(&RollupRow::new(rollup, false)));

@@ -176,6 +176,10 @@ fn is_zeros(text: &str) -> bool {
 fn is_name(text: &str) -> bool {
     const MARKS: &[u8] = b"_-.:$%#&<>{}[]()/|*=\\ ";
     let letters = text.bytes().filter(|byte| byte.is_ascii_alphanumeric() || !MARKS.contains(byte));
+    // No name has a digit, and most ids have one.
+    if text.bytes().any(|byte| byte.is_ascii_digit()) {
+        return false;
+    }
     let letters: Vec<u8> = letters.map(|byte| byte.to_ascii_lowercase()).collect();
     NAMES.iter().any(|name| letters == name.as_bytes())
 }

@@ -25,8 +25,8 @@ const NAME: &str = "text of at most 256 bytes";
 /// The expectation of a value that is stored as a fact.
 const VALUE: &str = "at most 2048 bytes";
 
-/// The rollup of an interaction, and the facts that it does not contain.
-pub(super) fn of(interaction: &Interaction) -> (Rollup, Vec<FactNotTaken>) {
+/// The rollup of an interaction.
+pub(super) fn of(interaction: &Interaction) -> Rollup {
     let mut rollup = Rollup::empty();
     let once = Tally::once(interaction.time);
     rollup.seen = once;
@@ -34,15 +34,25 @@ pub(super) fn of(interaction: &Interaction) -> (Rollup, Vec<FactNotTaken>) {
     rollup.kinds.add(interaction.kind, &once);
     rollup.active_days.insert(interaction.time.day());
 
-    let mut facts = Facts { interaction, rollup, not_taken: Vec::new() };
+    let mut facts = Facts { interaction, rollup, not_taken: Vec::new(), takes: true };
     facts.read();
-    (facts.rollup, facts.not_taken)
+    facts.rollup
+}
+
+/// The facts that the rollup of an interaction does not contain.
+pub(super) fn not_taken(interaction: &Interaction) -> Vec<FactNotTaken> {
+    let mut facts =
+        Facts { interaction, rollup: Rollup::empty(), not_taken: Vec::new(), takes: false };
+    facts.read();
+    facts.not_taken
 }
 
 struct Facts<'a> {
     interaction: &'a Interaction,
     rollup: Rollup,
     not_taken: Vec<FactNotTaken>,
+    /// Whether anybody reads the rollup. If not, the frequent facts are only checked.
+    takes: bool,
 }
 
 impl<'a> Facts<'a> {
@@ -80,7 +90,9 @@ impl<'a> Facts<'a> {
             self.refuse("event", NAME);
             return;
         }
-        self.rollup.events.add(event.to_owned(), &Tally::once(self.interaction.time));
+        if self.takes {
+            self.rollup.events.add(event.to_owned(), &Tally::once(self.interaction.time));
+        }
         match FactEvent::of(event) {
             Some(FactEvent::OrderCompleted) => self.order(),
             Some(FactEvent::OrderRefunded) => self.refund(),
@@ -104,6 +116,7 @@ impl<'a> Facts<'a> {
                     self.rollup.traits.truncated = true;
                     self.refuse(format!("traits.{name}"), VALUE);
                 }
+                _ if !self.takes => {}
                 _ => self.put_first(|rollup| &mut rollup.traits, name.clone(), value.clone()),
             }
         }

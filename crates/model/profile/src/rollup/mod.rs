@@ -112,7 +112,7 @@ pub struct Rollup {
 impl Rollup {
     /// The rollup of one interaction. That of a revoked one has only its refusals.
     pub fn of(interaction: &Interaction) -> Self {
-        let rollup = facts::of(interaction).0;
+        let rollup = facts::of(interaction);
         if !interaction.flags.contains(Flags::REVOKED) {
             return rollup;
         }

@@ -23,5 +23,5 @@ impl fmt::Display for FactNotTaken {
 
 /// The facts of an interaction that its rollup does not contain, in the order of their members.
 pub fn facts_not_taken(interaction: &Interaction) -> Vec<FactNotTaken> {
-    facts::of(interaction).1
+    facts::not_taken(interaction)
 }

@@ -39,7 +39,7 @@ impl Rollup {
             || self.sentiment.count == 0 && reading.value(&["sentiment"]).is_some();
         if lacks_scores {
             let named = |name: &str| Some((name.to_owned(), reading.value(&[name])?.clone()));
-            let (standard, _) = facts::of(&Interaction {
+            let standard = facts::of(&Interaction {
                 event: Some(reading.event.to_string()),
                 properties: SCORES.into_iter().filter_map(named).collect(),
                 ..reading.interaction.clone()
