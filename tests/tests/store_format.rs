@@ -107,7 +107,11 @@ async fn a_conversion_survives_kill_nine() {
 }
 
 fn write_ahead_bytes(server: &Server) -> u64 {
-    let files = fs::read_dir(server.data_dir().join("db")).unwrap().flatten();
+    log_bytes(server, "db")
+}
+
+fn log_bytes(server: &Server, database: &str) -> u64 {
+    let files = fs::read_dir(server.data_dir().join(database)).unwrap().flatten();
     let logs = files.filter(|file| file.path().extension().is_some_and(|end| end == "log"));
     logs.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
 }
@@ -121,8 +125,11 @@ async fn the_logs_shrink_when_a_node_stops_or_is_idle() {
     let how = ImportOptions { batch_messages: 100, in_flight: 1 };
     import(&server, first, how).await;
     assert!(write_ahead_bytes(&server) > 2 * SMALL);
+    while log_bytes(&server, "experience") < 1_000 {
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
     assert!(server.stop().await.success());
-    assert!(write_ahead_bytes(&server) < SMALL);
+    assert!(write_ahead_bytes(&server) < SMALL && log_bytes(&server, "experience") == 0);
     assert!(!inspect(&server, &["--family", "log"]).contains("IngestMessage"));
     let records: usize = inspect(&server, &["--records"]).trim().parse().unwrap();
     let rows = inspect(&server, &["--family", "data", "--json"]).lines().count();

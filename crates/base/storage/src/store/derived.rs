@@ -91,6 +91,14 @@ impl DerivedStore {
     }
 }
 
+impl Drop for DerivedStore {
+    /// Ends the write-ahead log, which is several times the size of its table. After a failure the
+    /// next start reads it.
+    fn drop(&mut self) {
+        let _ = self.db.flush();
+    }
+}
+
 impl DerivedView<'_> {
     /// The value of a key.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
