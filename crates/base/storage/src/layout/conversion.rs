@@ -11,7 +11,7 @@ use rocksdb::{DBRawIterator, ReadOptions, WriteBatch};
 use serde::{Deserialize, Serialize};
 
 use super::pack::{Pack, PackedRow, Tables};
-use super::place::{Layout, Place, Shape, ShortKey, is_pinned};
+use super::place::{Layout, PROGRESS_KEY, Place, Shape, ShortKey, is_pinned};
 use crate::codec::{self, Stored};
 use crate::compact::Compactor;
 use crate::store::engine::{FLAT, PACKS, family, range_options};
@@ -20,10 +20,6 @@ use crate::{Error, KeyRange, RowBytes, Store};
 const ACTION: &str = "convert rows";
 const WRITE_BYTES: usize = 1 << 20;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
-
-/// The key of the progress. It is among the packs, which an earlier program deletes first when it
-/// begins the conversion again.
-pub(crate) const PROGRESS_KEY: &[u8] = b"\xFF\xFFconversion";
 
 /// The place at which a conversion can go on.
 #[derive(Default, Serialize, Deserialize)]

@@ -28,10 +28,9 @@ mod tests;
 mod walk;
 mod writer;
 
-pub(crate) use conversion::PROGRESS_KEY;
 #[cfg(test)]
 pub(crate) use pack::Pack;
-pub(crate) use place::{Layout, ShortKey, owner_of, owner_of_range};
+pub(crate) use place::{Layout, PROGRESS_KEY, ShortKey, owner_of, owner_of_range};
 pub(crate) use plain::Forms;
 pub use plain::expanded_record;
 pub(crate) use reader::{Reader, Records};

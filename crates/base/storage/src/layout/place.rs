@@ -13,6 +13,10 @@ const IDENTITY: u8 = 1;
 const ANCHORS: u8 = 2;
 const LOCAL: u8 = 4;
 
+/// The key of the progress of a conversion. It is among the packs, which an earlier program
+/// deletes first when it begins the conversion again.
+pub(crate) const PROGRESS_KEY: &[u8] = b"\xFF\xFFconversion";
+
 /// The layout of a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Layout {
