@@ -49,7 +49,11 @@ async fn a_click_writes_no_more_after_a_long_history_but_for_its_days() {
                 "timestamp": format!("2026-01-{day:02}T10:{minute:02}:{second:02}Z")})
         };
         for customer in 0..CUSTOMERS {
-            let history = Vec::from_iter((0..length).map(|number| click(customer, number)));
+            let mut history = Vec::from_iter((0..length).map(|number| click(customer, number)));
+            for (number, order) in history.iter_mut().enumerate().skip(20).step_by(10) {
+                order["event"] = json!("Order Completed");
+                order["properties"] = json!({"order_id": number, "total": number});
+            }
             call(&server, "POST /v1/batch", json!({"batch": history})).await;
         }
         // Other work can only add bytes.

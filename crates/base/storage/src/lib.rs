@@ -57,7 +57,7 @@ pub use keys::{
 };
 pub use layout::expanded_record;
 pub use log::LogBatch;
-pub use rollup::{RollupId, RollupUpdate};
+pub use rollup::{Division, RollupId, RollupUpdate};
 pub use slot::Slot;
 pub use slot_map::SlotMap;
 pub use snapshot::stream::{IncomingStream, OutgoingStream, SNAPSHOT_FORMAT, StreamPage};

@@ -8,6 +8,7 @@
 //! - Both rows are rollups, and the whole one is their sum.
 //! - A reader gets both or neither. The main row can hold the claim of a public key that a
 //!   statement in the overflow row overrules.
+//! - A ledger of more than a few orders has the overflow row for itself, so a click writes no orders.
 //! - The division depends on the traits, preferences, groups and the ledger alone. Equal rollups
 //!   therefore have equal rows, whatever the order of their interactions.
 //! - The main row is written whenever the overflow row is, so its footprint covers both.
@@ -15,16 +16,39 @@
 
 use std::{cmp::Reverse, mem};
 
-use acquaint_profile::rollup::{PartReader, Parts};
+use acquaint_profile::rollup::{Ledger, PartReader, Parts};
 use acquaint_profile::{Day, IdentifierId, Monoid, Rollup, WorkspaceId};
 
-use crate::{Batch, Error, Key, Read, Slot, View, codec, row::RollupRow};
+use crate::row::{Causes, RollupRow};
+use crate::{Batch, Error, Key, Read, Slot, View, codec};
 
 /// The encoded size of traits, preferences, groups and ledger up to which a rollup has one row.
 const UNDIVIDED_BYTES_MAX: usize = 4 << 10;
 /// The encoded size of the traits that stay in the main row. Many sources repeat a few traits, such
 /// as the email address, in every message.
 const NEWEST_TRAITS_BYTES_MAX: usize = 2 << 10;
+/// The encoded size of a ledger that stays in the main row: about six orders.
+const LEDGER_BYTES_MAX: usize = 256;
+
+/// A rule for the rows of a rollup. Readers take the rows of each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Division {
+    /// That of command versions 1 to 10, in which the ledger has no limit of its own.
+    First,
+    /// That of later ones.
+    Second,
+}
+
+impl Division {
+    /// The rule for a command with these causes. Only a program with the second one reads causes.
+    pub fn of(causes: Causes) -> Self {
+        if causes == Causes::UNNAMED { Self::First } else { Self::Second }
+    }
+
+    fn is_long(self, ledger: &Ledger) -> bool {
+        self == Self::Second && !ledger.is_empty() && codec::body_bytes(ledger) > LEDGER_BYTES_MAX
+    }
+}
 
 /// The id of a stored rollup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -111,10 +135,15 @@ impl RollupUpdate {
     }
 
     /// Replaces a rollup, if it is stored.
-    pub fn replace(id: RollupId, row: RollupRow, batch: &mut Batch<'_>) -> Result<(), Error> {
+    pub fn replace(
+        id: RollupId,
+        row: RollupRow,
+        division: Division,
+        batch: &mut Batch<'_>,
+    ) -> Result<(), Error> {
         if batch.contains(&id.key())? {
             let overflow = batch.get_bytes(&id.overflow_key(), |bytes| Ok(bytes.to_vec()))?;
-            Self { id, row, overflow }.write(batch);
+            Self { id, row, overflow }.write(division, batch);
         }
         Ok(())
     }
@@ -143,8 +172,9 @@ impl RollupUpdate {
     }
 
     /// Writes the main row, and the overflow row if it has changed.
-    pub fn write(mut self, batch: &mut Batch<'_>) {
-        if !self.row.has_overflow && self.overflow.is_none() {
+    pub fn write(mut self, division: Division, batch: &mut Batch<'_>) {
+        let has_long_ledger = division.is_long(&self.row.rollup.story.ledger);
+        if !self.row.has_overflow && self.overflow.is_none() && !has_long_ledger {
             let whole = codec::encode(&self.row);
             // Most rows are so small that their parts need not be measured.
             if whole.len() <= UNDIVIDED_BYTES_MAX {
@@ -152,7 +182,8 @@ impl RollupUpdate {
             }
         }
         if !self.row.has_overflow {
-            let overflow = take_overflow(&mut self.row.rollup);
+            let overflow = take_overflow(&mut self.row.rollup)
+                .or_else(|| has_long_ledger.then(|| take_ledger(&mut self.row.rollup)));
             let overflow = overflow.map(|rollup| codec::encode(&RollupRow::new(rollup, false)));
             self.row.has_overflow = overflow.is_some();
             if overflow != self.overflow {
@@ -171,6 +202,12 @@ fn can_change_overflow(added: &Rollup) -> bool {
         || !added.story.ledger.is_empty()
 }
 
+fn take_ledger(main: &mut Rollup) -> Rollup {
+    let mut overflow = Rollup::empty();
+    mem::swap(&mut overflow.story.ledger, &mut main.story.ledger);
+    overflow
+}
+
 /// Removes the content of the overflow row from a whole rollup. `None` if it is small.
 fn take_overflow(main: &mut Rollup) -> Option<Rollup> {
     let ledger = &main.story.ledger;
@@ -179,11 +216,10 @@ fn take_overflow(main: &mut Rollup) -> Option<Rollup> {
     if ledger_bytes + other_bytes <= UNDIVIDED_BYTES_MAX {
         return None;
     }
-    let mut overflow = Rollup::empty();
+    let mut overflow = take_ledger(main);
     mem::swap(&mut overflow.traits, &mut main.traits);
     mem::swap(&mut overflow.preferences, &mut main.preferences);
     mem::swap(&mut overflow.groups, &mut main.groups);
-    mem::swap(&mut overflow.story.ledger, &mut main.story.ledger);
 
     let mut newest: Vec<_> = overflow.traits.entries.iter().collect();
     // The sort is stable, so the key breaks a tie.

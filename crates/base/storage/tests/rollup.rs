@@ -5,7 +5,7 @@ use acquaint_profile::reading::{Aliases, Reading};
 use acquaint_profile::rollup::{PartReader, Parts, TraitRule, TraitRules};
 use acquaint_profile::{Day, IdentifierId, Interaction, Kind, Monoid, Rollup, Timestamp, Trust};
 use acquaint_storage::{
-    Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
+    Division, Error, GroupId, Key, Order, Read, RollupId, RollupUpdate, RowBytes, SlotMap, Store,
     StoreOptions, row::RollupRow,
 };
 use proptest::prelude::*;
@@ -41,7 +41,7 @@ impl Stored {
             assert_eq!(update.add(&added, &batch).unwrap(), self.sum.overrules(&added.rollup));
             self.sum.merge(&added.rollup);
         }
-        update.write(&mut batch);
+        update.write(Division::Second, &mut batch);
         let changed = batch.len();
         batch.commit().unwrap();
         let bytes = self.rows().iter().map(|(_, value)| value.len()).sum();
@@ -107,7 +107,7 @@ fn a_reader_of_some_parts_gets_those_of_the_whole() {
         let mut batch = stored.store.batch(GROUP);
         let mut update = RollupUpdate::begin(ID, &batch).unwrap();
         update.add(&RollupRow::new(rollup, true), &batch).unwrap();
-        update.write(&mut batch);
+        update.write(Division::Second, &mut batch);
         batch.commit().unwrap();
         stored.sum = stored.read().unwrap().0.rollup;
         for bits in 0..32 {
@@ -195,6 +195,29 @@ fn a_rollup_that_shrinks_loses_its_overflow_row() {
         stored.apply(&[message(Kind::Identify, time, &traits(0..4, bytes))]);
         assert_eq!(stored.rows().len(), rows);
     }
+}
+
+#[test]
+fn a_ledger_of_many_orders_has_its_own_row_in_the_second_division() {
+    let (stored, aliases) = (Stored::new(), Aliases::default());
+    let add = |numbers: std::ops::Range<usize>, division| {
+        let mut batch = stored.store.batch(GROUP);
+        let mut update = RollupUpdate::begin(ID, &batch).unwrap();
+        for number in numbers {
+            let properties = json!({"order_id": number, "total": 9.5, "currency": "EUR"});
+            let order =
+                samples::interaction(Kind::Track, "Order Completed", "{}", &properties.to_string());
+            let rollup = Rollup::of(&order).with_story(&Reading::of(&order, &aliases));
+            update.add(&RollupRow::new(rollup, false), &batch).unwrap();
+        }
+        update.write(division, &mut batch);
+        batch.commit().unwrap();
+        (stored.rows().len(), stored.read().unwrap().0)
+    };
+    assert_eq!(add(0..4, Division::Second).0, 1);
+    let (rows, whole) = add(4..30, Division::First);
+    assert_eq!((rows, add(0..0, Division::Second)), (1, (2, whole)));
+    assert!(stored.rows()[0].1.len() < 256);
 }
 
 /// Earlier versions stored every rollup in one row.

@@ -353,7 +353,7 @@ impl Ingest {
     /// Writes rollups, changed strands and the outbox.
     fn write(mut self, output: &mut Output, batch: &mut Batch<'_>) {
         for rollup in self.rollups.into_values() {
-            rollup.write(batch);
+            rollup.write(output.division(), batch);
         }
         let mut rows = Vec::with_capacity(self.outbox.len());
         let mut written = None;

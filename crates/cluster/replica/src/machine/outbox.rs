@@ -6,7 +6,7 @@ use acquaint_feed::FeedWriter;
 use acquaint_identity::Evidence;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::{CauseList, Causes, FeedChange, FeedPosition, OutboxRow};
-use acquaint_storage::{Batch, Error, Key};
+use acquaint_storage::{Batch, Division, Error, Key};
 
 /// Outbox rows with their positions, in order.
 pub(super) type OutboxRows = Vec<(FeedPosition, OutboxRow)>;
@@ -23,6 +23,11 @@ pub(super) struct Output {
 impl Output {
     pub(super) fn new(at: At, causes: Causes) -> Self {
         Self { at, causes, rows: Vec::new(), change: None }
+    }
+
+    /// The rule by which the command writes rollups.
+    pub(super) fn division(&self) -> Division {
+        Division::of(self.causes)
     }
 
     /// Adds the next outbox row, and returns its position.

@@ -37,9 +37,10 @@ pub(super) fn refold(
     let rules: Option<ReadingRow> = batch.get(&Key::Aliases { group: batch.group(), workspace })?;
     let stored = batch.get(&sums_key)?;
     let mut sums = stored.unwrap_or(RefoldSumsRow { last: None, total: empty(), day: empty() });
+    let division = page.division;
     let replace = |day: Option<Day>, (rollup, has_texts), batch: &mut Batch<'_>| {
         let id = RollupId { workspace, anchor, day };
-        RollupUpdate::replace(id, RollupRow::new(rollup, has_texts), batch)
+        RollupUpdate::replace(id, RollupRow::new(rollup, has_texts), division, batch)
     };
     while !page.is_full() {
         let mut range = KeyRange::interactions(workspace, &anchor);

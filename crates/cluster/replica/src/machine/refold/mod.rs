@@ -65,11 +65,11 @@ pub(super) fn apply(
         return Ok(AnchorsOutcome::TooManyRevocations);
     }
     if let Some(next) = revised::next(&refolds, batch)? {
-        let (workspace, mut page) = (refolds.sweeps[next].workspace, Page::default());
+        let (workspace, mut page) = (refolds.sweeps[next].workspace, Page::new(output.division()));
         revised::advance(workspace, &mut refolds, &mut page, output, batch)?;
         output.report(workspace, page.change());
     } else if let Some(mut sweep) = refolds.sweeps.pop_front() {
-        let (workspace, mut page) = (sweep.workspace, Page::default());
+        let (workspace, mut page) = (sweep.workspace, Page::new(output.division()));
         if !advance(&mut sweep, &mut refolds, slots, &mut page, batch)? {
             refolds.sweeps.push_front(sweep);
         }

@@ -34,7 +34,7 @@ pub(crate) fn revise(
     output: &mut Output,
     batch: &mut Batch<'_>,
 ) -> Result<AnchorsOutcome, Error> {
-    let (mut refolds, mut page) = (refolds(batch)?, Page::default());
+    let (mut refolds, mut page) = (refolds(batch)?, Page::new(output.division()));
     let (mut strands, mut days) = (BTreeSet::new(), BTreeSet::new());
     for revision in revisions {
         let (anchor, day) = (revision.anchor, revision.time.day());
