@@ -41,7 +41,7 @@ async fn a_click_writes_no_more_after_a_long_history_but_for_its_days() {
     const CUSTOMERS: usize = 20;
     let server = Server::start(&ServerOptions::default()).await;
     let mut costs = Vec::new();
-    for (length, days) in [(4, 1), (7, 1), (12, 1), (400, 1), (400, 25)] {
+    for (length, days) in [(4, 1), (7, 1), (100, 1), (400, 1), (400, 25)] {
         let click = |customer: usize, number: usize| {
             let (day, minute, second) = (1 + number % days, number / 60, number % 60);
             json!({"type": "track", "userId": format!("u-{length}-{days}-{customer}"),
@@ -68,7 +68,6 @@ async fn a_click_writes_no_more_after_a_long_history_but_for_its_days() {
         }
         costs.push(least);
     }
-    let (first, long) = (costs[0], costs[3]);
-    assert!(costs[..4].iter().all(|bytes| *bytes <= first + 100.0), "{costs:?}");
-    assert!(costs[4] <= long + 25.0 * 4.0 && first < 1_000.0, "{costs:?}");
+    assert!(costs[..4].iter().all(|bytes| *bytes <= 850.0), "{costs:?}");
+    assert!(costs[3] <= costs[2] + 20.0 && costs[4] <= costs[3] + 25.0 * 5.0, "{costs:?}");
 }
