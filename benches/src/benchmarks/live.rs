@@ -13,7 +13,7 @@ use std::time::Instant;
 
 use acquaint_bench::{
     Expect, HttpOperation, HttpSession, Message, Pace, Population, Regular, Report, Session,
-    Settings, Traffic, Workload, run, send_messages,
+    Settings, Target, Traffic, Workload, run, send_messages,
 };
 use acquaint_testing::binary;
 use rand::SeedableRng;
@@ -21,7 +21,7 @@ use rand_chacha::ChaCha8Rng;
 
 use crate::harness::benchmark::{Bench, Benchmark, Task};
 use crate::harness::contender::{Contender, Heading, Sample, next_run, peer_reason, reason};
-use crate::harness::options::{CACHE_BYTES, LOOKUP_CONNECTIONS};
+use crate::harness::options::{CACHE_BYTES, LOOKUP_CONNECTIONS, Options};
 use crate::peers::Postgres;
 use crate::results::row::NODE;
 use crate::servers::backlog::{Reading, drained};
@@ -47,7 +47,7 @@ pub(super) const BENCHMARK: Benchmark = Benchmark {
 /// The profiles of the usual population for each customer with a history.
 const PROFILES_PER_REGULAR: usize = 100;
 /// Each has eight visits under way.
-const CONNECTIONS: usize = 32;
+pub(super) const CONNECTIONS: usize = 32;
 /// The waves of a turn: enough for the longest visit.
 const WAVES: usize = 12;
 
@@ -65,9 +65,15 @@ fn click_id(interactions: usize) -> String {
     format!("click/{interactions}")
 }
 
+/// The customers with histories.
+pub(super) fn population(options: &Options) -> Population {
+    let regulars = (options.profiles / PROFILES_PER_REGULAR).max(CONNECTIONS);
+    Population { regulars, ..Population::EMPTY }
+}
+
 async fn measure(bench: &Bench<'_>) -> Result<(), String> {
-    let regulars = (bench.options.profiles / PROFILES_PER_REGULAR).max(CONNECTIONS);
-    let population = Population { regulars, ..Population::EMPTY };
+    let population = population(bench.options);
+    let regulars = population.regulars;
     let node = Node::start(&binary(), CACHE_BYTES).await?;
     node.load(population).await?;
     node.idle(bench.options.time).await?;
@@ -110,17 +116,32 @@ fn of_node<'a>(bench: &'a Bench<'_>, node: &'a Node, regulars: usize) -> Contend
     Contender::new(NODE, move |_| {
         let turn = next_turn();
         async move {
-            let target = &node.target;
-            let sessions = (0..CONNECTIONS).map(|_| HttpSession::new(target.node_of(0))).collect();
-            let request = |event| HttpOperation::new(target.ingest(&[event]), Expect::Accepted);
             let (counts, begun) = (node.counts().await?, Instant::now());
-            let events = waves(sessions, regulars, turn, request, async || drained(target).await);
-            let events = events.await?;
+            let events = waves_on(&node.target, regulars, turn).await?;
             let took = node.idle(time).await?.at - begun;
             let details = node.counts().await?.each_since(counts, events);
             Ok(Sample { details, ..Sample::new(events as f64 / took.as_secs_f64()) })
         }
     })
+}
+
+/// The same waves on any nodes. The time ends when all have followed the last one.
+pub(super) fn of_nodes<'a>(name: &str, target: &'a Target, regulars: usize) -> Contender<'a> {
+    let mut next_turn = turns();
+    Contender::new(name, move |_| {
+        let turn = next_turn();
+        async move {
+            let begun = Instant::now();
+            let events = waves_on(target, regulars, turn).await?;
+            Ok(Sample::new(events as f64 / begun.elapsed().as_secs_f64()))
+        }
+    })
+}
+
+async fn waves_on(target: &Target, regulars: usize, turn: u64) -> Result<u64, String> {
+    let sessions = (0..CONNECTIONS).map(|number| HttpSession::new(target.node_of(number)));
+    let request = |event| HttpOperation::new(target.ingest(&[event]), Expect::Accepted);
+    waves(sessions.collect(), regulars, turn, request, async || drained(target).await).await
 }
 
 /// PostgreSQL updates its indexes in the transaction of each message.

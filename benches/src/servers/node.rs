@@ -181,13 +181,22 @@ pub(crate) async fn loaded_cluster(
     options: &ServerOptions,
     profiles: usize,
 ) -> Result<([Server; 3], Target), String> {
+    cluster_of(program, options, Population { profiles, ..Population::EMPTY }).await
+}
+
+/// The same with any population.
+pub(crate) async fn cluster_of(
+    program: &Path,
+    options: &ServerOptions,
+    population: Population,
+) -> Result<([Server; 3], Target), String> {
     let adjust = |server: &mut Server| {
         use_program(server, program);
         server.configure(options);
     };
     let servers = nodes::three_with(adjust).await;
     let target = target_of(&servers.each_ref());
-    load(&target, Population { profiles, ..Population::EMPTY }).await.map_err(reason)?;
+    load(&target, population).await.map_err(reason)?;
     drained(&target).await?;
     Ok((servers, target))
 }

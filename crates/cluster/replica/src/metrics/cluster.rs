@@ -35,6 +35,7 @@ pub struct ClusterMetrics {
     step_retries: IntCounter,
     staleness_seconds: Gauge,
     peer_bytes: IntCounterVec,
+    peer_frames: IntCounterVec,
     peer_connects: IntCounterVec,
     peer_connected: IntGaugeVec,
     peer_reachable: IntGaugeVec,
@@ -100,6 +101,11 @@ impl ClusterMetrics {
                 "acquaint_peer_bytes_total",
                 "Bytes sent to and received from other nodes.",
                 &["lane", "direction"],
+            )?,
+            peer_frames: counts(
+                "acquaint_peer_frames_total",
+                "Requests, answers and signs of life sent to other nodes.",
+                &["lane"],
             )?,
             peer_connects: counts(
                 "acquaint_peer_connects_total",
@@ -198,6 +204,7 @@ impl ClusterMetrics {
             let bytes = |direction| self.peer_bytes.with_label_values(&[name, direction]);
             raise(&bytes("sent"), stats.bytes_sent());
             raise(&bytes("received"), stats.bytes_received());
+            raise(&self.peer_frames.with_label_values(&[name]), stats.frames_sent());
             let connects = |result| self.peer_connects.with_label_values(&[name, result]);
             raise(&connects("connected"), stats.connects());
             raise(&connects("failed"), stats.dials_failed());
