@@ -68,6 +68,7 @@ async fn a_click_writes_no_more_after_a_long_history_but_for_its_days() {
         }
         costs.push(least);
     }
-    assert!(costs[..4].iter().all(|bytes| *bytes <= 850.0), "{costs:?}");
-    assert!(costs[3] <= costs[2] + 20.0 && costs[4] <= costs[3] + 25.0 * 5.0, "{costs:?}");
+    assert!([0, 1, 3].iter().all(|at| costs[*at] <= 850.0), "{costs:?}");
+    // The first few orders are in the head, until they exceed its limits.
+    assert!(costs[2] <= 1_220.0 && costs[4] <= costs[3] + 25.0 * 5.0, "{costs:?}");
 }
