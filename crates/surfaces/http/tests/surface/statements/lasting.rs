@@ -7,6 +7,8 @@ use crate::{BASIC, Surface, TOKEN};
 
 pub(super) const PHONE: &str = "+12025550171";
 const NUMBER: &str = "phone:+12025550171";
+/// The digits of the number. Fewer of them also occur in ids and times.
+const DIGITS: &str = "2025550171";
 const ANN: &str = "user_id:ann";
 
 /// A refusal by the number alone, as a connector reports it.
@@ -71,7 +73,7 @@ async fn a_refusal_stays_through_the_sign_ups_of_others() {
     }
     let copy = surface.profile(ANN).await["interactions"][0].take();
     assert_eq!(copy["time"].as_str().unwrap()[..22], time[..22], "{copy}");
-    assert!(!copy.to_string().contains("555"), "{copy}");
+    assert!(!copy.to_string().contains(DIGITS), "{copy}");
     surface.batch(BASIC, &[decision(true, json!({"userId": "ann"}))]).await;
     assert_eq!(surface.granted(ANN).await, true);
 }
@@ -153,7 +155,7 @@ async fn a_refusal_stays_through_the_undo_of_the_import_of_its_address() {
     let undone = surface.ask("POST /v1/imports/5c1d0e7a92b4/undo", TOKEN, "{}").await;
     assert_eq!(undone.json()["messages"], 1, "{undone:?}");
     let profile = surface.profile(ANN).await;
-    assert!(!profile.to_string().contains("555"), "{profile}");
+    assert!(!profile.to_string().contains(DIGITS), "{profile}");
     assert_eq!(surface.granted(ANN).await, false);
 }
 
