@@ -443,10 +443,10 @@ async fn report_fatal<R: Runtime>(
     stopped: WatchReceiverOf<R, bool>,
 ) {
     loop {
-        // This channel closes when the replica ends. The reason is in the other metrics, which
+        // This channel closes when the replica ends. The reason is in the metrics, which
         // would wake this task several times for each entry.
-        let mut of_server = group.raft().server_metrics();
-        while of_server.changed().await.is_ok() {}
+        let mut votes = group.raft().watch_vote_progress();
+        while votes.changed().await.is_ok() {}
         // A dropped replica has a successor when the group opens again.
         while group.is_closed() && !*stopped.borrow_watched() {
             R::sleep(Duration::from_millis(10)).await;

@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 
 use acquaint_transport::NodeId;
 use bytes::Bytes;
-use openraft::{BasicNode, Entry, EntryPayload, OptionalSend, RaftTypeConfig};
+use openraft::{BasicNode, ChangeMembers, Entry, EntryPayload, OptionalSend, RaftTypeConfig};
 use serde::{Deserialize, Serialize};
 
 use crate::group::reply::Reply;
@@ -29,9 +29,9 @@ pub(crate) type LeaderId = openraft::impls::leader_id_adv::LeaderId<u64, NodeId>
 pub(crate) type LogId = openraft::LogId<LeaderId>;
 pub(crate) type Vote = openraft::Vote<LeaderId>;
 pub(crate) type Membership = openraft::Membership<NodeId, BasicNode>;
-pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, NodeId, BasicNode>;
-pub(crate) type SnapshotMeta = openraft::SnapshotMeta<LeaderId, NodeId, BasicNode>;
-pub(crate) type Payload = EntryPayload<Command, NodeId, BasicNode>;
+pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, Membership>;
+pub(crate) type SnapshotMeta = openraft::SnapshotMeta<LeaderId, Membership>;
+pub(crate) type Payload = EntryPayload<Command, Membership>;
 pub(crate) type LogEntry = Entry<LeaderId, Payload>;
 
 impl<R: Runtime> RaftTypeConfig for Types<R> {
@@ -42,6 +42,8 @@ impl<R: Runtime> RaftTypeConfig for Types<R> {
     type Term = u64;
     type LeaderId = LeaderId;
     type Vote = Vote;
+    type Membership = Membership;
+    type MembershipEdit = ChangeMembers<NodeId, BasicNode>;
     type Payload = Payload;
     type Entry = LogEntry;
     type AsyncRuntime = R;

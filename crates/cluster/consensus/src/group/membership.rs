@@ -60,7 +60,7 @@ impl Members {
         let address = |(id, node): (&NodeId, &BasicNode)| (*id, node.addr.clone());
         Members {
             voters: membership.voter_ids().collect(),
-            learners: membership.learner_ids().collect(),
+            learners: membership.non_write_voter_ids().collect(),
             addresses: membership.nodes().map(address).collect(),
             is_changing: membership.get_joint_config().len() > 1,
         }

@@ -31,6 +31,7 @@ use acquaint_storage::GroupId;
 use acquaint_transport::{NodeId, Transport};
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use openraft::async_runtime::watch::RecvError;
 use openraft::errors::{ClientWriteError, Fatal};
 use openraft::metrics::{RaftMetrics, WaitError};
 use parking_lot::{Mutex, RwLock};
@@ -51,10 +52,10 @@ use crate::log::watchdog::DiskState;
 use crate::options::{Options, Threading};
 use crate::placement::Placement;
 use crate::rpc::confirmations::Confirmations;
-use crate::runtime::{Instant, Runtime, WatchReceiver};
+use crate::runtime::{Instant, Runtime, Select2, WatchReceiver};
 use crate::state::State;
 use crate::state::worker::blocking;
-use crate::type_config::Types;
+use crate::type_config::{Types, Vote};
 
 /// One group on this node. Clones refer to the same group.
 pub struct Group<R: Runtime> {
@@ -214,21 +215,29 @@ impl<R: Runtime> Group<R> {
     #[inline(never)]
     pub fn wait_for_leadership(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            let me = Some(self.inner.node_id);
-            let led = || async {
-                // The metrics of the server change only with elections and members. The others
-                // would wake this task several times for each entry.
-                let mut of_server = self.raft().server_metrics();
-                of_server.wait_until(|metrics| metrics.current_leader == me).await?;
-                // `is_leader` reads the others, which are sent a moment later.
-                let mut all = self.raft().metrics();
-                all.wait_until(|metrics| metrics.current_leader == me).await
-            };
             // The replica has ended: another one follows, or the caller is being stopped too.
-            while led().await.is_err() {
+            while self.follow_votes_until_leader().await.is_err() {
                 R::sleep(Duration::from_millis(100)).await;
             }
         })
+    }
+
+    /// Waits for a vote of this node first, because all metrics change with each entry.
+    async fn follow_votes_until_leader(&self) -> Result<(), RecvError> {
+        let me = self.inner.node_id;
+        let is_own = move |vote: &Option<Vote>| {
+            vote.is_some_and(|vote| vote.committed && vote.leader_id.node_id == me)
+        };
+        let (mut votes, mut metrics) = (self.raft().watch_vote_progress(), self.raft().metrics());
+        loop {
+            votes.wait_until(is_own).await?;
+            // After a restart the vote is its own, and still another node may win the election.
+            let led = metrics.wait_until(|metrics| metrics.current_leader == Some(me));
+            match R::select2(led, votes.wait_until(|vote| !is_own(vote))).await {
+                Select2::First(led) => return led.map(drop),
+                Select2::Second(replaced) => replaced?,
+            };
+        }
     }
 
     /// The members of the group, as far as this node knows.

@@ -282,7 +282,7 @@ impl<R: Runtime> Group<R> {
             return Ok(());
         }
         let mut request = VoteRequest::new(Vote::new(term + 1, to), last);
-        request.leadership_transfer = true;
+        request.leadership_transfer_from = Some(vote);
         if raft.vote(request).await?.vote_granted {
             raft.trigger().elect(false).await?;
         }

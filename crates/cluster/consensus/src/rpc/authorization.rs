@@ -33,6 +33,7 @@ pub(crate) fn refusal_of<R: Runtime>(
     let is_accepted = match request {
         Request::Append { vote, .. }
         | Request::Vote { vote, .. }
+        | Request::VoteInTransfer { vote, .. }
         | Request::TransferLeader { from: vote, .. }
         | Request::Stream { vote, .. }
         | Request::Install { vote, .. } => {

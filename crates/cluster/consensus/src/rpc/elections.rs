@@ -78,9 +78,16 @@ impl Voter {
             is_transfer: false,
             is_pre_vote: false,
         };
+        self.grants(candidate, request).await
+    }
+
+    async fn answer(&self, from: u64, request: Request) -> Answer {
         let handler = self.transport.0.get().unwrap();
-        let answer = handler.handle(NodeId(candidate), Lane::Control, request.encode()).await;
-        match codec::decode(&answer).unwrap() {
+        codec::decode(&handler.handle(NodeId(from), Lane::Control, request.encode()).await).unwrap()
+    }
+
+    async fn grants(&self, candidate: u64, request: Request) -> bool {
+        match self.answer(candidate, request).await {
             Answer::Voted { granted, .. } => granted,
             other => panic!("unexpected answer: {other:?}"),
         }
@@ -114,4 +121,33 @@ async fn a_granted_vote_is_remembered_after_a_crash() {
     assert!(!voter.votes(9, 2).await, "two candidates have its vote in one term");
     assert!(voter.votes(10, 2).await);
     voter.consensus.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_transfer_by_the_present_leader_ends_its_lease() {
+    let (group, last) = (GROUP, Some(PositionRow { term: 9, node: 3, index: 100 }));
+    let leader = |term, node| VoteRow { term, node, committed: true };
+    let vote = |term| VoteRow { term, node: 2, committed: false };
+    let named = |from| Request::VoteInTransfer { group, vote: vote(10), last, from };
+    let unnamed = |term| Request::Vote {
+        group,
+        vote: vote(term),
+        last,
+        is_transfer: true,
+        is_pre_vote: false,
+    };
+    for (request, is_granted) in [
+        (named(leader(9, 3)), true),
+        (named(leader(9, 2)), false),
+        (unnamed(10), true),
+        (unnamed(11), false),
+    ] {
+        let directory = tempfile::tempdir().unwrap();
+        let voter = Voter::start(directory.path()).await;
+        let (vote, entries) = (leader(9, 3), Vec::new());
+        let heartbeat = Request::Append { group, vote, previous: None, entries, committed: None };
+        assert_eq!(voter.answer(3, heartbeat).await, Answer::Appended);
+        assert_eq!(voter.grants(2, request.clone()).await, is_granted, "{request:?}");
+        voter.consensus.shutdown().await;
+    }
 }

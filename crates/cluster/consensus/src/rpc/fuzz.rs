@@ -68,6 +68,7 @@ fn requests() -> Vec<Request> {
         stream(StreamStep::Page(page)),
         Request::Append { group, vote, previous: last, entries: entries(), committed: last },
         Request::Vote { group, vote, last, is_transfer: false, is_pre_vote: true },
+        Request::VoteInTransfer { group, vote, last, from: vote },
         Request::TransferLeader { group, from: vote, to, last },
         Request::Propose { group, command, requests: vec![u128::MAX] },
         Request::Change { group, change: Change::AddLearner { node: to, address: "b:1".into() } },

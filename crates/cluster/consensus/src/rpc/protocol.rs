@@ -78,6 +78,9 @@ pub(crate) enum Request {
     Stream { group: GroupId, vote: VoteRow, serial: u64, step: StreamStep },
     /// Asks for the state of the receiver's links.
     Probe,
+    /// Asks for a vote on behalf of the leader `from`, whose lease then does not count. A node of
+    /// 0.2.0 cannot decode it, and gets `Vote` with `is_transfer` instead.
+    VoteInTransfer { group: GroupId, vote: VoteRow, last: Option<PositionRow>, from: VoteRow },
 }
 
 /// A step of a streamed snapshot. Each one may be repeated.

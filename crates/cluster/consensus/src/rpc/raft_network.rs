@@ -28,9 +28,8 @@ use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError,
-    StreamAppendResult, TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError,
+    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{BasicNode, OptionalSend};
 use parking_lot::Mutex;
@@ -119,7 +118,7 @@ impl PeerNetwork {
         &self,
         lane: Lane,
         request: AppendEntriesRequest<Types<R>>,
-    ) -> impl Future<Output = Result<StreamAppendResult<Types<R>>, RPCError<Types<R>>>> + Send + use<R>
+    ) -> impl Future<Output = Result<AppendResult<Types<R>>, RPCError<Types<R>>>> + Send + use<R>
     {
         let previous = request.prev_log_id;
         let last = request.entries.last().map_or(previous, |entry| Some(entry.log_id));
@@ -158,15 +157,23 @@ impl PeerNetwork {
         option: &RPCOption,
         is_pre_vote: bool,
     ) -> Result<VoteResponse<Types<R>>, RPCError<Types<R>>> {
-        let request = Request::Vote {
-            group: self.peers.group,
-            vote: encoding::vote_row(&request.vote),
-            last: request.last_log_id.map(encoding::position),
-            is_transfer: request.leadership_transfer,
-            is_pre_vote,
-        };
-        let answer = self.ask(Lane::Control, &request, option.soft_ttl());
-        match answer.await.map_err(failed)? {
+        let (group, vote) = (self.peers.group, encoding::vote_row(&request.vote));
+        let (last, within) = (request.last_log_id.map(encoding::position), option.soft_ttl());
+        let is_transfer = request.leadership_transfer_from.is_some();
+        let plain = Request::Vote { group, vote, last, is_transfer, is_pre_vote };
+        let in_transfer = request.leadership_transfer_from.map(|from| Request::VoteInTransfer {
+            group,
+            vote,
+            last,
+            from: encoding::vote_row(&from),
+        });
+        let mut answer =
+            self.ask(Lane::Control, in_transfer.as_ref().unwrap_or(&plain), within).await;
+        // The peer runs 0.2.0.
+        if is_transfer && matches!(answer, Ok(Answer::Refused(Refusal::Malformed { .. }))) {
+            answer = self.ask(Lane::Control, &plain, within).await;
+        }
+        match answer.map_err(failed)? {
             Answer::Voted { vote, last, granted } => {
                 Ok(VoteResponse::new(encoding::vote(vote), last.map(encoding::log_id), granted))
             }
@@ -179,13 +186,13 @@ fn appended<R: Runtime>(
     answer: Answer,
     previous: Option<LogId>,
     last: Option<LogId>,
-) -> Result<StreamAppendResult<Types<R>>, RPCError<Types<R>>> {
+) -> Result<AppendResult<Types<R>>, RPCError<Types<R>>> {
     match (answer, previous) {
         (Answer::Appended, _) => Ok(Ok(last)),
-        (Answer::Conflict, Some(previous)) => Ok(Err(StreamAppendError::Conflict(previous))),
-        (Answer::HigherVote(vote), _) => {
-            Ok(Err(StreamAppendError::HigherVote(encoding::vote(vote))))
+        (Answer::Conflict, Some(previous)) => {
+            Ok(Err(AppendError::Conflict { log_id: previous, hint: None }))
         }
+        (Answer::HigherVote(vote), _) => Ok(Err(AppendError::HigherVote(encoding::vote(vote)))),
         (other, _) => Err(unexpected(&other)),
     }
 }
@@ -218,10 +225,8 @@ impl<R: Runtime> RaftNetworkV2<Types<R>> for PeerNetwork {
         &mut self,
         request: AppendEntriesRequest<Types<R>>,
         _option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types<R>>, RPCError<Types<R>>> {
-        let lane = lane_of(&request);
-        let result = self.append(lane, request).await?;
-        Ok(AppendEntriesResponse::from(result))
+    ) -> Result<AppendResult<Types<R>>, RPCError<Types<R>>> {
+        self.append(lane_of(&request), request).await
     }
 
     fn stream_append<'s, S>(
@@ -231,7 +236,7 @@ impl<R: Runtime> RaftNetworkV2<Types<R>> for PeerNetwork {
     ) -> BoxFuture<
         's,
         Result<
-            BoxStream<'s, Result<StreamAppendResult<Types<R>>, RPCError<Types<R>>>>,
+            BoxStream<'s, Result<AppendResult<Types<R>>, RPCError<Types<R>>>>,
             RPCError<Types<R>>,
         >,
     >

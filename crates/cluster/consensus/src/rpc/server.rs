@@ -10,8 +10,7 @@ use acquaint_transport::{Handler, Lane, NodeId};
 use bytes::Bytes;
 use futures::future::{BoxFuture, join_all};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, TransferLeaderRequest,
-    VoteRequest,
+    AppendEntriesRequest, AppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest,
 };
 use parking_lot::RwLock;
 
@@ -24,6 +23,7 @@ use crate::rpc::authorization::refusal_of;
 use crate::rpc::protocol::{Answer, NotTransferred, ReadIndex, Refusal, Request, StreamStep};
 use crate::runtime::Runtime;
 use crate::state::snapshot::{Receiver, stream_step};
+use crate::type_config::Vote;
 
 /// Answers the requests of peers. Groups are added as they start, and removed when the node stops.
 pub(crate) struct Server<R: Runtime> {
@@ -95,6 +95,7 @@ impl<R: Runtime> Inner<R> {
             },
             Request::Append { group, .. }
             | Request::Vote { group, .. }
+            | Request::VoteInTransfer { group, .. }
             | Request::TransferLeader { group, .. }
             | Request::Propose { group, .. }
             | Request::Change { group, .. }
@@ -145,12 +146,12 @@ impl<R: Runtime> Inner<R> {
             Request::Append { vote, previous, entries, committed, .. } => {
                 append(group, vote, previous, entries, committed).await
             }
-            Request::Vote { last, .. } if last.map(encoding::log_id) < group.dropped() => {
-                Answer::Refused(Refusal::NoGroup)
-            }
             Request::Vote { vote, last, is_transfer, is_pre_vote, .. } => {
-                group.confirmations().check_candidate::<R>(from, last.map(encoding::log_id));
-                request_vote(group, vote, last, is_transfer, is_pre_vote).await
+                let leader = if is_transfer { leader_before(group, vote).await } else { None };
+                request_vote(group, vote, last, leader, is_pre_vote).await
+            }
+            Request::VoteInTransfer { vote, last, from, .. } => {
+                request_vote(group, vote, last, Some(encoding::vote(from)), false).await
             }
             Request::TransferLeader { from, to, last, .. } => transfer(group, from, to, last).await,
             Request::Propose { command, requests, .. } => {
@@ -289,26 +290,34 @@ async fn append<R: Runtime>(
         return stopped(&error);
     }
     match group.raft().append_entries(request).await {
-        Ok(AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)) => {
-            Answer::Appended
-        }
-        Ok(AppendEntriesResponse::Conflict) => Answer::Conflict,
-        Ok(AppendEntriesResponse::HigherVote(vote)) => {
-            Answer::HigherVote(encoding::vote_row(&vote))
-        }
+        Ok(Ok(_)) => Answer::Appended,
+        Ok(Err(AppendError::Conflict { .. })) => Answer::Conflict,
+        Ok(Err(AppendError::HigherVote(vote))) => Answer::HigherVote(encoding::vote_row(&vote)),
         Err(error) => stopped(&error),
     }
+}
+
+/// The leader that has probably begun a transfer, which a candidate of 0.2.0 does not name: the one
+/// that this node follows, if its term is the one before the candidate's.
+async fn leader_before<R: Runtime>(group: &Group<R>, candidate: VoteRow) -> Option<Vote> {
+    let own = group.raft().with_raft_state(|state| *state.vote_ref()).await.ok()?;
+    (own.leader_id.term.checked_add(1) == Some(candidate.term)).then_some(own)
 }
 
 async fn request_vote<R: Runtime>(
     group: &Group<R>,
     vote: VoteRow,
     last: Option<PositionRow>,
-    is_transfer: bool,
+    transferring_leader: Option<Vote>,
     is_pre_vote: bool,
 ) -> Answer {
-    let mut request = VoteRequest::new(encoding::vote(vote), last.map(encoding::log_id));
-    request.leadership_transfer = is_transfer;
+    let last = last.map(encoding::log_id);
+    if last < group.dropped() {
+        return Answer::Refused(Refusal::NoGroup);
+    }
+    group.confirmations().check_candidate::<R>(NodeId(vote.node), last);
+    let mut request = VoteRequest::new(encoding::vote(vote), last);
+    request.leadership_transfer_from = transferring_leader;
     let answer = if is_pre_vote {
         group.raft().pre_vote(request).await
     } else {

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use acquaint_consensus::{Consensus, Runtime, Threading};
 use acquaint_storage::{Store, StoreOptions};
+use acquaint_virtual_time::SimRuntime;
 use bytes::Bytes;
-use openraft_rt_sim::SimRuntime;
 
 use crate::ledger::{Entries, entries, group, options};
 
@@ -21,7 +21,7 @@ const LIVES: u64 = 4;
 /// The result of a run, equal for equal seeds.
 #[derive(Debug, PartialEq, Eq)]
 struct Outcome {
-    traces: Vec<Vec<String>>,
+    traces: Vec<u64>,
     ledgers: Vec<Entries>,
     acknowledged: Vec<u64>,
 }
@@ -65,9 +65,8 @@ fn run(seed: u64) -> Outcome {
     let mut traces = Vec::new();
     for life in 0..LIVES {
         let mut runtime = SimRuntime::with_seed(dice.roll(u64::MAX));
-        runtime.record_trace(true);
         runtime.block_on(live(&store, &dice, &acknowledged, life % 2 == 0));
-        traces.push(runtime.take_trace());
+        traces.push(runtime.trace());
         // Dropping the runtime drops every task at its current await: this is the kill.
         drop(runtime);
         for k in 0..GROUPS {
@@ -127,12 +126,7 @@ fn no_seed_loses_or_doubles_a_command() {
 #[test]
 fn equal_seeds_give_equal_traces() {
     for seed in [11, 12] {
-        let (first, second) = (run(seed), run(seed));
-        for (life, (a, b)) in first.traces.iter().zip(&second.traces).enumerate() {
-            let differs = a.iter().zip(b).position(|(a, b)| a != b);
-            assert_eq!(differs, None, "seed {seed}, life {life}");
-        }
-        assert!(first == second, "seed {seed}");
+        assert_eq!(run(seed), run(seed), "seed {seed}");
     }
     assert!(run(11).traces != run(12).traces);
 }

@@ -4,7 +4,7 @@ use std::ops::{Add, AddAssign, Sub, SubAssign};
 use std::time::Duration;
 
 use acquaint_consensus::runtime::Instant;
-use openraft_rt_sim::SimInstant;
+use acquaint_virtual_time::SimInstant;
 
 use super::host::Host;
 
@@ -49,14 +49,12 @@ pub(super) fn reached_in(duration: Duration) -> SimInstant {
 
 /// The virtual time at which the clock of the current host shows `deadline`.
 pub(super) fn reached_at(deadline: HostInstant) -> SimInstant {
-    let now = SimInstant::now();
-    let begin = now - now.elapsed_since_start();
-    begin + Duration::from_nanos(current().when(deadline.0))
+    SimInstant::START + Duration::from_nanos(current().when(deadline.0))
 }
 
 /// The virtual time since the start of the simulation.
 pub(crate) fn virtual_time() -> Duration {
-    SimInstant::now().elapsed_since_start()
+    SimInstant::now() - SimInstant::START
 }
 
 fn current() -> HostClock {
@@ -80,6 +78,14 @@ fn scale_up(value: u64, by: u64, of: u64) -> u64 {
 impl Instant for HostInstant {
     fn now() -> Self {
         HostInstant(current().show(nanos(virtual_time())))
+    }
+
+    fn checked_add(&self, more: Duration) -> Option<Self> {
+        self.0.checked_add(more.as_nanos().try_into().ok()?).map(HostInstant)
+    }
+
+    fn checked_sub(&self, less: Duration) -> Option<Self> {
+        self.0.checked_sub(less.as_nanos().try_into().ok()?).map(HostInstant)
     }
 }
 

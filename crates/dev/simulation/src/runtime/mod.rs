@@ -1,4 +1,4 @@
-//! The runtime of the simulation: openraft's simulated runtime, divided into hosts.
+//! The runtime of the simulation: virtual time, divided into hosts.
 //!
 //! ```text
 //! driver ─► spawn_on(host) ─► task ─► spawn ─► task     all of them on that host
@@ -22,7 +22,7 @@ use std::io;
 use std::time::Duration;
 
 use acquaint_consensus::Runtime;
-use openraft_rt_sim::SimRuntime;
+use acquaint_virtual_time::SimRuntime;
 
 pub(crate) use clock::virtual_time;
 pub(crate) use clock::{HostClock, HostInstant};

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
 use acquaint_consensus::Runtime;
+use acquaint_virtual_time::SimRuntime;
 use futures::FutureExt;
 use futures::channel::oneshot;
 use futures::future::BoxFuture;
-use openraft_rt_sim::SimRuntime;
 use parking_lot::Mutex;
 
 use super::host::Host;

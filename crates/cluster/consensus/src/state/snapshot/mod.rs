@@ -18,21 +18,20 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use acquaint_storage::{Manifest, SnapshotFiles};
-use acquaint_transport::NodeId;
-use openraft::{BasicNode, RaftSnapshotBuilder};
+use openraft::RaftSnapshotBuilder;
 
 use crate::error::Error;
 use crate::log::encoding;
 use crate::runtime::Runtime;
 use crate::state::State;
-use crate::type_config::{LeaderId, SnapshotMeta, Types};
+use crate::type_config::{LeaderId, Membership, SnapshotMeta, Types};
 
 pub(crate) use arrival::Arrival;
 pub(crate) use receive::{Receiver, stream_step};
 pub(crate) use send::Sender;
 pub(crate) use transfers::Transfers;
 
-pub(crate) type Snapshot = openraft::Snapshot<LeaderId, NodeId, BasicNode, SnapshotData>;
+pub(crate) type Snapshot = openraft::Snapshot<LeaderId, Membership, SnapshotData>;
 
 /// The location of a snapshot's data.
 pub(crate) enum SnapshotData {
@@ -136,6 +135,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use acquaint_storage::{GroupId, SlotMap, StateMeta, Store, StoreOptions};
+    use acquaint_transport::NodeId;
     use openraft::vote::RaftLeaderId;
 
     use super::*;
