@@ -8,7 +8,7 @@
 //! - Both rows are rollups, and the whole one is their sum.
 //! - A reader gets both or neither. The main row can hold the claim of a public key that a
 //!   statement in the overflow row overrules.
-//! - A ledger of more than a few orders has the overflow row for itself, so a click writes no orders.
+//! - A ledger of more than a few orders moves to the overflow row, so a click writes no orders.
 //! - The division depends on the traits, preferences, groups and the ledger alone. Equal rollups
 //!   therefore have equal rows, whatever the order of their interactions.
 //! - The main row is written whenever the overflow row is, so its footprint covers both.

@@ -1,8 +1,8 @@
 //! The compact form of a value, in which each of its ids, times and names stands once. Frozen.
 //!
 //! Rows repeat their key, each other and a few words. A general codec spends three bytes on each
-//! repetition, and rows have one every ten bytes. This one spends two, and none between them on text
-//! and small numbers.
+//! repetition, and rows have one every ten bytes. This one spends two, and none between them on
+//! text and small numbers.
 //!
 //! ```text
 //! first byte   then                  stands for
@@ -33,8 +33,8 @@ pub(crate) use read::{Expander, expand};
 pub(crate) use tests::sample_of_every_code;
 pub(crate) use write::Compactor;
 
-/// The first byte of a loose row or a log entry in the compact form. Any other is that of a value as
-/// it is: its version.
+/// The first byte of a loose row or a log entry in the compact form. Any other is the version of a
+/// plain value.
 pub(crate) const COMPACT: u8 = 0xFF;
 
 /// The first bytes of the codes.

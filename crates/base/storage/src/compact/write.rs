@@ -113,7 +113,7 @@ fn write_codes(window: &[u8], start: usize, codes: &mut Vec<u8>) {
         }
         at += length;
         unwritten = at;
-        // What follows a repetition often follows its next one too.
+        // The bytes after a repetition often follow its next occurrence too.
         places[hash(four(window, at - 2))] = (at - 2) as u16;
     }
     write_bytes(window, unwritten..end, codes);

@@ -54,8 +54,8 @@ impl Store {
         Conversion::new(self, None).run(sections).map(drop)
     }
 
-    /// The same for all rows, from where an interrupted conversion has stopped. Returns the number of
-    /// rows. The caller deletes the record at [`PROGRESS_KEY`].
+    /// The same for all rows, from where an interrupted conversion has stopped. Returns the number
+    /// of rows. The caller deletes the record at [`PROGRESS_KEY`].
     pub(crate) fn convert_all(&self) -> Result<u64, Error> {
         let progress = self.conversion_progress()?.unwrap_or_default();
         if progress.rows > 0 {

@@ -6,7 +6,7 @@
 //! of a strand   strand, time, row ─► nothing
 //! ```
 //!
-//! - The `row` is the hash of message and strand. It is computed when somebody reads one of the two.
+//! - The `row` is the hash of message and strand. It is computed when one of the two is read.
 //! - All marks are the value of one row, in a table of their own.
 //! - Rows of another form, such as those of a reused message id, stay as they are.
 //! - A pack has no marks once one of the two tables has spilled.
@@ -26,7 +26,7 @@ pub(super) const OF_STRAND_BYTES: usize = 40 + 2;
 
 /// The version and the key id, with which both values begin.
 const HEADER: [u8; 2] = [1, 0];
-/// What a seen row has before its time: it is not reused, and a number of eight bytes follows.
+/// The bytes before the time of a seen row: it is not reused, and a number of eight bytes follows.
 const BEFORE_TIME: [u8; 2] = [0, 0xFD];
 
 /// A message of an anchor.

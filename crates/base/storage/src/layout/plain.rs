@@ -9,8 +9,8 @@ use crate::Error;
 use crate::compact::{COMPACT, Compactor, Expander, expand};
 use crate::store::engine::PACKS;
 
-/// What a record of any column family stands for, if it is compact, for a search of files. Of a
-/// damaged one it is the part before the damage. It is empty for most other records.
+/// The expanded bytes of a compact record of any column family, for a search of files. A damaged
+/// record gives the part before the damage, and most other records give nothing.
 pub fn expanded_record(key: &[u8], record: &[u8]) -> Vec<u8> {
     let [COMPACT | pack::VERSION, codes @ ..] = record else { return Vec::new() };
     let mut buffer = Vec::new();
