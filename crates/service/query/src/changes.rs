@@ -23,7 +23,6 @@ use acquaint_feed::{Feed, FeedCursor, NextChange};
 use acquaint_identity::{
     Cause, IdentifierId, ProfileChange, Reader, RowPrefix, RowValue, StrandId,
 };
-use acquaint_profile::rollup::Parts;
 use acquaint_storage::GroupId;
 use acquaint_storage::row::{AllChanged, FactSections, FeedChange};
 use tokio::time::{Instant, timeout_at};
@@ -261,7 +260,7 @@ impl<'c, 'a> Listed<'c, 'a> {
         let (context, before) = (self.context, self.context.view.spent());
         let read = context.customer(profile).and_then(|view| {
             let Some(view) = view else { return Ok(Some(false)) };
-            let folded = context.fold_parts(&view, Parts::default())?;
+            let folded = context.fold_consents(&view)?;
             let has_consent = context.disclosure.has_consent(&folded.profile, true);
             Ok(is_complete(&view, &folded).then_some(has_consent))
         });

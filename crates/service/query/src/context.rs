@@ -340,9 +340,24 @@ impl<'a> ReadContext<'a> {
 
     /// The same for a reader of only some parts. The others lack entries.
     pub fn fold_parts(&self, profile: &ProfileView, wanted: Parts) -> Result<Folded, Error> {
+        let spent_before = self.view.spent();
+        let sum = self.sum_of(profile, wanted)?;
+        // A response names all truncated sections, also those that it does not have.
+        if sum.reader.may_hide_truncation(&sum.rollup) {
+            self.view.refund(self.view.spent() - spent_before);
+            return self.fold(profile);
+        }
+        Ok(sum.into())
+    }
+
+    /// The same for a check of consents, which does not ask whether other parts are truncated.
+    pub(crate) fn fold_consents(&self, profile: &ProfileView) -> Result<Folded, Error> {
+        Ok(self.sum_of(profile, Parts::default())?.into())
+    }
+
+    fn sum_of(&self, profile: &ProfileView, wanted: Parts) -> Result<Fold<'_>, Error> {
         let mut sum = self.empty_fold();
         sum.reader = PartReader::new(wanted);
-        let spent_before = self.view.spent();
         let parts = extent(&self.workspace.namespaces, profile);
         let whole: Vec<_> =
             (parts.iter().filter(|part| part.is_whole())).map(|part| part.anchor).collect();
@@ -356,12 +371,7 @@ impl<'a> ReadContext<'a> {
             }
             sum.add_part(part)?;
         }
-        // A response names all truncated sections, also those that it does not have.
-        if sum.reader.may_hide_truncation(&sum.rollup) {
-            self.view.refund(self.view.spent() - spent_before);
-            return self.fold(profile);
-        }
-        Ok(sum.into())
+        Ok(sum)
     }
 
     /// A sum without rows, with the limits of a fold.

@@ -6,7 +6,6 @@ use acquaint_error::Error;
 use acquaint_identity::{
     Fact, IdentifierId, KeyId, Lookup, ProfileView, Rank, Reader, RowKey, RowValue, Statement,
 };
-use acquaint_profile::rollup::Parts;
 
 use crate::context::ReadContext;
 use crate::fold::Folded;
@@ -54,7 +53,7 @@ impl ReadContext<'_> {
 
     /// Whether a customer has granted the consent that the purpose needs.
     pub(crate) fn has_consent(&self, profile: &ProfileView) -> Result<bool, Error> {
-        let folded = self.fold_parts(profile, Parts::default())?;
+        let folded = self.fold_consents(profile)?;
         Ok(self.disclosure.has_consent(&folded.profile, is_complete(profile, &folded)))
     }
 
