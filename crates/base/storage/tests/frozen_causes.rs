@@ -1,7 +1,11 @@
 //! The frozen bytes of causes in commands, in the outbox and in the feed.
 
 use acquaint_identity::IdentifierId;
-use acquaint_storage::command::{AnchorsCommand, Caused, Command, IdentityCommand, ObserveRow};
+use acquaint_profile::WorkspaceId;
+use acquaint_storage::command::{
+    AnchorsCommand, Caused, Command, IdentityCommand, IngestBatch, JOINED_COMMANDS, JoinedBatches,
+    ObserveRow,
+};
 use acquaint_storage::row::{
     CauseList, Causes, FeedChange, FeedChangeRow, FeedPosition, OutboxRow,
 };
@@ -46,4 +50,31 @@ fn a_command_keeps_the_cause_of_each_row() {
         let is_unnamed = causes == [Causes::UNNAMED; 2];
         assert_eq!(codec::decode::<IdentityCommand>(&bytes).is_ok(), is_unnamed);
     }
+}
+
+#[test]
+fn batches_of_several_workspaces_are_one_frozen_command() {
+    let (_, AnchorsCommand::Ingest(sample)) = samples::anchors::commands().remove(0) else {
+        panic!("the first sample has messages");
+    };
+    let batch = |workspace, causes: &[Causes]| {
+        let mut messages = vec![sample.messages[0].clone(); causes.len()];
+        messages.iter_mut().zip(causes).for_each(|(message, own)| message.causes = *own);
+        IngestBatch { workspace: WorkspaceId(workspace), messages }
+    };
+    let [live, import, operator, _] = Causes::EACH;
+    let mut joined = JoinedBatches::default();
+    [batch(9, &[live]), batch(2, &[import, live]), batch(9, &[operator])]
+        .into_iter()
+        .for_each(|batch| joined.push(batch));
+    let (command, places) = joined.finish();
+    assert_eq!(places.of_batches, [2..3, 0..2, 3..4]);
+    assert_eq!(Vec::from_iter(places.of_workspaces.into_values()), [0..2, 2..4]);
+    assert_eq!(command.since(), JOINED_COMMANDS);
+
+    let bytes = Caused::encode(&command);
+    assert!(AnchorsCommand::is_ingest(&bytes));
+    let decoded: Caused<AnchorsCommand> = codec::decode(&bytes).unwrap();
+    check_file("AnchorsCommand.v2.workspaces.txt", &[("ingest-each", decoded.clone())]);
+    assert_eq!(decoded.into_batches(), [batch(2, &[import, live]), batch(9, &[live, operator])]);
 }

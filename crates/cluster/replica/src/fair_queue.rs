@@ -118,6 +118,19 @@ impl<T> FairQueue<T> {
         items
     }
 
+    /// All items of the next workspace, if they are within a quantum and `fits` accepts each.
+    /// Otherwise the next turn remains that of this workspace.
+    pub fn whole_turn(
+        &mut self,
+        quantum: usize,
+        mut fits: impl FnMut(&T, usize) -> bool,
+    ) -> Option<Vec<T>> {
+        let line = self.lines.get(&self.next()?)?;
+        let is_small =
+            line.weight <= quantum && line.items.iter().all(|(item, weight)| fits(item, *weight));
+        is_small.then(|| self.turn(quantum, |_, _| true))
+    }
+
     /// The workspace after that of the last turn, and after the last one the first.
     fn next(&self) -> Option<WorkspaceId> {
         let after = self.last.map_or(Bound::Unbounded, Bound::Excluded);
@@ -182,6 +195,18 @@ mod tests {
         assert_eq!(queue.heads().copied().collect::<Vec<_>>(), [2]);
         assert_eq!(queue.turn(1, |_, _| false), [2], "credit accumulates until an item fits");
         assert!(queue.is_empty() && turn(&mut queue, 1).is_empty());
+    }
+
+    #[test]
+    fn a_workspace_that_does_not_fit_whole_keeps_its_turn() {
+        let mut queue = FairQueue::default();
+        (0..3).for_each(|item| queue.push(LOUD, item, 4));
+        queue.push(QUIET, 9, 5);
+        assert_eq!(queue.whole_turn(11, |_, _| true), None);
+        assert_eq!(queue.whole_turn(12, |item, _| *item < 2), None);
+        assert_eq!(queue.whole_turn(12, |_, _| true), Some(vec![0, 1, 2]));
+        assert_eq!(queue.whole_turn(12, |_, _| true), Some(vec![9]));
+        assert_eq!((queue.whole_turn(12, |_, _| true), queue.weight()), (None, 0));
     }
 
     #[test]

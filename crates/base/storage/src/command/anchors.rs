@@ -1,5 +1,7 @@
 //! The commands of an anchors group, and their outcomes.
 
+use std::collections::BTreeMap;
+
 use acquaint_identity::{Contribution, EvidenceIdentifier, FactId};
 use acquaint_profile::reading::{Aliases, Edition, OptOuts};
 use acquaint_profile::{Annotation, Flags, IdentifierId, Interaction, StrandId, WorkspaceId};
@@ -76,6 +78,8 @@ pub enum AnchorsCommand {
     Annotate(Annotate),
     /// Like `Refold` with this change, which also covers the annotations of the source.
     RevokeAnnotations(RevokeStatements),
+    /// Adds interactions of several workspaces. The outcomes have the same order.
+    IngestEach(BTreeMap<WorkspaceId, Vec<IngestMessage>>),
 }
 
 /// A change of the operator facts that revoke the statements of a source.
@@ -253,6 +257,10 @@ pub struct MessageOutcome {
 
 stored!(AnchorsCommand, AnchorsOutcome);
 
+/// The numbers of the variants with messages.
+const INGEST: u8 = 0;
+const INGEST_EACH: u8 = 15;
+
 impl AnchorsCommand {
     /// The command for a change of the revoked sources, in a cluster with this command version.
     pub fn revoking(change: RevokeStatements, allowed: u16) -> Self {
@@ -266,7 +274,7 @@ impl AnchorsCommand {
     /// Whether an encoded command adds interactions. The cost of such a command grows with its
     /// size.
     pub fn is_ingest(bytes: &[u8]) -> bool {
-        codec::variant(bytes) == Some(0)
+        matches!(codec::variant(bytes), Some(INGEST | INGEST_EACH))
     }
 }
 
@@ -277,6 +285,10 @@ impl Command for AnchorsCommand {
         match self {
             Self::Ingest(batch) => {
                 batch.messages.iter().map(IngestMessage::since).max().unwrap_or(1)
+            }
+            Self::IngestEach(each) => {
+                let of_messages = each.values().flatten().map(IngestMessage::since);
+                of_messages.fold(super::JOINED_COMMANDS, u16::max)
             }
             Self::TrimOutbox { .. }
             | Self::TrimChanges { .. }
@@ -297,6 +309,7 @@ impl Command for AnchorsCommand {
     fn causes(&self) -> CauseList {
         match self {
             Self::Ingest(batch) => batch.messages.iter().map(|message| message.causes).collect(),
+            Self::IngestEach(each) => each.values().flatten().map(|one| one.causes).collect(),
             Self::Annotate(Annotate { annotations, .. })
                 if annotations.iter().any(|(_, annotation)| !annotation.is_history) =>
             {

@@ -11,6 +11,7 @@ mod annotate;
 mod annotator;
 mod caused;
 mod identity;
+mod joined;
 mod lifecycle;
 mod registry;
 
@@ -25,6 +26,7 @@ pub use caused::{CAUSE_COMMANDS, Caused};
 pub use identity::{
     IdentityCommand, IdentityOutcome, ObserveRow, RulesRefusal, SAFEGUARD_COMMANDS,
 };
+pub use joined::{JOINED_COMMANDS, JoinedBatches, OutcomePlaces};
 pub use lifecycle::{Edit, LifecycleCommand, Revise, Revision, Trace};
 pub use registry::{
     AUDIENCE_COMMANDS, AuditLimits, AuditRecord, CLAIMANT_COMMANDS, CLAIMS_COMMANDS, COMMANDS,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use acquaint_consensus::{At, Machine};
 use acquaint_feed::{FeedWriter, Outbox, Recent, Watermarks};
-use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Caused};
+use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, Caused, IngestBatch};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{Batch, Error, GroupId, Key, KeyRange, Order, Read, Store, codec};
 use bytes::Bytes;
@@ -91,19 +91,8 @@ impl Machine for AnchorsMachine {
         let Caused { command, causes } = codec::decode::<Caused<AnchorsCommand>>(command)?;
         let mut output = Output::new(at, causes.union());
         let outcome = match command {
-            AnchorsCommand::Ingest(mut messages) => {
-                match self.slots.not_owned(at, &messages, batch)? {
-                    Some(version) => AnchorsOutcome::NotOwner { version },
-                    None => {
-                        for (place, message) in messages.messages.iter_mut().enumerate() {
-                            message.causes = causes.at(place);
-                        }
-                        let ingest = Ingest::new(at, messages.workspace);
-                        let stopped = self.fence.stop(&mut messages, batch)?;
-                        let outcomes = ingest.run(messages, &mut output, batch)?;
-                        AnchorsOutcome::Ingested(stopped.complete(outcomes))
-                    }
-                }
+            AnchorsCommand::Ingest(_) | AnchorsCommand::IngestEach(_) => {
+                self.ingest(at, Caused { command, causes }.into_batches(), &mut output, batch)?
             }
             AnchorsCommand::SetSlots(map) => self.slots.set(at, map, batch)?,
             AnchorsCommand::TrimOutbox { applied } => {
@@ -188,6 +177,28 @@ impl Machine for AnchorsMachine {
 }
 
 impl AnchorsMachine {
+    /// Adds the messages of one workspace after the other, or none if one is of another group.
+    fn ingest(
+        &self,
+        at: At,
+        workspaces: Vec<IngestBatch>,
+        output: &mut Output,
+        batch: &mut Batch<'_>,
+    ) -> Result<AnchorsOutcome, Error> {
+        for messages in &workspaces {
+            if let Some(version) = self.slots.not_owned(at, messages, batch)? {
+                return Ok(AnchorsOutcome::NotOwner { version });
+            }
+        }
+        let mut all = Vec::new();
+        for mut messages in workspaces {
+            let ingest = Ingest::new(at, messages.workspace, output.next_seq());
+            let stopped = self.fence.stop(&mut messages, batch)?;
+            all.extend(stopped.complete(ingest.run(messages, output, batch)?));
+        }
+        Ok(AnchorsOutcome::Ingested(all))
+    }
+
     /// Keeps the outbox rows of a command until they are readable.
     fn written(&self, at: At, mut rows: OutboxRows) {
         let mut written = self.written.lock();

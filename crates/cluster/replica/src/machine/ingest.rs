@@ -43,10 +43,12 @@ use crate::rollups::{indexed, notable_key};
 /// The number of messages from which on rows are fetched together.
 const FETCHED_MESSAGES_MIN: usize = 4;
 
-/// A command that is being applied.
+/// The messages of one workspace in a command that is being applied.
 pub(super) struct Ingest {
     at: At,
     workspace: WorkspaceId,
+    /// The sequence number of its first outbox row. Earlier ones are those of other workspaces.
+    first_seq: u32,
     /// The added interactions by anchor, strand and day.
     added: BTreeMap<(IdentifierId, StrandId, Day), Content>,
     rollups: BTreeMap<RollupId, RollupUpdate>,
@@ -89,10 +91,11 @@ struct InteractionLocation {
 }
 
 impl Ingest {
-    pub(super) fn new(at: At, workspace: WorkspaceId) -> Self {
+    pub(super) fn new(at: At, workspace: WorkspaceId, first_seq: u32) -> Self {
         Self {
             at,
             workspace,
+            first_seq,
             added: BTreeMap::new(),
             rollups: BTreeMap::new(),
             strands: BTreeMap::new(),
@@ -342,7 +345,8 @@ impl Ingest {
         };
         let changed = evidence.add(contribution);
         if changed {
-            let next = u32::try_from(self.outbox.len()).unwrap_or(u32::MAX);
+            let own = u32::try_from(self.outbox.len()).unwrap_or(u32::MAX);
+            let next = self.first_seq.saturating_add(own);
             let (seq, known) = self.outbox.entry((place, source.clone())).or_insert((next, causes));
             known.add(causes);
             let position = FeedPosition { index: self.at.index, seq: *seq };

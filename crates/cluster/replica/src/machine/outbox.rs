@@ -17,17 +17,22 @@ pub(super) struct Output {
     /// Those of the whole command.
     causes: Causes,
     rows: OutboxRows,
-    change: Option<(WorkspaceId, FeedChange, CauseList)>,
+    changes: Vec<(WorkspaceId, FeedChange, CauseList)>,
 }
 
 impl Output {
     pub(super) fn new(at: At, causes: Causes) -> Self {
-        Self { at, causes, rows: Vec::new(), change: None }
+        Self { at, causes, rows: Vec::new(), changes: Vec::new() }
     }
 
     /// The rule by which the command writes rollups.
     pub(super) fn division(&self) -> Division {
         Division::of(self.causes)
+    }
+
+    /// The sequence number of the next outbox row.
+    pub(super) fn next_seq(&self) -> u32 {
+        u32::try_from(self.rows.len()).unwrap_or(u32::MAX)
     }
 
     /// Adds the next outbox row, and returns its position.
@@ -37,13 +42,12 @@ impl Output {
 
     /// The same for a row with causes of its own.
     pub(super) fn emit_row(&mut self, row: OutboxRow) -> FeedPosition {
-        let seq = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
-        let position = FeedPosition { index: self.at.index, seq };
+        let position = FeedPosition { index: self.at.index, seq: self.next_seq() };
         self.rows.push((position, row));
         position
     }
 
-    /// Sets the change for the feed.
+    /// Sets the change for the feed of a workspace.
     pub(super) fn report(&mut self, workspace: WorkspaceId, change: Option<FeedChange>) {
         self.report_caused(workspace, change, self.causes.into());
     }
@@ -55,8 +59,11 @@ impl Output {
         change: Option<FeedChange>,
         causes: CauseList,
     ) {
-        debug_assert!(self.change.is_none(), "a command has one row in the feed");
-        self.change = change.map(|change| (workspace, change, causes));
+        debug_assert!(
+            self.changes.iter().all(|(known, ..)| *known != workspace),
+            "a command has one row in the feed of a workspace"
+        );
+        self.changes.extend(change.map(|change| (workspace, change, causes)));
     }
 
     /// Writes it, and returns the outbox rows.
@@ -68,7 +75,7 @@ impl Output {
         for (FeedPosition { index, seq }, row) in &self.rows {
             batch.put(&Key::Outbox { group: self.at.group, index: *index, seq: *seq }, row);
         }
-        feed.put_caused(self.at.index, self.change, batch)?;
+        feed.put_caused(self.at.index, self.changes, batch)?;
         Ok(self.rows)
     }
 }

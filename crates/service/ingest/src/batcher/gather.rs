@@ -7,7 +7,8 @@
 //!
 //! - A request without company is proposed at once, by its own task.
 //! - While a command of a group is in flight, further messages for the group are queued. A task
-//!   proposes them next, within the limits of an entry, and serves workspaces in turn.
+//!   proposes them next, within the limits of an entry. Workspaces take turns, and share a command
+//!   if their messages fit into it.
 //! - If the queue is full, the workspace with the most bytes in it gives way: its newest request is
 //!   refused. A workspace within its share is therefore never refused because of another.
 //! - If a command fails, all requests in it fail with the same error, because the fate of all
@@ -16,7 +17,7 @@
 //! - The evidence that identity has not taken is known by workspace, for the messages that this
 //!   node has proposed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -25,9 +26,11 @@ use acquaint_consensus::runtime::{Runtime, TokioRuntime};
 use acquaint_error::Error;
 use acquaint_feed::Watermarks;
 use acquaint_profile::WorkspaceId;
-use acquaint_replica::proposals::propose_repeatable;
+use acquaint_replica::proposals::{self, propose_repeatable};
 use acquaint_replica::{FairQueue, Replica, Workspaces};
-use acquaint_storage::command::{AnchorsCommand, AnchorsOutcome, IngestBatch, MessageOutcome};
+use acquaint_storage::command::{
+    AnchorsCommand, AnchorsOutcome, IngestBatch, JOINED_COMMANDS, JoinedBatches, MessageOutcome,
+};
 use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, Store};
 use acquaint_telemetry::{RequestId, Trace};
@@ -131,9 +134,7 @@ impl Turn {
                 return;
             }
             let trace = Trace::of(next.iter().filter_map(|waiting| waiting.request));
-            let (messages, parts) = join(next);
-            let done = trace.scope(shared.propose(messages)).await;
-            answer(parts, done);
+            trace.scope(shared.propose_together(next)).await;
         }
     }
 }
@@ -210,6 +211,28 @@ impl Shared {
         Ok((index, outcomes))
     }
 
+    /// Proposes the messages of several requests as one command, and answers each.
+    async fn propose_together(&self, requests: Vec<Waiting>) {
+        let (mut joined, mut answers) = (JoinedBatches::default(), Vec::new());
+        for Waiting { batch, answer, .. } in requests {
+            answers.push(answer);
+            joined.push(batch.messages);
+        }
+        let (command, places) = joined.finish();
+        self.metrics.entries.inc();
+        let done = propose_messages(&self.store, &self.group, &command).await.map_err(Arc::new);
+        if let Ok((_, all)) = &done {
+            for (workspace, place) in places.of_workspaces {
+                self.note_evidence(workspace, &all[place]);
+            }
+        }
+        for (answer, place) in answers.into_iter().zip(places.of_batches) {
+            let own = done.as_ref().map(|(index, all)| (*index, all[place].to_vec()));
+            // A request that has stopped waiting needs no answer.
+            let _ = answer.send(own.map_err(Arc::clone));
+        }
+    }
+
     /// Queues a request. Then refuses the newest requests of the workspace with the most bytes,
     /// until the queue is within its limit. They were not proposed.
     fn push(&self, waiting: &mut FairQueue<Waiting>, request: Waiting) {
@@ -234,10 +257,13 @@ impl Shared {
         let last = outcomes.iter().filter_map(|outcome| outcome.outbox).max();
         let taken = self.watermarks.at_workspace(self.number, workspace);
         if let Some(last) = last.filter(|last| *last > taken) {
+            // The entry can have rows of other nodes and workspaces too.
+            let own = outcomes.iter().filter_map(|outcome| outcome.outbox);
+            let rows = BTreeSet::from_iter(own.filter(|row| row.index == last.index)).len();
             let mut evidence = self.evidence.lock();
             let waiting = evidence.entry(workspace).or_default();
             waiting.remove_through(taken);
-            waiting.add(last, Instant::now());
+            waiting.add(last, rows as u64, Instant::now());
         }
     }
 
@@ -265,16 +291,24 @@ impl Shared {
         !queue.is_busy
     }
 
-    /// The requests of the next command: those of one workspace, as many as fit.
+    /// The requests of the next command: a turn of each workspace, as long as all fit.
     fn next(&self) -> Vec<Waiting> {
         let bytes_max = entry_bytes_max(&self.workspaces);
-        let mut queue = self.queue.lock();
+        // An earlier program takes one workspace in a command.
+        let can_mix = self.workspaces.are_several()
+            && proposals::allowed(&self.store).is_ok_and(|allowed| allowed >= JOINED_COMMANDS);
+        let waiting = &mut self.queue.lock().waiting;
         let (mut count, mut bytes) = (0_usize, 0_usize);
-        queue.waiting.turn(bytes_max, |waiting, weight| {
+        let mut fits = |waiting: &Waiting, weight: usize| {
             count = count.saturating_add(waiting.batch.messages.messages.len());
             bytes = bytes.saturating_add(weight);
             count <= self.messages_max && bytes <= bytes_max
-        })
+        };
+        let mut next = waiting.turn(bytes_max, &mut fits);
+        while can_mix && let Some(more) = waiting.whole_turn(bytes_max, &mut fits) {
+            next.extend(more);
+        }
+        next
     }
 }
 
@@ -284,8 +318,15 @@ pub async fn ingest<R: Runtime>(
     group: &Group<R>,
     messages: IngestBatch,
 ) -> Result<Outcomes, Error> {
-    let command = AnchorsCommand::Ingest(messages);
-    let committed = propose_repeatable(store, group, &command).await?;
+    propose_messages(store, group, &AnchorsCommand::Ingest(messages)).await
+}
+
+async fn propose_messages<R: Runtime>(
+    store: &Store,
+    group: &Group<R>,
+    command: &AnchorsCommand,
+) -> Result<Outcomes, Error> {
+    let committed = propose_repeatable(store, group, command).await?;
     let group = group.id();
     match committed.outcome {
         AnchorsOutcome::Ingested(outcomes) => Ok((committed.index, outcomes)),
@@ -297,38 +338,5 @@ pub async fn ingest<R: Runtime>(
         other => Err(Error::Inconsistent(format!(
             "unexpected outcome of messages for {group}: {other:?}"
         ))),
-    }
-}
-
-/// The messages of a command, with the number of messages of each request.
-fn join(requests: Vec<Waiting>) -> (IngestBatch, Vec<(usize, oneshot::Sender<Answer>)>) {
-    let mut workspace = WorkspaceId(0);
-    let mut messages = Vec::new();
-    let mut parts = Vec::with_capacity(requests.len());
-    for Waiting { batch, answer, .. } in requests {
-        workspace = batch.messages.workspace;
-        parts.push((batch.messages.messages.len(), answer));
-        messages.extend(batch.messages.messages);
-    }
-    let messages = IngestBatch { workspace, messages };
-    (messages, parts)
-}
-
-/// Sends each request the outcomes of its messages. A request that has stopped waiting is skipped.
-fn answer(parts: Vec<(usize, oneshot::Sender<Answer>)>, done: Result<Outcomes, Error>) {
-    match done {
-        Ok((index, outcomes)) => {
-            let mut outcomes = outcomes.into_iter();
-            for (count, answer) in parts {
-                let own = outcomes.by_ref().take(count).collect();
-                let _ = answer.send(Ok((index, own)));
-            }
-        }
-        Err(error) => {
-            let error = Arc::new(error);
-            for (_, answer) in parts {
-                let _ = answer.send(Err(Arc::clone(&error)));
-            }
-        }
     }
 }

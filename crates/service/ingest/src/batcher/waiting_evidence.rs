@@ -25,11 +25,11 @@ struct Command {
 }
 
 impl WaitingEvidence {
-    /// Adds a command by its last row. Messages without new evidence name an earlier row, which is
-    /// not counted again.
-    pub(crate) fn add(&mut self, last: FeedPosition, applied: Instant) {
+    /// Adds a command by its last row and their number. Messages without new evidence name an
+    /// earlier row, which is not counted again.
+    pub(crate) fn add(&mut self, last: FeedPosition, rows: u64, applied: Instant) {
         if self.commands.back().is_none_or(|newest| newest.last < last) {
-            self.rows_added += u64::from(last.seq) + 1;
+            self.rows_added += rows;
             self.commands.push_back(Command { last, rows_through: self.rows_added, applied });
         }
     }
@@ -69,7 +69,7 @@ mod tests {
     fn the_excess_leaves_the_newest_rows() {
         let mut waiting = WaitingEvidence::default();
         assert_eq!(waiting.excess(1), None);
-        (1..=5).for_each(|index| waiting.add(last(index), Instant::now()));
+        (1..=5).for_each(|index| waiting.add(last(index), 100, Instant::now()));
         let excess = [1, 100, 101, 400, 401, 501].map(|rows_max| waiting.excess(rows_max));
         assert_eq!(excess, [Some(4), Some(4), Some(3), Some(1), None, None].map(|at| at.map(last)));
         waiting.remove_through(last(3));
@@ -80,8 +80,8 @@ mod tests {
     fn a_row_that_is_named_again_keeps_its_age_and_counts_once() {
         let (first, mut waiting) = (Instant::now(), WaitingEvidence::default());
         let second = first + Duration::from_secs(1);
-        waiting.add(last(1), first);
-        [2, 1, 2].into_iter().for_each(|index| waiting.add(last(index), second));
+        waiting.add(last(1), 100, first);
+        [2, 1, 2].into_iter().for_each(|index| waiting.add(last(index), 100, second));
         assert_eq!((waiting.since(), waiting.excess(101)), (Some(first), None));
         waiting.remove_through(FeedPosition { index: 2, seq: 98 });
         assert_eq!(waiting.since(), Some(second));

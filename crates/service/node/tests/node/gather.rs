@@ -4,11 +4,14 @@ use std::sync::Arc;
 
 use acquaint_api::tracking::VerdictKind;
 use acquaint_node::Node;
+use acquaint_query::LookupOptions;
+use acquaint_storage::command::JOINED_COMMANDS;
 use futures::FutureExt;
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use super::support::{counter, export, ingest, lookup, open, track};
+use super::fairness::{IDENTIFIED, caller_of, newcomers, send};
+use super::support::{config, counter, export, export_of, ingest, key, lookup, open, track};
 
 const REQUESTS: usize = 200;
 
@@ -95,4 +98,49 @@ async fn the_threads_for_requests_can_end_while_messages_are_queued() {
     }
     assert_eq!(lookup(&node, "user_id:u").await.unwrap().events.unwrap()["Seen"], 3);
     node.shutdown().await;
+}
+
+/// Sends two requests of each of twenty workspaces at once, and returns the number of commands.
+async fn commands_of_workspaces(commands: u16) -> u64 {
+    let directory = tempfile::tempdir().unwrap();
+    let mut config = config(directory.path(), 1);
+    config.cluster.commands = Some(commands);
+    let names = Vec::from_iter((0..20).map(|number| format!("w{number}")));
+    for name in &names {
+        config.workspaces.push(config.workspaces[0].clone());
+        config.workspaces.last_mut().unwrap().name.clone_from(name);
+    }
+    let node = Node::open(config).await.unwrap();
+    let callers = Vec::from_iter(names.iter().map(|name| caller_of(&node, name)));
+    // The second request of a workspace repeats the last message of its first one.
+    let of_workspace = async |number: u64| {
+        let (caller, count) = (&callers[number as usize], 1 + number % 3);
+        let requests = [newcomers(100 * number, count), newcomers(100 * number + count - 1, 2)];
+        let sent = requests.iter().map(|request| send(&node, caller, request, &IDENTIFIED));
+        let verdicts = join_all(sent).await.into_iter().flat_map(|one| one.unwrap().verdicts);
+        let repeated = verdicts.filter(|one| one.verdict == VerdictKind::Duplicate);
+        let last = 100 * number + count;
+        assert_eq!(
+            Vec::from_iter(repeated.map(|one| one.message_id.unwrap())),
+            [format!("m{}", last - 1)]
+        );
+        let joined = key(&format!("email:u{last}@x.example"));
+        node.query.lookup(caller, &joined, &LookupOptions::default()).await.unwrap();
+        let export = export_of(&node, caller).await;
+        let stored = export.lines().filter(|line| line.starts_with(r#"{"interaction""#));
+        assert_eq!(stored.count() as u64, count + 1, "{export}");
+    };
+    let before = counter(&node, "acquaint_ingest_entries_total");
+    join_all((0..20).map(of_workspace)).await;
+    let proposed = counter(&node, "acquaint_ingest_entries_total") - before;
+    node.shutdown().await;
+    proposed
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn workspaces_share_commands_once_every_node_can_apply_them() {
+    let shared = commands_of_workspaces(JOINED_COMMANDS).await;
+    assert!(shared < 20, "{shared} commands");
+    let apart = commands_of_workspaces(JOINED_COMMANDS - 1).await;
+    assert!(apart >= 20, "{apart} commands");
 }
