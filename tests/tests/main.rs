@@ -39,6 +39,7 @@ mod model;
 mod observability;
 mod operations;
 mod power_loss;
+mod priorities;
 mod scrub;
 mod sdk;
 mod search_crash;

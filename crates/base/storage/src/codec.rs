@@ -14,6 +14,7 @@
 //!   with a key of their anchor.
 //! - A body must have exactly the length of its value.
 
+use acquaint_priority::yield_to_lookups;
 use acquaint_profile::rollup::Fields;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -57,6 +58,7 @@ pub fn encode<T: Stored>(value: &T) -> Vec<u8> {
 
 /// Encodes the body of a value of this version.
 pub(crate) fn encode_as(version: u8, body: &impl Serialize) -> Vec<u8> {
+    yield_to_lookups();
     let mut bytes = Vec::with_capacity(USUAL_BYTES);
     bytes.extend([version, PLAIN]);
     bincode::serde::encode_into_std_write(body, &mut bytes, bincode::config::standard())

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
-use acquaint_follower::with_niceness;
 use acquaint_matcher::{Pair, Record, Survey, groups};
+use acquaint_priority::Priority;
 use acquaint_profile::ProfileId;
 use parking_lot::Mutex;
 
@@ -18,8 +18,6 @@ pub(crate) const LIKELY: f64 = 0.5;
 /// The time from which a survey also serves later changes, for as long as it took. Otherwise a
 /// repeated request would never get one in a workspace that keeps changing.
 const SLOW: Duration = Duration::from_secs(10);
-/// The increment of the `nice` value of a survey.
-const NICENESS: i32 = 5;
 
 /// The result of a survey. Of people it has only the profile ids, which are keyed hashes.
 pub(crate) struct Findings {
@@ -124,7 +122,7 @@ impl Duplicates {
             // The thread holds nothing of the store, so a node that stops does not wait for it.
             let work = move || {
                 let _held = (running, permit);
-                let findings = with_niceness(NICENESS, || table.survey(sources));
+                let findings = Priority::Bulk.run(|| table.survey(sources));
                 comparisons.inc_by(findings.survey.compared as u64);
                 seconds.inc_by(findings.took.as_secs_f64());
                 // This fails only if the request is gone.

@@ -8,7 +8,7 @@ use acquaint_access::Workspace;
 use acquaint_cx::Figure;
 use acquaint_error::Error;
 use acquaint_experience_rows::customers::WorkspaceProgress;
-use acquaint_follower::{NICENESS, with_niceness};
+use acquaint_priority::Priority;
 use acquaint_profile::{Day, WorkspaceId};
 use acquaint_query::ReadContext;
 use acquaint_replica::{Progress, Worker, signed};
@@ -183,7 +183,7 @@ impl Worker for MeasureGauges {
         }
         let began = Instant::now();
         let compute = |segments: &Arc<Segments>| {
-            with_niceness(NICENESS, || segments.compute_measure_metrics())
+            Priority::Background.run(|| segments.compute_measure_metrics())
         };
         segments.local.run_blocking(&segments, compute).await??;
         self.took = began.elapsed();

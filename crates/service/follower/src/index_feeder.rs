@@ -4,9 +4,10 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
+use acquaint_priority::Priority;
 use acquaint_replica::{LocalReplica, Progress, Worker};
 
-use crate::{Index, NICENESS, Reader, with_niceness};
+use crate::{Index, Reader};
 
 /// The pause in which changes gather, so that several of one profile cost one document.
 const GATHER_TIME: Duration = Duration::from_millis(100);
@@ -45,7 +46,7 @@ impl Worker for IndexFeeder {
         let new = || Reader::new(&local, Some(Weak::clone(&self.index)));
         let mut reader = self.reader.take().unwrap_or_else(new);
         let step = local.run_blocking(&local, move |local| {
-            (with_niceness(NICENESS, || reader.feed_index(local)), reader)
+            (Priority::Background.run(|| reader.feed_index(local)), reader)
         });
         let (more, reader) = step.await?;
         self.reader = Some(reader);

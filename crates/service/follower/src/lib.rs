@@ -13,7 +13,6 @@ mod customer;
 mod follower;
 mod index;
 mod index_feeder;
-mod priority;
 mod reader;
 mod workers;
 
@@ -22,6 +21,5 @@ pub use customer::Customer;
 pub use follower::{FeedPart, Followed, Follower, WorkspaceChanges};
 pub use index::{Ending, Index, IndexPart};
 pub use index_feeder::IndexFeeder;
-pub use priority::{NICENESS, thread_time, with_niceness};
 pub use reader::{Part, Reader};
 pub use workers::Workers;

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use acquaint_access::Workspace;
 use acquaint_error::Error;
+use acquaint_priority::yield_to_lookups;
 use acquaint_query::ReadContext;
 use acquaint_replica::{LocalReplica, STOPPING};
 
@@ -66,6 +67,7 @@ impl<'a> Workers<'a> {
         let run = |context: &ReadContext<'a>| {
             let mut done = Vec::new();
             loop {
+                yield_to_lookups();
                 let place = next.fetch_add(1, Ordering::Relaxed);
                 let Some(task) = tasks.get(place) else { return Ok(done) };
                 let result = match local.background().is_closed() {

@@ -4,7 +4,8 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use acquaint_error::Error;
-use acquaint_follower::{Index, NICENESS, with_niceness};
+use acquaint_follower::Index;
+use acquaint_priority::Priority;
 use acquaint_replica::{Progress, Worker};
 use tokio::sync::Notify;
 
@@ -58,7 +59,7 @@ impl Worker for SearchIndexer {
         let began = Instant::now();
         let mut indexing = self.indexing.take().unwrap_or_else(|| Indexing::new(&search));
         let step = search.local.run_blocking(&search, move |search| {
-            let step = with_niceness(NICENESS, || indexing.step(search));
+            let step = Priority::Background.run(|| indexing.step(search));
             if let Ok(step) = &step
                 && let Some(indexed) = &step.indexed
             {

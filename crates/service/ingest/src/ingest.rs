@@ -10,6 +10,7 @@ use acquaint_api::tracking::{Message, Note, Rejection, Report, Verdict, VerdictK
 use acquaint_audit::Audit;
 use acquaint_config::IngestConfig;
 use acquaint_error::Error;
+use acquaint_priority::yield_to_lookups;
 use acquaint_profile::{Interaction, WorkspaceId};
 use acquaint_query::Query;
 use acquaint_replica::{Erasures, LastEvidence, LocalReplica, proposals, rollups};
@@ -292,6 +293,7 @@ impl Ingest {
                 permit.grow_to(entries.memory_bytes())?;
                 tokio::task::yield_now().await;
             }
+            yield_to_lookups();
             let before = entries.bytes();
             let verdict =
                 normalize(normalizer, erasures, message, index, &mut entries, &mut request);

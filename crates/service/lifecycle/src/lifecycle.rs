@@ -7,6 +7,7 @@ use acquaint_backup::Backup;
 use acquaint_error::Error;
 use acquaint_experience::Segments;
 use acquaint_indexer::Search;
+use acquaint_priority::Priority;
 use acquaint_profile::WorkspaceId;
 use acquaint_query::{Query, ReadContext};
 use acquaint_replica::LocalReplica;
@@ -78,7 +79,7 @@ impl Lifecycle {
     ) -> Result<T, Error> {
         let workspace = self.local.workspace(workspace)?;
         let run = move |local: &Arc<LocalReplica>| {
-            read(&ReadContext::for_derived_data(local, &workspace)?)
+            Priority::Bulk.run(|| read(&ReadContext::for_derived_data(local, &workspace)?))
         };
         self.local.run_blocking(&self.local, run).await?
     }

@@ -10,6 +10,7 @@ use acquaint_api::profiles::{
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_audit::Audit;
 use acquaint_error::Error;
+use acquaint_priority::note_lookup;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::{LocalReplica, signed, test_delays};
 use acquaint_usage::Usage;
@@ -167,6 +168,7 @@ impl Query {
         form: Form,
         trail: Option<Trail>,
     ) -> Result<Rendered, Error> {
+        note_lookup();
         let disclosure = Disclosure::to(caller, workspace)?;
         let kept = self.answers();
         let last = kept.last(kept.question(workspace, &disclosure, key, options).in_form(form));

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use acquaint_access::{Caller, Disclosure, Operation};
 use acquaint_error::Error;
+use acquaint_priority::Priority;
 use acquaint_query::ReadContext;
 use bytes::Bytes;
 use tokio::sync::mpsc::{Receiver, channel};
@@ -44,11 +45,13 @@ impl Reports {
         // An export has a thread of its own, because it can take hours. The server limits their
         // number.
         let written = tokio::task::spawn_blocking(move || {
-            let chunks = Chunks::new(&sender, times);
-            let context = ReadContext::new(&local, &workspace, disclosure, None)?;
-            // This fails only if the request is gone.
-            let _ = begin.send(());
-            write(context, chunks)
+            Priority::Bulk.run(|| {
+                let chunks = Chunks::new(&sender, times);
+                let context = ReadContext::new(&local, &workspace, disclosure, None)?;
+                // This fails only if the request is gone.
+                let _ = begin.send(());
+                write(context, chunks)
+            })
         });
         tokio::spawn(async move {
             let written = written.await.unwrap_or_else(|error| {

@@ -4,6 +4,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use acquaint_priority::yield_to_lookups;
 use rocksdb::{DB, ReadOptions, ReadTier, Snapshot};
 
 use super::pack::Pack;
@@ -105,6 +106,7 @@ impl<'a> Reader<'a> {
         key: &[u8],
         read: impl FnOnce(Option<&[u8]>) -> Result<T, Error>,
     ) -> Result<T, Error> {
+        yield_to_lookups();
         let (records, layout) = (self.records, self.records.layout);
         if let Some(place) = layout.place(key) {
             let pack = self.pack(place.pack)?;
@@ -214,6 +216,7 @@ impl<'a> Reader<'a> {
 
     /// Decodes, caches and keeps a record whose read began at the time `at`.
     fn decode(&self, key: ShortKey, record: Option<&[u8]>, at: u64) -> Result<Pack, Error> {
+        yield_to_lookups();
         let pack = record.map(|record| Pack::decode(&key, record)).transpose()?.unwrap_or_default();
         // A batch adds the packs that it writes.
         if self.snapshot.is_some()

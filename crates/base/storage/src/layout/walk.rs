@@ -5,6 +5,7 @@
 
 use std::ops::ControlFlow;
 
+use acquaint_priority::yield_to_lookups;
 use rocksdb::{DBRawIterator, ReadOptions};
 
 use super::marks;
@@ -204,6 +205,7 @@ impl<'w> Walk<'w> {
                 return Ok(());
             }
             self.loose_before(Some(&key))?;
+            yield_to_lookups();
             (self.visit)(&key, row.value).continue_value().ok_or(Stop::Asked)
         };
         match order {
@@ -229,6 +231,7 @@ impl<'w> Walk<'w> {
                 return Ok(());
             }
             let value = self.expander.value(key, record)?;
+            yield_to_lookups();
             (self.visit)(key, value).continue_value().ok_or(Stop::Asked)?;
             self.loose[at].advance()?;
         }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use acquaint_priority::yield_to_lookups;
 use rocksdb::WriteBatch;
 
 use super::marks::{MARKS, OF_STRAND_BYTES, SEEN_BYTES};
@@ -43,6 +44,7 @@ pub(crate) fn write_rows(
     let mut writer = Writer { reader, changed, writes, compactor: Compactor::default() };
     let (mut packed, mut cached) = (Vec::with_capacity(changed.len()), Vec::new());
     for (key, value) in changed {
+        yield_to_lookups();
         let value = value.as_deref();
         match layout.place(key) {
             Some(place) => packed.push(Change { place, key, value }),
@@ -55,6 +57,7 @@ pub(crate) fn write_rows(
     // The sort is stable, so the rows of a pack stay in order.
     packed.sort_by_key(|change| change.place.pack);
     for changes in packed.chunk_by(|a, b| a.place.pack == b.place.pack) {
+        yield_to_lookups();
         let pack = writer.pack(changes)?;
         cached.extend(CacheKey::of_pack(changes[0].place.pack).map(|key| (key, pack.0)));
     }

@@ -5,6 +5,7 @@
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 
+use acquaint_priority::yield_to_lookups;
 use rocksdb::{Cache, DB, DBCompressionType, ErrorKind, ReadOptions, Snapshot, WriteBatch};
 
 use super::damage::is_corruption;
@@ -102,6 +103,7 @@ impl Drop for DerivedStore {
 impl DerivedView<'_> {
     /// The value of a key.
     pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
+        yield_to_lookups();
         self.snapshot.get(key).map_err(|error| failed(self.path, error))
     }
 
@@ -120,6 +122,7 @@ impl DerivedView<'_> {
         while let Some((key, value)) = rows.item()
             && visit(&key[prefix.len()..], value)?.is_continue()
         {
+            yield_to_lookups();
             rows.next();
         }
         Ok(rows.status().map_err(|error| failed(self.path, error))?)

@@ -6,11 +6,12 @@
 //! - `track_and_verify_wals_in_manifest` must stay off: with it, RocksDB 11.8 crashes when a
 //!   checkpoint is opened read-only.
 
-use std::{ops::ControlFlow, path::Path};
+use std::{ops::ControlFlow, path::Path, sync::Once};
 
+use acquaint_priority::Priority;
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, Cache, ColumnFamilyDescriptor, DB, DBCompressionType,
-    DBRawIterator, DBRecoveryMode, DataBlockIndexType, LogLevel, Options, ReadOptions,
+    DBRawIterator, DBRecoveryMode, DataBlockIndexType, Env, LogLevel, Options, ReadOptions,
     SliceTransform,
 };
 
@@ -57,6 +58,8 @@ const BACKGROUND_JOBS_MAX: i32 = 4;
 
 /// The options of the database.
 pub(crate) fn database_options() -> Options {
+    static THREADS: Once = Once::new();
+    THREADS.call_once(start_threads);
     let mut options = Options::default();
     options.create_if_missing(true);
     options.create_missing_column_families(true);
@@ -71,6 +74,19 @@ pub(crate) fn database_options() -> Options {
     options.set_keep_log_file_num(INFO_LOGS_MAX);
     options.set_log_level(LogLevel::Warn);
     options
+}
+
+/// Starts the threads for flushes and compactions, which all databases of the process share.
+/// RocksDB would start them with the priority of the first caller, or with the lowest of all.
+fn start_threads() {
+    Priority::Background.run(|| {
+        // Without these threads, RocksDB starts its own.
+        let Ok(mut environment) = Env::new() else { return };
+        // It divides the jobs in the same way.
+        let flushes = BACKGROUND_JOBS_MAX / 4;
+        environment.set_high_priority_background_threads(flushes);
+        environment.set_low_priority_background_threads(BACKGROUND_JOBS_MAX - flushes);
+    });
 }
 
 /// The column families with their options.

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use acquaint_api::cluster::BaseProgressBody;
 use acquaint_config::BackupConfig;
+use acquaint_priority::Priority;
 use acquaint_profile::Timestamp;
 use acquaint_storage::KeyRange;
 use acquaint_storage::row::FeedCursor;
@@ -65,8 +66,8 @@ impl Backup {
         let (archive, before) = (self.archive()?, self.claim_point().await?);
         let ((viewed, indexes), (read, pages)) = (oneshot::channel(), mpsc::channel(1));
         let backup = Arc::clone(self);
-        let reader =
-            self.local.background().spawn_blocking(move || backup.read_rows(viewed, &read));
+        let read_rows = move || Priority::Background.run(|| backup.read_rows(viewed, &read));
+        let reader = self.local.background().spawn_blocking(read_rows);
         let Ok(indexes) = indexes.await else { return reader.await? };
         let point = self.claim_point().await?;
         if point.chain != before.chain {

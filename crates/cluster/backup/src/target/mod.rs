@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::{fs, io};
 
 use acquaint_config::BackupUrl;
+use acquaint_priority::Priority;
 use acquaint_storage::codec::{self, Stored, VALUE_BYTES_MAX};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, future};
@@ -129,7 +130,8 @@ impl Target {
         value: T,
     ) -> Result<Vec<u8>, Error> {
         let (key, name) = (self.key.clone(), name.to_owned());
-        Ok(spawn_blocking(move || key.seal(&name, &codec::encode(&value))).await?)
+        let seal = move || key.seal(&name, &codec::encode(&value));
+        Ok(spawn_blocking(|| Priority::Background.run(seal)).await?)
     }
 
     /// Reads an object.

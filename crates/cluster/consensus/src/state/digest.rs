@@ -18,6 +18,7 @@ use std::sync::Arc;
 use std::sync::mpsc;
 use std::thread;
 
+use acquaint_priority::Priority;
 use acquaint_storage::StateDigest;
 use parking_lot::Mutex;
 
@@ -71,10 +72,14 @@ impl Digests {
         let (store, group, map) = (state.store.clone(), state.group, state.slot_map);
         let known = self.known.clone();
         let (viewed, is_viewed) = mpsc::channel();
+        let has_own_thread = self.threading == Threading::Threads;
         let compute = move || {
             let view = store.own_view();
             // The group continues with the next entry once the snapshot exists.
             let _ = viewed.send(());
+            if has_own_thread {
+                Priority::Background.lower_this_thread();
+            }
             let digest = view.digest(group, &map);
             let mut known = known.lock();
             known.is_busy = false;
@@ -90,7 +95,7 @@ impl Digests {
                 }
             }
         };
-        if self.threading == Threading::Inline {
+        if !has_own_thread {
             compute();
             return;
         }

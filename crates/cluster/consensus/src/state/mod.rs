@@ -18,6 +18,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::{fmt, io};
 
+use acquaint_priority::has_lookups;
 use acquaint_storage::{Batch, GroupId, SlotMap, StateMeta, Store};
 use futures::{Stream, StreamExt};
 use openraft::OptionalSend;
@@ -40,6 +41,8 @@ use crate::type_config::{
 
 /// Batches up to this size are applied on the task of the group.
 const BRIEF_BYTES_MAX: u64 = 32 << 10;
+/// The same on a node with lookups. The thread of the group yields to them, and its task does not.
+const BRIEF_BESIDE_LOOKUPS_BYTES_MAX: u64 = 4 << 10;
 
 /// The state of a group, and its machine.
 pub(crate) struct State {
@@ -266,7 +269,9 @@ impl<R: Runtime> StateMachine<R> {
     /// Whether to apply the batch on this task. For small batches, waking the thread of the group
     /// would cost more.
     fn is_brief(&self, run: &Run<R>) -> bool {
-        run.bytes <= BRIEF_BYTES_MAX && run.entries.iter().all(|entry| self.state.is_brief(entry))
+        let bytes_max =
+            if has_lookups() { BRIEF_BESIDE_LOOKUPS_BYTES_MAX } else { BRIEF_BYTES_MAX };
+        run.bytes <= bytes_max && run.entries.iter().all(|entry| self.state.is_brief(entry))
     }
 
     fn publish(&self, index: u64) {

@@ -1,8 +1,10 @@
-//! Blocking work of one group, in call order, outside the runtime's threads.
+//! Blocking work of one group, in call order, on a thread with a lower priority.
 
 use std::io;
 use std::sync::mpsc;
 use std::thread;
+
+use acquaint_priority::Priority;
 
 use crate::error::Error;
 use crate::failure::or_panic;
@@ -40,7 +42,10 @@ impl Worker {
             return Ok(Worker { jobs: None });
         }
         let (jobs, queue) = mpsc::channel::<Job>();
-        thread::Builder::new().name(name).spawn(move || queue.into_iter().for_each(|job| job()))?;
+        thread::Builder::new().name(name).spawn(move || {
+            Priority::Bulk.lower_this_thread();
+            queue.into_iter().for_each(|job| job());
+        })?;
         Ok(Worker { jobs: Some(jobs) })
     }
 

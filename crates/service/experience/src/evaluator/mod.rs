@@ -23,7 +23,8 @@ use acquaint_error::Error;
 use acquaint_experience_rows::customers::{HEAD, Head, WorkspaceProgress};
 use acquaint_experience_rows::{FOLDER, FORMAT, damaged, decode, encode};
 use acquaint_feed::FeedCursor;
-use acquaint_follower::{Index, NICENESS, Part, Reader, with_niceness};
+use acquaint_follower::{Index, Part, Reader};
+use acquaint_priority::Priority;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_replica::{Progress, Worker};
 use acquaint_storage::{DerivedStore, Error as StorageError};
@@ -177,7 +178,7 @@ fn step(segments: &Segments, reader: &mut Reader, slot: &mut Option<State>) -> R
     let state = known.map_or_else(|| State::open(segments), Ok);
     let left = state.and_then(|state| {
         let state = slot.insert(state);
-        with_niceness(NICENESS, || state.step(segments, reader))
+        Priority::Background.run(|| state.step(segments, reader))
     });
     let Err(error) = &left else { return left };
     reader.forget();
@@ -188,7 +189,7 @@ fn step(segments: &Segments, reader: &mut Reader, slot: &mut Option<State>) -> R
     }
     if slot.is_none() {
         // The search does not depend on these rows. The first error is the one to report.
-        let _ = with_niceness(NICENESS, || reader.feed_index(&segments.local));
+        let _ = Priority::Background.run(|| reader.feed_index(&segments.local));
     }
     left
 }
@@ -207,7 +208,7 @@ async fn record_beside_index(
         let Some(mut reader) = slot.take_if(|reader| reader.index().is_some()) else { continue };
         let step = segments.local.run_blocking(segments, move |segments| {
             // The next step meets the same error, and reports it.
-            let _ = with_niceness(NICENESS, || reader.feed_index(&segments.local));
+            let _ = Priority::Background.run(|| reader.feed_index(&segments.local));
             reader
         });
         *slot = step.await.ok();

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant};
 
-use acquaint_follower::thread_time;
+use rustix::time::{ClockId, clock_gettime};
 
 use crate::Segments;
 
@@ -48,6 +48,11 @@ impl Turn {
         left.fetch_sub(micros(thread_time().saturating_sub(began)), Ordering::Relaxed);
         result
     }
+}
+
+/// The processor time of this thread.
+fn thread_time() -> Duration {
+    clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()
 }
 
 fn micros(time: Duration) -> i64 {

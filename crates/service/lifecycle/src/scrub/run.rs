@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use acquaint_api::Position;
 use acquaint_backup::{BEFORE_RECOVERY, RESTORING};
 use acquaint_error::Error;
-use acquaint_follower::with_niceness;
+use acquaint_priority::Priority;
 use acquaint_storage::{FileScrub, GroupId, ScrubStep};
 
 use super::derived::DerivedScrub;
@@ -24,8 +24,6 @@ use crate::Lifecycle;
 
 /// The longest wait for a follower that responds, and would need a snapshot after the purge.
 const FOLLOWER_WAIT_MAX: Duration = Duration::from_secs(3_600);
-/// The increment of the `nice` value. The threads of a new writer of the search index inherit it.
-const NICENESS: i32 = 10;
 
 /// The progress of this node.
 pub(super) struct Run {
@@ -111,9 +109,9 @@ impl Run {
 impl Files {
     fn step(&mut self, lifecycle: &Lifecycle, position: &Position) -> Result<ScrubStep, Error> {
         if self.is_store_done {
-            return with_niceness(NICENESS, || {
-                lifecycle.scrub_derived(&mut self.derived, position)
-            });
+            // The threads of a new writer of the search index inherit the priority.
+            return Priority::Background
+                .run(|| lifecycle.scrub_derived(&mut self.derived, position));
         }
         let store = lifecycle.local.store();
         // The copy of a conversion is deleted when the store opens.

@@ -10,6 +10,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use acquaint_error::Error;
+use acquaint_priority::Priority;
 use acquaint_replica::{LocalReplica, Progress, Worker};
 use acquaint_storage::{Store, Verification};
 
@@ -49,7 +50,7 @@ impl Worker for Verifier {
         let is_due = self.steps >= STEPS_BEFORE_COMPACTIONS;
         let mut pass = std::mem::take(&mut self.pass);
         let step = local.run_blocking(&local, move |local| {
-            let progress = step(local.store(), &mut pass, is_due);
+            let progress = Priority::Background.run(|| step(local.store(), &mut pass, is_due));
             (pass, progress)
         });
         let progress;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use acquaint_access::{Action, Caller, Disclosure, Scope, Trail, Workspace};
 use acquaint_error::Error;
+use acquaint_priority::note_lookup;
 use acquaint_replica::AnyValue;
 use acquaint_storage::{Error as StorageError, ReadBudget};
 use acquaint_telemetry::Trace;
@@ -65,6 +66,7 @@ impl Query {
         trail: &Option<Trail>,
         read: impl FnOnce(&Query, &ReadContext<'_>) -> Result<T, Error>,
     ) -> Result<Option<T>, Error> {
+        note_lookup();
         let pass = if self.local.store().has_remote() { None } else { self.disk_gate.enter() };
         let context = ReadContext::inline(&self.local, workspace, disclosure, pass.is_none());
         let answer = context.and_then(|context| {

@@ -21,14 +21,12 @@ use std::sync::{Arc, Once};
 use std::thread;
 
 use acquaint_error::Error;
+use acquaint_priority::Priority;
 use acquaint_profile::WorkspaceId;
 use acquaint_replica::AnyValue;
 use acquaint_telemetry::Trace;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
-
-/// The increment of the `nice` value. A thread with it gets a third of the time of a normal one.
-const NICENESS: i32 = 5;
 
 /// The factor of threads for reads that wait for other nodes.
 const REMOTE_FACTOR: usize = 8;
@@ -174,8 +172,7 @@ impl Shared {
     }
 
     fn run(&self) {
-        // Without the lower priority, reads only compete harder.
-        let _ = rustix::process::nice(NICENESS);
+        Priority::Read.lower_this_thread();
         loop {
             let (workspace, job) = {
                 let mut queue = self.queue.lock();

@@ -11,6 +11,7 @@
 
 use std::collections::BTreeMap;
 
+use acquaint_priority::yield_to_lookups;
 use acquaint_profile::WorkspaceId;
 use sha2::{Digest, Sha256};
 use tantivy::index::SegmentId;
@@ -123,6 +124,7 @@ impl<'a> Changes<'a> {
         let may_amend = matches!(change, Change::Replace(_));
         let mut row = None;
         if let Change::Replace(mut document) | Change::Write(mut document) = change {
+            yield_to_lookups();
             document.bound();
             let measures = document.replace_measures(Measures::NONE);
             let digest = digest(&document)?;

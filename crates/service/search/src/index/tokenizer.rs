@@ -3,6 +3,7 @@
 //! Documents and queries must have the same terms, so this crate makes them itself. Tantivy
 //! receives them as one text, which this tokenizer splits.
 
+use acquaint_priority::yield_to_lookups;
 use tantivy::tokenizer::{Token, TokenStream, Tokenizer};
 
 /// The end of each term.
@@ -31,6 +32,8 @@ impl Tokenizer for TermsTokenizer {
     type TokenStream<'a> = TermsStream<'a>;
 
     fn token_stream<'a>(&'a mut self, text: &'a str) -> TermsStream<'a> {
+        // This is our only code on the threads that write the index.
+        yield_to_lookups();
         self.token.reset();
         TermsStream { rest: text, token: &mut self.token }
     }

@@ -2,12 +2,14 @@
 //!
 //! ```text
 //! accepted ─► first bytes? ─┬─ GET /health/… ─► answered here, by a thread of its own
-//!                           └─ other ─────────► threads for requests
+//!                           └─ other ─────────► threads for requests, or for large batches
 //! ```
 //!
 //! - Health checks share no thread with requests, so their number and size cannot delay them. With
 //!   TLS that holds for the address of their own only, since the first bytes do not show the path.
 //!   Nor do requests share a thread with consensus, which runs on the threads of the caller.
+//! - A large batch of messages takes milliseconds to parse and check. It does so on threads with a
+//!   lower priority, so that no lookup waits behind it.
 //! - The number of connections in each state is limited: without a first byte, with health checks,
 //!   with requests. If there are more, see [`Clients`].
 //! - A connection that loses its place before its first byte moves to those with requests. A burst
@@ -22,9 +24,11 @@ use std::io::{self, ErrorKind};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use acquaint_priority::Priority;
 use acquaint_tls::ServerTls;
-use axum::body::Body;
+use axum::body::{Body, HttpBody};
 use axum::http::Request;
+use axum::http::header::CONTENT_ENCODING;
 use hyper::body::Incoming;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
@@ -34,6 +38,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::{self, Handle, Runtime};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::task::JoinHandle;
+use tokio_util::task::AbortOnDropHandle;
 
 use super::idle_timer::IdleTimer;
 use super::router_switch::RouterSwitch;
@@ -41,6 +46,7 @@ use super::tls::encrypt;
 use crate::clients::{Client, Clients, Place, lock};
 use crate::options::Options;
 use crate::places::Places;
+use crate::routes::tracking;
 
 /// The pause after a system error in `accept`, such as too many open files.
 const ACCEPT_PAUSE: Duration = Duration::from_secs(1);
@@ -52,6 +58,10 @@ const STREAMS_MAX: u32 = 64;
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
 /// The longest delay of other requests when the disk stops responding.
 const SPARE_INTERVAL: Duration = Duration::from_millis(100);
+/// The largest body of messages that stays on the threads for requests: about twenty of them.
+const SMALL_BODY_BYTES_MAX: u64 = 4 << 10;
+/// The usual ratio of gzip for a few messages.
+const COMPRESSION_RATIO: u64 = 4;
 
 /// The connections of one server.
 pub(crate) struct Connections {
@@ -59,6 +69,7 @@ pub(crate) struct Connections {
     /// Accepts connections and answers health checks.
     front: Threads,
     requests: Threads,
+    batches: Threads,
 }
 
 struct Shared {
@@ -75,6 +86,7 @@ struct Shared {
     /// `None` once the server stops.
     graceful: Mutex<Option<GracefulShutdown>>,
     requests: Handle,
+    batches: Handle,
 }
 
 /// A connection that will be served.
@@ -110,19 +122,21 @@ impl Connections {
         let requests = Threads::start(with_spare_thread(), "http request")?;
         front.1.spawn(wake_spare_thread(requests.1.clone()));
         requests.1.spawn(tick());
-        Ok(Self::on(front, requests, router, options))
+        let batches = Threads::start(for_batches(), "http batch")?;
+        Ok(Self::on(front, requests, batches, router, options))
     }
 
     /// Starts one thread, for an address that serves health checks only.
     pub(crate) fn for_health_checks(router: RouterSwitch, options: &Options) -> io::Result<Self> {
         let front = Threads::start(one_thread(), "http health")?;
-        let requests = (Threads(None), front.1.clone());
-        Ok(Self::on(front, requests, router, options))
+        let [requests, batches] = [(); 2].map(|()| (Threads(None), front.1.clone()));
+        Ok(Self::on(front, requests, batches, router, options))
     }
 
     fn on(
         (front, _): (Threads, Handle),
-        (requests, handle): (Threads, Handle),
+        (requests, of_requests): (Threads, Handle),
+        (batches, of_batches): (Threads, Handle),
         router: RouterSwitch,
         options: &Options,
     ) -> Self {
@@ -146,9 +160,10 @@ impl Connections {
             idle_time_max: options.idle_time_max,
             tls: options.tls.clone(),
             graceful: Mutex::new(Some(GracefulShutdown::new())),
-            requests: handle,
+            requests: of_requests,
+            batches: of_batches,
         };
-        Self { shared: Arc::new(shared), front, requests }
+        Self { shared: Arc::new(shared), front, requests, batches }
     }
 
     /// Accepts connections until the task is aborted.
@@ -171,7 +186,7 @@ impl Connections {
         if let Some(graceful) = graceful {
             graceful.shutdown().await;
         }
-        drop(self.requests);
+        drop((self.requests, self.batches));
     }
 }
 
@@ -246,6 +261,15 @@ impl Shared {
         });
     }
 
+    /// The threads for a request, unless they are those of its connection.
+    fn other_threads(&self, request: &Request<Incoming>, is_front: bool) -> Option<&Handle> {
+        if is_large_batch(request) {
+            return Some(&self.batches);
+        }
+        // A later request on the connection of a health check.
+        (is_front && !request.uri().path().starts_with("/health/")).then_some(&self.requests)
+    }
+
     async fn serve(self: Arc<Self>, stream: TcpStream, client: Arc<Client>, is_front: bool) {
         // Best effort: without TCP_NODELAY, responses are only slower.
         let _ = stream.set_nodelay(true);
@@ -259,15 +283,12 @@ impl Shared {
         let service = service_fn(move |request: Request<Incoming>| {
             notify.notify_one();
             let (router, client) = (shared.router.clone(), Arc::clone(&own));
-            let is_elsewhere = is_front && !request.uri().path().starts_with("/health/");
-            let requests = is_elsewhere.then(|| shared.requests.clone());
+            let elsewhere = shared.other_threads(&request, is_front).cloned();
             let answer = async move { router.answer(request.map(Body::new), &client).await };
             async move {
-                match requests {
-                    None => Ok(answer.await),
-                    // A later request on the connection of a health check.
-                    Some(requests) => requests.spawn(answer).await.map_err(io::Error::other),
-                }
+                let Some(threads) = elsewhere else { return Ok(answer.await) };
+                // As on this thread, the request ends with its connection.
+                AbortOnDropHandle::new(threads.spawn(answer)).await.map_err(io::Error::other)
             }
         });
         // The time limit of the first request includes the TLS handshake.
@@ -311,6 +332,23 @@ fn with_spare_thread() -> runtime::Builder {
     builder
 }
 
+/// A thread for each processor, with a lower priority.
+fn for_batches() -> runtime::Builder {
+    let mut builder = runtime::Builder::new_multi_thread();
+    builder.on_thread_start(|| Priority::Bulk.lower_this_thread());
+    builder
+}
+
+/// Whether a request sends many messages, or may do so because its size is unknown.
+fn is_large_batch<B: HttpBody>(request: &Request<B>) -> bool {
+    let bytes_max = match request.headers().contains_key(CONTENT_ENCODING) {
+        true => SMALL_BODY_BYTES_MAX / COMPRESSION_RATIO,
+        false => SMALL_BODY_BYTES_MAX,
+    };
+    request.body().size_hint().upper().is_none_or(|bytes| bytes > bytes_max)
+        && tracking::is_endpoint(request.uri().path())
+}
+
 fn one_thread() -> runtime::Builder {
     let mut builder = runtime::Builder::new_multi_thread();
     builder.worker_threads(1);
@@ -340,4 +378,23 @@ fn concerns_one_connection(kind: ErrorKind) -> bool {
         kind,
         ErrorKind::ConnectionRefused | ErrorKind::ConnectionAborted | ErrorKind::ConnectionReset
     )
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+
+    #[test]
+    fn only_many_messages_leave_the_threads_of_lookups() {
+        let of = |bytes| Body::from(vec![0; bytes]);
+        let is_large = |path, body| is_large_batch(&Request::post(path).body(body).unwrap());
+        assert!(!is_large("/v1/batch", of(4_096)) && is_large("/v1/batch", of(4_097)));
+        assert!(!is_large("/v1/profiles/lookup", of(100_000)));
+        let chunks = futures::stream::empty::<io::Result<Vec<u8>>>();
+        assert!(is_large("/v1/batch", Body::from_stream(chunks)));
+        let compressed = Request::post("/v1/batch").header(CONTENT_ENCODING, "gzip");
+        assert!(is_large_batch(&compressed.body(of(2_000)).unwrap()));
+    }
 }
