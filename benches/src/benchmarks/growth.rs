@@ -2,17 +2,17 @@
 
 use std::time::{Duration, Instant};
 
-use acquaint_bench::{Latencies, Workload};
+use acquaint_bench::{Customer, HttpSession, Latencies, Workload, send_messages};
 use acquaint_testing::{ImportOptions, Server, binary, import};
 use serde_json::{Value, json};
 
 use super::sizes::population_bytes;
 use crate::harness::benchmark::{Bench, Benchmark, Task, names};
-use crate::harness::contender::{Contender, Heading, Sample};
+use crate::harness::contender::{Contender, Heading, Sample, reason};
 use crate::harness::options::{CACHE_BYTES, LOOKUP_CONNECTIONS, Options};
 use crate::results::row::{NODE, Row};
-use crate::servers::backlog;
 use crate::servers::node::{self, Floor, Node};
+use crate::servers::{backlog, jobs, nodes};
 
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "growth",
@@ -31,6 +31,8 @@ const WARM_UP_TURNS: u32 = 10;
 const FEW_INTERACTIONS: usize = 10;
 /// The merges of one turn.
 const MERGES: usize = 50;
+/// The searches of one kind.
+const SEARCHES: usize = 21;
 /// The cache size for reads of a store that does not fit.
 const SMALL_CACHE_BYTES: u64 = 8 << 20;
 
@@ -43,11 +45,14 @@ async fn measure(bench: &Bench<'_>) -> Result<(), String> {
     let grown = Options { profiles: options.profiles * GROWTH, ..options.clone() };
     let among_many = format!("uniform lookups among {} profiles", grown.profiles);
     if bench.wants("profiles") {
-        let (large, more) = loaded(&grown).await?;
-        sizes.into_iter().chain(more).for_each(|row| bench.record(row));
+        sizes.into_iter().for_each(|row| bench.record(row));
+        let (mut large, sizes) = loaded(&grown).await?;
+        sizes.into_iter().for_each(|row| bench.record(row));
         let of_small = node::runs("a tenth of the profiles", &small.target, uniform(options));
         let contenders = vec![large.runs(uniform(&grown)), of_small];
         bench.measure(lookups("profiles/lookups", &among_many), contenders).await?;
+        long_jobs(bench, &mut small, options.profiles).await?;
+        long_jobs(bench, &mut large, grown.profiles).await?;
     }
     if bench.wants("merge") {
         merges(bench, &small).await?;
@@ -72,19 +77,11 @@ async fn loaded(options: &Options) -> Result<(Node, Vec<Row>), String> {
     let caught_up = answered.elapsed();
     backlog::quiet(node.server.pid(), took).await?;
     let peak = node::memory_bytes(node.server.pid(), "VmHWM");
-    node.restart(CACHE_BYTES).await?;
+    let restart = jobs::seconds(node.restart(CACHE_BYTES)).await?;
     node::turn(&node.target, &options.longer(WARM_UP_TURNS).lookups(Workload::LookupUniform))
         .await?;
 
-    let row = |id: &str, title: &str, unit: &str, value: f64| {
-        let profiles = options.profiles;
-        Row::new(
-            &format!("profiles/{profiles}/{id}"),
-            &format!("{profiles} profiles: {title}"),
-            unit,
-            value,
-        )
-    };
+    let row = |id, title, unit, value| row_of(options.profiles, id, title, unit, value);
     let mut rows = vec![
         row("load", "the load", "s", took.as_secs_f64()),
         row(
@@ -93,6 +90,7 @@ async fn loaded(options: &Options) -> Result<(Node, Vec<Row>), String> {
             "s",
             caught_up.as_secs_f64(),
         ),
+        row("restart", "a stop and a start", "s", restart),
         row("disk", "on disk at rest", "bytes", node.bytes_on_disk() as f64)
             .beside("the messages as JSON", population_bytes(options) as f64),
     ];
@@ -102,6 +100,51 @@ async fn loaded(options: &Options) -> Result<(Node, Vec<Row>), String> {
         rows.push(memory.details([("under lookups", resident as f64)]));
     }
     Ok((node, rows))
+}
+
+fn row_of(profiles: usize, id: &str, title: &str, unit: &str, value: f64) -> Row {
+    let (id, title) =
+        (format!("profiles/{profiles}/{id}"), format!("{profiles} profiles: {title}"));
+    Row::new(&id, &title, unit, value)
+}
+
+/// Records the times of searches, a segment, an erasure and a backup.
+async fn long_jobs(bench: &Bench<'_>, node: &mut Node, profiles: usize) -> Result<(), String> {
+    let record = |id, title, unit, value| bench.record(row_of(profiles, id, title, unit, value));
+    let of_one = |number| format!("{}@example.com", Customer { number }.user());
+    let addresses = (0..SEARCHES).map(|step| of_one(step * profiles / SEARCHES));
+    record("search/address", "a search for an address", "ms", search(node, addresses).await?);
+    let names = std::iter::repeat_n("grace%20lyon".to_owned(), SEARCHES);
+    record("search/name", "a search for a common name and city", "ms", search(node, names).await?);
+    let built = jobs::seconds(jobs::build_segment(&node.server)).await?;
+    record("segment", "the build of a segment", "s", built);
+    // No lookup of a later row asks for a customer after the population.
+    let last = Customer { number: profiles };
+    let mut session = HttpSession::new(node.target.node_of(0));
+    send_messages(&mut session, &node.target, &last.messages(1)).await.map_err(reason)?;
+    let erased = jobs::seconds(jobs::erase(&node.server, &last.key())).await?;
+    record("erasure", "one erasure", "s", erased);
+
+    let directory = tempfile::tempdir_in(bench.dir).map_err(|error| error.to_string())?;
+    let usual = nodes::options(CACHE_BYTES);
+    node.restart_with(&jobs::with_backup(&node.server, usual, directory.path()).await?).await?;
+    record("backup", "a base backup", "s", jobs::seconds(jobs::first_base(&node.server)).await?);
+    node.restart(CACHE_BYTES).await
+}
+
+/// The median time of searches, in milliseconds. Each must find somebody.
+async fn search(node: &Node, queries: impl Iterator<Item = String>) -> Result<f64, String> {
+    let mut times = Vec::new();
+    for query in queries {
+        let (begun, path) = (Instant::now(), format!("/v1/search?q={query}"));
+        let found = node::send(&node.server, "GET", &path, &Value::Null).await?;
+        times.push(begun.elapsed());
+        if found["customers"][0].is_null() {
+            return Err(format!("{path} finds nobody: {found}"));
+        }
+    }
+    times.sort();
+    Ok(times[times.len() / 2].as_secs_f64() * 1e3)
 }
 
 /// A merge of two huge profiles beside one of two small ones.

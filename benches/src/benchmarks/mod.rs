@@ -9,6 +9,7 @@ pub mod floors;
 mod growth;
 pub mod identity;
 mod ingest;
+mod latency;
 mod live;
 mod lookups;
 mod operations;
@@ -24,13 +25,14 @@ use crate::harness::benchmark::Benchmark;
 use crate::harness::filter::Set;
 
 /// The first five share their servers. Those that write much come last among them.
-pub const ALL: [Benchmark; 29] = [
+pub const ALL: [Benchmark; 30] = [
     population::BENCHMARK,
     lookups::BENCHMARK,
     conversations::BENCHMARK,
     rates::BENCHMARK,
     ingest::BENCHMARK,
     live::BENCHMARK,
+    latency::BENCHMARK,
     costs::BENCHMARK,
     sustained::BENCHMARK,
     growth::BENCHMARK,
@@ -82,6 +84,7 @@ pub const SETS: [Set; 2] = [
             "rates",
             "ingest",
             "live",
+            "latency",
             "costs",
             "sustained",
             "growth",

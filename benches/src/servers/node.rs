@@ -77,8 +77,13 @@ impl Node {
 
     /// Restarts the node on the same store.
     pub(crate) async fn restart(&mut self, cache_bytes: u64) -> Result<(), String> {
+        self.restart_with(&options(cache_bytes)).await
+    }
+
+    /// The same with any options.
+    pub(crate) async fn restart_with(&mut self, options: &ServerOptions) -> Result<(), String> {
         self.stop().await?;
-        self.server.configure(&options(cache_bytes));
+        self.server.configure(options);
         self.server.try_restart().await
     }
 
