@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use acquaint_transport::NodeId;
 use futures::future::BoxFuture;
-use openraft::errors::{ClientWriteError, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::raft::VoteRequest;
 use openraft::{BasicNode, ChangeMembers};
 
@@ -124,7 +124,11 @@ impl<R: Runtime> Group<R> {
                 Ok(response.log_id.index)
             }
             Err(RaftError::APIError(ClientWriteError::ChangeMembershipError(error))) => {
-                Err(self.rejected(error.to_string()))
+                Err(match error {
+                    // A new leader commits its first entry in a moment, so the change is repeated.
+                    ChangeMembershipError::UncommittedLeaderLog(_) => self.not_leader(None),
+                    error => self.rejected(error.to_string()),
+                })
             }
             Err(RaftError::APIError(refusal)) => Err(self.refused(refusal)),
             Err(RaftError::Fatal(fatal)) => Err(self.stopped(&fatal)),

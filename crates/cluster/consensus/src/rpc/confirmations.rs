@@ -111,8 +111,8 @@ impl Confirmations {
         self.remind::<R>(node);
     }
 
-    /// Reminds a candidate whose log ends too early. Its request may only be late.
-    pub(crate) fn check_candidate<R: Runtime>(&self, node: NodeId, last: Option<LogId>) {
+    /// Reminds a candidate or a voter whose log ends too early. Its message may only be late.
+    pub(crate) fn check_log_end<R: Runtime>(&self, node: NodeId, last: Option<LogId>) {
         if last < self.of(node).committed {
             self.remind::<R>(node);
         }

@@ -175,7 +175,10 @@ impl PeerNetwork {
         }
         match answer.map_err(failed)? {
             Answer::Voted { vote, last, granted } => {
-                Ok(VoteResponse::new(encoding::vote(vote), last.map(encoding::log_id), granted))
+                // A new leader can fill the log of a voter without ever meeting a conflict.
+                let last = last.map(encoding::log_id);
+                self.peers.confirmations.check_log_end::<R>(self.target, last);
+                Ok(VoteResponse::new(encoding::vote(vote), last, granted))
             }
             other => Err(unexpected(&other)),
         }

@@ -315,7 +315,7 @@ async fn request_vote<R: Runtime>(
     if last < group.dropped() {
         return Answer::Refused(Refusal::NoGroup);
     }
-    group.confirmations().check_candidate::<R>(NodeId(vote.node), last);
+    group.confirmations().check_log_end::<R>(NodeId(vote.node), last);
     let mut request = VoteRequest::new(encoding::vote(vote), last);
     request.leadership_transfer_from = transferring_leader;
     let answer = if is_pre_vote {
