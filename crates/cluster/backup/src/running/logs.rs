@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use acquaint_consensus::{NodeId, Service, Topic};
 use acquaint_error::Error;
+use acquaint_priority::Priority;
 use acquaint_replica::LocalReplica;
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::{Error as StorageError, GroupId, Store};
@@ -86,7 +87,10 @@ async fn ask(
     question: Question,
 ) -> Result<Reply, Error> {
     if node == local.id() {
-        return local.run_blocking(local, move |local| read(local.store(), id, question)).await?;
+        let own = move |local: &Arc<LocalReplica>| {
+            Priority::Background.run(|| read(local.store(), id, question))
+        };
+        return local.run_blocking(local, own).await?;
     }
     let question = codec::encode(&question).into();
     let reply = local.group(id)?.ask_node(node, Topic::Log, question, ANSWER_TIMEOUT).await?;

@@ -13,6 +13,7 @@ use acquaint_error::Error;
 use acquaint_experience_rows::customers::Rows;
 use acquaint_feed::FeedCursor;
 use acquaint_identity::IdentifierId;
+use acquaint_priority::Priority;
 use acquaint_profile::{Timestamp, WorkspaceId};
 use acquaint_query::ReadContext;
 use acquaint_replica::{Clock, last_transitions, proposals};
@@ -71,7 +72,7 @@ impl Recorder {
         while cursor.is_some() || !self.waiting.is_empty() {
             // Every early return leaves a new recorder.
             let (mut own, store, cursor) = (std::mem::take(self), Arc::clone(store), cursor.take());
-            let next = segments.local.run_blocking(segments, move |segments| {
+            let read = move |segments: &Segments| {
                 let rows = Rows { view: store.view(), workspace };
                 let known = segments.local.workspace(workspace)?;
                 let context = ReadContext::for_derived_data(&segments.local, &known)?;
@@ -81,7 +82,9 @@ impl Recorder {
                     own.waiting.append(&mut own.later);
                 }
                 own.command(segments, &rows, &context).map(|command| (own, command))
-            });
+            };
+            let read = |segments: &Arc<Segments>| Priority::Background.run(|| read(segments));
+            let next = segments.local.run_blocking(segments, read);
             let (own, command) = next.await??;
             if let Some((command, rows)) = command {
                 if segments.local.register(command).await? != RegistryOutcome::Done {
