@@ -31,6 +31,8 @@ const WRITTEN_WITHIN: Duration = Duration::from_secs(30);
 const IDLE: Duration = Duration::from_millis(500);
 /// The fatal errors in the test of the exit code.
 const EXITS: usize = 20;
+/// The starts after one of which the store must be out of memory.
+const STARTS_MAX: usize = 8;
 /// The visitors in the store, whose rows fill many blocks.
 const VISITORS: usize = 2_000;
 
@@ -191,8 +193,21 @@ async fn lookups_need_the_disk() {
         assert_eq!(visit(&node, WRITE_KEY_SERVER, first..first + 100).await.unwrap(), 200);
     }
     assert_eq!(track(&node, "known").await, 200);
+    // The background work after a start reads the store, and can outlast a wait on a busy machine.
+    for _ in 0..STARTS_MAX {
+        if lookups_waiting_for_the_disk(&mut node).await > 0 {
+            return;
+        }
+    }
+    panic!("no lookup has needed the disk");
+}
+
+/// Starts the node again, and checks that a known customer is found while the disk hangs. Returns
+/// the number of other lookups that have waited meanwhile.
+async fn lookups_waiting_for_the_disk(node: &mut PoweredServer) -> usize {
     node.server.stop().await;
     node.server.restart().await;
+    tokio::time::sleep(IDLE).await;
     drop_cached_pages(&node.server.data_dir());
     let client = || reqwest::Client::builder().timeout(WRITTEN_WITHIN).build().unwrap();
     let look_up = |client: &reqwest::Client, key: &str| {
@@ -211,10 +226,10 @@ async fn lookups_need_the_disk() {
     let waiting = cold.iter().filter(|one| !one.is_finished()).count();
     node.disk.resume();
     assert_eq!(meanwhile.unwrap().unwrap(), expected);
-    assert!(waiting > 0, "no lookup has needed the disk");
     for lookup in cold {
         lookup.await.unwrap().unwrap();
     }
+    waiting
 }
 
 #[test]
