@@ -12,7 +12,7 @@ use crate::harness::contender::{Contender, Heading, Sample, reason};
 use crate::harness::options::{CACHE_BYTES, LOOKUP_CONNECTIONS, Options};
 use crate::results::row::{NODE, Row};
 use crate::servers::node::{self, Floor, Node};
-use crate::servers::{backlog, jobs, nodes};
+use crate::servers::{backlog, jobs};
 
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "growth",
@@ -70,14 +70,14 @@ async fn measure(bench: &Bench<'_>) -> Result<(), String> {
 
 /// A node with a population and warm caches, and the rows of its times and sizes.
 async fn loaded(options: &Options) -> Result<(Node, Vec<Row>), String> {
-    let mut node = Node::start(&binary(), CACHE_BYTES).await?;
+    let mut node = Node::start_with(&binary(), &jobs::options()).await?;
     let took = node.send_population(options.population()).await?.took;
     let answered = Instant::now();
     backlog::caught_up(&node.target).await?;
     let caught_up = answered.elapsed();
     backlog::quiet(node.server.pid(), took).await?;
     let peak = node::memory_bytes(node.server.pid(), "VmHWM");
-    let restart = jobs::seconds(node.restart(CACHE_BYTES)).await?;
+    let restart = jobs::seconds(node.restart_with(&jobs::options())).await?;
     node::turn(&node.target, &options.longer(WARM_UP_TURNS).lookups(Workload::LookupUniform))
         .await?;
 
@@ -126,8 +126,7 @@ async fn long_jobs(bench: &Bench<'_>, node: &mut Node, profiles: usize) -> Resul
     record("erasure", "one erasure", "s", erased);
 
     let directory = tempfile::tempdir_in(bench.dir).map_err(|error| error.to_string())?;
-    let usual = nodes::options(CACHE_BYTES);
-    node.restart_with(&jobs::with_backup(&node.server, usual, directory.path()).await?).await?;
+    node.restart_with(&jobs::with_backup(&node.server, directory.path()).await?).await?;
     record("backup", "a base backup", "s", jobs::seconds(jobs::first_base(&node.server)).await?);
     node.restart(CACHE_BYTES).await
 }

@@ -4,24 +4,25 @@
 //! The rest is the node's own doing.
 
 use std::cell::Cell;
+use std::time::Duration;
 
-use acquaint_bench::{Pace, Report, Settings, Workload, run};
+use acquaint_bench::{Pace, Report, Settings, Target, Workload, run};
 use acquaint_testing::binary;
 
 use crate::harness::benchmark::{Bench, Benchmark, Task, names};
 use crate::harness::contender::{Contender, Heading, Sample, next_run, reason};
-use crate::harness::options::{CACHE_BYTES, LOOKUP_CONNECTIONS, Options};
+use crate::harness::options::{LOOKUP_CONNECTIONS, Options};
 use crate::results::row::NODE;
 use crate::servers::backlog::drained;
+use crate::servers::jobs;
 use crate::servers::node::{Floor, Node};
-use crate::servers::{jobs, nodes};
 
 pub(super) const BENCHMARK: Benchmark = Benchmark {
     name: "latency",
     heading: "Lookups beside other work",
-    note: "2,000 lookups a second of all customers, among half of the profiles. The work is \
-           repeated for as long as they last. Beside constant bytes, the node has 20 lookups a \
-           second, so that its work yields in the same way.",
+    note: "2,000 lookups a second of all customers, among half of the profiles, each timed from \
+           its actual start. The work is repeated for as long as they last. Beside constant bytes, \
+           the node has 20 lookups a second, so that its work yields in the same way.",
     parts: || names(SIDES.map(|(id, ..)| id)),
     task: Task::Alone(|bench| Box::pin(measure(bench))),
 };
@@ -53,7 +54,7 @@ const SIDES: [(&str, &str, Side); 5] = [
 
 async fn measure(bench: &Bench<'_>) -> Result<(), String> {
     let options = bench.options.smaller(2).longer(TURNS);
-    let mut node = Node::start(&binary(), CACHE_BYTES).await?;
+    let mut node = Node::start_with(&binary(), &jobs::options()).await?;
     node.load(options.population()).await?;
     node.idle(options.time).await?;
     let floor =
@@ -61,9 +62,7 @@ async fn measure(bench: &Bench<'_>) -> Result<(), String> {
     let directory = tempfile::tempdir_in(bench.dir).map_err(|error| error.to_string())?;
     for (id, work, side) in SIDES.into_iter().filter(|(id, ..)| bench.wants(id)) {
         if side == Side::Backup {
-            let usual = nodes::options(CACHE_BYTES);
-            node.restart_with(&jobs::with_backup(&node.server, usual, directory.path()).await?)
-                .await?;
+            node.restart_with(&jobs::with_backup(&node.server, directory.path()).await?).await?;
             jobs::first_base(&node.server).await?;
         }
         let title = format!("p99 of lookups, beside {work}");
@@ -102,7 +101,7 @@ fn contenders<'a>(
             beside(node, options, side, of_floor(number))
         }),
         Contender::new("the node alone", move |number| async move {
-            of_node(LOOKUPS_PER_SECOND, number).await.map(Sample::from)
+            of_node(LOOKUPS_PER_SECOND, number).await.map(served)
         }),
     ];
     contenders.map(Contender::by_p99).into()
@@ -126,7 +125,13 @@ async fn beside(
     };
     let (report, details) = tokio::try_join!(lookups, work)?;
     drained(&node.target).await?;
-    Ok(Sample { details, ..Sample::from(report) })
+    Ok(Sample { details, ..served(report) })
+}
+
+/// A sample with the service times. The generator shares the cores, and its own late starts are no
+/// wait of a lookup.
+fn served(report: Report) -> Sample {
+    Sample { latency: Some(report.service.clone()), ..Sample::from(report) }
 }
 
 /// Does the work, and returns its rate or its time.
@@ -138,8 +143,9 @@ async fn work_once(
     let messages = async |settings: Settings| {
         // They outlast the lookups, so that one run is enough.
         let time = (settings.warm_up + settings.time).mul_f64(1.1);
-        let report = node.counted(Settings { time, run: next_run(), ..settings }).await?;
-        Ok(vec![("messages a second", report.items_per_second.round())])
+        let own = Settings { time, warm_up: Duration::ZERO, run: next_run(), ..settings };
+        let sample = Sample::from(run_apart(node.target.clone(), own).await?).without_errors()?;
+        Ok(vec![("messages a second", sample.value.round())])
     };
     let seconds = match side {
         Side::Segment => jobs::seconds(jobs::build_segment(&node.server)).await?,
@@ -152,4 +158,14 @@ async fn work_once(
         }
     };
     Ok(vec![("seconds of the work", seconds)])
+}
+
+/// Runs a load on a thread of its own. On those of the lookups, writing a batch would delay them.
+async fn run_apart(target: Target, settings: Settings) -> Result<Report, String> {
+    let running = tokio::task::spawn_blocking(move || {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(|error| format!("cannot start a load: {error}"))?;
+        runtime.block_on(run(&target, &settings)).map_err(reason)
+    });
+    running.await.map_err(|error| format!("a load has panicked: {error}"))?
 }

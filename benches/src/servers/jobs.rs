@@ -7,9 +7,22 @@ use acquaint_testing::{Server, ServerOptions};
 use serde_json::{Value, json};
 
 use super::node::send;
+use super::nodes;
+use crate::harness::options::CACHE_BYTES;
 
 /// The pause between two questions for the end of a job.
 const PAUSE: Duration = Duration::from_millis(50);
+/// The usual token of a benchmark cannot erase, because earlier programs reject that scope.
+const ERASER: &str = "token-that-erases-and-scrubs";
+
+/// The options of a node for these jobs.
+pub(crate) fn options() -> ServerOptions {
+    let token = format!(
+        "[[workspace.token]]\ntoken = \"{ERASER}\"\nname = \"eraser\"\n\
+         scopes = [\"erase\", \"profiles:read\"]\n"
+    );
+    ServerOptions { workspace: token.leak(), ..nodes::options(CACHE_BYTES) }
+}
 
 /// The time that a job takes, in seconds.
 pub(crate) async fn seconds(job: impl Future<Output = Result<(), String>>) -> Result<f64, String> {
@@ -31,14 +44,13 @@ async fn command(server: &Server, arguments: &[&str]) -> Result<(), String> {
 /// The same options with a backup to a new folder of a directory.
 pub(crate) async fn with_backup(
     server: &Server,
-    options: ServerOptions,
     directory: &Path,
 ) -> Result<ServerOptions, String> {
     let (key, target) = (directory.join("backup.key"), directory.join("backup"));
     std::fs::create_dir(&target).map_err(|error| format!("cannot create {target:?}: {error}"))?;
     command(server, &["backup", "key", &key.to_string_lossy()]).await?;
     let section = format!("[backup]\nurl = \"file://{}\"\nkey_file = {key:?}\n", target.display());
-    Ok(ServerOptions { sections: section.leak(), ..options })
+    Ok(ServerOptions { sections: section.leak(), ..options() })
 }
 
 /// Waits for the base that a node writes when it first has a backup.
@@ -60,12 +72,12 @@ pub(crate) async fn back_up(server: &Server) -> Result<(), String> {
 
 /// Compacts all tables, by a round of the scrub.
 pub(crate) async fn compact(server: &Server) -> Result<(), String> {
-    command(server, &["erasures", "scrub", "--wait"]).await
+    command(server, &["erasures", "scrub", "--wait", "--token", ERASER]).await
 }
 
 /// Erases a customer from all answers.
 pub(crate) async fn erase(server: &Server, key: &str) -> Result<(), String> {
-    command(server, &["erase", key, "--yes", "--wait"]).await
+    command(server, &["erase", key, "--yes", "--wait", "--token", ERASER]).await
 }
 
 /// Builds a segment that reads the events of every customer, and deletes it.
