@@ -28,6 +28,13 @@ const ENTRIES_MAX: usize = 256;
 /// The approximate size of the rows of one group that are read together.
 const BYTES_MAX: usize = 256 << 10;
 
+/// The entries of a page for a group with this lag. All groups thus pass a backlog at one pace, and
+/// the changes of one customer stay close together, however long the backlog is.
+fn share_of_page(lag: u64, all_lags: u64) -> usize {
+    let share = lag.saturating_mul(ENTRIES_MAX as u64).div_ceil(all_lags.max(1));
+    usize::try_from(share).unwrap_or(ENTRIES_MAX).max(1)
+}
+
 /// The feeds of the groups of a node.
 #[derive(Clone, Debug)]
 pub struct Feed {
@@ -89,10 +96,12 @@ impl Feed {
             until.advance(cursor);
             ends.limit(&until);
         }
-        let entries_max = ENTRIES_MAX.div_ceil(self.groups.len().max(1));
+        let lag = |(group, end): (GroupId, u64)| end.saturating_sub(cursor.at(group));
+        let all_lags = ends.groups().map(lag).sum();
         let mut page = FeedPage::default();
         let mut places = Vec::new();
         for (group, end) in ends.groups() {
+            let entries_max = share_of_page(lag((group, end)), all_lags);
             let mut last = cursor.at(group);
             let range = entries(group, last, end);
             let entries = view.scan::<FeedEntryRow>(&range, Order::Ascending, entries_max)?;

@@ -371,3 +371,24 @@ fn rows_expire_with_their_age() {
     assert!(trim(&world, 3 * day), "the first entry is no older than three days");
     assert!(!trim(&world, 3 * day + 1));
 }
+
+/// A reader remembers a bounded number of customers, so their changes must stay close together.
+#[test]
+fn groups_pass_a_backlog_at_one_pace() {
+    let mut world = World::new();
+    let lengths = [(0, 1_200), (1, 300), (2, 60)];
+    for (group, length) in lengths {
+        for _ in 0..length {
+            world.run(Event::Append(group, 1));
+            world.run(Event::Apply(group, 1));
+        }
+    }
+    let (view, mut cursor, mut pages) = (world.node().view(), FeedCursor::default(), 0);
+    while cursor != world.feed.end(&view).unwrap() {
+        cursor = world.feed.after(&cursor, &view).unwrap().unwrap().cursor;
+        let percents = lengths.map(|(group, length)| cursor.at(GROUPS[group]) * 100 / length);
+        assert!(percents.iter().all(|one| one.abs_diff(percents[0]) <= 5), "{percents:?}");
+        pages += 1;
+    }
+    assert_eq!(pages, 7);
+}

@@ -287,13 +287,13 @@ async fn a_backlog_reports_a_profile_once_and_a_later_message_again() {
     let mut copy = Derived::new(&node);
     copy.check(&node, "at first").await;
     // Each pair of a customer and a day is a change, and these are more than one part of the feed.
-    for round in 0..100 {
+    for round in 0..300 {
         let message = |number| {
             let time = format!("2025-{:02}-{:02}T00:00:00Z", number % 10 + 1, number / 10 + 1);
             json!({"type": "track", "userId": "regular", "event": "Seen", "timestamp": time,
                 "messageId": format!("{round}-{number}")})
         };
-        ingest(&node, &(0..250).map(message).collect::<Vec<_>>()).await;
+        ingest(&node, &(0..80).map(message).collect::<Vec<_>>()).await;
     }
     let mut next = || {
         let Followed::Changes(part) = copy.follower.next(&node.local).unwrap() else { panic!() };
