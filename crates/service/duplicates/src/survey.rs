@@ -122,7 +122,8 @@ impl Duplicates {
             // The thread holds nothing of the store, so a node that stops does not wait for it.
             let work = move || {
                 let _held = (running, permit);
-                let findings = Priority::Bulk.run(|| table.survey(sources));
+                Priority::Bulk.lower_this_thread();
+                let findings = table.survey(sources);
                 comparisons.inc_by(findings.survey.compared as u64);
                 seconds.inc_by(findings.took.as_secs_f64());
                 // This fails only if the request is gone.

@@ -182,10 +182,8 @@ impl Worker for MeasureGauges {
             return Ok(Progress::Idle);
         }
         let began = Instant::now();
-        let compute = |segments: &Arc<Segments>| {
-            Priority::Background.run(|| segments.compute_measure_metrics())
-        };
-        segments.local.run_blocking(&segments, compute).await??;
+        let compute = |segments: &Arc<Segments>| segments.compute_measure_metrics();
+        segments.local.run_at(Priority::Background, &segments, compute).await??;
         self.took = began.elapsed();
         self.inputs = inputs;
         Ok(Progress::Idle)

@@ -45,9 +45,8 @@ impl Worker for IndexFeeder {
         self.began = Instant::now();
         let new = || Reader::new(&local, Some(Weak::clone(&self.index)));
         let mut reader = self.reader.take().unwrap_or_else(new);
-        let step = local.run_blocking(&local, move |local| {
-            (Priority::Background.run(|| reader.feed_index(local)), reader)
-        });
+        let step = local
+            .run_at(Priority::Background, &local, move |local| (reader.feed_index(local), reader));
         let (more, reader) = step.await?;
         self.reader = Some(reader);
         Ok(if more? { Progress::More } else { Progress::Idle })

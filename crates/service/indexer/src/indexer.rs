@@ -58,8 +58,8 @@ impl Worker for SearchIndexer {
         };
         let began = Instant::now();
         let mut indexing = self.indexing.take().unwrap_or_else(|| Indexing::new(&search));
-        let step = search.local.run_blocking(&search, move |search| {
-            let step = Priority::Background.run(|| indexing.step(search));
+        let step = search.local.run_at(Priority::Background, &search, move |search| {
+            let step = indexing.step(search);
             if let Ok(step) = &step
                 && let Some(indexed) = &step.indexed
             {

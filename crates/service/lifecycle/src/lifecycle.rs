@@ -79,8 +79,8 @@ impl Lifecycle {
     ) -> Result<T, Error> {
         let workspace = self.local.workspace(workspace)?;
         let run = move |local: &Arc<LocalReplica>| {
-            Priority::Bulk.run(|| read(&ReadContext::for_derived_data(local, &workspace)?))
+            read(&ReadContext::for_derived_data(local, &workspace)?)
         };
-        self.local.run_blocking(&self.local, run).await?
+        self.local.run_at(Priority::Bulk, &self.local, run).await?
     }
 }

@@ -87,10 +87,8 @@ async fn ask(
     question: Question,
 ) -> Result<Reply, Error> {
     if node == local.id() {
-        let own = move |local: &Arc<LocalReplica>| {
-            Priority::Background.run(|| read(local.store(), id, question))
-        };
-        return local.run_blocking(local, own).await?;
+        let own = move |local: &Arc<LocalReplica>| read(local.store(), id, question);
+        return local.run_at(Priority::Background, local, own).await?;
     }
     let question = codec::encode(&question).into();
     let reply = local.group(id)?.ask_node(node, Topic::Log, question, ANSWER_TIMEOUT).await?;

@@ -17,10 +17,12 @@ use acquaint_access::Workspace;
 use acquaint_config::Config;
 use acquaint_consensus::{Group, NodeId, TokioRuntime};
 use acquaint_error::Error;
+use acquaint_priority::Priority;
 use acquaint_profile::WorkspaceId;
 use acquaint_storage::row::NodeRow;
 use acquaint_storage::{GroupId, SlotMap, Store, View};
 use arc_swap::ArcSwap;
+use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
 
@@ -84,6 +86,36 @@ impl LocalReplica {
     /// Starts work of any type, so that the code of a task is compiled once.
     fn spawn_blocking(&self, work: Box<dyn FnOnce() -> AnyValue + Send>) -> JoinHandle<AnyValue> {
         self.background.spawn_blocking(work)
+    }
+
+    /// The same as [`run_blocking`](Self::run_blocking) with a low priority. The work has a thread
+    /// of its own, because a thread cannot raise its priority again.
+    pub async fn run_at<P: Send + Sync + 'static, T: Send + 'static>(
+        &self,
+        priority: Priority,
+        part: &Arc<P>,
+        work: impl FnOnce(&Arc<P>) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let part = Arc::clone(part);
+        let running = self.start_thread(priority, Box::new(move || AnyValue::new(work(&part))))?;
+        running.await.map_err(|_| Error::Inconsistent("background work panicked".into()))?.take()
+    }
+
+    fn start_thread(
+        &self,
+        priority: Priority,
+        work: Box<dyn FnOnce() -> AnyValue + Send>,
+    ) -> Result<oneshot::Receiver<AnyValue>, Error> {
+        let (token, (sender, result)) = (self.background.token(), oneshot::channel());
+        let run = move || {
+            // A shutdown waits for the token, so it ends after all that the work holds.
+            let _token = token;
+            priority.lower_this_thread();
+            // This fails only if the worker is gone.
+            let _ = sender.send(work());
+        };
+        let thread = std::thread::Builder::new().name("background".to_owned());
+        thread.spawn(run).map(|_| result).map_err(Error::Thread)
     }
 
     /// Ends the waits of all followers, for a request that needs an index without changes.

@@ -132,7 +132,7 @@ impl Worker for SegmentEvaluator {
         let (began, mut state) = (Instant::now(), self.state.take());
         let new = || Reader::new(&segments.local, self.index.clone());
         let mut reader = self.reader.take().unwrap_or_else(new);
-        let step = segments.local.run_blocking(&segments, move |segments| {
+        let step = segments.local.run_at(Priority::Background, &segments, move |segments| {
             (step(segments, &mut reader, &mut state), reader, state)
         });
         let (left, reader, state) = step.await?;
@@ -176,10 +176,7 @@ fn step(segments: &Segments, reader: &mut Reader, slot: &mut Option<State>) -> R
     let is_damaged = &segments.local.derived().is_damaged;
     let known = slot.take().filter(|_| !is_damaged.load(Ordering::Relaxed));
     let state = known.map_or_else(|| State::open(segments), Ok);
-    let left = state.and_then(|state| {
-        let state = slot.insert(state);
-        Priority::Background.run(|| state.step(segments, reader))
-    });
+    let left = state.and_then(|state| slot.insert(state).step(segments, reader));
     let Err(error) = &left else { return left };
     reader.forget();
     if matches!(error, Error::Storage(StorageError::Derived { .. })) {
@@ -189,7 +186,7 @@ fn step(segments: &Segments, reader: &mut Reader, slot: &mut Option<State>) -> R
     }
     if slot.is_none() {
         // The search does not depend on these rows. The first error is the one to report.
-        let _ = Priority::Background.run(|| reader.feed_index(&segments.local));
+        let _ = reader.feed_index(&segments.local);
     }
     left
 }
@@ -206,9 +203,9 @@ async fn record_beside_index(
             return recorded;
         }
         let Some(mut reader) = slot.take_if(|reader| reader.index().is_some()) else { continue };
-        let step = segments.local.run_blocking(segments, move |segments| {
+        let step = segments.local.run_at(Priority::Background, segments, move |segments| {
             // The next step meets the same error, and reports it.
-            let _ = Priority::Background.run(|| reader.feed_index(&segments.local));
+            let _ = reader.feed_index(&segments.local);
             reader
         });
         *slot = step.await.ok();

@@ -72,7 +72,7 @@ impl Recorder {
         while cursor.is_some() || !self.waiting.is_empty() {
             // Every early return leaves a new recorder.
             let (mut own, store, cursor) = (std::mem::take(self), Arc::clone(store), cursor.take());
-            let read = move |segments: &Segments| {
+            let read = move |segments: &Arc<Segments>| {
                 let rows = Rows { view: store.view(), workspace };
                 let known = segments.local.workspace(workspace)?;
                 let context = ReadContext::for_derived_data(&segments.local, &known)?;
@@ -83,8 +83,7 @@ impl Recorder {
                 }
                 own.command(segments, &rows, &context).map(|command| (own, command))
             };
-            let read = |segments: &Arc<Segments>| Priority::Background.run(|| read(segments));
-            let next = segments.local.run_blocking(segments, read);
+            let next = segments.local.run_at(Priority::Background, segments, read);
             let (own, command) = next.await??;
             if let Some((command, rows)) = command {
                 if segments.local.register(command).await? != RegistryOutcome::Done {

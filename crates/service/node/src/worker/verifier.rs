@@ -49,8 +49,8 @@ impl Worker for Verifier {
         self.steps += 1;
         let is_due = self.steps >= STEPS_BEFORE_COMPACTIONS;
         let mut pass = std::mem::take(&mut self.pass);
-        let step = local.run_blocking(&local, move |local| {
-            let progress = Priority::Background.run(|| step(local.store(), &mut pass, is_due));
+        let step = local.run_at(Priority::Background, &local, move |local| {
+            let progress = step(local.store(), &mut pass, is_due);
             (pass, progress)
         });
         let progress;
