@@ -9,6 +9,8 @@
 //! - While a command of a group is in flight, further messages for the group are queued. A task
 //!   proposes them next, within the limits of an entry. Workspaces take turns, and share a command
 //!   if their messages fit into it.
+//! - A command is proposed on the threads of its largest request. Single messages thus do not stay
+//!   at the low priority of an earlier batch, and a batch is not encoded on the threads of lookups.
 //! - If the queue is full, the workspace with the most bytes in it gives way: its newest request is
 //!   refused. A workspace within its share is therefore never refused because of another.
 //! - If a command fails, all requests in it fail with the same error, because the fate of all
@@ -35,6 +37,7 @@ use acquaint_storage::row::FeedPosition;
 use acquaint_storage::{GroupId, Store};
 use acquaint_telemetry::{RequestId, Trace};
 use parking_lot::Mutex;
+use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
 use super::entries::entry_bytes_max;
@@ -88,6 +91,7 @@ struct Queue {
 struct Waiting {
     batch: Batch,
     request: Option<RequestId>,
+    runtime: Handle,
     answer: oneshot::Sender<Answer>,
 }
 
@@ -99,7 +103,8 @@ impl Waiting {
             let gone = |_| Error::Unavailable { message: "the node is stopping".to_owned() };
             answered.await.map_err(gone)?.map_err(Error::Together)
         };
-        (Self { batch, request: Trace::current().id(), answer }, outcomes)
+        let (request, runtime) = (Trace::current().id(), Handle::current());
+        (Self { batch, request, runtime, answer }, outcomes)
     }
 }
 
@@ -117,25 +122,24 @@ impl Drop for Turn {
         if !self.has_begun {
             // A further task would be dropped, too. The queued requests fail as unavailable.
             *shared.queue.lock() = Queue::default();
-        } else if !shared.is_done() {
-            tokio::spawn(Self { gather: self.gather.clone(), has_begun: false }.drain());
+            return;
+        }
+        while !shared.is_done() {
+            let requests = shared.next();
+            if let Some(largest) = requests.iter().max_by_key(|waiting| waiting.batch.bytes) {
+                let next = Self { gather: self.gather.clone(), has_begun: false };
+                largest.runtime.clone().spawn(next.propose(requests));
+                return;
+            }
         }
     }
 }
 
 impl Turn {
-    /// Proposes queued messages until none are left.
-    async fn drain(mut self) {
+    async fn propose(mut self, requests: Vec<Waiting>) {
         self.has_begun = true;
-        let shared = &self.gather.shared;
-        loop {
-            let next = shared.next();
-            if next.is_empty() {
-                return;
-            }
-            let trace = Trace::of(next.iter().filter_map(|waiting| waiting.request));
-            trace.scope(shared.propose_together(next)).await;
-        }
+        let trace = Trace::of(requests.iter().filter_map(|waiting| waiting.request));
+        trace.scope(self.gather.shared.propose_together(requests)).await;
     }
 }
 
