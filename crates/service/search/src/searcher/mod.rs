@@ -6,6 +6,7 @@
 //!                   └── more tolerance ┘ if few customers match
 //! ```
 
+mod best_scorer;
 mod facets;
 mod filters;
 mod highlights;

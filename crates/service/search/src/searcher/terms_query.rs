@@ -8,23 +8,32 @@
 //!   stored profile, so highlights and explanations always agree with the search.
 //! - Points are whole numbers below 256. Their sums are exact, so scores do not depend on the order
 //!   of addition, nor on the segments of the index.
+//! - The profiles of the most frequent terms are skipped as far as the other words allow, so the
+//!   common parts of an address cost little.
 
+use std::cmp::Reverse;
 use std::fmt::Debug;
 use std::sync::Arc;
 
 use tantivy::index::{InvertedIndexReader, SegmentReader};
 use tantivy::postings::TermInfo;
-use tantivy::query::{EmptyScorer, EnableScoring, Explanation, Query, Scorer, Weight};
+use tantivy::query::{ConstScorer, EnableScoring, Explanation, Query, Scorer, Weight};
 use tantivy::schema::{Field as IndexField, IndexRecordOption};
 use tantivy::termdict::TermStreamer;
 use tantivy::{DocId, DocSet, Score, TERMINATED, TantivyError};
 use tantivy_fst::Automaton;
 
+use super::best_scorer::BestScorer;
 use super::ranking::Quality;
 use super::typos::TermAutomaton;
 use crate::field::Selector;
 use crate::index::{Class, Terms};
 use crate::{Field, Visibility};
+
+/// The terms of a word that are read only on demand. Each adds to the cost of every match.
+const SKIPPING_TERMS_MAX: usize = 4;
+/// The profiles of a segment that can be passed in the time that sorting takes for one.
+const PASSED_PER_SORTED: u64 = 32;
 
 /// A part of the dictionary.
 pub(super) enum Lookup {
@@ -81,33 +90,50 @@ impl Query for TermsQuery {
 impl Weight for TermsQuery {
     fn scorer(&self, reader: &SegmentReader, boost: Score) -> tantivy::Result<Box<dyn Scorer>> {
         let index = reader.inverted_index(self.field)?;
-        let terms = self.terms(&index)?;
-        let scored = match &terms[..] {
-            [] => return Ok(Box::new(EmptyScorer)),
-            [(term, points)] => {
-                let mut scored = Vec::new();
-                for_each_doc(&index, term, |doc| scored.push((doc, *points)))?;
-                scored
-            }
-            terms => {
-                // One byte for each profile of the segment is faster than sorting the profiles.
-                let mut best = vec![0_u8; reader.max_doc() as usize];
-                for (term, points) in terms {
-                    for_each_doc(&index, term, |doc| {
-                        let best = &mut best[doc as usize];
-                        *best = (*best).max(*points);
-                    })?;
-                }
-                let scored = (0..).zip(best).filter(|(_, points)| *points > 0);
-                scored.collect()
-            }
-        };
-        Ok(Box::new(PointsScorer::new(scored, boost)))
+        let mut terms = self.terms(&index)?;
+        terms.sort_unstable_by_key(|(term, _)| Reverse(term.doc_freq));
+        let (frequent, others) = terms.split_at(terms.len().min(SKIPPING_TERMS_MAX));
+        let mut parts: Vec<Box<dyn Scorer>> = Vec::new();
+        for (term, points) in frequent {
+            let postings = index.read_postings_from_terminfo(term, IndexRecordOption::Basic)?;
+            parts.push(Box::new(ConstScorer::new(postings, Score::from(*points) * boost)));
+        }
+        if !others.is_empty() {
+            let scored = best_points(&index, others, reader.max_doc())?;
+            parts.push(Box::new(PointsScorer::new(scored, boost)));
+        }
+        Ok(BestScorer::of(parts))
     }
 
     fn explain(&self, reader: &SegmentReader, doc: DocId) -> tantivy::Result<Explanation> {
         explain(self, reader, doc)
     }
+}
+
+/// The documents of some terms in order, each with its best points.
+fn best_points(
+    index: &InvertedIndexReader,
+    terms: &[(TermInfo, u8)],
+    max_doc: DocId,
+) -> tantivy::Result<Vec<(DocId, u8)>> {
+    let postings: u64 = terms.iter().map(|(term, _)| u64::from(term.doc_freq)).sum();
+    if postings * PASSED_PER_SORTED < u64::from(max_doc) {
+        let mut scored = Vec::new();
+        for (term, points) in terms {
+            for_each_doc(index, term, |doc| scored.push((doc, *points)))?;
+        }
+        scored.sort_unstable_by_key(|(doc, points)| (*doc, Reverse(*points)));
+        scored.dedup_by_key(|(doc, _)| *doc);
+        return Ok(scored);
+    }
+    let mut best = vec![0_u8; max_doc as usize];
+    for (term, points) in terms {
+        for_each_doc(index, term, |doc| {
+            let best = &mut best[doc as usize];
+            *best = (*best).max(*points);
+        })?;
+    }
+    Ok((0..).zip(best).filter(|(_, points)| *points > 0).collect())
 }
 
 /// The score of a document, as tantivy requires it of every query.

@@ -137,9 +137,8 @@ fn restricted() -> Visibility {
     Visibility::new(sees, [Measure::Orders])
 }
 
-#[test]
-fn the_index_agrees_with_every_single_profile() {
-    let directory = tempfile::tempdir().unwrap();
+/// An empty index whose build has begun.
+fn begin_index(directory: &tempfile::TempDir) -> SearchIndex {
     let index = SearchIndex::open(Options {
         directory: directory.path().to_owned(),
         memory_bytes_max: 32_000_000,
@@ -148,6 +147,13 @@ fn the_index_agrees_with_every_single_profile() {
     });
     let index = index.unwrap();
     index.begin_build(Vec::new()).unwrap();
+    index
+}
+
+#[test]
+fn the_index_agrees_with_every_single_profile() {
+    let directory = tempfile::tempdir().unwrap();
+    let index = begin_index(&directory);
     let documents: Vec<ProfileDocument> = (0..120).map(document).collect();
     // Several segments.
     for documents in documents.chunks(50) {
@@ -177,6 +183,55 @@ fn the_index_agrees_with_every_single_profile() {
             }
         }
     }
+}
+
+/// Profiles whose addresses differ only in a number. Every second one has it as a trait too.
+fn numbered(count: u16) -> (tempfile::TempDir, SearchIndex, Vec<ProfileDocument>) {
+    let document = |number: u16| {
+        let mut id = [0; 16];
+        id[6..8].copy_from_slice(&number.to_be_bytes());
+        let mut document = ProfileDocument::new(WORKSPACE, ProfileId(IdentifierId(id)));
+        document.identifiers.push(Named::new("email", format!("user-{number}@example.com")));
+        let desk = number.is_multiple_of(2).then(|| Named::new("desk", format!("user {number}")));
+        document.traits.extend(desk);
+        document
+    };
+    let (directory, documents) = (tempfile::tempdir().unwrap(), (0..count).map(document));
+    let (index, documents) = (begin_index(&directory), Vec::from_iter(documents));
+    index.finish_build(Update { documents: documents.clone(), ..Update::default() }).unwrap();
+    (directory, index, documents)
+}
+
+#[test]
+fn long_lists_of_profiles_agree_with_every_single_one() {
+    let (_directory, index, documents) = numbered(1_300);
+    let searcher = index.searcher(WORKSPACE, Visibility::everything(), NameRules::standard());
+    let searcher = searcher.unwrap();
+    for query in ["user-1234@example.com", "user", "example 123", "user 77 com", "user -desk:user"]
+    {
+        let request = SearchRequest { query: query.to_owned(), ..SearchRequest::default() };
+        let mut search = searcher.read(&request, Timestamp(NOW)).unwrap();
+        search.limit = documents.len();
+        compare(&searcher, &search, Matching::Exact, &documents);
+    }
+}
+
+#[test]
+fn a_search_for_an_address_does_not_list_the_profiles_of_its_common_words() {
+    let query = "user-299@example.com".to_owned();
+    let request = SearchRequest { query, ..SearchRequest::default() };
+    let [few, many] = [300, 2_900].map(|count| {
+        let (_directory, index, _) = numbered(count);
+        let searcher = index.searcher(WORKSPACE, Visibility::everything(), NameRules::standard());
+        let searcher = searcher.unwrap();
+        let search = searcher.read(&request, Timestamp(NOW)).unwrap();
+        let (_, plan, _) = searcher.find_with(&search, Matching::Exact).unwrap();
+        let query = plan.query(&searcher.index, searcher.terms).unwrap();
+        // A count runs on this thread, where the allocations are measured.
+        let find = || assert_eq!(query.count(&searcher.index.searcher).unwrap(), 1);
+        allocation_counter::measure(find).bytes_total
+    });
+    assert!(many < few + 8_000, "{few} and {many} bytes");
 }
 
 fn compare(
