@@ -23,8 +23,6 @@ use serde_json::{Value, json};
 
 const WRITERS: usize = 6;
 const USERS_PER_WRITER: usize = 8;
-/// A node is killed before it compacts, so each start of one store has more tables to read.
-const ROUNDS_OF_A_STORE: usize = 50;
 
 /// A client with users of its own, so that it knows the expected result of a lookup.
 struct Writer {
@@ -202,12 +200,6 @@ async fn round(
 async fn nothing_acknowledged_is_lost_or_doubled() {
     let rounds = number_from("ACQUAINT_TEST_KILL_ROUNDS").unwrap_or(sized(15, 50));
     let seed = seed_from("ACQUAINT_TEST_KILL_SEED");
-    for first in (0..rounds).step_by(ROUNDS_OF_A_STORE) {
-        survive((rounds - first).min(ROUNDS_OF_A_STORE as u64), seed.wrapping_add(first)).await;
-    }
-}
-
-async fn survive(rounds: u64, seed: u64) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
     let mut server = Server::start(&ServerOptions::default()).await;
     let new_writer = |number| Writer::new(number, seed, server.url(""));

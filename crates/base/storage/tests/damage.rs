@@ -190,3 +190,19 @@ fn a_scrub_reports_the_damage_of_derived_data() {
     let error = scrub(&store);
     assert!(matches!(error, Some(Error::Derived { is_damaged: true, .. })), "{error:?}");
 }
+
+#[test]
+fn a_store_that_is_never_verified_compacts_after_many_starts() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = StoreOptions { sync: false, compacts: false, ..StoreOptions::new(dir.path()) };
+    let unmerged = (0..55).map(|index| {
+        let store = Store::open(&options).unwrap();
+        let mut batch = store.batch(GROUP);
+        batch.put(&Key::Change { group: GROUP, index: 0, seq: 0 }, &FeedPosition { index, seq: 0 });
+        batch.commit().unwrap();
+        let tables = |family| store.property(family, "rocksdb.num-files-at-level0").unwrap();
+        ["packs", "history", "rows"].map(tables).into_iter().flatten().sum::<u64>()
+    });
+    let unmerged = Vec::from_iter(unmerged);
+    assert!(unmerged[40] >= 40 && unmerged[54] < 36, "{unmerged:?}");
+}

@@ -200,6 +200,7 @@ impl Store {
         if !options.read_only {
             store.redo_installs()?;
             store.remove_unfinished()?;
+            store.compact_if_overdue()?;
         }
         Ok(store)
     }

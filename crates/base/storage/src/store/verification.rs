@@ -16,6 +16,10 @@ use super::engine::{FAMILIES, family, for_each};
 use super::{Order, Store};
 use crate::Error;
 
+/// The unmerged tables of a column family from which compactions cannot wait. RocksDB stops the
+/// writes at 36, so a node that compacts has fewer.
+const UNMERGED_TABLES_MAX: u64 = 48;
+
 /// The progress of one pass over all records of a store.
 #[derive(Default)]
 pub struct Verification {
@@ -68,6 +72,17 @@ impl Store {
             set.map_err(Error::engine("change the options of compactions"))?;
         }
         self.inner.compacts.store(compacts, Ordering::Relaxed);
+        Ok(())
+    }
+
+    /// Allows compactions after many starts without one. Each start adds tables, so a node that
+    /// keeps crashing would otherwise start ever more slowly.
+    pub(super) fn compact_if_overdue(&self) -> Result<(), Error> {
+        for name in self.families() {
+            if self.property(name, "rocksdb.num-files-at-level0")? >= Some(UNMERGED_TABLES_MAX) {
+                return self.set_compactions(true);
+            }
+        }
         Ok(())
     }
 
