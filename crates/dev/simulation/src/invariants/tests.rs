@@ -188,8 +188,11 @@ fn replicas_that_have_come_to_other_states() {
 #[test]
 fn acknowledged_by_a_minority() {
     let at = At { group: BOARD, index: 1 };
-    let event = Event::Acknowledged { at, held: 2, voters: 4 };
-    assert_eq!(broken(&[event]), ["what is acknowledged is held by a majority"]);
+    for (held, voters) in [(1, 3), (1, 4), (2, 5)] {
+        let event = Event::Acknowledged { at, held, voters };
+        assert_eq!(broken(&[event]), ["what is acknowledged is in every majority"]);
+    }
+    assert!(broken(&[Event::Acknowledged { at, held: 2, voters: 4 }]).is_empty());
 }
 
 #[test]
