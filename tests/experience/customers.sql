@@ -46,7 +46,8 @@ SELECT p, nps_score "nps.last", nps_class "nps.class", csat_score "csat.last",
     (SELECT coalesce(max(ordered) > clock() AND max(t) + hrs(24) <= clock(), false) FROM steps
         WHERE p = c.p AND e = 'Product Added') cart_abandoned,
     (SELECT count(*) FROM cases WHERE p = c.p AND is_ticket AND closed IS NULL) open_cases,
-    (SELECT count(*) FROM cases WHERE p = c.p AND waiting AND (is_ticket OR ago(opened) < 30))
+    (SELECT count(DISTINCT id) FROM cases JOIN requests USING (p, id)
+        WHERE p = c.p AND answered IS NULL AND (is_ticket OR ago(asked) < 30))
         waiting_cases, cancelled, advocate,
     (SELECT count(due) FROM matters WHERE p = c.p AND closed IS NULL) open_promises,
     (SELECT count(*) FROM matters WHERE p = c.p AND closed IS NULL AND due <= clock())

@@ -27,6 +27,14 @@ def feedback(side: str, num: str) -> str:
 
 
 WAITS = rows("cases", "waited / 1000", "opened")
+LATER_WAITS = rows(
+    """(SELECT p, any_value(place) place, min(asked) since,
+            coalesce(answered, hrs(clock() // hrs(1) + 1)) - since waited
+        FROM requests JOIN cases USING (p, id) WHERE asked > replied GROUP BY p, id, answered
+        HAVING answered IS NOT NULL OR clock() - since > hrs(2))""",
+    "waited / 1000",
+    "since",
+)
 ANSWERED = "cases WHERE NOT waiting"
 RESOLUTIONS = rows(ANSWERED, "(closed - opened) / 1000", "closed")
 EUROS = "orders WHERE currency = 'EUR'"
@@ -69,6 +77,7 @@ MEASURES = {
     "first_response.p90": (WAITS, P90),
     "first_response.mean": (WAITS, mean(10)),
     "within_2h": (rows("cases", "waited <= hrs(2)", "opened"), PERCENT),
+    "next_response": (LATER_WAITS, MEDIAN),
     "waiting": (rows("cases WHERE waiting", time="opened"), COUNT),
     "resolution": (RESOLUTIONS, MEDIAN),
     "resolution.p90": (RESOLUTIONS, P90),

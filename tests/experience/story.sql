@@ -81,12 +81,23 @@ CREATE TABLE money AS
 SELECT p, t, place, currency, amount net, true is_order FROM orders
 UNION ALL SELECT p, t, place, currency, -refunded, false FROM refunds WHERE counts;
 
+CREATE TABLE replies AS
+SELECT p, case_id id, t FROM events
+WHERE e ~ '(Ticket|Live Chat).*' AND side = 'agent' AND (x->>'internal') IS NULL;
+
+CREATE TABLE requests AS
+SELECT p, case_id id, t asked,
+    (SELECT min(t) FROM replies WHERE p = a.p AND id = a.case_id AND t >= a.t) answered
+FROM events a
+WHERE e IN ('Live Chat Message Sent', 'Ticket Opened', 'Ticket Replied') AND side = 'customer';
+
 CREATE TABLE cases AS
 SELECT p, case_id id, bool_or(e ~ 'Ticket.*') is_ticket, min(x->>'topic') topic,
     min(x->>'order_id') reference, min(t) opened, max(t) updated,
     {channel: arg_min(channel, t), agent: arg_max(place.agent, t),
         touchpoint: arg_min(place.touchpoint, t)} place,
-    min(t) FILTER (side = 'agent' AND (x->>'internal') IS NULL) replied, replied IS NULL waiting,
+    min(t) FILTER (side = 'agent' AND (x->>'internal') IS NULL) replied,
+    (p, case_id) IN (SELECT (p, id) FROM requests WHERE answered IS NULL) waiting,
     coalesce(replied, clock()) - opened > hrs(2) late,
     coalesce(replied, if(late, hrs(clock() // hrs(1) + 1), NULL)) - opened waited,
     if(arg_max(e, t) ~ '.*(Ended|Solved)', updated, NULL) closed,
@@ -165,9 +176,11 @@ UNION ALL SELECT p, t, place, NULL, 10 FROM steps
     WHERE e = 'Checkout Step Viewed' AND least(again, ordered, clock()) > t + hrs(24)
 UNION ALL SELECT p, opened, place, id, 15 FROM cases WHERE id IN (SELECT later FROM repeats)
 UNION ALL SELECT p, reopened, place, id, 15 FROM cases WHERE reopened IS NOT NULL
-UNION ALL SELECT p, opened + hrs(2), place, id, 10 FROM cases WHERE late
+UNION ALL SELECT p, min(asked) + hrs(2), any_value(place), id, 10
+    FROM requests JOIN cases USING (p, id) WHERE coalesce(answered, clock()) - asked > hrs(2)
+    GROUP BY p, id, date_of(asked)
 UNION ALL SELECT p, opened, place, id, 5 FROM cases, range(2) r(n)
-    WHERE n < handovers + (has_bot AND waiting AND late)::INT
+    WHERE n < handovers + (has_bot AND replied IS NULL AND late)::INT
 UNION ALL SELECT p, due, place, NULL, 20 FROM matters WHERE due < coalesce(closed, clock());
 
 -- The signals of bad experiences. `d` is the day to which one belongs, and `began` tells the cases,
@@ -207,8 +220,9 @@ UNION ALL SELECT p, 5, 'lapsed', start_of(date_of(t) + 180),
     lead(t) OVER (PARTITION BY p ORDER BY t) FROM orders
 UNION ALL SELECT p, 6, 'cancelled', t, (SELECT min(t) FROM comebacks WHERE p = c.p AND t > c.t)
     FROM events c WHERE e IN ('Subscription Cancelled', 'Account Deleted')
-UNION ALL SELECT p, 7, 'support', opened,
-    if(is_ticket, closed, least(replied, start_of(date_of(opened) + 30))) FROM cases;
+UNION ALL SELECT p, 7, 'support', opened, closed FROM cases WHERE is_ticket
+UNION ALL SELECT p, 7, 'support', asked, least(answered, start_of(date_of(asked) + 30))
+    FROM requests;
 
 CREATE TABLE stages AS
 WITH instants AS (SELECT DISTINCT p, unnest([since, till]) t FROM spans),

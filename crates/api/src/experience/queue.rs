@@ -9,7 +9,7 @@ use super::SegmentMemberBody;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum QueueName {
-    /// A request has no first reply: `waiting_cases`.
+    /// A request has no reply: `waiting_cases`.
     Waiting,
     /// An open promise is past its due time: `overdue_promises`.
     Overdue,
@@ -74,7 +74,7 @@ pub struct QueueSizeBody {
     pub customers: u64,
     /// The number of their requests, promises or scores.
     pub tasks: u64,
-    /// The conversations that have left the queue after 30 days without a reply. The measure
+    /// The cases that have left the queue after 30 days without a reply. The measure
     /// `waiting` counts these and the tasks.
     pub lapsed: u64,
 }

@@ -75,7 +75,7 @@ pub struct ConversationBody {
     /// The other properties as texts, by their names in snake_case.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub details: BTreeMap<String, String>,
-    /// The time since which the customer waits for a first reply, RFC 3339.
+    /// The time since which the customer waits for a reply, RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting_since: Option<String>,
     /// The topic that a language model has inferred, if no message names one.

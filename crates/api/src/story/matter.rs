@@ -115,7 +115,7 @@ pub struct MatterBody {
     /// The number of other texts. The timeline has them.
     #[serde(default)]
     pub words_left_out: u64,
-    /// The time since which the customer waits for a first reply, RFC 3339.
+    /// The time since which the customer waits for a reply, RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting_since: Option<String>,
     /// The topic that a language model has inferred, if no message names one.

@@ -431,7 +431,7 @@ class ConversationBody(_ConversationBody, total=False):
     inferredTopic: Optional[str]
     sentiment: Optional[PeakEndBody]
     subject: Optional[str]  # The subject or topic.
-    waitingSince: Optional[str]
+    waitingSince: Optional[str]  # The time since which the customer waits for a reply, RFC 3339.
 
 
 class _ConversationsPage(TypedDict):
@@ -1077,7 +1077,7 @@ class MatterBody(_MatterBody, total=False):
     subject: Optional[str]  # The promise, or the subject.
     text: Optional[str]  # The words of the opening.
     update: Optional[str]  # The words or the reason of the latest further step.
-    waitingSince: Optional[str]
+    waitingSince: Optional[str]  # The time since which the customer waits for a reply, RFC 3339.
     words: list[WordsBody]
     wordsLeftOut: int  # The number of other texts.
 
@@ -1543,7 +1543,7 @@ class QueueSizeBody(TypedDict):
     """The size of a queue."""
 
     customers: int  # The number of customers.
-    lapsed: int  # The conversations that have left the queue after 30 days without a reply.
+    lapsed: int  # The cases that have left the queue after 30 days without a reply.
     name: QueueName  # The queue.
     tasks: int  # The number of their requests, promises or scores.
 

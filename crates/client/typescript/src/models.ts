@@ -621,7 +621,7 @@ export interface components {
             subject?: string | null;
             /** @description The time of the latest message, RFC 3339. */
             updatedAt: string;
-            /** @description The time since which the customer waits for a first reply, RFC 3339. */
+            /** @description The time since which the customer waits for a reply, RFC 3339. */
             waitingSince?: string | null;
             /** @description The first text of the customer and the latest texts, oldest first. */
             words: components["schemas"]["WordsBody"][];
@@ -1496,7 +1496,7 @@ export interface components {
             update?: string | null;
             /** @description The time of the latest step, RFC 3339. */
             updatedAt: string;
-            /** @description The time since which the customer waits for a first reply, RFC 3339. */
+            /** @description The time since which the customer waits for a reply, RFC 3339. */
             waitingSince?: string | null;
             /** @description The thread of a ticket: the first text of the customer and the latest texts, oldest first. */
             words?: components["schemas"]["WordsBody"][];
@@ -2266,7 +2266,7 @@ export interface components {
             customers: number;
             /**
              * Format: int64
-             * @description The conversations that have left the queue after 30 days without a reply. The measure
+             * @description The cases that have left the queue after 30 days without a reply. The measure
              *     `waiting` counts these and the tasks.
              */
             lapsed: number;

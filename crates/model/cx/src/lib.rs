@@ -30,6 +30,7 @@ mod stock;
 mod work;
 mod zone;
 
+pub use acquaint_story::Thread;
 pub use condition::{ComputedTrait, Condition, Data, customer_measures};
 pub use customer::{Comment, Customer, History, NOTABLE_MAX, ROUTINE_MAX};
 pub use definitions::{Definitions, SEGMENTS_MAX};

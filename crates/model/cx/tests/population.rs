@@ -129,6 +129,25 @@ fn ignored_chats_are_late_and_not_resolved() {
 }
 
 #[test]
+fn a_later_wait_is_late_and_has_a_measure_of_its_own() {
+    let step = |hours: i64, from| {
+        message(NOW - hours * HOUR, "Ticket Replied", json!({"ticket_id": 1, "from": from}))
+    };
+    let opened = message(NOW - 300 * HOUR, "Ticket Opened", json!({"ticket_id": 1}));
+    let asked = vec![opened, step(299, "agent"), step(100, "customer"), step(99, "customer")];
+    let names = ["first_response", "next_response", "waiting", "friction.events"];
+    let figures = |more: Vec<_>| {
+        let all = population([(1, [asked.clone(), more].concat())]);
+        names.map(|name| total(&all, name))
+    };
+    assert_eq!(
+        figures(vec![step(10, "customer")]),
+        ["3600 of 1", "363600 of 1", "1 of 1", "2 of 2"]
+    );
+    assert_eq!(figures(vec![step(97, "agent")]), ["3600 of 1", "10800 of 1", "0 of 0", "1 of 1"]);
+}
+
+#[test]
 fn a_repeat_needs_a_topic_or_a_reference() {
     for (first, second, is_repeat) in [
         (json!({}), json!({}), false),

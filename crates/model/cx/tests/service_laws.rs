@@ -15,7 +15,7 @@ const KINDS: [[&str; 4]; 2] = [
 ];
 
 fn some_time(random: &mut StdRng) -> i64 {
-    NOW - random.random_range(3 * DAY..14 * DAY)
+    NOW - random.random_range(4 * DAY..14 * DAY)
 }
 
 fn case(random: &mut StdRng, id: u32) -> Vec<Interaction> {
@@ -28,7 +28,9 @@ fn case(random: &mut StdRng, id: u32) -> Vec<Interaction> {
     for (event, fields) in [
         (reply, json!({key: id, "from": "bot"})),
         (reply, json!({key: id, "from": "agent"})),
+        (reply, json!({key: id, "from": "customer"})),
         (reply, json!({key: id, "from": "agent"})),
+        (reply, json!({key: id, "from": "customer"})),
         (end, json!({key: id})),
         (
             "Survey Answered",
@@ -50,7 +52,7 @@ fn history(random: &mut StdRng) -> Vec<Interaction> {
 }
 
 fn friendly(time: i64, id: &str) -> Vec<Interaction> {
-    let fields = json!({"conversation_id": id, "text": "Thanks, love it!"});
+    let fields = json!({"conversation_id": id, "text": "Love it! Is there a blue one?"});
     Vec::from_iter(
         KINDS[0][..3].iter().zip(time..).map(|(name, time)| message(time, name, fields.clone())),
     )
@@ -122,4 +124,14 @@ fn friendly_contact_worsens_nothing() {
         changes += u64::from(is_worse(&sent, &[sent.clone(), chats].concat(), seed));
     }
     assert!(changes > SEEDS / 2);
+}
+
+#[test]
+fn a_late_reply_to_thanks_is_no_slow_response() {
+    let step = |days_ago: i64, name, text| {
+        message(NOW - days_ago * DAY, name, json!({"conversation_id": "c", "text": text}))
+    };
+    let old = friendly(NOW - 60 * DAY, "old");
+    let thanks = [step(9, KINDS[0][0], "Thanks!"), step(8, KINDS[0][1], "You are welcome")];
+    assert_eq!(trouble(&[&old[..], &thanks].concat()), trouble(&old));
 }

@@ -9,7 +9,7 @@ use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Interaction, MessageId, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
-use crate::{Details, Mood, Report, Thread, Topic};
+use crate::{Details, Mood, Report, Thread, Topic, Turns};
 
 const HOUR_MS: i64 = 3_600_000;
 /// The longest pause within a conversation without an id, and the same for mails.
@@ -59,8 +59,10 @@ pub struct Conversation {
     pub responded: Option<Timestamp>,
     /// Whether the customer has written, or has called in vain.
     pub expects_reply: bool,
-    /// The time since which the customer waits for a first reply, here or in its ticket.
+    /// The time since which the customer waits for a reply, here or in its ticket.
     pub waiting: Option<Timestamp>,
+    /// The requests and the replies.
+    pub turns: Turns,
     /// The ids by which a ticket can name it, without any mask.
     pub keys: Vec<String>,
     /// The id of its messages, or without one their channel.
@@ -94,8 +96,8 @@ pub(crate) fn join(mut reports: Vec<Report>) -> Vec<Conversation> {
         });
         if report.key.is_none() {
             let waiting = unanswered.entry(all[index].channel.clone()).or_default();
-            waiting.extend(report.is_request.then_some(index));
-            if report.is_reply {
+            waiting.extend((report.is_request && waiting.last() != Some(&index)).then_some(index));
+            if report.is_reply || report.name == "call_completed" {
                 for earlier in waiting.drain(..) {
                     all[earlier].answer(report.time);
                 }
@@ -144,6 +146,7 @@ impl Conversation {
             responded: None,
             expects_reply: false,
             waiting: None,
+            turns: Turns::default(),
             keys: Vec::from_iter(first.key.clone()),
             joined_by,
             handler: None,
@@ -159,8 +162,13 @@ impl Conversation {
         let Role::Contact(step) = report.role else { return };
         self.updated = report.time;
         self.event = report.event.clone().unwrap_or_default();
+        // A mail can have its request in the subject, and nothing but thanks below it.
+        let opens_subject = self.messages.is_empty() && report.has_new_subject();
+        let is_aside = report.is_automatic || report.is_thanks && !opens_subject;
         match (step, report.side) {
             (ContactStep::Ended, _) => self.ended = Some(report.time),
+            // A late reply to it would be slow, while no reply is needed.
+            _ if is_aside => {}
             (_, Some(Side::Customer)) | (ContactStep::Started, None) => {
                 self.responded = self.asked.and(self.responded);
                 self.asked = self.asked.or(Some(report.time));
@@ -171,7 +179,8 @@ impl Conversation {
         if report.is_reply {
             self.answer(report.time);
         }
-        if report.is_request {
+        if report.is_request && !is_aside {
+            self.turns.ask(report.time);
             self.responded = self.asked.and(self.responded);
             (self.asked, self.expects_reply) = (self.asked.or(Some(report.time)), true);
         }
@@ -186,7 +195,8 @@ impl Conversation {
     }
 
     /// Notes the reply of an employee.
-    fn answer(&mut self, time: Timestamp) {
+    pub(crate) fn answer(&mut self, time: Timestamp) {
+        self.turns.reply(time);
         let first = *self.responded.get_or_insert(time);
         self.first_response_ms = self.asked.map(|asked| first.0 - asked.0);
     }

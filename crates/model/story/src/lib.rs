@@ -42,3 +42,4 @@ pub use text::readable;
 pub use thread::{Thread, Words};
 pub use topic::Topic;
 pub use unclaimed::Unclaimed;
+pub use waiting::{Request, Turns};

@@ -11,7 +11,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::fields::extend;
 use crate::report::id_names;
-use crate::{Details, Due, Mood, Report, Thread, Topic};
+use crate::{Details, Due, Mood, Report, Thread, Topic, Turns};
 
 /// The letters of a made id. Without digits, no mask takes it for a phone number.
 const LETTERS: &[u8; 16] = b"bcdfghjkmnpqrstz";
@@ -57,8 +57,10 @@ pub struct Matter {
     pub side: Option<Side>,
     /// The time of the first reply of an employee after the opening, or else of its first end.
     pub responded: Option<Timestamp>,
-    /// The time since which a ticket waits for this reply, here or in its conversations.
+    /// The time since which a ticket waits for a reply, here or in its conversations.
     pub waiting: Option<Timestamp>,
+    /// The requests and the replies of a ticket.
+    pub turns: Turns,
     /// The texts of a ticket, without internal notes.
     pub thread: Thread,
     /// Its id and those of its conversations, without any mask.
@@ -177,6 +179,7 @@ impl Matter {
             side: first.side,
             responded: None,
             waiting: None,
+            turns: Turns::default(),
             thread: Thread::default(),
             mood: Mood::default(),
             topic: None,
@@ -201,6 +204,21 @@ impl Matter {
         }
     }
 
+    /// Whether its opening is a request depends on its conversations, and is decided later.
+    fn add_turn(&mut self, step: MatterStep, report: &Report) {
+        let is_opened_again =
+            step == MatterStep::Opened && !self.is_open() && report.side == Some(Side::Customer);
+        if step == MatterStep::Opened && self.opened.is_none() {
+            // Nothing before the opening answers it.
+            self.turns = Turns::default();
+        } else if report.is_reply || step == MatterStep::Closed {
+            self.turns.reply(report.time);
+        } else if report.is_request && !(report.is_thanks || report.is_automatic) || is_opened_again
+        {
+            self.turns.ask(report.time);
+        }
+    }
+
     fn add(&mut self, step: MatterStep, report: Report) {
         if report.sender.public && self.has_server {
             return;
@@ -216,6 +234,7 @@ impl Matter {
         if self.kind == MatterKind::Ticket {
             report.add_links(&mut self.keys);
             self.add_words(step, &report);
+            self.add_turn(step, &report);
         }
         self.mood.add_report(&report);
         Topic::add(&mut self.topic, report.topic.as_ref());

@@ -85,6 +85,10 @@ pub struct Report {
     /// The id of the conversation of a matter, without any mask.
     conversation: Option<String>,
     pub(crate) is_request: bool,
+    /// Whether this request has nothing but closing thanks.
+    pub(crate) is_thanks: bool,
+    /// Whether a program has written this request, as in a reply from an absent customer.
+    pub(crate) is_automatic: bool,
     /// Whether an employee answers the customer in it.
     pub is_reply: bool,
     /// Whether it is a step of a ticket that the customer does not see.
@@ -138,6 +142,8 @@ impl Report {
             status: sent.status_entry(),
             conversation: is_matter.then(|| key(&["conversation_id"])).flatten(),
             is_request: waiting::is_request(sent, side),
+            is_thanks: false,
+            is_automatic: false,
             is_reply: waiting::is_reply(sent, side),
             is_internal: is_matter && waiting::is_internal(sent),
             due: Due::of(sent).ok().flatten(),
@@ -146,6 +152,11 @@ impl Report {
         };
         // The last sentence of a long mail can be the opt-out.
         report.opt_out = has_words.then(|| report.find_opt_out(sent)).flatten().map(Box::new);
+        report.is_automatic = report.is_request && waiting::is_automatic(sent);
+        // Thanks beside an attachment deliver something that the company has asked for.
+        report.is_thanks = report.is_request
+            && report.text.as_deref().is_some_and(waiting::is_thanks)
+            && sent.value(&["attachments"]).and_then(short).is_none();
         report.text = report.text.map(|text| clipped(text, WORDS_CHARS_MAX));
         if let Some(entry) = &report.entry {
             (report.products, report.parcels) = (fields.products(), fields.parcels());
@@ -174,6 +185,11 @@ impl Report {
     /// The same for the ticket and the conversation that it names.
     pub fn links(&self) -> impl Iterator<Item = &str> {
         self.link.iter().chain(&self.conversation).map(String::as_str)
+    }
+
+    /// Whether it has a subject that is not that of a reply.
+    pub(crate) fn has_new_subject(&self) -> bool {
+        self.subject.as_deref().is_some_and(|subject| !is_of_reply(subject))
     }
 
     /// Whether the customer speaks in it.

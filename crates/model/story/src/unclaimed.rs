@@ -43,19 +43,22 @@ impl Unclaimed {
         let places: BTreeMap<_, usize> =
             places.map(|(one, place)| ((&one.joined_by, one.started), place)).collect();
         let conversations = Vec::from_iter(story.conversations.iter().map(|one| {
-            let mut begun = places.range(..=(&one.joined_by, one.asked.unwrap_or(one.started)));
+            let asked = one.waiting.or(one.asked).unwrap_or(one.started);
+            let mut begun = places.range(..=(&one.joined_by, asked));
             begun.next_back().filter(|((by, _), _)| **by == one.joined_by).map(|(_, place)| *place)
         }));
 
         for (own, place) in story.matters.iter().zip(&matters) {
             if let Some(place) = place.filter(|_| own.waiting.is_some()) {
-                whole.matters[place].waiting = own.waiting;
+                let one = &mut whole.matters[place];
+                (one.waiting, one.turns) = (own.waiting, own.turns.clone());
             }
         }
         for (own, place) in story.conversations.iter().zip(&conversations) {
             if let Some(place) = place.filter(|_| own.waiting.is_some()) {
                 let one = &mut whole.conversations[place];
-                (one.waiting, one.responded, one.first_response_ms) = (own.waiting, None, None);
+                (one.waiting, one.turns) = (own.waiting, own.turns.clone());
+                (one.responded, one.first_response_ms) = (own.responded, own.first_response_ms);
             }
         }
         Self { story, matters, conversations }

@@ -41,11 +41,32 @@ fn a_request_waits_for_an_employee() {
     let table = r#"
         Live Chat Message Sent {"chat_id": 1} | Live Chat Conversation Ended {"chat_id": 1} => 1
         Live Chat Message Sent {"chat_id": 1} | Live Chat Message Received {"chat_id": 1, "from": "bot"} => 1
-        Live Chat Message Sent {"chat_id": 1} | Live Chat Message Received {"chat_id": 1} | Live Chat Message Sent {"chat_id": 1} => 0
+        Live Chat Message Sent {"chat_id": 1} | Live Chat Message Received {"chat_id": 1} | Live Chat Message Sent {"chat_id": 1} => 1
+        Live Chat Message Sent {"chat_id": 1} | Live Chat Message Received {"chat_id": 1} | Live Chat Message Sent {"chat_id": 1, "text": "Thanks!"} => 0
+        Live Chat Message Sent {"chat_id": 1} | Live Chat Message Sent {"chat_id": 1, "text": "Thanks!"} => 1
+        Email Received {"subject": "Refund order 7", "text": "Thanks, Ann"} => 1
+        Email Received {"subject": "Re: Refund", "text": "Thanks, Ann"} => 0
+        Email Received {"subject": "Re: Refund", "text": "Thanks", "attachments": ["bill.pdf"]} => 1
+        Email Received {"subject": "Automatic reply: Refund", "text": "I am away"} => 0
+        Email Received {"text": "I am away", "automatic": true} => 0
         Live Chat Message Sent {} | Live Chat Message Sent {} | Live Chat Message Received {} => 0
         Live Chat Conversation Started {"chat_id": 1} | Live Chat Conversation Ended {"chat_id": 1} => 0
         Call Received {"summary": "Asked for the hours"} => 0
         Call Missed {} => 1
+        Call Missed {} | Call Completed {} => 0
+        Call Missed {"call_id": 1} | Call Completed {"call_id": 1} => 1
+        Call Missed {"call_id": 1} | Call Completed {"call_id": 2} => 0
+        Call Completed {"call_id": 1} | Call Missed {"call_id": 2} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1} | Ticket Replied {"id": 1, "from": "customer"} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1} | Ticket Opened {"id": 1} => 0
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1} | Survey Answered {"ticket_id": 1, "survey": "csat", "score": 1} => 0
+        Ticket Opened {"id": 1, "from": "agent"} | Ticket Replied {"id": 1, "from": "customer"} => 1
+        Ticket Opened {"id": 1} | Ticket Solved {"id": 1} | Ticket Replied {"id": 1, "from": "customer", "text": "Still loud"} => 1
+        Ticket Opened {"id": 1} | Ticket Solved {"id": 1} | Ticket Replied {"id": 1, "from": "customer", "text": "Thank you"} | Ticket Reopened {"id": 1} => 0
+        Ticket Opened {"id": 1} | Ticket Solved {"id": 1} | Ticket Opened {"id": 1, "from": "customer"} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1} | Email Received {"ticket_id": 1} => 1
+        Ticket Opened {"id": 1} | Ticket Replied {"id": 1} | Email Received {"ticket_id": 1} | Ticket Replied {"id": 1} => 0
+        Ticket Opened {"id": 1, "conversation_id": "a"} | Email Received {"conversation_id": "a"} | Email Sent {"conversation_id": "b", "ticket_id": 1} => 0
         Ticket Opened {"id": 1} | Ticket Replied {"id": 1, "from": "agent", "public": false} => 1
         Ticket Opened {"id": 1} | Ticket Replied {"id": 1, "from": "customer"} => 1
         Ticket Opened {"id": 1} | Ticket Replied {"id": 1} => 0
@@ -62,6 +83,61 @@ fn a_request_waits_for_an_employee() {
         let tickets = story.matters.iter().map(|one| one.waiting);
         let waiting = tickets.chain(story.conversations.iter().map(|one| one.waiting));
         assert_eq!(waiting.flatten().count().to_string(), expected, "{lines}");
+    }
+}
+
+#[test]
+fn a_wait_begins_with_the_oldest_request_after_the_last_reply() {
+    let lines = r#"
+        desk: Ticket Opened {"id": 1, "text": "It is loud"}
+        desk: Ticket Replied {"id": 1, "from": "agent", "text": "Which model?"}
+        desk: Ticket Replied {"id": 1, "from": "customer", "text": "K2"}
+        desk: Ticket Replied {"id": 1, "from": "bot", "text": "We will answer soon"}
+        desk: Ticket Replied {"id": 1, "from": "customer", "text": "Can you call me?"}
+        web: Email Sent {"ticket_id": 1, "text": "Anybody can send this"}"#;
+    let sent = script(lines);
+    let ticket = &story(&sent, DEFAULT).matters[0];
+    assert_eq!((ticket.responded, ticket.waiting), (Some(sent[1].time), Some(sent[2].time)));
+}
+
+#[test]
+fn only_closing_thanks_wait_for_nothing() {
+    let waits = |text: &str| {
+        let line = format!("desk: Message Received {}", serde_json::json!({"text": text}));
+        story(&script(&line), DEFAULT).conversations[0].waiting.is_some()
+    };
+    for text in [
+        "thx",
+        "Great, thanks Lou!",
+        "No, that's all. Have a nice day",
+        "you too",
+        "Hi Lou, thank you so much for your help. Best regards, Ann Roe, Acme Ltd, +1 202 555 0101",
+        "Vielen Dank für die schnelle Hilfe!",
+        "Merci beaucoup, bonne journée",
+        "ありがとうございました。",
+        "👍",
+    ] {
+        assert!(!waits(text), "{text}");
+    }
+    for text in [
+        "ok",
+        "Yes please, thanks",
+        "Thanks, and the invoice?",
+        "Thanks. It is still loud",
+        "Thanks for nothing",
+        "Thanks, I need help",
+        "Thanks, can you look again",
+        "THANKS REFUND NOW",
+        "Thanks, 4711",
+        "Thanks! Still Broken",
+        "No one helped me. Thanks a lot",
+        "Help 🙏",
+        "Thanks. Regards, Ann. Also my lamp has a crack",
+        "Danke, die Lampe ist kaputt",
+        "Thanks. With regards to my order: it is late",
+        "Thanks. Regards, Ann. P.S. Send the bill",
+    ] {
+        assert!(waits(text), "{text}");
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use acquaint_profile::reading::{MatterKind, Role, Side, id_in, is_reference};
 use acquaint_profile::{Thousandths, Timestamp};
-use acquaint_story::{Conversation, Details, Matter, Mood, Story, Topic, Unclaimed};
+use acquaint_story::{Conversation, Details, Matter, Mood, Request, Story, Topic, Unclaimed};
 
 use super::event::shortened;
 use super::{Customer, Event, Place};
@@ -12,7 +12,7 @@ use crate::zone::{DAY_MS, HOUR_MS};
 
 /// The time after a case in which another one on its topic repeats it.
 pub(crate) const REPEAT_MS: i64 = 7 * DAY_MS;
-/// The longest wait for a first response that is no friction.
+/// The longest wait for a reply that is no friction.
 pub(crate) const RESPONSE_MS_MAX: i64 = 2 * HOUR_MS;
 /// The lowest peak of the sentiment in a friendly contact.
 const FRIENDLY: Thousandths = Thousandths(500);
@@ -33,14 +33,14 @@ pub(crate) struct Case {
     updated: Timestamp,
     /// Whether a message reports the opening. Only then are its durations known.
     pub(crate) has_opening: bool,
-    /// Whether the customer waits from the opening until the response.
-    pub(crate) expects_reply: bool,
-    /// Whether this response is still missing.
-    pub(crate) is_waiting: bool,
+    /// Whether the customer waits from the opening until the first response.
+    expects_reply: bool,
+    /// The requests of all its parts, oldest first. Those without a reply are the last ones.
+    pub(crate) requests: Vec<Request>,
     /// The part in which a reply ends the wait.
-    pub(crate) request: Option<Request>,
+    pub(crate) waiting_part: Option<Part>,
     /// Its ticket and its conversations.
-    parts: Vec<Request>,
+    parts: Vec<Part>,
     pub(crate) has_bot: bool,
     /// None without a sentiment.
     is_friendly: Option<bool>,
@@ -59,7 +59,7 @@ pub(crate) struct Case {
 
 /// A ticket or a conversation, by its index in the story.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Request {
+pub(crate) enum Part {
     Ticket(usize),
     Conversation(usize),
 }
@@ -79,8 +79,8 @@ impl Case {
             subjects: BTreeMap::new(),
             is_ticket: false,
             expects_reply: false,
-            is_waiting: false,
-            request: None,
+            requests: Vec::new(),
+            waiting_part: None,
             parts: Vec::new(),
             has_bot: false,
             is_friendly: None,
@@ -110,7 +110,7 @@ impl Case {
             ids: ticket.keys.clone(),
             subjects: subjects(&ticket.details, ticket.subject.as_ref()),
             is_ticket: true,
-            is_waiting: ticket.waiting.is_some(),
+            requests: ticket.turns.requests.clone(),
             expects_reply: ticket.expects_reply(),
             is_friendly: is_friendly(ticket.mood),
             responded: ticket.responded,
@@ -138,23 +138,52 @@ impl Case {
             self.subjects.entry(name).or_insert(value);
         }
         self.expects_reply |= conversation.expects_reply;
-        self.is_waiting |= conversation.waiting.is_some();
-        self.is_waiting &= self.responded.is_none();
+        self.requests.extend(&conversation.turns.requests);
         self.has_bot |= conversation.messages.contains_key(&Some(Side::Bot));
         self.is_friendly = self.is_friendly.into_iter().chain(is_friendly(conversation.mood)).min();
         let agent = || conversation.agents.last().map(|agent| shortened(agent));
         self.place.agent = self.place.agent.take().or_else(agent);
     }
 
+    /// Sorts the requests of its parts. The reply to one of them answers all earlier ones.
+    fn join_requests(&mut self) {
+        self.requests.sort_unstable();
+        let mut next = None;
+        for request in self.requests.iter_mut().rev() {
+            next = request.answered.into_iter().chain(next).min();
+            request.answered = next;
+        }
+    }
+
+    /// Whether the customer has the last word.
+    pub(crate) fn is_waiting(&self) -> bool {
+        self.requests.last().is_some_and(|last| last.answered.is_none())
+    }
+
+    /// Whether the customer has waited since the opening.
+    pub(crate) fn lacks_first_response(&self) -> bool {
+        let is_unanswered = self.requests.first().is_some_and(|first| first.answered.is_none());
+        self.expects_reply && self.responded.is_none() && is_unanswered
+    }
+
+    /// The oldest request of each wait that follows a reply, or an opening by the company.
+    pub(crate) fn later_waits(&self) -> impl Iterator<Item = Request> {
+        let waits = self.requests.chunk_by(|a, b| a.answered == b.answered).map(|wait| wait[0]);
+        waits.enumerate().filter_map(|(place, wait)| {
+            let follows_response = self.responded.is_some_and(|time| time < wait.asked);
+            (place > 0 || follows_response || !self.expects_reply).then_some(wait)
+        })
+    }
+
     /// The wait for the first response.
     pub(crate) fn response_ms(&self) -> Option<i64> {
         self.responded.filter(|_| self.has_opening).map(|time| time.0 - self.opened.0)
     }
+}
 
-    /// The time from which it is late without a response.
-    pub(crate) fn late(&self) -> Timestamp {
-        Timestamp(self.opened.0 + RESPONSE_MS_MAX)
-    }
+/// The time from which a request is late without a reply.
+pub(crate) fn late(asked: Timestamp) -> Timestamp {
+    Timestamp(asked.0 + RESPONSE_MS_MAX)
 }
 
 impl Customer<'_> {
@@ -175,15 +204,13 @@ impl Customer<'_> {
         for (place, case) in cases.iter().enumerate() {
             places.extend(case.parts.iter().map(|part| (*part, place)));
         }
-        for mut owed in self.cases_in(&unclaimed.story).into_iter().filter(|one| one.is_waiting) {
-            owed.request = owed.request.and_then(|request| match request {
-                Request::Ticket(own) => unclaimed.matters[own].map(Request::Ticket),
-                Request::Conversation(own) => {
-                    unclaimed.conversations[own].map(Request::Conversation)
-                }
+        for mut owed in self.cases_in(&unclaimed.story).into_iter().filter(Case::is_waiting) {
+            owed.waiting_part = owed.waiting_part.and_then(|part| match part {
+                Part::Ticket(own) => unclaimed.matters[own].map(Part::Ticket),
+                Part::Conversation(own) => unclaimed.conversations[own].map(Part::Conversation),
             });
-            debug_assert!(owed.request.is_some(), "the whole story has each request of a server");
-            let Some(place) = owed.request.and_then(|request| places.get(&request).copied()) else {
+            debug_assert!(owed.waiting_part.is_some(), "the whole story has each server's request");
+            let Some(place) = owed.waiting_part.and_then(|part| places.get(&part).copied()) else {
                 // A claim has joined it with another case that waits.
                 cases.push(owed);
                 continue;
@@ -192,10 +219,14 @@ impl Customer<'_> {
             for part in &case.parts {
                 places.remove(part);
             }
-            (case.is_waiting, case.expects_reply, case.responded) = (true, true, None);
-            (case.opened, case.request) = (owed.opened, owed.request);
+            (case.expects_reply, case.responded) = (owed.expects_reply, owed.responded);
+            (case.opened, case.waiting_part) = (owed.opened, owed.waiting_part);
+            case.requests = owed.requests;
             case.closed.take_if(|closed| *closed < owed.opened);
-            case.is_ticket |= owed.is_ticket;
+            if owed.is_ticket {
+                // A claimed end would let the wait lapse.
+                (case.is_ticket, case.closed) = (true, owed.closed);
+            }
         }
     }
 
@@ -204,8 +235,8 @@ impl Customer<'_> {
         let matters = story.matters.iter().enumerate();
         for (number, ticket) in matters.filter(|(_, one)| one.kind == MatterKind::Ticket) {
             let mut case = Case::of_ticket(ticket, self.place(&ticket.origin));
-            case.request = ticket.waiting.map(|_| Request::Ticket(number));
-            case.parts.push(Request::Ticket(number));
+            case.waiting_part = ticket.waiting.map(|_| Part::Ticket(number));
+            case.parts.push(Part::Ticket(number));
             tickets.extend(case.ids.iter().map(|id| (id.clone(), (cases.len(), ticket.opened))));
             cases.push(case);
         }
@@ -228,12 +259,13 @@ impl Customer<'_> {
                 }
             };
             cases[index].ids.extend(ids);
-            cases[index].parts.push(Request::Conversation(number));
+            cases[index].parts.push(Part::Conversation(number));
             cases[index].add(one);
             if one.waiting.is_some() {
-                cases[index].request.get_or_insert(Request::Conversation(number));
+                cases[index].waiting_part.get_or_insert(Part::Conversation(number));
             }
         }
+        cases.iter_mut().for_each(Case::join_requests);
         cases
     }
 

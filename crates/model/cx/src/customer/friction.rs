@@ -2,8 +2,9 @@
 
 use acquaint_profile::reading::{MatterKind, OrderStep, Role};
 use acquaint_profile::{Thousandths, Timestamp};
+use acquaint_story::Request;
 
-use super::{Customer, ORDERED, Place, RESPONSE_MS_MAX};
+use super::{Case, Customer, ORDERED, Place, late};
 use crate::settings::Cause;
 use crate::zone::DAY_MS;
 
@@ -79,21 +80,35 @@ impl Customer<'_> {
                 case: Some(index),
                 ..self.friction(time, cause, &case.place)
             };
-            let due = case.is_waiting.then(|| case.late());
             if case.is_repeat {
                 let is_inferred = case.inferred.repeat;
                 found.push(Friction { is_inferred, ..own(case.opened, Cause::RepeatedContact) });
             }
-            if case.is_waiting || case.response_ms() > Some(RESPONSE_MS_MAX) {
-                found.push(Friction { due, ..own(case.late(), Cause::SlowResponse) });
+            for Request { asked, answered } in self.late_requests(case) {
+                let due = answered.is_none().then(|| late(asked));
+                found.push(Friction { due, ..own(late(asked), Cause::SlowResponse) });
             }
             // Leaving a customer with the bot costs no less than taking over.
-            if case.is_waiting && case.has_bot && case.handovers == 0 {
+            if case.lacks_first_response() && case.has_bot && case.handovers == 0 {
+                let due = Some(late(case.opened));
                 found.push(Friction { due, ..own(case.opened, Cause::Handover) });
             }
             found.extend(case.reopened.iter().map(|time| own(*time, Cause::Reopened)));
             found.extend((0..case.handovers).map(|_| own(case.opened, Cause::Handover)));
         }
+    }
+
+    /// The first request of each day that has no reply in time. Counting waits instead would let a
+    /// missing reply join two of them, and lower the friction.
+    fn late_requests(&self, case: &Case) -> Vec<Request> {
+        // A chat can be opened without words, and then has no request before its first response.
+        let opening =
+            case.response_ms().map(|_| Request { asked: case.opened, answered: case.responded });
+        let all = opening.into_iter().chain(case.requests.iter().copied());
+        let mut requests =
+            Vec::from_iter(all.filter(|one| one.answered.is_none_or(|at| at > late(one.asked))));
+        requests.dedup_by_key(|one| self.zone().day(one.asked));
+        requests
     }
 
     /// Adds the checkouts that were left, and the promises that were not kept.

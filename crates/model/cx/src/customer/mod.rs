@@ -23,7 +23,7 @@ use acquaint_profile::{
 use acquaint_story::{Matter, Order, Story};
 
 pub(crate) use answer::Answer;
-pub(crate) use case::{Case, REPEAT_MS, RESPONSE_MS_MAX, Request};
+pub(crate) use case::{Case, Part, REPEAT_MS, RESPONSE_MS_MAX, late};
 pub(crate) use event::{Event, ORDER_COMPLETED, Place, Properties, Shape};
 pub(crate) use events::ORDERED;
 pub(crate) use friction::Friction;

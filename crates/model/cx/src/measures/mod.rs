@@ -62,7 +62,7 @@ pub struct Measures {
     pub channels: Vec<(String, u64)>,
     /// The open tickets.
     pub open_cases: u64,
-    /// The cases without a first reply.
+    /// The cases without a reply.
     pub waiting_cases: u64,
     /// The open promises.
     pub open_promises: u64,

@@ -7,7 +7,7 @@ use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{MatterKind, MatterStep, Role};
 use acquaint_story::{Conversation, Matter, Report};
 
-use crate::customer::{Case, Request};
+use crate::customer::{Case, Part};
 use crate::settings::Survey;
 use crate::span::Span;
 use crate::{Moment, Number};
@@ -34,31 +34,35 @@ pub enum About<'a> {
 }
 
 impl Moment<'_> {
-    /// The cases without a first reply. Nobody closes a conversation, so it counts for 30 days.
+    /// The cases in which the customer has the last word.
     pub(super) fn waiting_cases(&self) -> impl Iterator<Item = &Case> {
         self.customer.cases.iter().filter(|case| {
-            case.expects_reply
-                && self.knows(case.opened)
-                && case.responded.map_or(case.is_waiting, |time| !self.knows(time))
-                && (case.is_ticket || self.is_within(case.opened, Span::MONTH))
+            let Some(last) = self.window(&case.requests, None, |one| one.asked).last() else {
+                return false;
+            };
+            // Nobody closes a conversation or a closed ticket, so these count for 30 days.
+            let is_open = || case.is_ticket && case.closed.is_none_or(|time| !self.knows(time));
+            last.answered.is_none_or(|time| !self.knows(time))
+                && (is_open() || self.is_within(last.asked, Span::MONTH))
         })
     }
 
-    /// The requests that wait for a first reply in the present, one for each case.
+    /// The oldest request without a reply of each case that waits in the present.
     pub fn waiting_requests(&self) -> impl Iterator<Item = Task<'_>> {
         let story = &self.customer.story;
         self.waiting_cases().filter_map(|case| {
-            let about = match case.request? {
-                Request::Ticket(index) => About::Ticket(&story.matters[index]),
-                Request::Conversation(index) => About::Conversation(&story.conversations[index]),
+            let about = match case.waiting_part? {
+                Part::Ticket(index) => About::Ticket(&story.matters[index]),
+                Part::Conversation(index) => About::Conversation(&story.conversations[index]),
             };
-            Some(Task { since: case.opened, about })
+            let oldest = case.requests.iter().find(|one| one.answered.is_none())?;
+            Some(Task { since: oldest.asked, about })
         })
     }
 
-    /// The number of conversations without a reply that are too old to count as waiting.
+    /// The number of cases without a reply that are too old to count as waiting.
     pub fn lapsed_requests(&self) -> usize {
-        let unanswered = self.customer.cases.iter().filter(|case| case.is_waiting).count();
+        let unanswered = self.customer.cases.iter().filter(|case| case.is_waiting()).count();
         unanswered.saturating_sub(self.waiting_cases().count())
     }
 

@@ -10,7 +10,7 @@ use acquaint_story::Matter;
 use serde::{Deserialize, Serialize};
 
 use crate::Moment;
-use crate::customer::{Answer, Case, Event, ORDERED, Place, REPEAT_MS, invitations};
+use crate::customer::{Answer, Case, Event, ORDERED, Place, REPEAT_MS, invitations, late};
 use crate::settings::{Cause, Scale, Survey};
 use crate::span::Span;
 use crate::zone::{DAY_MS, HOUR_MS};
@@ -104,16 +104,20 @@ pub(super) enum Fact {
         from: Label,
         to: Label,
     },
+    /// A later wait for a reply.
+    NextResponse(i64),
+    /// A late one that still lasts, with its start.
+    UnansweredAgain(Timestamp),
 }
 
 impl Fact {
     /// The fact at a time. A wait lasts until the next full hour, so a figure holds for an hour.
     #[inline]
     pub(super) fn at(self, now: Timestamp) -> Self {
+        let waited = |since: Timestamp| (now.max(since).0 / HOUR_MS + 1) * HOUR_MS - since.0;
         match self {
-            Self::Unanswered(since) => {
-                Self::Response((now.max(since).0 / HOUR_MS + 1) * HOUR_MS - since.0)
-            }
+            Self::Unanswered(since) => Self::Response(waited(since)),
+            Self::UnansweredAgain(since) => Self::NextResponse(waited(since)),
             fact => fact,
         }
     }
@@ -336,16 +340,30 @@ impl<'m, 'a> Writer<'m, 'a> {
 
     pub(super) fn case(&mut self, case: &Case) {
         self.opening(case);
+        self.later_waits(case);
         self.end(case);
     }
 
     fn opening(&mut self, case: &Case) {
-        let Case { opened, is_waiting, handovers, .. } = *case;
-        self.add(opened, &case.place, Fact::Opened { is_waiting, handovers });
+        let Case { opened, handovers, .. } = *case;
+        self.add(opened, &case.place, Fact::Opened { is_waiting: case.is_waiting(), handovers });
         if let Some(ms) = case.response_ms() {
             self.add(opened, &case.place, Fact::Response(ms));
-        } else if is_waiting && self.moment.has_passed(case.late()) {
+        } else if case.lacks_first_response() && self.moment.has_passed(late(opened)) {
             self.add(opened, &case.place, Fact::Unanswered(opened));
+        }
+    }
+
+    fn later_waits(&mut self, case: &Case) {
+        for wait in case.later_waits() {
+            let fact = match wait.answered {
+                Some(answered) => Fact::NextResponse(answered.0 - wait.asked.0),
+                None if self.moment.has_passed(late(wait.asked)) => {
+                    Fact::UnansweredAgain(wait.asked)
+                }
+                None => continue,
+            };
+            self.add(wait.asked, &case.place, fact);
         }
     }
 
@@ -356,15 +374,15 @@ impl<'m, 'a> Writer<'m, 'a> {
         // A ticket that is open again was closed before.
         let ended = case.closed.or(case.reopened.last().copied());
         let was_reopened = !case.reopened.is_empty();
-        if let Some(ended) = ended.filter(|_| !case.is_waiting) {
+        if let Some(ended) = ended.filter(|_| !case.is_waiting()) {
             let closed = case.closed.filter(|closed| case.has_opening && *closed >= case.opened);
             let resolution = closed.map(|closed| closed.0 - case.opened.0);
             self.add(ended, &case.place, Fact::Closed { resolution, was_reopened });
         }
-        let is_in_progress = case.is_ticket && ended.is_none() && !case.is_waiting;
+        let is_in_progress = case.is_ticket && ended.is_none() && !case.is_waiting();
         let settled = Timestamp(ended.unwrap_or(case.opened).0 + REPEAT_MS);
         if !is_in_progress && self.moment.has_passed(settled) {
-            let is_first_contact = !case.is_waiting && !case.is_repeated && !was_reopened;
+            let is_first_contact = !case.is_waiting() && !case.is_repeated && !was_reopened;
             let fact = Fact::Settled { is_first_contact };
             self.add_marked(settled, &case.place, fact, case.inferred.repeated);
         }

@@ -32,6 +32,8 @@ impl Fact {
             Self::Opened { .. }
             | Self::Response(_)
             | Self::Unanswered(_)
+            | Self::NextResponse(_)
+            | Self::UnansweredAgain(_)
             | Self::Closed { .. }
             | Self::Settled { .. } => CASE,
             Self::Feedback { .. } => FEEDBACK,

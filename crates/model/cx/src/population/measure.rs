@@ -154,7 +154,8 @@ static MEASURES: &[Row] = &[
     ("drop_offs", EVENTS, Each, Count, |f| once(f == Fact::DropOff), "Last visits before 30 silent days", LEAVING),
     ("revenue", ORDERS, Each, Total, |f| revenue(f, false), "Revenue before refunds", SALE),
     ("revenue.net", ORDERS, Each, Total, |f| revenue(f, true), "Revenue minus refunds", SALE),
-    ("waiting", EVENTS, Each, Count, waiting, "Cases that wait for a first response", CASE),
+    ("waiting", EVENTS, Each, Count, waiting, "Cases that wait for a reply", CASE),
+    ("next_response", EVENTS, Each, Quantile(50), later_wait, "Median time to each later response", CASE),
 ];
 
 /// A measure of a population.
@@ -331,6 +332,11 @@ fn duration(ms: i64) -> Term {
 
 fn wait(fact: Fact) -> Option<Term> {
     let Fact::Response(ms) = fact else { return None };
+    Some(duration(ms))
+}
+
+fn later_wait(fact: Fact) -> Option<Term> {
+    let Fact::NextResponse(ms) = fact else { return None };
     Some(duration(ms))
 }
 

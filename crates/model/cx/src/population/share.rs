@@ -78,7 +78,7 @@ impl Selection {
         let (terms, summary) = (self.terms(own), self.question.measure.summary());
         let size = |term: &Term| match own.mark(term.mark).fact.at(self.question.now) {
             Fact::Answer(_, _, score) => Number(i128::from(score) * 1_000),
-            Fact::Response(ms) => Number(i128::from(ms) * 1_000),
+            Fact::Response(ms) | Fact::NextResponse(ms) => Number(i128::from(ms) * 1_000),
             _ => Number(term.num),
         };
         let chosen = match summary {

@@ -38,6 +38,8 @@ impl Witness {
             Fact::Opened { .. }
             | Fact::Response(_)
             | Fact::Unanswered(_)
+            | Fact::NextResponse(_)
+            | Fact::UnansweredAgain(_)
             | Fact::Closed { .. }
             | Fact::Settled { .. }
             | Fact::PeakEnd(_) => Source::Case,

@@ -14,8 +14,8 @@ use crate::section::Section;
 
 /// The characters below which a text is seldom more than a greeting or thanks.
 const SHORT_CHARS: usize = 20;
-/// The days for which a conversation without a reply is open, as in the measure `waiting_cases`.
-const OPEN_DAYS: i64 = 30;
+/// The days after its last request for which a conversation is open, as in `waiting_cases`.
+pub(super) const OPEN_DAYS: i64 = 30;
 
 pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mut Vec<Fact>) {
     let is_real = |one: &ConversationBody| {
@@ -25,7 +25,7 @@ pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mu
     let last = conversations.iter().position(is_real).unwrap_or(0);
     let mut open_rank = 0;
     for (index, one) in conversations.iter().enumerate() {
-        let waited = one.waiting_since.as_ref().and_then(|since| days(now, since));
+        let waited = last_request(one).and_then(|asked| days(now, asked));
         let as_open = waited.is_some_and(|days| days < OPEN_DAYS).then(|| {
             open_rank += 1;
             (Section::Open, recency(now, &one.updated_at) / open_rank)
@@ -55,6 +55,12 @@ pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mu
                 .map(|line| line.fact(section).of(&one.updated_at, &one.source).weighing(weight)),
         );
     }
+}
+
+/// The time of the customer's latest words, if the conversation waits for a reply.
+fn last_request(one: &ConversationBody) -> Option<&String> {
+    let latest = one.words.iter().rfind(|words| words.side == Side::Customer);
+    latest.map(|words| &words.time).into_iter().chain([one.waiting_since.as_ref()?]).max()
 }
 
 /// Whether a text is that of a bot, or too short to say much.

@@ -5,10 +5,10 @@
 use acquaint_api::story::{MatterBody, MatterKind, MatterState, Side, WordsBody};
 use jiff::Timestamp;
 
-use super::contacts::{is_slight, spoken};
+use super::contacts::{OPEN_DAYS, is_slight, spoken};
 use super::line::Line;
 use super::{Fact, counted};
-use crate::ages::{day, recency};
+use crate::ages::{day, days, recency};
 use crate::section::Section;
 use crate::text::outline::beside_thread;
 
@@ -74,7 +74,10 @@ fn summary(matter: &MatterBody, now: Timestamp) -> Fact {
     line.properties(&matter.details, is_open);
     let recency = recency(now, &matter.updated_at);
     let is_urgent = matter.overdue || matter.waiting_since.is_some();
-    let (section, weight) = match is_open {
+    // A customer can write to a ticket after its end.
+    let waits = matter.waiting_since.is_some()
+        && days(now, &matter.updated_at).is_some_and(|days| days < OPEN_DAYS);
+    let (section, weight) = match is_open || waits {
         // Much feedback needs no answer, and is never closed.
         true if matter.kind == MatterKind::Feedback || matter.claimed => {
             (Section::Open, recency / 2)

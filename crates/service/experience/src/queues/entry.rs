@@ -1,10 +1,11 @@
 //! A customer in a queue, as the caller may see them.
 
 use acquaint_api::experience::{QueueEntryBody, QueueName, TaskKind};
-use acquaint_cx::About;
+use acquaint_cx::{About, Thread};
 use acquaint_error::Error;
 use acquaint_experience_rows::queues::tasks;
 use acquaint_identity::IdentifierId;
+use acquaint_profile::Timestamp;
 use acquaint_profile::reading::{Shelf, Side};
 use acquaint_query::{Depth, Told, json_number};
 
@@ -75,14 +76,13 @@ fn words(Told { story, .. }: Told, about: About<'_>) -> Option<Words> {
     Some(match about {
         About::Ticket(own) | About::Promise(own) => {
             let shown = story.matters.into_iter().find(|one| one.origin == own.origin)?;
-            Words { subject: shown.subject, text: shown.text, agent: shown.agent }
+            let is_later = own.waiting > own.opened;
+            let text = request(shown.thread, own.waiting).filter(|_| is_later).or(shown.text);
+            Words { subject: shown.subject, text, agent: shown.agent }
         }
         About::Conversation(own) => {
             let shown = story.conversations.into_iter().find(|one| one.origin == own.origin)?;
-            let mut thread = shown.thread.words.into_iter();
-            let text = thread
-                .find(|one| matches!(one.side, Some(Side::Customer) | None))
-                .map(|one| one.text);
+            let text = request(shown.thread, own.waiting);
             // A missed call has only its name.
             let subject = shown.subject.or(text.is_none().then_some(shown.event));
             Words { subject, text, agent: None }
@@ -92,4 +92,10 @@ fn words(Told { story, .. }: Told, about: About<'_>) -> Option<Words> {
             Words { text: shown.text.or(shown.reason), ..Words::default() }
         }
     })
+}
+
+/// The customer's first words since the start of the wait.
+fn request(thread: Thread, since: Option<Timestamp>) -> Option<String> {
+    let mut words = thread.words.into_iter().filter(|one| Some(one.time) >= since);
+    words.find(|one| matches!(one.side, Some(Side::Customer) | None)).map(|one| one.text)
 }

@@ -1,6 +1,6 @@
 //! The story of a customer: its beginning on the profile, and a page for each part.
 
-use acquaint_api::story::{MatterState, StoryBody, StoryEventKind, StoryQuery};
+use acquaint_api::story::{MatterBody, MatterState, StoryBody, StoryEventKind, StoryQuery};
 use acquaint_api::{ReadOptions, Service, ServiceError};
 use acquaint_context::StoryPage;
 use maud::{Markup, html};
@@ -17,7 +17,9 @@ const LISTED_MAX: usize = 4;
 
 /// The cards that open a profile: open matters, the last conversation, orders and remarks.
 pub(super) fn opening(recent: &StoryBody, forms: &Forms<'_>) -> Markup {
-    let open = recent.matters.iter().filter(|one| one.state == MatterState::Open);
+    // A customer can write to a ticket after its end.
+    let is_open = |one: &&MatterBody| one.state == MatterState::Open || one.waiting_since.is_some();
+    let open = recent.matters.iter().filter(is_open);
     let mut open = Vec::from_iter(open);
     open.sort_by_key(|one| (!one.overdue, one.waiting_since.is_none()));
     let waiting = recent.conversations.iter().skip(1).filter(|one| one.waiting_since.is_some());

@@ -91,6 +91,32 @@ async fn queues_follow_replies_merges_erasures_and_the_clock() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_customer_waits_again_with_the_words_after_the_reply() {
+    let shop = Shop::new().await;
+    let step = |user, days_ago: i64, name, from, text| {
+        let properties = json!({"conversation_id": user, "from": from, "text": text});
+        event(user, name, now() - days_ago * DAY, properties)
+    };
+    for (user, opening, name, last) in [
+        ("ada", "Ticket Opened", "Ticket Replied", "K2"),
+        ("bob", "Chat Message", "Chat Message", "K3"),
+        ("cy", "Chat Message", "Chat Message", "Thanks!"),
+    ] {
+        let days_ago = if user == "ada" { 6 } else { 5 };
+        shop.send(&[
+            step(user, 50, opening, "customer", "It is loud"),
+            step(user, 49, name, "agent", "Which model?"),
+            step(user, days_ago, name, "customer", last),
+        ])
+        .await;
+    }
+    assert_eq!(texts(&shop.service, QueueName::Waiting).await, "K2 K3");
+    shop.send(&[step("ada", 1, "Ticket Replied", "agent", "It is a fan")]).await;
+    assert_eq!(texts(&shop.service, QueueName::Waiting).await, "K3");
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_purpose_limits_the_queues_and_their_customers() {
     let shop = Shop::new().await;
     let policy = "[purpose.care]\nconsent = 'mail'\nfields = ['identifiers', 'interactions']";

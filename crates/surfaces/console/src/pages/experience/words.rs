@@ -61,6 +61,7 @@ const MEASURES: &[(&str, &str, &str, Better)] = &[
     ("first_response", "First response, median", "case", Lower),
     ("first_response.p90", "First response, 9 in 10", "case", Lower),
     ("first_response.mean", "First response, average", "case", Lower),
+    ("next_response", "Later responses, median", "wait", Lower),
     ("within_2h", "Answered in two hours", "case", Higher),
     ("resolution", "Resolution, median", "case", Lower),
     ("resolution.p90", "Resolution, 9 in 10", "case", Lower),
@@ -106,7 +107,7 @@ pub(super) fn meaning(measure: &MeasureBody) -> &str {
         "sentiment" => "The tone of messages, from -1 (negative) to +1 (positive)",
         "peak_end" => "The strongest and the last feeling in a case, from -1 to +1",
         "friction" | "friction.events" => "Errors, slow replies, refunds and other problems",
-        "waiting" => "Cases from this period that still wait for a first response",
+        "waiting" => "Cases from this period that wait for a reply",
         _ => &measure.says,
     }
 }

@@ -29,7 +29,7 @@ fn wording(queue: QueueName) -> Wording {
         QueueName::Waiting => Wording {
             title: "Waiting for a reply",
             task: "request",
-            rule: "Tickets, chats, mails and missed calls without a first reply from an employee.",
+            rule: "Tickets, chats, mails and missed calls in which the customer has the last word.",
             since: "asked",
             done: "Nobody is waiting for a reply.",
         },
@@ -157,7 +157,7 @@ fn summary(size: &QueueSizeBody, is_complete: bool) -> Markup {
                 (rule)
                 @if size.lapsed > 0 {
                     " Not listed: " (counted(size.lapsed, "unanswered conversation"))
-                    " without a ticket, older than 30 days. "
+                    " without an open ticket, older than 30 days. "
                     a href=(all_unanswered) { "See all " (number(size.tasks + size.lapsed)) }
                 }
             }
