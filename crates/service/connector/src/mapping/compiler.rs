@@ -408,7 +408,7 @@ impl<'s> Compiler<'s> {
                 Term::Constant(Value::Text(reason)) => Term::Fail { reason, line: self.line },
                 value => value.pipe(self.call("error", Vec::new())?),
             },
-            ("test" | "capture" | "scan" | "splits", 1 | 2)
+            ("test" | "match" | "capture" | "scan" | "splits", 1 | 2)
             | ("split", 2)
             | ("sub" | "gsub", 2 | 3) => self.search(name, arguments)?,
             _ => {
@@ -432,7 +432,7 @@ impl<'s> Compiler<'s> {
             Some(Term::Constant(Value::Null)) | None => Ok(""),
             _ => Err(format!("the pattern and the flags of `{name}` must be literals")),
         };
-        let finds_all = !matches!(name, "test" | "capture" | "sub");
+        let finds_all = !matches!(name, "test" | "match" | "capture" | "sub");
         let pattern = Pattern::new(literal(0)?, literal(1)?, finds_all)?;
         let search = self.apply(Operation::Search(pattern.into()), Vec::new());
         Ok(search.pipe(self.call(&format!("_{name}"), Vec::from_iter(replacement))?))

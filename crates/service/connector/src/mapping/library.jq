@@ -96,6 +96,7 @@ def _absolute($path):
   end;
 def delpaths($paths):
   reduce ([_absolute($paths[])] | unique | reverse[]) as $path (.; _delete($path));
+def pick(f): . as $whole | reduce path(f) as $path (null; setpath($path; $whole | getpath($path)));
 def del(f): delpaths([path(f)]);
 def _assign(places; $value): reduce path(places) as $path (.; setpath($path; $value));
 def _update(places; f):
@@ -121,9 +122,11 @@ def @base64: tostring | _base64;
 
 # The result of a search: see `pattern.rs`.
 def _test: length > 1;
-def _capture: .[] | objects | .named;
-def _scan: .[] | objects | .groups | if length > 1 then .[1:] else .[0] end;
+def _match: .[] | objects;
+def _named: [.captures[] | select(.name) | {name, value: .string}] | from_entries;
+def _capture: _match | _named;
+def _scan: _match | if .captures[0] then [.captures[].string] else .string end;
 def _splits: .[] | strings;
 def _split: [_splits];
-def _sub(new): map(strings // first(.named | new)) | add;
+def _sub(new): map(strings // first(_named | new)) | add;
 def _gsub(new): _sub(new);

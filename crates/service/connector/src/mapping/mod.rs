@@ -17,10 +17,12 @@ mod machine;
 mod operators;
 mod paths;
 mod pattern;
+mod search;
 mod term;
 #[cfg(test)]
 mod tests;
 mod texts;
+mod times;
 mod value;
 
 pub(crate) use budget::Budget;

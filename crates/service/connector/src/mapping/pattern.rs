@@ -1,25 +1,25 @@
-//! A regular expression of a mapping.
-//!
-//! At worst a search takes the size of the automaton times the length of the rest of the text. It
-//! cannot be interrupted, so it pays this price first.
+//! A regular expression of a mapping, and its matches as jq describes them.
 
-use regex::{Captures, Regex, RegexBuilder};
+use std::error::Error as _;
+
+use regex_automata::PatternID;
+use regex_automata::nfa::thompson::{BuildError, Config, NFA};
+use regex_automata::util::syntax;
 
 use super::Value;
 use super::budget::{Budget, Stop};
+use super::search::Search;
+use super::value::Member;
 
-/// The sizes of automata that have a price. The library only says whether one fits a limit.
-const SIZES: [usize; 5] = [1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10];
-/// The bytes of an automaton that cost one step for each byte of a text.
-const BYTES_PER_STEP: usize = 256;
-/// The most groups. Each state of a search keeps the positions of all.
+/// The largest automaton. Each repetition of `\w` takes about 18 KiB.
+const AUTOMATON_BYTES_MAX: usize = 4 << 20;
+/// The most groups. Each path of a search keeps the positions of all.
 const GROUPS_MAX: usize = 16;
 
 /// A compiled regular expression.
 #[derive(Debug)]
 pub(super) struct Pattern {
-    regex: Regex,
-    steps_per_byte: usize,
+    automaton: NFA,
     finds_all: bool,
 }
 
@@ -28,52 +28,80 @@ impl Pattern {
         if let Some(flag) = flags.chars().find(|flag| !"gisx".contains(*flag)) {
             return Err(format!("unknown flag `{flag}`: expected g, i, s or x"));
         }
-        let finds_all = finds_all || flags.contains('g');
-        let mut builder = RegexBuilder::new(text);
-        builder.case_insensitive(flags.contains('i')).ignore_whitespace(flags.contains('x'));
-        builder.dot_matches_new_line(flags.contains('s'));
-        for size in SIZES {
-            match builder.size_limit(size).dfa_size_limit(16 * size.min(16 << 10)).build() {
-                Ok(regex) if regex.captures_len() - 1 > GROUPS_MAX => {
-                    return Err(format!("number of groups exceeds limit {GROUPS_MAX}"));
-                }
-                Ok(regex) => {
-                    return Ok(Self { regex, steps_per_byte: size / BYTES_PER_STEP, finds_all });
-                }
-                Err(regex::Error::CompiledTooBig(_)) => {}
-                Err(error) => return Err(error.to_string()),
-            }
+        let syntax = syntax::Config::new()
+            .case_insensitive(flags.contains('i'))
+            .ignore_whitespace(flags.contains('x'))
+            .dot_matches_new_line(flags.contains('s'));
+        let limit = Config::new().nfa_size_limit(Some(AUTOMATON_BYTES_MAX));
+        let automaton = NFA::compiler().syntax(syntax).configure(limit).build(text);
+        let automaton = automaton.map_err(|error| reason(&error))?;
+        if automaton.group_info().all_group_len() - 1 > GROUPS_MAX {
+            return Err(format!("number of groups exceeds limit {GROUPS_MAX}"));
         }
-        let [.., limit] = SIZES;
-        Err(format!("size of a compiled regular expression in bytes exceeds limit {limit}"))
+        Ok(Self { automaton, finds_all: finds_all || flags.contains('g') })
     }
 
     /// The text as a list: strings for the parts between the matches, and objects for the matches.
     pub(super) fn search(&self, text: &str, budget: &Budget) -> Result<Value, Stop> {
-        let (mut parts, mut end) = (Vec::new(), 0);
-        let mut matches = self.regex.captures_iter(text);
-        while self.finds_all || parts.is_empty() {
-            budget.step((text.len() - end + 1) * self.steps_per_byte)?;
-            let Some(found) = matches.next() else { break };
-            parts.push(Value::text(&text[end..found.get_match().start()], budget)?);
-            parts.push(self.describe(&found, budget)?);
-            end = found.get_match().end();
+        let mut search = Search::new(&self.automaton, text, budget)?;
+        let mut parts = Vec::new();
+        // The end of the last match in bytes and in characters, and the start of the next search.
+        let (mut end, mut end_chars, mut from) = (0, 0, 0);
+        while (self.finds_all || parts.is_empty()) && from <= text.len() {
+            let Some(slots) = search.find(from)? else { break };
+            let [Some(start), Some(stop), ..] = *slots else { break };
+            if stop == end && !parts.is_empty() {
+                // An empty match at the end of the last one is none.
+                from = stop + 1;
+                continue;
+            }
+            let start_chars = end_chars + text[end..start].chars().count();
+            parts.push(Value::text(&text[end..start], budget)?);
+            parts.push(self.describe(text, &slots, (start, start_chars), budget)?);
+            (end, end_chars, from) = (stop, start_chars + text[start..stop].chars().count(), stop);
         }
         parts.push(Value::text(&text[end..], budget)?);
         Value::list(parts, budget)
     }
 
-    /// A match as `{groups, named}`. The first group is the whole match.
-    fn describe(&self, found: &Captures<'_>, budget: &Budget) -> Result<Value, Stop> {
-        let (mut groups, mut named) = (Vec::new(), Vec::new());
-        for (group, name) in found.iter().zip(self.regex.capture_names()) {
-            let text =
-                group.map_or(Ok(Value::Null), |group| Value::text(group.as_str(), budget))?;
-            budget.allocate(name.map_or(0, str::len))?;
-            named.extend(name.map(|name| (name.into(), text.clone())));
-            groups.push(text);
+    /// A match as `{offset, length, string, captures}`. It starts at this byte and character.
+    fn describe(
+        &self,
+        text: &str,
+        slots: &[Option<usize>],
+        (start, start_chars): (usize, usize),
+        budget: &Budget,
+    ) -> Result<Value, Stop> {
+        let group = |ends: &[Option<usize>]| -> Result<Vec<Member>, Stop> {
+            let values = match *ends {
+                [Some(from), Some(to)] => {
+                    budget.read(to - start)?;
+                    let offset = Value::count(start_chars + text[start..from].chars().count());
+                    let own = &text[from..to];
+                    [offset, Value::count(own.chars().count()), Value::text(own, budget)?]
+                }
+                _ => [Value::Integer(-1), Value::count(0), Value::Null],
+            };
+            Ok(["offset", "length", "string"].map(Into::into).into_iter().zip(values).collect())
+        };
+        let names = self.automaton.group_info().pattern_names(PatternID::ZERO);
+        let mut captures = Vec::new();
+        for (ends, name) in slots.chunks(2).zip(names).skip(1) {
+            let name = name.map_or(Ok(Value::Null), |name| Value::text(name, budget))?;
+            captures
+                .push(Value::object([group(ends)?, vec![("name".into(), name)]].concat(), budget)?);
         }
-        let (groups, named) = (Value::list(groups, budget)?, Value::object(named, budget)?);
-        Value::object(vec![("groups".into(), groups), ("named".into(), named)], budget)
+        let captures = vec![("captures".into(), Value::list(captures, budget)?)];
+        Value::object([group(&slots[..2])?, captures].concat(), budget)
+    }
+}
+
+fn reason(error: &BuildError) -> String {
+    match (error.size_limit(), error.source()) {
+        (Some(limit), _) => {
+            format!("size of a compiled regular expression in bytes exceeds limit {limit}")
+        }
+        (None, Some(syntax)) => syntax.to_string(),
+        (None, None) => error.to_string(),
     }
 }

@@ -27,6 +27,51 @@ fn programs_give_the_results_of_jq() {
 }
 
 #[test]
+fn pick_keeps_paths_and_strptime_applies_an_offset() {
+    let picked = run("pick(.a.b, .c[1], .d)", r#"{"a":{"b":1,"x":2},"c":[3,4]}"#, Effort::Full);
+    assert_eq!(picked, r#"[{"a":{"b":1},"c":[null,4],"d":null}]"#);
+    let times = r#"["2026-02-03 12+0200", "2026-02-03 12+02:00", "2026-02-03 10Z"]"#;
+    let read = run(r#"map(strptime("%F %H%z") | todate) | unique[]"#, times, Effort::Full);
+    assert_eq!(read, r#"["2026-02-03T10:00:00Z"]"#);
+}
+
+#[test]
+fn a_search_pays_for_the_text_that_it_passes() {
+    let text = "<p>Die  Größe stimmt\nnicht, leider.</p> ".repeat(5_000);
+    for pattern in [r"\s+", "<[^>]*>", r"\W+", r"\b\w{3,20}\b"] {
+        let program = format!(r#"gsub({}; "_")"#, json!(pattern));
+        let expected = regex::Regex::new(pattern).unwrap().replace_all(&text, "_");
+        let found = run(&program, &json!(text).to_string(), Effort::Full);
+        let expected = json!([expected]).to_string();
+        assert!(found == expected, "{pattern}: {found:.200}");
+    }
+}
+
+#[test]
+fn a_search_finds_what_the_library_finds() {
+    let pieces =
+        ["", "a", "é*", "(a|ab)", "(b?)+", ".*?", "(a*)*", r"\b", "^", "$", "[^a]{1,2}", "|"];
+    let texts = ["", "a", "abab é", "ééa\nbb"];
+    for first in pieces {
+        let patterns =
+            pieces.iter().flat_map(|b| ["", "b", "(.)"].map(|c| format!("{first}{b}{c}")));
+        let patterns = Vec::from_iter(patterns);
+        let program = |pattern| {
+            format!(r#"map([match({}; "g") | [.string, .captures[].string]])"#, json!(pattern))
+        };
+        let mapping = Mapping::parse(&Vec::from_iter(patterns.iter().map(program)).join(","));
+        for (found, pattern) in mapping.unwrap().run(&json!(texts)).unwrap().iter().zip(&patterns) {
+            let regex = regex::Regex::new(pattern).unwrap();
+            let groups = |one: regex::Captures<'_>| {
+                json!(Vec::from_iter(one.iter().map(|group| group.map(|group| group.as_str()))))
+            };
+            let expected = texts.map(|text| Vec::from_iter(regex.captures_iter(text).map(groups)));
+            assert_eq!(*found, json!(expected), "{pattern}");
+        }
+    }
+}
+
+#[test]
 fn ids_stay_exact() {
     let input = "[820982911946154508, 18446744073709551615, 123456789012345678901234567890]";
     let texts = r#"["820982911946154508","18446744073709551615","123456789012345678901234567890"]"#;
@@ -53,6 +98,7 @@ fn every_way_to_run_away_ends_at_a_limit() {
         (r#""\"" * 1e4 | fromjson"#, Brief, "steps"),
         ("[range(9000)] | . - .", Full, "steps"),
         (r#""a" * 3e6 | test("(a|b)*a(a|b){99}c")"#, Full, "steps"),
+        (r#""< " * 500 | gsub("<[^>]*>| "; "")"#, Brief, "steps"),
         ("reduce range(18) as $_ (0; [., .]) | [., .] | . - .", Brief, "steps"),
         (r#""x" * 1e18"#, Full, "memory"),
         (".[1e15] = 1", Full, "memory"),

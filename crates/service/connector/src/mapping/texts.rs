@@ -1,15 +1,13 @@
-//! The filters of strings and times.
+//! The filters of strings.
 
 use acquaint_story::{Certainty, Wording, readable};
 use data_encoding::{BASE64, BASE64_NOPAD, HEXLOWER};
-use jiff::Timestamp;
-use jiff::fmt::rfc2822::DateTimeParser;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use ring::digest::{SHA256, digest};
 
-use super::Value;
 use super::budget::{Budget, Stop};
 use super::functions::Function;
+use super::{Value, times};
 
 /// The characters that `@uri` encodes.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
@@ -60,16 +58,7 @@ pub(super) fn find(name: &str, arity: usize) -> Option<Function> {
             let bytes = BASE64_NOPAD.decode(read(input, budget)?.trim_end_matches('=').as_bytes());
             Value::text(&String::from_utf8_lossy(&bytes.map_err(|_| invalid("base64"))?), budget)
         },
-        ("todate" | "todateiso8601", 0) => |input, _, budget| {
-            let time = Timestamp::from_second(input.as_number()?.floor() as i64);
-            Value::text(&time.map_err(|_| invalid("time"))?.to_string(), budget)
-        },
-        ("fromdate" | "fromdateiso8601", 0) => |input, _, budget| {
-            let text = read(input, budget)?;
-            let time = text.parse().or_else(|_| DateTimeParser::new().parse_timestamp(text));
-            Ok(Value::Integer(time.map_err(|_| invalid("time"))?.as_second().into()))
-        },
-        _ => return None,
+        _ => return times::find(name, arity),
     })
 }
 
