@@ -4,6 +4,20 @@ use serde::Deserialize;
 
 use crate::{Error, preset};
 
+/// The value of `signature` that stands for the keys of [`STANDARD_KEYS`].
+const STANDARD: &str = "standard-webhooks";
+const STANDARD_KEYS: &str = r#"
+signature = "hmac-sha256"
+header = "webhook-signature"
+prefix = "v1,"
+encoding = "base64"
+signed = "{header:webhook-id}.{timestamp}.{body}"
+timestamp_header = "webhook-timestamp"
+base64_secret = true
+"#;
+/// The start of a part of `signed` that names a header.
+pub(crate) const HEADER_PART: &str = "header:";
+
 /// The keys of `presets/NAME.toml`, and of `protocol` in the configuration.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -14,7 +28,9 @@ pub struct Protocol {
     /// The text before each signature.
     pub(crate) prefix: String,
     pub(crate) encoding: Encoding,
-    /// The signed text, with `{body}`, `{timestamp}`, `{url}` and `{fields}`.
+    /// Whether the key is the base64 in the secret, after any `whsec_`.
+    pub(crate) base64_secret: bool,
+    /// The signed text, with `{body}`, `{timestamp}`, `{url}`, `{fields}` and `{header:NAME}`.
     pub(crate) signed: String,
     /// The header with the timestamp. By default, that of the signature.
     pub(crate) timestamp_header: Option<String>,
@@ -70,6 +86,7 @@ impl Default for Protocol {
             header: None,
             prefix: String::new(),
             encoding: Encoding::Hex,
+            base64_secret: false,
             signed: "{body}".to_owned(),
             timestamp_header: None,
             timestamp_prefix: String::new(),
@@ -90,8 +107,13 @@ impl Protocol {
     pub fn new(preset: Option<&str>, changes: &toml::Table) -> Result<Self, Error> {
         let invalid = |reason: &str| Error::Definition(format!("invalid protocol: {reason}"));
         let text = preset.map(preset::find).transpose()?.map_or("", |preset| preset.protocol);
-        let mut keys = text.parse::<toml::Table>().map_err(|error| invalid(error.message()))?;
-        keys.extend(changes.clone());
+        let parse = |text: &str| text.parse::<toml::Table>().map_err(|one| invalid(one.message()));
+        let (mut keys, mut changes) = (parse(text)?, changes.clone());
+        if changes.get("signature").and_then(toml::Value::as_str) == Some(STANDARD) {
+            changes.remove("signature");
+            keys.extend(parse(STANDARD_KEYS)?);
+        }
+        keys.extend(changes);
         let protocol = keys.try_into::<Self>().map_err(|error| invalid(error.message()))?;
         protocol.check().map_err(invalid)?;
         Ok(protocol)
@@ -110,11 +132,13 @@ impl Protocol {
         if self.header.is_none() {
             return Err("a signature needs `header`");
         }
-        let is_known = |name| ["", "body", "timestamp", "url", "fields"].contains(&name);
+        let is_known = |name: &str| {
+            ["", "body", "timestamp", "url", "fields"].contains(&name)
+                || name.strip_prefix(HEADER_PART).is_some_and(|header| !header.is_empty())
+        };
         if !self.signed_parts().all(|(_, name)| is_known(name)) {
-            return Err(
-                "unknown part of `signed`: expected {body}, {timestamp}, {url} or {fields}",
-            );
+            return Err("unknown part of `signed`: expected {body}, {timestamp}, {url}, \
+                        {fields} or {header:NAME}");
         }
         if !(self.signs("body") || (self.signs("fields") && self.body == Format::Form)) {
             return Err("`signed` needs {body}, or {fields} of a form");

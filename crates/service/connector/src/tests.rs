@@ -40,6 +40,27 @@ fn a_signature_proves_the_secret_the_body_and_the_time() {
     }
 }
 
+/// The vector is that in the tests of the libraries of Standard Webhooks.
+#[test]
+fn standard_webhooks_sign_their_id() {
+    let protocol = protocol(None, "signature = 'standard-webhooks'").unwrap();
+    let verifier = |secret| Verifier::new(&protocol, &[secret], None, None);
+    let verify = |id: &str, now_s| {
+        let headers = [
+            ("Webhook-Id", id),
+            ("Webhook-Timestamp", "1614265330"),
+            ("Webhook-Signature", "v1a,b3RoZXI= v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="),
+        ];
+        let headers = headers.map(|(name, value)| (name.into(), value.into())).into();
+        let request = Request { headers, body: r#"{"test": 2432232314}"#.into(), query: "".into() };
+        verifier("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap().verify(&request, now_s)
+    };
+    assert_eq!(verify("msg_p5jXN8AQM9LWM0D4loKWxJek", 1_614_265_330), Ok(()));
+    assert!(verify("msg_other", 1_614_265_330).is_err());
+    assert!(verify("msg_p5jXN8AQM9LWM0D4loKWxJek", NOW_S).is_err());
+    assert!(verifier("whsec_").is_err() && verifier("no base64!").is_err());
+}
+
 #[test]
 fn a_protocol_that_proves_too_little_is_refused() {
     for (preset, changes, expected) in [

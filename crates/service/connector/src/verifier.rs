@@ -2,12 +2,12 @@
 //!
 //! Tokens and signatures are compared by their digests, so the duration reveals nothing.
 
-use data_encoding::{BASE64, HEXLOWER_PERMISSIVE};
+use data_encoding::{BASE64, BASE64_NOPAD, HEXLOWER_PERMISSIVE};
 use ring::digest::{SHA256, digest};
 use ring::hmac;
 use ring::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 
-use crate::protocol::{Encoding, Scheme};
+use crate::protocol::{Encoding, HEADER_PART, Scheme};
 use crate::request::fields;
 use crate::{Error, Protocol, Request};
 
@@ -53,6 +53,9 @@ impl Verifier {
         let key = |secret: &&str| match protocol.signature {
             Scheme::EcdsaP256 => public_point(secret)
                 .ok_or_else(|| invalid("invalid secret: expected a public key of P-256 in base64")),
+            _ if protocol.base64_secret => decoded_key(secret).ok_or_else(|| {
+                invalid("invalid secret: expected base64, with or without `whsec_`")
+            }),
             _ => Ok(secret.as_bytes().to_vec()),
         };
         Ok(Self {
@@ -180,9 +183,14 @@ fn items<'a>(
     header: &str,
     prefix: &'a str,
 ) -> Result<impl Iterator<Item = &'a str>, Error> {
-    let list =
-        request.header(header).ok_or_else(|| refused(format!("missing header `{header}`")))?;
-    Ok(list.split([',', ';']).filter_map(move |item| item.trim().strip_prefix(prefix)))
+    // In Standard Webhooks, the comma belongs to an item.
+    let separators: &[char] = if prefix.contains(',') { &[' '] } else { &[',', ';'] };
+    let items = required(request, header)?.split(separators);
+    Ok(items.filter_map(move |item| item.trim().strip_prefix(prefix)))
+}
+
+fn required<'a>(request: &'a Request, header: &str) -> Result<&'a str, Error> {
+    request.header(header).ok_or_else(|| refused(format!("missing header `{header}`")))
 }
 
 fn encoding(protocol: &Protocol) -> data_encoding::Encoding {
@@ -226,7 +234,11 @@ fn signed_text(
                     text.extend(value.as_bytes());
                 }
             }
-            _ => {}
+            other => {
+                if let Some(header) = other.strip_prefix(HEADER_PART) {
+                    text.extend(required(request, header)?.as_bytes());
+                }
+            }
         }
     }
     Ok(text)
@@ -267,6 +279,11 @@ fn spellings(url: &str) -> Option<Vec<String>> {
         _ => format!("{authority}:{default_port}"),
     };
     Some([authority, &other].map(|authority| format!("{scheme}://{authority}/{path}")).into())
+}
+
+fn decoded_key(secret: &str) -> Option<Vec<u8>> {
+    let base64 = secret.strip_prefix("whsec_").unwrap_or(secret).trim_end_matches('=');
+    BASE64_NOPAD.decode(base64.as_bytes()).ok().filter(|key| !key.is_empty())
 }
 
 /// The point of a public key in base64 or PEM.
