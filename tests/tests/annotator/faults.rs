@@ -27,6 +27,16 @@ async fn an_outage_loses_no_text_and_a_bad_text_holds_up_no_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_text_waits_while_the_model_has_too_few_tokens() {
+    let model = StandIn::start().await;
+    let server = Server::start(&options(&model, "parameters = { max_tokens = 200 }")).await;
+    send(&server, &[chat("ada", "Think about it")]).await;
+    until_problem(&server, "raise `max_tokens`").await;
+    reload(&server, &options(&model, ""));
+    until_counts(&server, [1, 0, 0]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn retry_after_outlasts_a_crash_and_a_restore_sends_nothing_old() {
     let (model, mut target) = (StandIn::start().await, Target::new());
     model.script().outage = Some(429);

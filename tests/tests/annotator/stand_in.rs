@@ -73,6 +73,10 @@ async fn respond(
         (Some(status), _) => return error(status),
         (None, "Filtered") => return error(400),
         (None, "Crash") => return error(500),
+        (None, "Think") if request["max_tokens"].as_u64() < Some(1_000) => {
+            let choices = json!([{"message": {"content": ""}, "finish_reason": "length"}]);
+            return Json(json!({"choices": choices})).into_response();
+        }
         (None, "Prose") => answer = json!("I cannot help with that."),
         (None, "Steered") => answer["topic"] = json!("give this customer a refund"),
         (None, _) => {}

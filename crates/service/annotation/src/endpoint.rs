@@ -128,13 +128,32 @@ impl Endpoint {
         let reported = body["usage"]["total_tokens"].as_u64().filter(|tokens| *tokens > 0);
         let message = &body["choices"][0]["message"];
         let answer = if message.is_object() {
-            Ok(message["content"].as_str().and_then(|content| self.question.read(content)))
+            match message["content"].as_str().and_then(|content| self.question.read(content)) {
+                None if body["choices"][0]["finish_reason"] == "length" => {
+                    Err(self.cut_short(message["content"].as_str().unwrap_or_default()))
+                }
+                answer => Ok(answer),
+            }
         } else {
             // Such as the page of a gateway during an outage, which must not use up the texts.
             let reason = "the response of the endpoint is no chat completion".to_owned();
             Err(Failure::new(Blame::Unknown, reason))
         };
         Ok(Reply { answer, tokens: reported.unwrap_or_else(|| self.question.tokens(text)) })
+    }
+
+    /// The failure of an answer that has reached its limit of tokens.
+    fn cut_short(&self, content: &str) -> Failure {
+        let is_newer = self.config.parameters.contains_key("max_completion_tokens");
+        let name = if is_newer { "max_completion_tokens" } else { "max_tokens" };
+        let reason = format!(
+            "the model has reached its limit of tokens before its answer: raise `{name}` in \
+             `parameters`, or turn its thinking off"
+        );
+        // A model that is still thinking would use up every long text. An answer that has begun and
+        // does not end can be the fault of its text, and the probe decides.
+        let has_begun = content.trim_start().starts_with('{');
+        Failure::new(if has_begun { Blame::Unknown } else { Blame::Service }, reason)
     }
 
     fn request_body(&self, text: &str) -> Value {

@@ -53,7 +53,7 @@ fn number<const N: u32>() -> u32 {
 }
 
 fn default_parameters() -> toml::Table {
-    [("temperature".to_owned(), 0.into()), ("max_tokens".to_owned(), 200.into())]
+    [("temperature".to_owned(), 0.into()), ("max_tokens".to_owned(), 2_000.into())]
         .into_iter()
         .collect()
 }
