@@ -123,6 +123,8 @@ async fn each_outcome_is_counted_without_its_data() {
         counts,
         json!({"stored": 2, "ignored": 1, "unauthorized": 1, "invalid": 1, "failed": 3})
     );
+    let left_out = list["leftOut"].as_array().unwrap().iter();
+    assert_eq!(left_out.map(|one| one["count"].as_u64().unwrap()).sum::<u64>(), 6, "{list}");
     let metrics = page(&server, "/metrics").await;
     assert!(metrics.contains(r#"{connector="crm",outcome="failed",workspace="tests"} 3"#));
     for text in [list.to_string(), metrics, server.log()] {
@@ -183,6 +185,36 @@ async fn a_raw_mail_is_a_conversation() {
     assert_eq!(post(&server, "mail", "url-secret", mail.to_owned()).await.0, 200);
     let conversations = page(&server, "/v1/profiles/email:ada@example.com/conversations").await;
     assert!(conversations.contains("Where is it?"), "{conversations}");
+}
+
+#[tokio::test]
+async fn a_large_mail_is_stored_and_all_that_is_left_out_has_a_reason() {
+    let server = start().await;
+    let mail = |rest: &str| format!("From: ada@example.com\nTo: help@shop.example\n{rest}");
+    let photo = format!("{}\n", "A".repeat(76)).repeat(80_000);
+    let large = mail(&format!(
+        "Content-Type: multipart/mixed; boundary=b\n\n--b\n\nIt is broken\n--b\n\
+         Content-Type: image/jpeg; name=lamp.jpg\n\n{photo}--b--\n"
+    ));
+    assert_eq!(post(&server, "crm", "url-secret", large.clone()).await.0, 413);
+    for mail in [large, mail("Auto-Submitted: auto-replied\n\nAway")] {
+        assert_eq!(post(&server, "mail", "url-secret", mail).await.0, 200);
+    }
+    let (_, timeline) = server.get("/v1/profiles/email:ada@example.com/timeline").await;
+    let stored = &timeline["interactions"][0]["properties"];
+    let stored = json!([stored["text"], stored["attachments"], stored["truncated"]]);
+    assert_eq!(stored, json!(["It is broken", ["lamp.jpg"], true]));
+
+    let (_, list) = server.get("/v1/sources").await;
+    let row = |one: &Value| json!([one["connector"], one["outcome"], one["reason"], one["count"]]);
+    let expected = json!([
+        ["crm", "invalid", "size of the body exceeds limit 4194304 bytes", 1],
+        ["mail", "stored", "the end of a large mail", 1],
+        ["mail", "ignored", "automatic reply or notification", 1],
+    ]);
+    assert_eq!(Value::from_iter(list["leftOut"].as_array().unwrap().iter().map(row)), expected);
+    let printed = server.command().arg("sources").output().unwrap().stdout;
+    assert!(String::from_utf8(printed).unwrap().contains("the end of a large mail"));
 }
 
 #[tokio::test]

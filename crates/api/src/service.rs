@@ -43,7 +43,7 @@ use crate::review::{
 };
 use crate::search::{SearchBody, SearchRequest};
 use crate::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-use crate::tracking::{Report, SourcesBody};
+use crate::tracking::{Report, SourcesBody, SourcesReport};
 use crate::{DoctorReport, ReadOptions, ServiceError};
 
 /// The future of a call to a [`Service`].
@@ -445,6 +445,9 @@ pub trait Service: Send + Sync {
 
         /// Returns the findings of [`doctor`](Self::doctor) with the warnings about the workspace.
         fn doctor_report(&self) -> DoctorReport else "check the workspace";
+
+        /// Returns the [`sources`](Self::sources) with all that their connectors have left out.
+        fn sources_report(&self) -> SourcesReport else "report on the sources";
 
         /// Returns the layout with its moves, and the plan.
         fn layout(&self) -> LayoutsBody else "read the layout";

@@ -20,7 +20,7 @@ use acquaint_api::profiles::{
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-use acquaint_api::tracking::{Report, SourcesBody};
+use acquaint_api::tracking::{Report, SourcesBody, SourcesReport};
 use acquaint_api::{DoctorReport, ExportedFact, ReadOptions};
 use reqwest::{Method, RequestBuilder, Response};
 
@@ -50,6 +50,11 @@ impl Client {
 
     /// Returns the sources with their messages by verdict, reason and note.
     pub async fn sources(&self) -> Result<SourcesBody, ClientError> {
+        self.read(self.authorized(Method::GET, &["v1", "sources"])).await
+    }
+
+    /// Returns the same sources with all that their connectors have left out.
+    pub async fn sources_report(&self) -> Result<SourcesReport, ClientError> {
         self.read(self.authorized(Method::GET, &["v1", "sources"])).await
     }
 

@@ -38,7 +38,7 @@ use acquaint_api::review::{
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-use acquaint_api::tracking::{Report, SourcesBody};
+use acquaint_api::tracking::{Report, SourcesBody, SourcesReport};
 use acquaint_api::{DoctorReport, NdjsonStream, ReadOptions, Service, ServiceError};
 use futures::TryStreamExt;
 use reqwest::Response;
@@ -159,6 +159,7 @@ service! {
     fn fit_forecast(request: &ForecastRequest) -> ForecastBody;
     fn doctor() -> DoctorBody;
     fn doctor_report() -> DoctorReport;
+    fn sources_report() -> SourcesReport;
     fn rules() -> RulesBody;
     fn rules_text(epoch: u32) -> RulesTextBody;
     fn build_rules(request: &RulesRequest) -> EpochBody;

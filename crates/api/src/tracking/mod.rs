@@ -10,6 +10,7 @@ pub use json::quote_long_numbers;
 pub use message::{Message, MessageKind, parse_message};
 pub use recorded::Recorded;
 pub use source::{
-    ConnectorBody, ConnectorEventsBody, RemarkBody, SampleBody, SourceBody, SourcesBody,
+    ConnectorBody, ConnectorEventsBody, LeftOutBody, RemarkBody, SampleBody, SourceBody,
+    SourcesBody, SourcesReport,
 };
 pub use verdict::{Note, RejectReason, Rejection, Report, Verdict, VerdictKind};

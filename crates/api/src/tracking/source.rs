@@ -13,6 +13,43 @@ pub struct SourcesBody {
     pub truncated: bool,
 }
 
+/// The sources, with the reasons for all that their connectors have left out.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SourcesReport {
+    /// The sources.
+    #[serde(flatten)]
+    pub list: SourcesBody,
+    /// The counts of the responding node since its start, by connector, outcome and reason.
+    #[serde(default)]
+    pub left_out: Vec<LeftOutBody>,
+}
+
+impl SourcesReport {
+    /// Creates a report.
+    pub fn new(list: SourcesBody, left_out: Vec<LeftOutBody>) -> Self {
+        Self { list, left_out }
+    }
+}
+
+/// The events, or parts of events, that a connector has not stored for one reason.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LeftOutBody {
+    /// The name of the connector.
+    pub connector: String,
+    /// The outcome of these events. With `stored`, they have had other parts too.
+    pub outcome: String,
+    /// The reason.
+    pub reason: String,
+    /// The number of events or parts.
+    pub count: u64,
+    /// The time of receipt of the last one.
+    pub last_seen: String,
+}
+
 /// A source, with its messages since the first one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]

@@ -49,7 +49,8 @@ struct Trial {
 pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     let Command::Try(Trial { name, file, headers, query, source }) = arguments.command;
     let converter = converter(&name, &source)?;
-    let body = read(&file).with_context(|| format!("cannot read {}", file.display()))?;
+    let body = read(&file, converter.protocol())
+        .with_context(|| format!("cannot read {}", file.display()))?;
     let request = Request { headers, query: query.unwrap_or_default(), body };
     let event = converter.convert(&request, Effort::Full).map_err(|error| match &error {
         Error::Mapping { raised: Some(raised), .. } => anyhow!("{error}: {}", printable(raised)),
@@ -60,8 +61,12 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     }
     if let Some(key) = &event.context_key {
         eprintln!("the reply has the context of {}", printable(key));
-    } else if event.messages.is_empty() {
-        eprintln!("no message: {}", reason_to_ignore(converter, &request));
+    }
+    for (reason, count) in &event.left_out {
+        eprintln!("{count} left out: {}", printable(reason));
+    }
+    if event.messages.is_empty() && event.context_key.is_none() {
+        eprintln!("no message{}", advice(converter, &request));
     }
     for (number, message) in (1..).zip(&event.messages) {
         if let Err(rejection) = Message::from_connector(message.as_bytes()) {
@@ -79,14 +84,14 @@ pub(super) fn compile(config: &Config) -> Result<Vec<Connector>, ConfigError> {
     })
 }
 
-fn reason_to_ignore(converter: Converter, request: &Request) -> &'static str {
+fn advice(converter: Converter, request: &Request) -> &'static str {
     let as_test = converter.with_test_events().and_then(|one| one.convert(request, Effort::Full));
     if as_test.is_ok_and(|event| !event.messages.is_empty()) {
-        "a test event needs a connector with `options.test = true` in --config"
+        ": a test event needs a connector with `options.test = true` in --config"
     } else if request.headers.is_empty() {
-        "the event is ignored, or names no customer; if a header has its type, add --header"
+        ": if a header has the type of the event, add --header"
     } else {
-        "the event is ignored, or names no customer"
+        ""
     }
 }
 
@@ -115,13 +120,16 @@ fn converter(name: &str, source: &ConfigSource) -> anyhow::Result<Converter> {
 }
 
 /// The content of a file, without the line break that an editor adds to a form.
-fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
+fn read(path: &Path, protocol: &Protocol) -> anyhow::Result<Vec<u8>> {
     let input: Box<dyn Read> = match path == Path::new("-") {
         true => Box::new(std::io::stdin()),
         false => Box::new(File::open(path)?),
     };
     let mut body = Vec::new();
     input.take(BODY_BYTES_MAX as u64 + 1).read_to_end(&mut body)?;
-    ensure!(body.len() <= BODY_BYTES_MAX, "size in bytes exceeds limit {BODY_BYTES_MAX}");
+    if body.len() > BODY_BYTES_MAX {
+        ensure!(protocol.reads_start(), "size in bytes exceeds limit {BODY_BYTES_MAX}");
+        return Ok(body[..BODY_BYTES_MAX].to_vec());
+    }
     Ok(body.trim_ascii_end().to_vec())
 }

@@ -1,6 +1,6 @@
 //! `acquaint sources`: what became of the messages of each write key and import.
 
-use acquaint_api::tracking::{SourceBody, SourcesBody};
+use acquaint_api::tracking::{LeftOutBody, SourceBody, SourcesReport};
 use clap::Args;
 
 use crate::connect::Connection;
@@ -18,7 +18,7 @@ pub(crate) struct Arguments {
 }
 
 pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
-    let sources = arguments.connection.client()?.sources().await?;
+    let sources = arguments.connection.client()?.sources_report().await?;
     match arguments.json {
         true => terminal::print_json(&sources)?,
         false => terminal::print(&text(&sources))?,
@@ -26,7 +26,7 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     Ok(Exit::Success)
 }
 
-fn text(body: &SourcesBody) -> String {
+fn text(SourcesReport { list: body, left_out, .. }: &SourcesReport) -> String {
     if body.sources.is_empty() {
         return "no messages yet\n".to_owned();
     }
@@ -38,7 +38,7 @@ fn text(body: &SourcesBody) -> String {
         text.push_str(&format!("\n{}", table(heading, remarks)));
         text.push_str(&format!("\n`{} identity doctor` says what to do\n", terminal::program()));
     }
-    text.extend(body.sources.iter().filter_map(connector));
+    text.extend(body.sources.iter().filter_map(|source| connector(source, left_out)));
     if body.truncated {
         text.push_str("\nthe list is truncated\n");
     }
@@ -57,8 +57,8 @@ fn row(source: &SourceBody) -> [String; 7] {
     ]
 }
 
-/// The URL of a connector, and its events on the node.
-fn connector(source: &SourceBody) -> Option<String> {
+/// The URL of a connector, its events on the node, and what it has left out of them.
+fn connector(source: &SourceBody, left_out: &[LeftOutBody]) -> Option<String> {
     let connector = source.connector.as_ref()?;
     let title = printable(&format!("connector {}: {}", source.name, connector.url));
     if connector.events.is_empty() {
@@ -68,7 +68,21 @@ fn connector(source: &SourceBody) -> Option<String> {
         let failure = printable(events.failure.as_deref().unwrap_or_default());
         [printable(&events.outcome), grouped(events.count), minute(&events.last_seen), failure]
     });
-    Some(format!("\n{title}\n{}", table(["outcome", "events", "last event", "failure"], rows)))
+    let events = table(["outcome", "events", "last event", "failure"], rows);
+    let own = left_out.iter().filter(|one| one.connector == source.name);
+    let reasons = Vec::from_iter(own.map(|one| {
+        [
+            printable(&one.outcome),
+            grouped(one.count),
+            minute(&one.last_seen),
+            printable(&one.reason),
+        ]
+    }));
+    if reasons.is_empty() {
+        return Some(format!("\n{title}\n{events}"));
+    }
+    let reasons = table(["outcome", "left out", "last time", "reason"], reasons);
+    Some(format!("\n{title}\n{events}\n{reasons}"))
 }
 
 /// The reasons and notes of a source, each with the id of its latest message.
@@ -92,7 +106,7 @@ fn remarks(source: &SourceBody) -> impl Iterator<Item = [String; 6]> {
 
 #[cfg(test)]
 mod tests {
-    use acquaint_api::tracking::{RemarkBody, SampleBody};
+    use acquaint_api::tracking::{RemarkBody, SampleBody, SourcesBody};
 
     use super::*;
 
@@ -124,7 +138,7 @@ web     rejected  missing_identifier  2         m-7        missing identifier
 `acquaint identity doctor` says what to do
 ";
         let body = SourcesBody { sources: vec![web], truncated: false };
-        assert_eq!(text(&body), expected);
-        assert_eq!(text(&SourcesBody::default()), "no messages yet\n");
+        assert_eq!(text(&SourcesReport::new(body, Vec::new())), expected);
+        assert_eq!(text(&SourcesReport::default()), "no messages yet\n");
     }
 }

@@ -1,11 +1,14 @@
 //! The text and the names of the attachments, from the MIME parts of a mail.
 //!
-//! The library reads only headers and single texts. Given a whole mail, it would decode every
+//! The library reads only headers and single encodings. Given a whole mail, it would decode every
 //! attachment, and follow attached mails to any depth.
 
-use mail_parser::{Message, MessageParser, MimeHeaders, PartType};
+use std::borrow::Cow;
 
-use crate::{Error, quotes};
+use mail_parser::parsers::MessageStream;
+use mail_parser::{Message, MessageParser, MimeHeaders};
+
+use crate::{Error, charset, plain, quotes};
 
 /// The limit of the headers of a mail or a part.
 pub(crate) const HEADERS_BYTES_MAX: usize = 256 << 10;
@@ -20,31 +23,33 @@ const DEPTH_MAX: usize = 8;
 
 /// The content of the parts so far.
 #[derive(Default)]
-pub(crate) struct Content {
+pub(crate) struct Content<'a> {
     /// The text, with its quotations.
     pub(crate) text: String,
     pub(crate) attachments: Vec<String>,
+    /// The first attached mail.
+    pub(crate) attached_mail: Option<&'a [u8]>,
     /// Whether a limit has left something out.
     pub(crate) is_truncated: bool,
     parts: usize,
 }
 
-impl Content {
-    pub(crate) fn of(mail: &[u8]) -> Self {
+impl<'a> Content<'a> {
+    pub(crate) fn of(mail: &'a [u8]) -> Self {
         let mut content = Self::default();
         content.text = content.read(mail, 0);
         content
     }
 
     /// Returns the text of a part, and notes its attachments.
-    fn read(&mut self, part: &[u8], depth: usize) -> String {
+    fn read(&mut self, part: &'a [u8], depth: usize) -> String {
         self.parts += 1;
         let is_within_limits = self.parts <= PARTS_MAX && depth <= DEPTH_MAX;
         let Some((headers, body)) = is_within_limits.then(|| split(part).ok()).flatten() else {
             self.is_truncated = true;
             return String::new();
         };
-        let Some(headers) = headers else { return self.decode(part) };
+        let Some(headers) = headers else { return self.decode(None, body) };
         let media = headers.content_type();
         let kind = media.map_or("text", |media| media.ctype());
         let subtype = media.and_then(|media| media.subtype()).unwrap_or("plain");
@@ -62,8 +67,12 @@ impl Content {
                 }
                 texts.join("\n")
             }
-            ("text", "plain" | "html") if !is_attached => self.decode(part),
+            ("text", "plain" | "html") if !is_attached => self.decode(Some(&headers), body),
+            ("application", signature) if signature.ends_with("-signature") => String::new(),
             _ => {
+                if (kind, subtype) == ("message", "rfc822") {
+                    self.attached_mail.get_or_insert(body);
+                }
                 self.attachments.extend(headers.attachment_name().map(str::to_owned));
                 String::new()
             }
@@ -71,17 +80,44 @@ impl Content {
     }
 
     /// The text of a part that is plain text or HTML.
-    fn decode(&mut self, part: &[u8]) -> String {
-        self.is_truncated |= part.len() > PART_BYTES_MAX;
-        // A part need not have any header, but a mail must.
-        let mail = [b"MIME-Version: 1.0\n", &part[..part.len().min(PART_BYTES_MAX)]].concat();
-        let parsed = MessageParser::default().parse(&mail);
-        match parsed.as_ref().and_then(|parsed| parsed.part(0)).map(|part| &part.body) {
-            Some(PartType::Text(text)) => text.to_string(),
-            Some(PartType::Html(html)) => quotes::text_of_html(html),
-            _ => String::new(),
+    fn decode(&mut self, headers: Option<&Message<'_>>, body: &[u8]) -> String {
+        self.is_truncated |= body.len() > PART_BYTES_MAX;
+        let encoding = headers.and_then(|headers| headers.content_transfer_encoding());
+        let bytes =
+            unwrapped(&body[..body.len().min(PART_BYTES_MAX)], encoding.unwrap_or_default());
+        let media = headers.and_then(|headers| headers.content_type());
+        let parameter = |name| media.and_then(|media| media.attribute(name));
+        if media.and_then(|media| media.subtype()) == Some("html") {
+            let named =
+                parameter("charset").map(str::to_owned).or_else(|| charset::of_html(&bytes));
+            return quotes::text_of_html(&charset::decode(&bytes, named.as_deref()));
         }
+        let text = charset::decode(&bytes, parameter("charset"));
+        let is = |name, value| parameter(name).is_some_and(|own| own.eq_ignore_ascii_case(value));
+        plain::unsigned(match is("format", "flowed") {
+            true => plain::unflowed(&text, is("delsp", "yes")),
+            false => text,
+        })
     }
+}
+
+/// A body without its transfer encoding. One that does not have this encoding stays as it is.
+fn unwrapped<'a>(body: &'a [u8], encoding: &str) -> Cow<'a, [u8]> {
+    let (end, bytes) = match encoding.trim().to_ascii_lowercase().as_str() {
+        "base64" => {
+            // Some lists add their footer after the last line of base64.
+            let is_encoded = |line: &&[u8]| {
+                line.trim_ascii().iter().all(|c| c.is_ascii_alphanumeric() || b"+/=".contains(c))
+            };
+            match lines(body).take_while(is_encoded).map(<[u8]>::len).sum() {
+                0 => return body.into(),
+                length => MessageStream::new(&body[..length]).decode_base64_mime(b""),
+            }
+        }
+        "quoted-printable" => MessageStream::new(body).decode_quoted_printable_mime(b""),
+        _ => return body.into(),
+    };
+    if end == usize::MAX { body.into() } else { bytes }
 }
 
 /// The headers of a mail or a part, if it has any, and its body.

@@ -12,9 +12,11 @@ fn mails() {
     let corpus = TEXTS.map(|(rest, _)| format!("{ASKS}{headers}{rest}"));
     Target::new("mails", corpus, 2_000).test(|input| {
         let Ok(mail) = Mail::parse(input) else { return false };
-        let Ok(message) = mail.message(&company()) else { return false };
-        assert_eq!(message["context"].to_string().matches('@').count(), 1);
-        assert!(message.to_string().len() < 32_768);
+        let Ok(messages) = mail.messages(&company()) else { return false };
+        for message in messages {
+            assert_eq!(message["context"].to_string().matches('@').count(), 1);
+            assert!(message.to_string().len() < 32_768);
+        }
         true
     });
 }

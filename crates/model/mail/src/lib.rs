@@ -1,20 +1,23 @@
 //! Raw mail as the messages of conversations, for imports and connectors.
 //!
-//! [`Mail::parse`] reads the headers and the sender's own words. [`Mail::message`] finds the side
-//! and the customer from the addresses of the [`Company`], or gives the reason to [`Skip`] it.
+//! [`Mail::parse`] reads the headers and the sender's own words. [`Mail::messages`] finds the side
+//! and the customers from the addresses of the [`Company`], or gives the reason to [`Skip`] it.
 //!
 //! - Anybody can write any `From`. A message therefore has one address and no name as a trait, so
 //!   it cannot join two customers.
 //! - What a machine has sent is neither a request nor a reply.
 //! - The crate has no IO and no clock.
 
+mod charset;
 mod company;
 mod content;
+mod footers;
 #[cfg(test)]
 mod fuzz;
 mod mail;
 mod message;
 mod opt_out;
+mod plain;
 mod quotes;
 mod skip;
 #[cfg(test)]

@@ -4,23 +4,27 @@
 
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimeParser;
-use mail_parser::{Address, DateTime, HeaderValue, Message};
+use mail_parser::{Address, DateTime, HeaderForm, HeaderValue, Message, MimeHeaders};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::content::{Content, split};
+use crate::quotes::{Envelope, Quoted};
 use crate::skip::header;
-use crate::{Error, Skip, opt_out, quotes};
+use crate::{Error, Skip, charset, opt_out, quotes};
 
 /// The limits of the parts of a message. Together they stay below its own, even if JSON escapes
 /// every character.
 const TEXT_BYTES_MAX: usize = 12_000;
+const FORWARDED_BYTES_MAX: usize = 4_000;
 const LINE_BYTES_MAX: usize = 254;
 const ATTACHMENTS_MAX: usize = 10;
 /// The recipients that are read.
 const RECIPIENTS_MAX: usize = 100;
 /// The start of a text in which the sender's words are looked for.
 const SEARCHED_BYTES_MAX: usize = 256 << 10;
+/// The starts of the subject of a forward.
+const FORWARD_MARKS: [&str; 9] = ["fwd", "fw", "wg", "tr", "rv", "enc", "doorst", "转发", "転送"];
 
 /// A mail. Its addresses are in lower case.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -33,6 +37,13 @@ pub struct Mail {
     pub thread: u64,
     /// The time at which it was written or else received, RFC 3339.
     pub time: Option<String>,
+    /// Whether a limit has left something out.
+    pub is_truncated: bool,
+    /// Whether its folder or its flags make it a draft or spam.
+    pub is_put_aside: bool,
+    /// Whether the mailbox is known to have an earlier mail of its thread.
+    pub has_known_thread: bool,
+    /// Its writer, also behind a list that has put its own address in `From`.
     pub(crate) from: String,
     pub(crate) sender_name: Option<String>,
     pub(crate) reply_to: Option<String>,
@@ -43,12 +54,21 @@ pub struct Mail {
     /// The address of the list that has passed it on.
     pub(crate) list: Option<String>,
     pub(crate) skip: Option<Skip>,
+    /// The same if it turns out to be that of a form.
+    pub(crate) skip_of_form: Option<Skip>,
     /// The person who has reported a mail as spam, if this is the report.
     pub(crate) complainant: Option<String>,
     pub(crate) subject: Option<String>,
     pub(crate) text: String,
     pub(crate) attachments: Vec<String>,
-    pub(crate) is_truncated: bool,
+    pub(crate) forward: Option<Forward>,
+}
+
+/// The mail that a mail forwards.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Forward {
+    pub(crate) from: Option<String>,
+    pub(crate) text: String,
 }
 
 impl Mail {
@@ -67,29 +87,63 @@ impl Mail {
         let own_key = key(headers.message_id().unwrap_or(&id));
         let earliest = first(headers.references()).or_else(|| first(headers.in_reply_to()));
         let recipients = [headers.to(), headers.cc(), headers.bcc()].into_iter();
+        let recipients = Vec::from_iter(recipients.flat_map(addresses).take(RECIPIENTS_MAX));
         let mailboxes = ["delivered-to", "x-original-to", "envelope-to"].into_iter();
+        let list = list(&headers);
+        let original = original_sender(&headers).filter(|_| list.as_ref() == Some(&from));
+        let (subject, name) = readable_headers(&headers, &raw[..raw.len() - body.len()]);
+        let (from, sender_name) = original.unwrap_or((from, name));
+
         let content = Content::of(raw);
-        let words = quotes::own_words(start(&content.text, SEARCHED_BYTES_MAX));
+        let is_forward = subject.as_deref().is_some_and(is_of_forward);
+        let reply_to = addresses(headers.reply_to()).next();
+        let envelope = Envelope {
+            refers: is_forward || earliest.is_some(),
+            recipients: &recipients,
+            writers: [Some(&from), reply_to.as_ref()].map(|one| one.filter(|_| !is_forward)),
+        };
+        let text = start(&content.text, SEARCHED_BYTES_MAX);
+        let mut words = quotes::own_words(text, envelope);
+        // Without a word of the sender, the quoted mail is the reason for writing.
+        let mut forward = (is_forward || words.is_empty())
+            .then(|| quotes::quoted(text, envelope).or_else(|| attached(content.attached_mail?)))
+            .flatten()
+            .filter(|forward| !forward.words.is_empty());
+        if let Some(own) = forward.take_if(|forward| forward.from.as_ref() == Some(&from)) {
+            words = format!("{words}\n\n{}", own.words).trim_start().to_owned();
+        }
+        let forward = forward.filter(|_| is_forward || earliest.is_none());
+        // Together they stay within the limit of the text.
+        let text_bytes_max = TEXT_BYTES_MAX - forward.as_ref().map_or(0, |_| FORWARDED_BYTES_MAX);
+        let is_truncated = content.is_truncated
+            || words.len() > text_bytes_max
+            || forward.as_ref().is_some_and(|one| one.words.len() > FORWARDED_BYTES_MAX)
+            || content.attachments.len() > ATTACHMENTS_MAX;
         let attachments = content.attachments.iter().take(ATTACHMENTS_MAX);
         Ok(Self {
             id,
             key: own_key,
             thread: earliest.map_or(own_key, key),
             time: time(&headers),
+            is_truncated,
+            is_put_aside: false,
+            has_known_thread: false,
             from,
-            sender_name: headers.from().and_then(|from| from.first()?.name()).map(line),
-            reply_to: addresses(headers.reply_to()).next(),
-            recipients: recipients.flat_map(addresses).take(RECIPIENTS_MAX).collect(),
+            sender_name,
+            reply_to,
+            recipients,
             mailboxes: mailboxes.filter_map(|name| address(&header(&headers, name)?)).collect(),
-            list: list(&headers),
+            list,
             skip,
+            skip_of_form: Skip::of_form(&headers),
             complainant: opt_out::complainant(&headers, body),
-            subject: headers.subject().map(line),
-            text: start(&words, TEXT_BYTES_MAX).to_owned(),
+            subject,
+            text: start(&words, text_bytes_max).to_owned(),
             attachments: attachments.map(|name| line(name)).collect(),
-            is_truncated: content.is_truncated
-                || words.len() > TEXT_BYTES_MAX
-                || content.attachments.len() > ATTACHMENTS_MAX,
+            forward: forward.map(|Quoted { from, words }| Forward {
+                from,
+                text: start(&words, FORWARDED_BYTES_MAX).to_owned(),
+            }),
         })
     }
 
@@ -98,6 +152,46 @@ impl Mail {
         let all = [&self.from].into_iter().chain(&self.recipients).chain(&self.mailboxes);
         all.map(String::as_str).filter(|address| !address.is_empty())
     }
+}
+
+/// The subject and the name of the sender. Some programs write them as bytes of any character set.
+fn readable_headers(headers: &Message<'_>, bytes: &[u8]) -> (Option<String>, Option<String>) {
+    let read = |headers: &Message<'_>| {
+        let name = headers.from().and_then(|from| from.first()?.name());
+        (headers.subject().map(line), name.map(line))
+    };
+    if std::str::from_utf8(bytes).is_ok() {
+        return read(headers);
+    }
+    let text =
+        charset::decode(bytes, headers.content_type().and_then(|one| one.attribute("charset")));
+    split(text.as_bytes())
+        .ok()
+        .and_then(|(decoded, _)| decoded.as_ref().map(read))
+        .unwrap_or_else(|| read(headers))
+}
+
+/// The address and the name that Google Groups has taken out of `From`.
+fn original_sender(headers: &Message<'_>) -> Option<(String, Option<String>)> {
+    let parsed = |name: &'static str| {
+        let value = headers.header_as(name, HeaderForm::Addresses).into_iter().next()?;
+        let first = value.as_address()?.first()?;
+        Some((address(first.address()?)?, first.name().map(line)))
+    };
+    parsed("X-Original-From").or_else(|| parsed("X-Original-Sender"))
+}
+
+fn is_of_forward(subject: &str) -> bool {
+    let mark = subject.split_once([':', '：']).map(|(mark, _)| mark.trim().to_lowercase());
+    mark.is_some_and(|mark| FORWARD_MARKS.contains(&mark.as_str()))
+}
+
+/// The writer and the words of an attached mail.
+fn attached(raw: &[u8]) -> Option<Quoted> {
+    let from = addresses(split(raw).ok()?.0?.from()).next();
+    let (text, envelope) =
+        (Content::of(raw).text, Envelope { refers: true, recipients: &[], writers: [None; 2] });
+    Some(Quoted { from, words: quotes::own_words(start(&text, SEARCHED_BYTES_MAX), envelope) })
 }
 
 fn id(headers: &Message<'_>, from: &str, body: &[u8]) -> String {

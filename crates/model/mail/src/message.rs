@@ -1,41 +1,94 @@
-//! The tracking message of a mail: its side, its customer and its conversation.
+//! The tracking messages of a mail: its side, its customers and its conversation.
 
 use serde_json::{Value, json};
 
 use crate::company::parts;
-use crate::skip::is_robot;
+use crate::skip::{is_form, is_robot};
 use crate::{Company, Mail, Skip};
 
-/// The writer of a mail.
-enum Side {
-    Customer,
-    Agent,
+/// The recipients of a reply that get its message.
+const ANSWERED_MAX: usize = 10;
+/// The names of shared inboxes. Their forwards hand a known request to a colleague.
+const INBOXES: [&str; 10] = [
+    "support", "help", "helpdesk", "service", "info", "contact", "kontakt", "hello", "care", "team",
+];
+
+/// The writer of a mail, with the addresses of its customers.
+enum Writer<'a> {
+    Customer(&'a str),
+    /// A visitor, through a form.
+    Visitor(&'a str),
+    /// A customer whose mail, with this text, an employee has forwarded to the company.
+    Forwarded(&'a str, &'a str),
+    Agent(Vec<&'a str>),
 }
 
 impl Mail {
-    /// The message. Its only identifier is the customer's address.
-    pub fn message(&self, company: &Company) -> Result<Value, Skip> {
+    /// A message for each customer. Its only identifier is that customer's address.
+    pub fn messages(&self, company: &Company) -> Result<Vec<Value>, Skip> {
         if let Some((event, customer)) = self.opt_out(company) {
-            return Ok(self.event(event, customer));
+            return Ok(vec![self.event(event, customer)]);
         }
+        if self.is_put_aside {
+            return Err(Skip::DraftOrSpam);
+        }
+        let writer = self.writer(company);
+        self.check_headers(company, matches!(writer, Ok(Writer::Visitor(_))))?;
+        Ok(match writer? {
+            Writer::Customer(address) | Writer::Visitor(address) => {
+                vec![self.message(["Email Received", "customer", "sender_name"], address)]
+            }
+            Writer::Forwarded(address, text) => {
+                // The name and the words above the forward are those of the employee.
+                let text = text.to_owned();
+                let own = Self { text, sender_name: None, forward: None, ..self.clone() };
+                vec![own.message(["Email Received", "customer", "sender_name"], address)]
+            }
+            Writer::Agent(addresses) => {
+                let mut messages = Vec::new();
+                for (place, address) in addresses.into_iter().enumerate() {
+                    let mut message = self.message(["Email Sent", "agent", "agent_name"], address);
+                    if place > 0 {
+                        message["messageId"] = json!(format!("mail-{}-{place}", self.id));
+                    }
+                    messages.push(message);
+                }
+                messages
+            }
+        })
+    }
+
+    /// The sender and the `Reply-To` of a customer's mail, if they are at different sites. A sender
+    /// with many of these is a form.
+    pub fn other_reply_address(&self, company: &Company) -> Option<(&str, &str)> {
+        let other = self.reply_to.as_deref().filter(|other| !is_one_site(&self.from, other))?;
+        let is_customer = matches!(self.writer(company), Ok(Writer::Customer(_)));
+        (is_customer && !company.has(other)).then_some((&self.from, other))
+    }
+
+    /// Refuses a mail whose headers say that no person has written it for this mailbox.
+    fn check_headers(&self, company: &Company, is_of_visitor: bool) -> Result<(), Skip> {
         // A shared inbox can be a list, as in Google Groups.
         let is_own_list = self.list.as_deref().is_some_and(|list| company.has(list));
-        if let Some(skip) = self.skip.filter(|skip| !(*skip == Skip::Bulk && is_own_list)) {
-            return Err(skip);
-        }
-        let (side, customer) = self.customer(company)?;
-        let (event, from, name) = match side {
-            Side::Customer => ("Email Received", "customer", "sender_name"),
-            Side::Agent => ("Email Sent", "agent", "agent_name"),
-        };
+        // A newsletter can have a `no-reply` sender and another site in `Reply-To`, too.
+        let may_be_bulk =
+            is_own_list || is_of_visitor && (is_form(&self.from) || company.has(&self.from));
+        let skip = if is_of_visitor { self.skip_of_form } else { self.skip };
+        skip.filter(|skip| !(*skip == Skip::Bulk && may_be_bulk)).map_or(Ok(()), Err)
+    }
+
+    /// The message for a customer. `name` is the property with the name of the sender.
+    fn message(&self, [event, from, name]: [&str; 3], customer: &str) -> Value {
         let mut message = self.event(event, customer);
         let properties = &mut message["properties"];
         *properties =
             json!({"conversation_id": format!("mail-{:016x}", self.thread), "from": from});
+        let forward = self.forward.as_ref().filter(|_| from == "customer");
         for (property, text) in [
             (name, self.sender_name.as_ref()),
             ("subject", self.subject.as_ref()),
             ("text", Some(&self.text)),
+            ("forwarded", forward.map(|forward| &forward.text)),
         ] {
             if let Some(text) = text.filter(|text| !text.is_empty()) {
                 properties[property] = json!(text);
@@ -47,7 +100,7 @@ impl Mail {
         if self.is_truncated {
             properties["truncated"] = true.into();
         }
-        Ok(message)
+        message
     }
 
     /// An event of a customer, without properties.
@@ -75,28 +128,44 @@ impl Mail {
         (is_customer && is_for_company).then_some((event, customer))
     }
 
-    /// The side of the writer, and the address of the customer.
-    fn customer(&self, company: &Company) -> Result<(Side, &str), Skip> {
+    fn writer(&self, company: &Company) -> Result<Writer<'_>, Skip> {
         if !self.addresses().any(|address| company.has(address)) {
             return Err(Skip::Unrelated);
         }
         let is_customer = |address: &&str| !company.has(address) && !is_robot(address);
         let from = self.from.as_str();
         if is_customer(&from) {
-            return Ok((Side::Customer, from));
+            return Ok(Writer::Customer(from));
         }
         // A list that passes a mail on can write its own address as the sender.
         let is_agent = company.has(from) && self.list.as_deref() != Some(from);
-        let recipient = self.recipients.iter().map(String::as_str).find(is_customer);
-        // A contact form sends in the name of the site, with the customer as `Reply-To`.
-        let writer = self.reply_to.as_deref().filter(is_customer);
-        let writer = writer.filter(|writer| company.has(from) || !is_one_site(from, writer));
-        match (recipient.filter(|_| is_agent), writer) {
-            (None, Some(writer)) => Ok((Side::Customer, writer)),
-            _ if is_robot(from) => Err(Skip::Automatic),
-            (Some(recipient), _) => Ok((Side::Agent, recipient)),
-            (None, None) => Err(Skip::Internal),
+        let mut recipients = Vec::new();
+        for address in self.recipients.iter().map(String::as_str).filter(is_customer) {
+            if is_agent && !recipients.contains(&address) {
+                recipients.push(address);
+            }
         }
+        // A contact form sends in the name of the site, with the visitor as `Reply-To`. It can send
+        // the visitor a copy.
+        let visitor = self.reply_to.as_deref().filter(is_customer).filter(|visitor| {
+            (company.has(from) || !is_one_site(from, visitor))
+                && recipients.iter().all(|recipient| recipient == visitor)
+        });
+        if let Some(visitor) = visitor {
+            return Ok(Writer::Visitor(visitor));
+        }
+        if is_robot(from) {
+            return Err(if is_form(from) { Skip::Form } else { Skip::Automatic });
+        }
+        if !recipients.is_empty() {
+            // A reply answers all who have it, but a circular is no conversation with each.
+            recipients.truncate(if self.thread == self.key { 1 } else { ANSWERED_MAX });
+            return Ok(Writer::Agent(recipients));
+        }
+        let is_new = !self.has_known_thread && !INBOXES.contains(&parts(from).0);
+        let forward = self.forward.as_ref().filter(|_| is_new).ok_or(Skip::Internal)?;
+        let author = forward.from.as_deref().filter(is_customer).ok_or(Skip::Internal)?;
+        Ok(Writer::Forwarded(author, &forward.text))
     }
 }
 

@@ -9,7 +9,67 @@ pub(crate) const ASKS: &str = "From: Ann Roe <Ann@x.example>\nTo: help@shop.exam
 const ANSWERS: &str = "From: Lou <lou@eu.shop.example>\nTo: max@shop.example, ann@x.example\n";
 
 /// Further headers with a body, and the sender's words.
-pub(crate) const TEXTS: [(&str, &str); 13] = [
+pub(crate) const TEXTS: [(&str, &str); 35] = [
+    ("In-Reply-To: <1@x>\n\nДа\nср, 30 апр. 2025 г. в 15:19, Lou <lou@shop.example>:\nНет", "Да"),
+    ("\nYes\nOn Wed, 14 Nov 2018 08:14:43 Lou <lou@shop.example> wrote\nGood?", "Yes"),
+    ("\nYes\nOn Nov 21, 2014,\nat 10:18,\nLou <lou@shop.example> wrote:\n> Good?", "Yes"),
+    ("\nJoo\npe 20. lokakuuta 2017 klo 17.50 Lou\n<lou@shop.example> kirjoitti:\nEi", "Joo"),
+    (
+        "\nCome on 3.5.2026 at 10:00\n2.5.2026 9:14 Lou <lou@shop.example> wrote:\n> When?",
+        "Come on 3.5.2026 at 10:00",
+    ),
+    (
+        "\nHi,\nThe information is wrong.\n\nThis email is confidential, for the intended recipient.",
+        "Hi,\nThe information is wrong.",
+    ),
+    ("\nHi\nSent from my iPhone. Unsubscribe me", "Hi\nSent from my iPhone. Unsubscribe me"),
+    (
+        "In-Reply-To: <1@x>\n\nEmail: ann@x.example\nOrdered: 02.03.2026 9:14\nProblem: Late",
+        "Email: ann@x.example\nOrdered: 02.03.2026 9:14\nProblem: Late",
+    ),
+    ("\nNo\n\n---- On Mon, 02 Mar 2026 09:14:00 +0100 help@shop.example wrote ----\n\nGood", "No"),
+    (
+        "\nNej\n\n-------- Oprindelig besked --------\nFra: Shop <help@shop.example>\n\
+         Dato: 02.03.2026  09.14\nTil: ann@x.example\nEmne: Ordre\n\nGodt",
+        "Nej",
+    ),
+    ("\nNein\nGesendet: Montag\nVon: Lou\nAn: Ann\n\nGut?", "Nein"),
+    (
+        "In-Reply-To: <1@x>\n\n아니요\n보낸 사람: lou@shop.example\n보낸 날짜: 2026년 3월 2일 9:14\n\
+         받는 사람: ann@x.example\n\n네",
+        "아니요",
+    ),
+    (
+        "\nEmail: ann@x.example\nTime: 2026-03-02 09:14\nMessage: Late",
+        "Email: ann@x.example\nTime: 2026-03-02 09:14\nMessage: Late",
+    ),
+    (
+        "Content-Type: text/plain; format=flowed\n\n\
+         It is \nlate.\n> Quoted \n> words\nYes \n-- \nAnn",
+        "It is late.\nYes",
+    ),
+    (
+        "Content-Type: text/plain; format=Flowed; DelSp=Yes\n\nParcel  \n1Z99 \n9AA1",
+        "Parcel 1Z999AA1",
+    ),
+    (
+        "\n-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n- - Late\n\
+         -----BEGIN PGP SIGNATURE-----\n\niQEz\n-----END PGP SIGNATURE-----",
+        "- Late",
+    ),
+    ("\nLate\n_____\nHelp mailing list\nhttps://x.example/mailman/listinfo/help", "Late"),
+    ("\nLate\n-----\nI want to unsubscribe", "Late\n-----\nI want to unsubscribe"),
+    ("\nThanks\n\nSent from my iPhone\n", "Thanks"),
+    (
+        "\nLate\n\nThis email is confidential. If you are not the\nintended recipient, delete it.",
+        "Late",
+    ),
+    ("Content-Transfer-Encoding: base64\n\nSGk=\n-- \nA list", "Hi"),
+    (
+        "Subject: Fwd: Size\n\n---------- Forwarded message ---------\nFrom: Ann <ann@x.example>\n\
+         Date: 2 Mar 2026\nSubject: Size\nTo: <sales@shop.example>\n\n\nToo small",
+        "Too small",
+    ),
     ("\nYes\n3.5.2026 Lou <\nlou@shop.example> написал:\n> Good?", "Yes"),
     ("\nYes\nFrom: Lou\nSent: Monday\nTo: Ann\n\nGood?", "Yes"),
     ("\nNo.\r\n\r\nOn 3 May 2026, Lou <\r\nlou@shop.example> wrote:\r\n\r\n> Fixed?", "No."),
@@ -47,7 +107,8 @@ pub(crate) fn company() -> Company {
 }
 
 fn message(headers: &str, rest: &str) -> Result<Value, Skip> {
-    Mail::parse(format!("{headers}{rest}").as_bytes()).unwrap().message(&company())
+    let mail = Mail::parse(format!("{headers}{rest}").as_bytes()).unwrap();
+    mail.messages(&company()).map(|mut messages| messages.remove(0))
 }
 
 #[test]
@@ -83,6 +144,9 @@ fn machines_neither_ask_nor_answer() {
         ("Auto-Submitted: no", None),
         ("Subject: Re: Automatic reply: Pot", None),
         ("Auto-Submitted: Auto-Replied", Some(Skip::Automatic)),
+        ("Auto-Submitted: auto-generated", Some(Skip::Automatic)),
+        ("Auto-Submitted: auto-generated\nX-MS-Exchange-Inbox-Rules-Loop: a@shop.example", None),
+        ("Auto-Submitted: auto-replied\nResent-From: a@shop.example", Some(Skip::Automatic)),
         ("Subject: Automatic reply: Pot", Some(Skip::Automatic)),
         ("Content-Type: multipart/report; boundary=b", Some(Skip::Bounce)),
         ("List-Unsubscribe: <https://x.example>", Some(Skip::Bulk)),
@@ -99,7 +163,17 @@ fn the_customer_is_one_address() {
     let form = "To: help@shop.example\nReply-To: ann@x.example";
     let list =
         format!("{form}\nCc: b@x.example\nList-Id: h\nList-Post: <mailto:help@shop.example>");
+    let generated = format!("{form}\nAuto-Submitted: auto-generated");
+    let group = "To: help@shop.example\nList-Id: h\nList-Post: <mailto:help@shop.example>\n\
+                 Reply-To: help@shop.example\nX-Original-Sender: ann@x.example";
     for (from, rest, skip) in [
+        ("form-submission@squarespace.info", form, None),
+        ("formresponses@netlify.com", "To: help@shop.example", Some(Skip::Form)),
+        ("shop@post.example", &generated, None),
+        ("web@shop.example", &format!("{generated}\nCc: ann@x.example"), None),
+        ("web@shop.example", &format!("{generated}\nX-Spam-Flag: YES"), Some(Skip::DraftOrSpam)),
+        ("no-reply@news.example", &format!("{generated}\nList-Id: x"), Some(Skip::Bulk)),
+        ("help@shop.example", group, None),
         ("ann@x.example, bob@x.example", "To: shop+7@post.example", None),
         ("ann@x.example", "Delivered-To: help@shop.example", None),
         ("web@shop.example", form, None),
@@ -117,6 +191,59 @@ fn the_customer_is_one_address() {
     }
     let two = Mail::parse(b"From: <ann@x.example;bob@x.example>\n\nHi");
     assert_eq!(two.err(), Some(Error::NoSender));
+}
+
+#[test]
+fn a_reply_is_a_message_for_each_of_its_customers() {
+    let customers = |refers: &str| {
+        let mail = format!("{ANSWERS}Cc: gus@x.example, ann@x.example\n{refers}\nSoon");
+        let messages = Mail::parse(mail.as_bytes()).unwrap().messages(&company()).unwrap();
+        let ids = std::collections::BTreeSet::from_iter(
+            messages.iter().map(|one| one["messageId"].as_str()),
+        );
+        assert_eq!(ids.len(), messages.len());
+        Vec::from_iter(messages.iter().map(|one| one["context"]["traits"]["email"].clone()))
+    };
+    assert_eq!(customers("In-Reply-To: <1@x>\n"), ["ann@x.example", "gus@x.example"]);
+    assert_eq!(customers(""), ["ann@x.example"]);
+}
+
+#[test]
+fn a_forward_keeps_the_words_with_their_writer() {
+    let inline = "Subject: Fwd: Coat\n\nSee this\n\nBegin forwarded message:\n\n\
+                  > From: Tom <tom@x.example>\n> Date: 2 March 2026\n> Subject: Coat\n>\n> Too long";
+    let attached = "Subject: FW: Coat\nContent-Type: multipart/mixed; boundary=b\n\n\
+                    --b\n\nSee this\n--b\nContent-Type: message/rfc822\n\n\
+                    From: tom@x.example\n\nToo long\n--b--";
+    for forward in [inline, attached] {
+        let read = |headers| {
+            let message = message(headers, forward)?;
+            let (customer, own) = (&message["context"]["traits"]["email"], &message["properties"]);
+            Ok(json!([customer, own["text"], own["forwarded"], own["sender_name"]]))
+        };
+        assert_eq!(read(ASKS), Ok(json!(["ann@x.example", "See this", "Too long", "Ann Roe"])));
+        let of_employee = read("From: Kim <kim@shop.example>\nTo: help@shop.example\n");
+        assert_eq!(of_employee, Ok(json!(["tom@x.example", "Too long", null, null])));
+        assert_eq!(read("From: help@shop.example\nTo: kim@shop.example\n"), Err(Skip::Internal));
+    }
+}
+
+#[test]
+fn a_missing_or_wrong_character_set_is_found() {
+    let meta = b"<meta http-equiv=\"Content-Type\" content=\"text/html; charset=windows-1250\">";
+    for (kind, body, text) in [
+        ("text/plain", &b"\x1b$B%i%s%W\x1b(B"[..], "ランプ"),
+        ("text/plain", b"Die Gr\xf6\xdfe stimmt nicht, 20 \x80", "Die Größe stimmt nicht, 20 €"),
+        ("text/plain; charset=utf-8", b"Le caf\xe9 est cass\xe9", "Le café est cassé"),
+        ("text/plain; charset=iso-8859-1", "Größe".as_bytes(), "Größe"),
+        ("text/plain", b"\xc3\xe4\xe5 \xec\xee\xe9 \xe7\xe0\xea\xe0\xe7", "Где мой заказ"),
+        ("text/html", &[&meta[..], b"P\xf8\xedli\x9a"].concat(), "Příliš"),
+    ] {
+        let mail = [format!("{ASKS}Content-Type: {kind}\n\n").as_bytes(), body].concat();
+        assert_eq!(Mail::parse(&mail).unwrap().text, text);
+    }
+    let mail = [ASKS.as_bytes(), b"Subject: Die Gr\xf6\xdfe stimmt nicht\n\n"].concat();
+    assert_eq!(Mail::parse(&mail).unwrap().subject.unwrap(), "Die Größe stimmt nicht");
 }
 
 #[test]

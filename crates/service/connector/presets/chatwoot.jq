@@ -42,7 +42,7 @@ def side($options):
   end;
 
 def message($system; $options):
-  select(.message_type != "activity")
+  require(.message_type != "activity"; "the message is a notice of an activity")
   | . as $message
   | side($options) as $side
   | {
@@ -56,17 +56,22 @@ def message($system; $options):
     elif .content_type == "input_csat" then
       sent({}) | .properties = {survey: "csat"} | track("Survey Sent")
     elif $side == "customer" then
-      sent($words + {from: $side}) | track("Message Received"), texted_refusal
+      ((.content_attributes.email.auto_reply | select(. == true)) // null) as $automatic
+      | sent($words + {from: $side, $automatic})
+      | track("Message Received"), texted_refusal
     else sent($words + {from: $side}) | track("Message Sent")
     end;
 
 # A message that has failed gets the code and the text of its provider's error.
 def blocked($system):
-  select(any(.content_attributes.external_error | strings | scan("[0-9]{5,}"); is_opt_out_error))
+  require(
+    any(.content_attributes.external_error | strings | scan("[0-9]{5,}"); is_opt_out_error);
+    "the update of a message is no rating and no opt-out"
+  )
   | . as $message
   | .conversation
   | step($system; "message:\($message.id)"; $message.created_at; {})
-  | select(.channel == "sms" or .channel == "whatsapp")
+  | require(.channel == "sms" or .channel == "whatsapp"; "the error is not that of a text")
   | refusal;
 
 # The question is updated with the score, and again with a comment. Both updates must give the same
@@ -74,7 +79,7 @@ def blocked($system):
 def rating($system):
   . as $message
   | .content_attributes.submitted_values.csat_survey_response as $answer
-  | select($answer.rating)
+  | require($answer.rating; "the rating has no score")
   | .conversation
   | .meta.sender |= {id}
   | def answered($id; $properties):
@@ -89,7 +94,7 @@ def rating($system):
     );
 
 def ending($system):
-  select(.status == "resolved")
+  require(.status == "resolved"; "the new status does not end the conversation")
   | (.updated_at // .timestamp) as $time
   | step($system; "end:\(.id):\($time)"; $time; {})
   | track("Conversation Ended");
@@ -97,7 +102,7 @@ def ending($system):
 # Each visit updates a contact. Only a new address is news.
 def new_address($system):
   (.changed_attributes // [] | add) as $changed
-  | select($changed.email or $changed.phone_number)
+  | require($changed.email or $changed.phone_number; "the contact has no new address")
   | {time: $changed.updated_at.current_value, customer: person($system)}
   | identify;
 
@@ -109,5 +114,5 @@ def new_address($system):
   elif .event == "message_updated" then blocked($system)
   elif .event == "conversation_status_changed" then ending($system) | follow_up
   elif .event == "contact_updated" then new_address($system) | follow_up
-  else empty
+  else ignore_type(.event)
   end

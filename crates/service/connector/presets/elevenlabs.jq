@@ -1,2 +1,4 @@
 # ElevenLabs: the start of a call. It asks for the context of the caller, and stores nothing.
-.body.caller_id | strings | {type: "context", key: "phone:\(.)"}
+.body.caller_id
+| require(type == "string"; "the call has no number")
+| {type: "context", key: "phone:\(.)"}

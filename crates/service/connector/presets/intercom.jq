@@ -37,7 +37,8 @@ def author:
   | identify;
 
 def words($conversation; $id; $options):
-  ((.body | present | clipped) // (.attachments[0] | values | "[attachment]")) as $text
+  ((.body | present | clipped) // (.attachments[0] | values | "[attachment]")
+   // ignore("a part of the conversation has no text")) as $text
   | (if .delivered_as | IN("automated", "campaigns_initiated", "operator_initiated") then "bot"
      else .author | side($options)
      end) as $side
@@ -70,7 +71,7 @@ def ending($notification):
 def rating:
   . as $conversation
   | .conversation_rating
-  | select(.rating)
+  | require(.rating; "the rating has no score")
   | {survey: "csat", score: .rating, touchpoint: "support", text: (.remark | clipped)} as $answer
   | step($conversation; "rating:\($conversation.id):\(.rating)"; $answer)
   | track("Survey Answered");
@@ -95,7 +96,7 @@ def list_opt_out($notification):
 
 def statistic($notification; $channel; $options):
   (.content_stat.stat_type // .stat_type // error("the statistic has no `stat_type`")) as $type
-  | select($type == "unsubscribe" or $type == "spam_complaint")
+  | require($type == "unsubscribe" or $type == "spam_complaint"; "the statistic is no opt-out")
   | reported($notification; $channel)
   | if $channel == "sms" then refusal
     elif $type == "unsubscribe" then opt_out_of_all("Unsubscribed"; $options)
@@ -135,10 +136,12 @@ def has_parts:
   elif $topic == "conversation.rating.added" then rating
   elif $topic == "contact.unsubscribed" then
     reported($notification; "email") | opt_out_of_all("Unsubscribed"; $options)
+  elif $topic == "contact.subscribed" then
+    reported($notification; "email") | consent("email_marketing"; true) | follow_up
   elif $topic == "granular.unsubscribe" then list_opt_out($notification)
   elif $topic == "content_stat.email" then statistic($notification; "email"; $options)
   elif $topic == "content_stat.sms" then statistic($notification; "sms"; $options)
   elif $topic | is_new_contact then contact($notification; $options)
   elif $topic | is_changed_contact then contact($notification; $options) | follow_up
-  else empty
+  else ignore_type($topic)
   end

@@ -43,7 +43,7 @@ def is_deletion: field("action") | IN("delete", "archive");
 
 .options as $options
 | .body
-| if is_deletion then empty
+| if is_deletion then ignore("the contact is deleted or archived")
   elif .type == "subscribe" then subscription($options), contact
   elif .type == "profile" then contact | follow_up
   elif .type == "sms_unsubscribe" then refusal_of_texts
@@ -52,5 +52,5 @@ def is_deletion: field("action") | IN("delete", "archive");
     step | track("Email Marked as Spam")
   elif .type == "unsubscribe" then step | track("Unsubscribed")
   elif .type == "cleaned" then step | track("Email Bounced")
-  else empty
+  else ignore_type(.type)
   end

@@ -6,6 +6,15 @@ def present: select(. != null and . != "");
 # An object without the members that are not present.
 def compact: map_values(present);
 
+# No output. The sources of the node count the reason, so it must have no personal data.
+def ignore($reason): $reason | tostring | _leave_out | empty;
+
+# The input if it passes a test. Otherwise it is ignored for this reason.
+def require(test; $reason): if test then . else ignore($reason) end;
+
+# No output, for a type of event that the mapping does not read.
+def ignore_type($type): ignore("the type of event is not read: \(($type | present) // "none")");
+
 # The time of a number of seconds since 1970, which can be a text.
 def from_seconds: if . == null then null else tonumber | floor | todate end;
 
@@ -34,7 +43,7 @@ def names_customer: .traits.email or .traits.phone or .externalIds[0];
 
 # An event, from {id, time, customer, channel, properties}. Without a customer there is none.
 def track($event):
-  select(.customer | names_customer)
+  require(.customer | names_customer; "no customer is named")
   | {
       type: "track",
       event: $event,
@@ -48,7 +57,7 @@ def track($event):
 # The traits of a customer, from {time, customer}. The id follows from the content, because a
 # record can change twice in one second.
 def identify:
-  select(.customer | names_customer)
+  require(.customer | names_customer; "no customer is named")
   | {
       type: "identify",
       messageId: "customer:\(hash)",
@@ -93,8 +102,9 @@ def step_since($time): if .timestamp and $time then .originalTimestamp = $time e
 
 # The input of `track`, unless its time is before the option `imported_until`.
 def unless_imported($options):
-  select(
-    $options.imported_until == null or (.time | fromdate) >= ($options.imported_until | fromdate)
+  require(
+    $options.imported_until == null or (.time | fromdate) >= ($options.imported_until | fromdate);
+    "it is older than `imported_until`"
   );
 
 # The id that `acquaint import` gives to a partial refund. With it, the first refund of an order is

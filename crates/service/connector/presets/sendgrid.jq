@@ -17,7 +17,9 @@ def site: (.url | strings | capture("^https?://(?<host>[^/?#]+)").host) // null;
 
 # The return to one group is no consent to all mail, so it needs a purpose in the option `lists`.
 def return_to_group($options):
-  ($options.lists[list_id // ""] | values) as $purpose | step({}) | consent($purpose; true);
+  ($options.lists[list_id // ""] // ignore("the group has no purpose in `lists`")) as $purpose
+  | step({})
+  | consent($purpose; true);
 
 def global_opt_out($options): step({}) | opt_out_of_all("Unsubscribed"; $options);
 
@@ -37,7 +39,8 @@ def drop($options):
 | .body
 | arrays[]
 | if .event == "delivered" then step({}) | track("Email Delivered")
-  elif .event == "open" and .sg_machine_open != true then step({}) | track("Email Opened")
+  elif .event == "open" and .sg_machine_open == true then ignore("a machine has opened the mail")
+  elif .event == "open" then step({}) | track("Email Opened")
   elif .event == "click" then step({link_host: site}) | track("Email Link Clicked")
   elif .event == "bounce" then step({reason: (.reason | clipped)}) | track("Email Bounced")
   elif .event == "dropped" then drop($options)
@@ -45,5 +48,5 @@ def drop($options):
   elif .event == "group_unsubscribe" then step({list_id: list_id}) | track("Unsubscribed")
   elif .event == "group_resubscribe" then return_to_group($options)
   elif .event == "unsubscribe" then global_opt_out($options)
-  else empty
+  else ignore_type(.event)
   end

@@ -167,7 +167,10 @@ def consents:
 def dated($time): .updated_at = (.updated_at // $time);
 
 def contact:
-  select(all(.email_marketing_consent, .sms_marketing_consent; .state != "redacted"))
+  require(
+    all(.email_marketing_consent, .sms_marketing_consent; .state != "redacted");
+    "the customer is redacted"
+  )
   | {email, phone, firstName: .first_name, lastName: .last_name} as $traits
   | {time: .updated_at, customer: customer("shopify"; .id; $traits)}
   | identify;
@@ -186,7 +189,7 @@ def order($options):
 # The fulfilments of the order #1001 have names such as #1001.1 or #1001-F1. They lack the time of
 # the order.
 def fulfilment:
-  select(.status == "success")
+  require(.status == "success" and .shipment_status == "delivered"; "the parcel is not delivered")
   | .created_at as $shipped
   | delivery(.name | sub("(\\.|-F)[0-9]+$"; ""); customer({email}))
   | step_since($shipped)
@@ -214,7 +217,10 @@ def is_about_consent:
 
 .options as $options
 | (.headers["x-shopify-topic"] // error("the header X-Shopify-Topic is missing")) as $topic
-| select($options.test or (.body.test != true and .headers["x-shopify-test"] != "true"))
+| require(
+    $options.test or (.body.test != true and .headers["x-shopify-test"] != "true");
+    "it is a test event"
+  )
 | .headers["x-shopify-triggered-at"] as $triggered
 | .body
 | dated($triggered)
@@ -223,6 +229,6 @@ def is_about_consent:
   elif $topic == "customers/create" then contact, consents
   elif $topic == "customers/update" then (contact | follow_up), consents
   elif $topic == "customers/redact" then redaction
-  elif $topic | is_about_consent then consents
-  else empty
+  elif $topic | is_about_consent then consents // ignore("the state is no decision")
+  else ignore_type($topic)
   end

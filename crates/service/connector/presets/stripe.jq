@@ -23,7 +23,7 @@ def step($event; $properties):
 
 # A charge has the id and the time that it has in an imported export of payments.
 def charge($orders):
-  select(.captured)
+  require(.captured; "the charge is not captured")
   | money(.amount_captured // .amount) as $amount
   | if $orders == "charges" then
       step(.; {order_id: .id, revenue: $amount, currency: currency, description})
@@ -33,8 +33,14 @@ def charge($orders):
       | track("Payment Charged")
     end;
 
+# Since the API of March 2025, only its description ties a charge to an invoice.
+def hides_invoice:
+  (has("invoice") | not)
+  and (.description | IN("Subscription creation", "Subscription update", "Payment for Invoice"));
+
 def failure:
-  step(.; {
+  require(hides_invoice | not; "`invoice.payment_failed` reports this charge")
+  | step(.; {
     payment_id: .id,
     invoice_id: .invoice,
     amount: money(.amount),
@@ -43,10 +49,24 @@ def failure:
   })
   | track("Payment Failed");
 
+def subscription_id: .parent.subscription_details.subscription // .subscription;
+
+# In earlier versions of the API, an invoice and its charge name each other.
+def failed_invoice($event):
+  require(.charge == null; "`charge.failed` reports this invoice")
+  | step($event; {
+      invoice_id: .id,
+      subscription_id: subscription_id,
+      amount: money(.amount_due),
+      currency: currency
+    })
+  | track("Payment Failed")
+  | follow_up;
+
 # A charge has the sum of its refunds. The release of an uncaptured one returns no money.
 def refund($event; $orders; $options):
   ($event.data.previous_attributes.amount_refunded // 0) as $earlier
-  | select(.captured and .amount_refunded > $earlier)
+  | require(.captured and .amount_refunded > $earlier; "no money is paid back")
   | {refund_amount: money(.amount_refunded - $earlier), currency: currency} as $money
   | if $orders == "charges" then
       (if $earlier == 0 then first_refund_id else $event.id end) as $refund_id
@@ -63,7 +83,7 @@ def invoice($event; $orders):
     step($event; {
       invoice_id: .id,
       invoice_number: .number,
-      subscription_id: (.parent.subscription_details.subscription // .subscription),
+      subscription_id: subscription_id,
       revenue: money(.amount_paid),
       currency: currency,
       products: [.lines.data[]? | {name: .description, quantity} | compact]
@@ -74,12 +94,19 @@ def invoice($event; $orders):
   end;
 
 # A credit to the customer's balance is no refund: it lowers what the next invoice collects.
+# Earlier versions of the API do not list the refunds of a credit note.
+def paid_back:
+  if .refunds then add(.refunds[].amount_refunded, .out_of_band_amount) // 0
+  elif .type == "post_payment" and .customer_balance_transaction == null then .amount
+  else 0
+  end;
+
 def credit_note($event):
-  select(.type == "post_payment" and .customer_balance_transaction == null)
+  require(paid_back > 0; "no money is paid back")
   | step($event; {
       invoice_id: .invoice,
       refund_id: .id,
-      refund_amount: money(.amount),
+      refund_amount: money(paid_back),
       currency: currency,
       reason
     })
@@ -89,6 +116,11 @@ def is_running: .status == "active" or .status == "trialing";
 
 def name_of_update($before):
   if $before.status == "incomplete" then select(is_running) | "Subscription Started"
+  elif $before.status and .status == "unpaid" then "Subscription Suspended"
+  elif $before.status == "unpaid" and is_running then "Subscription Resumed"
+  elif ($before | has("pause_collection"))
+    and ($before.pause_collection == null) != (.pause_collection == null) then
+    if .pause_collection then "Subscription Paused" else "Subscription Resumed" end
   elif $before | has("cancel_at") or has("cancel_at_period_end") then
     if .cancel_at or .cancel_at_period_end then "Cancellation Requested"
     else "Cancellation Withdrawn"
@@ -102,14 +134,18 @@ def name_of_change($event):
   ($event.type | ltrimstr("customer.subscription.")) as $change
   | if $change == "created" then select(is_running) | "Subscription Started"
     elif $change == "updated" then name_of_update($event.data.previous_attributes // {})
-    elif $change == "deleted" and .status != "incomplete_expired" then "Subscription Cancelled"
+    elif $change == "deleted" and .status != "incomplete_expired" then
+      # Only a cancellation is an act of the customer.
+      if .cancellation_details.reason == "payment_failed" then "Subscription Ended"
+      else "Subscription Cancelled"
+      end
     elif $change == "paused" then "Subscription Paused"
     elif $change == "resumed" then "Subscription Resumed"
     else empty
     end;
 
 def subscription($event):
-  name_of_change($event) as $name
+  (name_of_change($event) // ignore("the change of a subscription is not read")) as $name
   | step($event; {
       subscription_id: .id,
       plan: (.items.data[0].price | .nickname // .lookup_key // .id),
@@ -130,17 +166,18 @@ def contact($event; $orders):
 | $options.orders as $orders
 | .body as $event
 | ($event.type // "") as $type
-| select($event.livemode != false or $options.test)
+| require($event.livemode != false or $options.test; "it is a test event")
 | $event.data.object
 | if $type == "charge.succeeded" or $type == "charge.captured" then charge($orders)
   elif $type == "charge.failed" then failure
   elif $type == "charge.refunded" then
     (.created | from_seconds) as $paid | refund($event; $orders; $options) | step_since($paid)
   elif $type == "invoice.paid" then invoice($event; $orders)
+  elif $type == "invoice.payment_failed" then failed_invoice($event)
   elif $type == "credit_note.created" and $orders == "invoices" then
     credit_note($event) | follow_up
   elif $type | startswith("customer.subscription.") then subscription($event)
   elif $type == "customer.created" then contact($event; $orders)
   elif $type == "customer.updated" then contact($event; $orders) | follow_up
-  else empty
+  else ignore_type($type)
   end

@@ -49,35 +49,56 @@ def outgoing($options):
     elif .MessageStatus == "sent" and $options.agents_reply then
       $step + {properties: {from: "agent"}} | track("Message Sent")
     elif .MessageStatus == "delivered" then $step | track("Message Delivered")
-    else empty
+    else ignore("the status of a message is not read: \(.MessageStatus)")
     end;
 
-# The second leg of a call usually leads to an employee.
+def is_end: IN("completed", "answered", "busy", "no-answer", "failed", "canceled");
+
+# The input of `track` for a step of the call with this id.
+def step($id; $call_id; $is_inbound):
+  {
+    $id,
+    time: (if .Timestamp then .Timestamp | fromdate | todate else null end),
+    customer: party(if $is_inbound then .From else .To end),
+    channel: "phone",
+    properties: {$call_id, direction: (if $is_inbound then "inbound" else "outbound" end)}
+  };
+
+# A menu or a voicemail completes a call too.
 def call:
-  select((.ParentCallSid // "") == "")
-  | select(.CallStatus | IN("completed", "busy", "no-answer", "failed", "canceled"))
+  require(.CallStatus | is_end; "the call has not ended")
   | (.Direction == "inbound") as $is_inbound
   | (if .CallStatus == "completed" then "Call Completed"
      elif $is_inbound then "Call Missed"
-     else empty
+     else ignore("the customer has not taken the call")
      end) as $name
-  | {
-      id: "\(.CallSid):\(.CallStatus)",
-      time: (if .Timestamp then .Timestamp | fromdate | todate else null end),
-      customer: party(if $is_inbound then .From else .To end),
-      channel: "phone",
-      properties: {
-        call_id: .CallSid,
-        direction: (if $is_inbound then "inbound" else "outbound" end),
-        duration_seconds: ((.CallDuration | present | tonumber) // null)
-      }
-    }
+  | ((.CallDuration | present | tonumber) // null) as $duration_seconds
+  | step("\(.CallSid):\(.CallStatus)"; .CallSid; $is_inbound)
+  | .properties += {$duration_seconds}
   | track($name);
 
+# The attempt to pass an incoming call to an employee. A taken one answers the missed ones.
+def handover($call_id; $leg_id; $status):
+  require($status | is_end; "the call has not ended")
+  | step("\($leg_id // $call_id):leg:\($status)"; $call_id; true)
+  | if $status | IN("completed", "answered") then
+      .properties.from = "agent" | track("Call Answered")
+    else track("Call Missed")
+    end;
+
+# A second leg does not say who has begun the call, so its URL must.
+def second_leg($query):
+  require($query.leg == "employee"; "the second leg of a call has no `?leg=employee` in its URL")
+  | handover(.ParentCallSid; .CallSid; .CallStatus);
+
 .options as $options
+| .query as $query
 | .body
-| if .CallSid then call
-  elif .MessageSid == null then empty
+| if (.ParentCallSid // "") != "" then second_leg($query)
+  elif .DialCallStatus and .Direction == "inbound" then
+    handover(.CallSid; .DialCallSid; .DialCallStatus)
+  elif .CallSid then call
+  elif .MessageSid == null then ignore("it is neither a message nor a call")
   elif (.MessageStatus // .SmsStatus // "received") == "received" then incoming
   else outgoing($options)
   end

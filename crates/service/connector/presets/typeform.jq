@@ -9,7 +9,7 @@ def respondent:
   first(
     (.hidden.email, .answers[]?.email | strings | select(contains("@")) | {email: .}),
     (.hidden.phone, .answers[]?.phone_number | strings | select(test("[0-9]")) | {phone: .})
-  )
+  ) // {}
   | customer(.);
 
 # The input of `track`.
@@ -59,7 +59,8 @@ def submission:
   | track("Form Submitted");
 
 .options as $options
-| select(.body.event_type == "form_response")
-| .body.form_response
+| .body
+| if .event_type == "form_response" then .form_response else ignore_type(.event_type) end
+| require(respondent | names_customer; "no customer is named")
 | [scores($options)] as $scores
 | if $scores == [] then submission else $scores[] end

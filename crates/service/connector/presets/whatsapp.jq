@@ -36,12 +36,14 @@ def text:
   // "[\(.type)]"
   | clipped;
 
-def is_speech:
-  .group_id == null
-  and (.type | IN("reaction", "system", "edit", "revoke", "request_welcome") | not);
+# A notice of the system is read by `notice`.
+def speech:
+  select(.type != "system")
+  | require(.group_id == null; "the message is one of a group")
+  | if .type | IN("reaction", "edit", "revoke", "request_welcome") then ignore_type(.type) end;
 
 def incoming($contacts):
-  select(is_speech)
+  speech
   | step(person($contacts; .from; .from_user_id); {from: "customer", text: text})
   | if (.properties.text | opt_out("whatsapp")) == "keyword" then consent(purpose; false)
     else track("Message Received"), texted_refusal
@@ -57,7 +59,8 @@ def moved($former_number; $number; user_ids):
 
 # Some notices have the former id only in their text.
 def notice:
-  select(.type == "system" and (.system.type // "" | test("changed_(number|user_id)$")))
+  select(.type == "system")
+  | require(.system.type // "" | test("changed_(number|user_id)$"); "the notice changes no id")
   | .system as $new
   | ([.from_user_id, $new.previous_user_id, $new.user_id,
       ($new.body // "" | capture(" from (?<id>[A-Z]{2}[.][0-9A-Za-z]+) to [^ ]+$").id)]
@@ -66,13 +69,13 @@ def notice:
 
 # An echo is a message that an employee wrote in the WhatsApp Business app.
 def echo($contacts):
-  select(is_speech)
+  speech
   | step(person($contacts; .to; .to_user_id); {from: "agent", text: text})
   | track("Message Sent");
 
 # A status has no text, and does not tell an employee from a bot. Templates are no service.
 def status($contacts; $options):
-  select(.recipient_type != "group")
+  require(.recipient_type != "group"; "the message is one of a group")
   | person($contacts; .recipient_id; .recipient_user_id) as $customer
   | if any(.errors[]?.code; is_opt_out_error) then
       step($customer; {}) | consent(purpose; false)
@@ -81,14 +84,16 @@ def status($contacts; $options):
     elif .status == "sent" and .pricing.category == "service" and $options.agents_reply then
       step($customer; {from: "agent"}) | track("Message Sent")
     elif .status == "delivered" then step($customer; {}) | track("Message Delivered")
-    else empty
+    else ignore("the status of a message is not read: \(.status)")
     end;
 
 def call($contacts):
-  select(.event == "terminate")
+  require(.event == "terminate"; "the call has not ended")
   | (.direction == "USER_INITIATED") as $is_inbound
-  | (if .duration > 0 then "Call Completed" elif $is_inbound then "Call Missed" else empty end)
-    as $name
+  | (if .duration > 0 then "Call Completed"
+     elif $is_inbound then "Call Missed"
+     else ignore("the customer has not taken the call")
+     end) as $name
   | (if $is_inbound then person($contacts; .from; .from_user_id)
      else person($contacts; .to; .to_user_id)
      end) as $customer
@@ -97,16 +102,20 @@ def call($contacts):
   | track($name);
 
 def preference($contacts):
-  select(.category == "marketing_messages" and (.value | IN("stop", "resume", "signup")))
+  require(
+    .category == "marketing_messages" and (.value | IN("stop", "resume", "signup"));
+    "the preference is not about marketing"
+  )
   | (.value != "stop") as $granted
   | step(person($contacts; .wa_id; .user_id); {}) + {id: hash}
   | consent(purpose; $granted);
 
 .options as $options
 | .body.entry[]?.changes[]?
-| select(.field | IN("messages", "smb_message_echoes", "calls", "user_preferences",
-                     "user_id_update"))
-| .value
+| if .field | IN("messages", "smb_message_echoes", "calls", "user_preferences", "user_id_update")
+  then .value
+  else ignore_type(.field)
+  end
 | contacts_by_key as $contacts
 | (.messages[]? | incoming($contacts), notice),
   (.user_id_update[]? | moved(null; .wa_id; .user_id | .previous, .current)),

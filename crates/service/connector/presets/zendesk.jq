@@ -20,14 +20,13 @@ def step($properties):
 
 def is_solved: . // "" | ascii_downcase | IN("solved", "closed", "archived", "deleted", "scrubbed");
 
+def request:
+  .detail | {subject, text: (if .is_public == false then null else .description | clipped end)};
+
 def opening:
   .detail as $ticket
   | (($ticket.submitter_id // $ticket.requester_id) == $ticket.requester_id) as $is_own
-  | step({
-      subject: $ticket.subject,
-      text: (if $ticket.is_public == false then null else $ticket.description | clipped end),
-      from: (if $is_own then "customer" else "agent" end)
-    })
+  | step(request + {from: (if $is_own then "customer" else "agent" end)})
   | .time = ($ticket.created_at // .time)
   | track("Ticket Opened"), texted_refusal;
 
@@ -54,7 +53,7 @@ def comment($options):
       agent_name: (if $side == "agent" then $comment.author.name else null end)
     } as $words
   | if $comment.is_public != true then step($words + {internal: true}) | track("Note Added")
-    elif is_description then empty
+    elif is_description then ignore("the comment repeats the description")
     else
       step($words + {from: $side, subject: .detail.subject})
       | track("Ticket Replied"), texted_refusal
@@ -62,23 +61,46 @@ def comment($options):
 
 # The deletion of a ticket is a change of its status too.
 def change_of_status:
-  if (.event.current | is_solved) == (.event.previous | is_solved) then empty
+  if (.event.current | is_solved) == (.event.previous | is_solved) then
+    ignore("the new status neither solves nor reopens the ticket")
   elif .event.current | is_solved then solution
   else step({subject: .detail.subject}) | track("Ticket Reopened")
   end;
+
+# The ticket ends for its former requester, and begins for the new one. Neither message names the
+# other person. The earlier replies stay with the former, so only a ticket that is open waits.
+def change_of_requester:
+  .detail as $ticket
+  | ($ticket.status // "" | ascii_downcase | IN("new", "open")) as $waits
+  | ( .event.previous as $former
+      | step({subject: $ticket.subject, reason: "moved to another requester"})
+      | .customer = customer("zendesk"; $former; {})
+      | .id += ":former"
+      | track("Ticket Closed")
+      | follow_up
+    ),
+    ( .detail.requester_id = (.event.current // $ticket.requester_id)
+      | (step(request + {from: (if $waits then "customer" else "agent" end)})
+         | track("Ticket Opened")),
+        (select($ticket.status | is_solved) | solution)
+      | follow_up
+    );
 
 # The scores are those of an imported export.
 def rating($options):
   .event.satisfaction_score as $rating
   | ($rating.score // "" | ascii_downcase) as $word
-  | (if $word | startswith("good") then 5 elif $word | startswith("bad") then 1 else empty end)
-    as $score
+  | (if $word | startswith("good") then 5
+     elif $word | startswith("bad") then 1
+     else ignore("the rating has no score")
+     end) as $score
   | step({survey: "csat", $score, touchpoint: "support", text: ($rating.comment | clipped)})
   | unless_imported($options)
   | track("Survey Answered");
 
+# The event of a further address does not say whether it is verified, so it joins nobody.
 def user:
-  select(.detail.role // "" | test("^end.?user$"; "i"))
+  require(.detail.role // "" | test("^end.?user$"; "i"); "the user is no end user")
   | ((.event.identity | select(.type == "phone_number") | .value | dialled) // null) as $phone
   | {time, customer: customer("zendesk"; .detail.id; {email: .detail.email, $phone})}
   | identify;
@@ -89,8 +111,9 @@ def user:
 | if $type == "ticket.created" then opening, (select(.detail.status | is_solved) | solution)
   elif $type == "ticket.comment_added" then comment($options)
   elif $type == "ticket.status_changed" then change_of_status | follow_up
+  elif $type == "ticket.requester_changed" then change_of_requester
   elif $type == "ticket.csat_received" then rating($options)
   elif $type | IN("user.created", "user.identity_created") then user
   elif $type == "user.identity_changed" then user | follow_up
-  else empty
+  else ignore_type($type)
   end

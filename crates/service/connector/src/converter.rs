@@ -4,6 +4,7 @@
 //! - A message id depends only on the connector and the event, so a retry is a duplicate.
 
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use acquaint_mail::{Company, Mail};
@@ -12,7 +13,7 @@ use crate::mapping::{Budget, Value, short_digest};
 use crate::protocol::Format;
 use crate::request::{Field, fields};
 use crate::verifier::TOKEN_PARAMETER;
-use crate::{Effort, Error, Mapping, Protocol, Request, options};
+use crate::{BODY_BYTES_MAX, Effort, Error, Mapping, Protocol, Request, options};
 
 /// The longest message id. A digest stands for a longer one.
 const MESSAGE_ID_BYTES_MAX: usize = 100;
@@ -26,6 +27,8 @@ pub struct Event {
     pub messages: Vec<String>,
     /// The key of the customer whose context the reply has.
     pub context_key: Option<String>,
+    /// The number of its parts that give no message, by reason. An ignored event has at least one.
+    pub left_out: BTreeMap<String, u64>,
 }
 
 /// The mapping of a connector, with its settings.
@@ -74,11 +77,16 @@ impl Converter {
     pub fn convert(&self, request: &Request, effort: Effort) -> Result<Event, Error> {
         without_panic(|| {
             let budget = Budget::new(effort);
-            let Some(body) = self.body(&request.body, &budget)? else {
-                return Ok(Event::default());
-            };
-            let outputs = self.mapping.outputs(self.input(request, body, &budget)?, &budget)?;
-            self.event(&outputs, &request.body, &budget)
+            let mut outputs = Vec::new();
+            for body in self.bodies(&request.body, &budget)? {
+                outputs.extend(self.mapping.outputs(self.input(request, body, &budget)?, &budget)?);
+            }
+            let event = self.event(&outputs, &request.body, &budget)?;
+            let mut left_out = budget.into_left_out();
+            if outputs.is_empty() && left_out.is_empty() {
+                left_out.insert("the mapping emits nothing".to_owned(), 1);
+            }
+            Ok(Event { left_out, ..event })
         })
     }
 
@@ -105,20 +113,19 @@ impl Converter {
         })
     }
 
-    /// The parsed body, unless it has no event.
-    fn body(&self, body: &[u8], budget: &Budget) -> Result<Option<Value>, Error> {
+    /// The parsed body, unless it has no event. A mail has one for each of its customers.
+    fn bodies(&self, body: &[u8], budget: &Budget) -> Result<Vec<Value>, Error> {
         if body.trim_ascii().is_empty() {
-            return Ok(None);
+            budget.leave_out("the body is empty")?;
+            return Ok(Vec::new());
         }
         if let Some(company) = &self.company {
-            let mail = Mail::parse(body).map_err(|error| Error::Body(error.to_string()))?;
-            let Ok(message) = mail.message(company) else { return Ok(None) };
-            return Ok(Some(Value::parse(message.to_string().as_bytes(), budget)?));
+            return mail_messages(body, company, budget);
         }
         if self.protocol.body == Format::Form {
-            return object(fields(body)?, budget).map(Some);
+            return Ok(vec![object(fields(body)?, budget)?]);
         }
-        Value::parse(body, budget).map(Some).map_err(|stop| match stop.into() {
+        Value::parse(body, budget).map(|body| vec![body]).map_err(|stop| match stop.into() {
             Error::Mapping { reason, .. } => Error::Body(reason),
             limit => limit,
         })
@@ -177,6 +184,20 @@ impl Converter {
         }
         format!("{}:{}", self.name, short_digest(of_vendor.as_bytes()))
     }
+}
+
+fn mail_messages(body: &[u8], company: &Company, budget: &Budget) -> Result<Vec<Value>, Error> {
+    let mut mail = Mail::parse(body).map_err(|error| Error::Body(error.to_string()))?;
+    if body.len() >= BODY_BYTES_MAX {
+        mail.is_truncated = true;
+        budget.leave_out("the end of a large mail")?;
+    }
+    let messages = mail.messages(company);
+    if let Err(reason) = &messages {
+        budget.leave_out(&reason.to_string())?;
+    }
+    let texts = messages.unwrap_or_default().into_iter().map(|message| message.to_string());
+    texts.map(|text| Ok(Value::parse(text.as_bytes(), budget)?)).collect()
 }
 
 fn company(options: &toml::Table) -> Result<Company, Error> {

@@ -163,6 +163,11 @@ impl Protocol {
         self.signature != Scheme::Token && self.signed_parts().any(|(_, name)| name == part)
     }
 
+    /// Whether the start of a longer body is enough: that of a mail, which no signature covers.
+    pub fn reads_start(&self) -> bool {
+        self.body == Format::Mail && self.signature == Scheme::Token
+    }
+
     /// Whether the connector replies with the context of a customer.
     pub fn answers(&self) -> bool {
         self.answer.is_some()

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use crate::Error;
 
-/// The largest body.
+/// The largest body, and the part of a larger mail that is read.
 pub const BODY_BYTES_MAX: usize = 4 << 20;
 /// The most fields of a form or a query.
 const FIELDS_MAX: usize = 2_000;

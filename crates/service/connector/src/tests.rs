@@ -62,6 +62,20 @@ fn standard_webhooks_sign_their_id() {
 }
 
 #[test]
+fn what_is_left_out_has_a_reason() {
+    let left_out = |mapping: &str, body: &str| {
+        let (protocol, mapping) = (Protocol::default(), Mapping::parse(mapping).unwrap());
+        let converter = Converter::new("crm", &protocol, mapping, &toml::Table::new()).unwrap();
+        let request = Request { body: body.into(), ..Request::default() };
+        format!("{:?}", converter.convert(&request, Effort::Brief).unwrap().left_out)
+    };
+    assert_eq!(left_out(".", " "), r#"{"the body is empty": 1}"#);
+    assert_eq!(left_out("empty", "{}"), r#"{"the mapping emits nothing": 1}"#);
+    assert_eq!(left_out(r#"{} | track("Paid")"#, "{}"), r#"{"no customer is named": 1}"#);
+    assert_eq!(left_out(r#"{}, (1, 2 | ignore("a test"))"#, "{}"), r#"{"a test": 2}"#);
+}
+
+#[test]
 fn a_protocol_that_proves_too_little_is_refused() {
     for (preset, changes, expected) in [
         (None, "signature = 'hmac-sha256'", "needs `header`"),

@@ -45,7 +45,7 @@ use crate::clients::{Client, Rank, Work};
 use crate::failure::{Failure, TrackingFailure};
 use crate::request::traces;
 use crate::route_table::{Class, RouteTable};
-use crate::routes::{console, tracking};
+use crate::routes::{connectors, console, tracking};
 use crate::{compression, router};
 
 /// The router of a node, with the checks and metrics around it.
@@ -83,6 +83,7 @@ impl CheckedRouter {
                 read_cors::preflight(request.uri().path())
             }
             Class::Public | Class::Discovery => self.route(request).await,
+            Class::Connector => self.delivered(request, client, &work).await,
             class => self
                 .checked(class, request, client, &work)
                 .await
@@ -104,6 +105,22 @@ impl CheckedRouter {
         let (method, status) = (method.as_str(), status.as_u16());
         self.app.log.record(&Served { parent, method, route: &route.label, status, took });
         response
+    }
+
+    /// Handles the request of another system. Its connector counts it, also if a check refuses it.
+    async fn delivered(&self, mut request: Request, client: &Client, work: &Work<'_>) -> Response {
+        let connector = connectors::at(&self.app, request.uri().path());
+        if let Some(connector) = &connector {
+            request = connectors::shortened(request, connector);
+        }
+        // The box keeps this second copy out of the future of every request.
+        let checked = Box::pin(self.checked(Class::Connector, request, client, work)).await;
+        checked.unwrap_or_else(|failure| {
+            if let Some(connector) = &connector {
+                connector.count_refusal(failure.code);
+            }
+            failure.into_response()
+        })
     }
 
     /// Handles a request after the checks of its class.

@@ -4,14 +4,18 @@
 //!   than the operands.
 //! - Freed memory is not given back, so the sum is an upper bound.
 //! - `try` cannot catch a limit.
+//! - The budget also collects the reasons of `ignore`, the only effect of a run beside its values.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 
 use super::Value;
 use crate::Error;
 
 /// The bytes that one step reads or copies.
 const BYTES_PER_STEP: usize = 16;
+/// The longest reason to leave something out.
+const REASON_CHARS_MAX: usize = 100;
 
 /// The size of a budget.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,6 +69,7 @@ pub(crate) struct Budget {
     bytes_max: usize,
     stack_start: usize,
     stack_bytes_max: usize,
+    left_out: RefCell<BTreeMap<String, u64>>,
 }
 
 impl Budget {
@@ -74,8 +79,21 @@ impl Budget {
             Effort::Brief => (50_000, 1 << 20, 256 << 10),
             Effort::Full => (20_000_000, 128 << 20, 1 << 20),
         };
-        let (steps, bytes) = Default::default();
-        Self { steps, steps_max, bytes, bytes_max, stack_start: stack_address(), stack_bytes_max }
+        let ((steps, bytes, left_out), stack_start) = (Default::default(), stack_address());
+        Self { steps, steps_max, bytes, bytes_max, stack_start, stack_bytes_max, left_out }
+    }
+
+    /// Counts a part of the event that gives no message.
+    pub(crate) fn leave_out(&self, reason: &str) -> Result<(), Stop> {
+        let reason = String::from_iter(reason.chars().take(REASON_CHARS_MAX));
+        self.allocate(size_of::<(String, u64)>() + reason.len())?;
+        *self.left_out.borrow_mut().entry(reason.replace(char::is_control, " ")).or_default() += 1;
+        Ok(())
+    }
+
+    /// The number of these parts by reason.
+    pub(crate) fn into_left_out(self) -> BTreeMap<String, u64> {
+        self.left_out.into_inner()
     }
 
     /// Pays for one step that can call others.

@@ -31,6 +31,9 @@ pub(super) fn find(name: &str, arity: usize) -> Option<Function> {
         ("_slice", 3) => |_, given, budget| paths::slice(&given[0], &given[1], &given[2], budget),
         ("_sum", 0) => |input, _, budget| operators::sum(input.as_list()?, budget),
         ("_group", 1) => group,
+        ("_leave_out", 0) => {
+            |input, _, budget| budget.leave_out(input.as_text()?).map(|()| Value::Null)
+        }
         _ => return texts::find(name, arity),
     })
 }

@@ -8,7 +8,8 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::Mapping;
+use crate::mapping::{self, Budget};
+use crate::{Effort, Mapping};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -42,16 +43,26 @@ fn fits(found: &Value, expected: &Value) -> bool {
     }
 }
 
+/// Whether a mapping says why it leaves something out of an event.
+fn has_reason(mapping: &Mapping, input: &Value) -> bool {
+    let budget = Budget::new(Effort::Full);
+    let input = mapping::Value::parse(input.to_string().as_bytes(), &budget).unwrap();
+    mapping.outputs(input, &budget).unwrap();
+    !budget.into_left_out().is_empty()
+}
+
 fn check(preset: &str, cases: &str) {
     let Cases { input, case: cases } = toml::from_str(cases).unwrap();
     let mapping = Mapping::preset(preset).unwrap();
     for Case { name, change, messages, error } in cases {
-        let result = mapping.run(&evaluate(&format!("{input} | {change}"))[0]);
+        let changed = &evaluate(&format!("{input} | {change}"))[0];
+        let result = mapping.run(changed);
         if let Some(expected) = error {
             assert!(result.unwrap_err().to_string().contains(&expected), "{name}");
             continue;
         }
         let found = result.unwrap_or_else(|error| panic!("{name}: {error}"));
+        assert!(!found.is_empty() || has_reason(&mapping, changed), "{name}: no reason is given");
         for (index, message) in found.iter().enumerate() {
             let id = &message["messageId"];
             let is_new = found[..index].iter().all(|earlier| earlier["messageId"] != *id);

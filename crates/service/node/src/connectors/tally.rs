@@ -1,7 +1,9 @@
-//! The events of one connector on this node, by outcome. It keeps nothing of their content.
+//! The events of one connector on this node, by outcome and reason. It keeps none of them.
+
+use std::collections::BTreeMap;
 
 use acquaint_access::now;
-use acquaint_api::tracking::ConnectorEventsBody;
+use acquaint_api::tracking::{ConnectorEventsBody, LeftOutBody};
 use acquaint_profile::Timestamp;
 use parking_lot::Mutex;
 use prometheus::{IntCounter, IntCounterVec};
@@ -29,11 +31,17 @@ pub(crate) enum Outcome {
 const NAMES: [&str; 7] =
     ["stored", "answered", "ignored", "unauthorized", "invalid", "failed", "deferred"];
 
+/// The reasons that one outcome counts apart, and the name of all further ones.
+const REASONS_MAX: usize = 64;
+const FURTHER_REASONS: &str = "further reasons";
+
 /// The events with one outcome.
 struct Row {
     count: IntCounter,
     /// The time of the last one, and the reason of its failure.
     last: Mutex<Option<(Timestamp, Option<String>)>>,
+    /// The number of the parts that were left out for each reason, and the time of the last one.
+    reasons: Mutex<BTreeMap<String, (u64, Timestamp)>>,
 }
 
 /// The events of one connector.
@@ -47,6 +55,7 @@ impl Tally {
         let row = |outcome| Row {
             count: events.with_label_values(&[workspace, connector, outcome]),
             last: Mutex::default(),
+            reasons: Mutex::default(),
         };
         Self { rows: NAMES.map(row) }
     }
@@ -54,7 +63,31 @@ impl Tally {
     pub(crate) fn count(&self, outcome: Outcome, failure: Option<String>) {
         let row = &self.rows[outcome as usize];
         row.count.inc();
+        failure.iter().for_each(|reason| self.leave_out(outcome, reason, 1));
         *row.last.lock() = Some((now(), failure));
+    }
+
+    /// Counts parts of an event with this outcome that were not stored.
+    pub(crate) fn leave_out(&self, outcome: Outcome, reason: &str, count: u64) {
+        let mut reasons = self.rows[outcome as usize].reasons.lock();
+        let fits = reasons.len() < REASONS_MAX || reasons.contains_key(reason);
+        let reason = if fits { reason } else { FURTHER_REASONS };
+        let earlier = reasons.get(reason).map_or(0, |(count, _)| *count);
+        reasons.insert(reason.to_owned(), (earlier + count, now()));
+    }
+
+    pub(super) fn left_out(&self, connector: &str) -> Vec<LeftOutBody> {
+        let mut all = Vec::new();
+        for (outcome, row) in NAMES.into_iter().zip(&self.rows) {
+            for (reason, (count, time)) in row.reasons.lock().iter() {
+                let mut body = LeftOutBody::default();
+                (body.connector, body.outcome) = (connector.to_owned(), outcome.to_owned());
+                (body.reason, body.count, body.last_seen) =
+                    (reason.clone(), *count, time.to_string());
+                all.push(body);
+            }
+        }
+        all
     }
 
     pub(super) fn bodies(&self) -> Vec<ConnectorEventsBody> {

@@ -17,7 +17,7 @@ use acquaint_api::context::ContextQuery;
 use acquaint_api::limits::BATCH_PARSED_BYTES_MAX;
 use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::tracking::{Message, RejectReason, Verdict, VerdictKind};
-use acquaint_connector::{Error as ConnectorError, Protocol, Request};
+use acquaint_connector::{BODY_BYTES_MAX, Error as ConnectorError, Protocol, Request};
 use acquaint_error::Error;
 use acquaint_identity::Trust;
 use acquaint_ingest::IngestOptions;
@@ -84,6 +84,18 @@ impl ConnectorAccess {
         reply.map_err(DeliveryError::from).inspect_err(|error| self.count_failure(error))
     }
 
+    /// Counts a request that the server has refused before the connector could read it.
+    pub fn count_refusal(&self, code: ErrorCode) {
+        let tally = &self.listening.tally;
+        let reason = match code {
+            ErrorCode::TooLarge => format!("size of the body exceeds limit {BODY_BYTES_MAX} bytes"),
+            ErrorCode::InvalidEncoding => "cannot decompress the body".to_owned(),
+            code => return tally.count(Outcome::Deferred, Some(deferral(code))),
+        };
+        // Its sender is not proved, and a stranger must not raise the alert of invalid events.
+        tally.leave_out(Outcome::Invalid, &reason, 1);
+    }
+
     /// Takes an event.
     pub fn deliver(&self, request: Request) -> BoxFuture<'_, Result<Delivered, DeliveryError>> {
         Box::pin(async move {
@@ -110,7 +122,15 @@ impl ConnectorAccess {
         } else {
             Outcome::Ignored
         };
-        Ok(Delivered { reply: connector.converter.reply(context.as_deref())?, verdicts, outcome })
+        let (reply, tally) =
+            (connector.converter.reply(context.as_deref())?, &self.listening.tally);
+        for (reason, count) in &event.left_out {
+            tally.leave_out(outcome, reason, *count);
+        }
+        for reason in verdicts.iter().filter_map(|verdict| verdict.reason) {
+            tally.leave_out(outcome, &rejection(reason), 1);
+        }
+        Ok(Delivered { reply, verdicts, outcome })
     }
 
     async fn store(&self, texts: Vec<String>) -> Result<Vec<Verdict>, DeliveryError> {
@@ -134,7 +154,7 @@ impl ConnectorAccess {
         let report = self.node.ingest.ingest_connector(&caller, messages, &options).await?;
         let mut reasons = report.verdicts.iter().filter_map(|verdict| verdict.reason);
         match reasons.find(|reason| self.is_fault_of_mapping(*reason)) {
-            Some(reason) => Err(failed(format!("a message is rejected as `{}`", reason.as_str()))),
+            Some(reason) => Err(failed(rejection(reason))),
             None => Ok(report.verdicts),
         }
     }
@@ -191,9 +211,7 @@ impl ConnectorAccess {
             }
             DeliveryError::Connector(_) => (Outcome::Failed, error.to_string()),
             // Its text can name a customer.
-            DeliveryError::Node(error) => {
-                (Outcome::Deferred, format!("the node reports `{}`", error.code().as_str()))
-            }
+            DeliveryError::Node(error) => (Outcome::Deferred, deferral(error.code())),
         };
         if matches!(outcome, Outcome::Invalid | Outcome::Failed) {
             let (workspace, connector) = (&self.listening.connector.workspace, self.name());
@@ -201,6 +219,14 @@ impl ConnectorAccess {
         }
         self.listening.tally.count(outcome, Some(reason));
     }
+}
+
+fn rejection(reason: RejectReason) -> String {
+    format!("a message is rejected as `{}`", reason.as_str())
+}
+
+fn deferral(code: ErrorCode) -> String {
+    format!("the node reports `{}`", code.as_str())
 }
 
 fn failed(reason: String) -> DeliveryError {

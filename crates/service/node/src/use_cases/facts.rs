@@ -9,7 +9,7 @@ use acquaint_api::review::duplicates::{
 use acquaint_api::review::{
     FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody,
 };
-use acquaint_api::tracking::SourcesBody;
+use acquaint_api::tracking::{SourcesBody, SourcesReport};
 use acquaint_api::{DoctorReport, ExportedFact};
 use acquaint_replica::ReadGuarantee;
 
@@ -20,11 +20,15 @@ use super::scopes::{FactsRead, FactsWrite, Restore};
 impl Authorized<FactsRead> {
     /// The sources, with their messages by verdict.
     pub fn sources(&self) -> Running<'_, SourcesBody> {
+        Box::pin(async { Ok(self.sources_report().await?.list) })
+    }
+
+    /// The same, with all that their connectors have left out.
+    pub fn sources_report(&self) -> Running<'_, SourcesReport> {
         Box::pin(async move {
-            let mut sources = self.node.reports.list_sources(&self.caller).await?;
+            let sources = self.node.reports.list_sources(&self.caller).await?;
             let workspace = self.node.local.workspace(self.caller.workspace)?;
-            self.node.connectors.describe(&workspace.name, &mut sources);
-            Ok(sources)
+            Ok(self.node.connectors.describe(&workspace.name, sources))
         })
     }
 

@@ -38,7 +38,7 @@ use acquaint_api::review::{
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
 use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-use acquaint_api::tracking::{Message, Report, SourcesBody};
+use acquaint_api::tracking::{Message, Report, SourcesBody, SourcesReport};
 use acquaint_api::{
     DoctorReport, ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError, experience as cx,
 };
@@ -194,6 +194,7 @@ impl Service for NodeService {
         Erase undo_import(run: ImportRun, step: &ImportUndoRequest) -> ImportUndoBody;
         Erase kept_refusals(run: ImportRun, query: &KeptRefusalsQuery) -> KeptRefusalsBody;
         FactsRead sources() -> SourcesBody;
+        FactsRead sources_report() -> SourcesReport;
         FactsRead doctor() -> DoctorBody;
         FactsRead doctor_report() -> DoctorReport;
         FactsRead rules() -> RulesBody;

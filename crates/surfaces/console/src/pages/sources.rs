@@ -1,7 +1,7 @@
 //! The sources of messages with their verdicts and notes, and the identity doctor.
 
 use acquaint_api::profiles::{FindingBody, FindingCode};
-use acquaint_api::tracking::{ConnectorBody, RemarkBody, SourceBody};
+use acquaint_api::tracking::{ConnectorBody, LeftOutBody, RemarkBody, SourceBody, SourcesReport};
 use acquaint_api::{DoctorReport, Service, ServiceError};
 use maud::{Markup, html};
 
@@ -27,22 +27,43 @@ fn framed(title: &'static str, about: &str, content: Markup) -> Page {
 }
 
 pub(super) async fn list(service: &impl Service) -> Result<Page, ServiceError> {
-    let list = service.sources().await?;
+    let SourcesReport { list, left_out, .. } = service.sources_report().await?;
     let content = html! {
-        @for one in &list.sources { (source(one)) }
+        @for one in &list.sources { (source(one, &left_out)) }
         @if list.sources.is_empty() { (empty("No source has sent a message yet.")) }
         @if list.truncated { p.notice.warn { "There are more sources than this list can hold." } }
     };
     Ok(framed("Messages", "What each of your systems has sent.", content))
 }
 
-fn source(source: &SourceBody) -> Markup {
+fn source(source: &SourceBody, left_out: &[LeftOutBody]) -> Markup {
     let name = text(terms::source(&source.name));
     let title = html! { (name) " " span.badge { (terms::trust(&source.trust)) } };
-    card(
-        title,
-        html! { (messages(source)) @if let Some(one) = &source.connector { (connector(one)) } },
-    )
+    let reasons = html! {
+        @for one in left_out.iter().filter(|one| one.connector == source.name) { (reason(one)) }
+    };
+    let content = html! {
+        (messages(source))
+        @if let Some(one) = &source.connector { (connector(one)) }
+        @if !reasons.0.is_empty() {
+            (table("Left out", &["Left out because", "Times", "Last time, UTC"], reasons))
+        }
+    };
+    card(title, content)
+}
+
+fn reason(left_out: &LeftOutBody) -> Markup {
+    let outcome = match left_out.outcome.as_str() {
+        "stored" | "answered" => "part of an event",
+        other => other,
+    };
+    html! {
+        tr {
+            th scope="row" { span.badge { (outcome) } " " (sentence(&left_out.reason)) }
+            td { (number(left_out.count)) }
+            td { small { (minute(&left_out.last_seen)) } }
+        }
+    }
 }
 
 fn connector(connector: &ConnectorBody) -> Markup {

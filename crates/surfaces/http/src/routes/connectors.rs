@@ -4,14 +4,19 @@
 //! - An unknown connector gets 401. It may be on its way to this node, and a 404 makes some
 //!   systems switch the webhook off.
 
+use std::future::ready;
+
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_node::connector::{self, BODY_BYTES_MAX};
 use acquaint_node::{ConnectorAccess, DeliveryError};
+use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
-use axum::http::header::{CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
+use axum::http::header::{CONTENT_ENCODING, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use futures::StreamExt;
 use utoipa::ToSchema;
 
 use crate::app::App;
@@ -22,6 +27,8 @@ use crate::request::body;
 pub(crate) const PREFIX: &str = "/v1/connectors/";
 /// The pause after a failed mapping. Zendesk follows only one of less than a minute.
 const RETRY_AFTER_SECONDS: u64 = 30;
+/// The bytes of a mail that are received before the response.
+const MAIL_BYTES_MAX: usize = 64 << 20;
 
 /// An event in the format of the system: JSON, a form or a raw mail.
 #[derive(ToSchema)]
@@ -82,9 +89,33 @@ pub(crate) async fn handshake(State(app): State<App>, head: Parts) -> Result<Res
     Ok(([(X_CONTENT_TYPE_OPTIONS, "nosniff")], reply).into_response())
 }
 
+/// The connector with this path.
+pub(crate) fn at(app: &App, path: &str) -> Option<ConnectorAccess> {
+    let (workspace, name) = path.strip_prefix(PREFIX)?.split_once('/')?;
+    app.access.connector(workspace, name)
+}
+
+/// The request with as much of its body as the connector reads. The rest of a mail is received and
+/// dropped, because its attachments are never stored.
+pub(crate) fn shortened(request: Request, connector: &ConnectorAccess) -> Request {
+    if !connector.protocol().reads_start() || request.headers().contains_key(CONTENT_ENCODING) {
+        return request;
+    }
+    request.map(|body| {
+        let start = body.into_data_stream().scan(0, |received: &mut usize, chunk| {
+            let before = *received;
+            *received += chunk.as_ref().map_or(0, Bytes::len);
+            let kept = |bytes: Bytes| {
+                bytes.slice(..bytes.len().min(BODY_BYTES_MAX.saturating_sub(before)))
+            };
+            ready((before <= MAIL_BYTES_MAX).then(|| chunk.map(kept)))
+        });
+        Body::from_stream(start)
+    })
+}
+
 fn find(app: &App, head: &Parts) -> Result<ConnectorAccess, Failure> {
-    let names = head.uri.path().strip_prefix(PREFIX).and_then(|names| names.split_once('/'));
-    names.and_then(|(workspace, name)| app.access.connector(workspace, name)).ok_or_else(|| {
+    at(app, head.uri.path()).ok_or_else(|| {
         let message = "unknown connector: `acquaint sources` lists the connectors of a node";
         Failure::new(ErrorCode::Unauthorized, message)
     })

@@ -1,6 +1,6 @@
 //! The sources of a workspace.
 
-use acquaint_api::tracking::SourcesBody;
+use acquaint_api::tracking::SourcesReport;
 use acquaint_node::Authorized;
 use acquaint_node::scopes::FactsRead;
 use axum::Json;
@@ -13,8 +13,8 @@ use crate::failure::Failure;
     path = "/v1/sources",
     operation_id = "list_sources",
     tag = "tracking",
-    responses((status = 200, description = "The sources, by name.", body = SourcesBody)),
+    responses((status = 200, description = "The sources, by name.", body = SourcesReport)),
 )]
-pub(crate) async fn list(caller: Authorized<FactsRead>) -> Result<Json<SourcesBody>, Failure> {
-    Ok(Json(caller.sources().await?))
+pub(crate) async fn list(caller: Authorized<FactsRead>) -> Result<Json<SourcesReport>, Failure> {
+    Ok(Json(caller.sources_report().await?))
 }

@@ -9,7 +9,7 @@ pub(super) const MAIL_BYTES_MAX: usize = 64 << 20;
 
 const WEEKDAYS: [&[u8]; 7] = [b"Mon", b"Tue", b"Wed", b"Thu", b"Fri", b"Sat", b"Sun"];
 
-/// The headers with which a saved mail begins.
+/// The headers with which a saved mail begins, even if its `From` comes much later.
 const FIRST_HEADERS: [&str; 7] =
     ["return-path", "received", "delivered-to", "mime-version", "message-id", "from", "date"];
 
@@ -67,8 +67,14 @@ impl RawMails {
 pub(crate) fn is_mail(start: &[u8]) -> bool {
     let line = start.trim_ascii_start().split(|byte| *byte == b'\n').next().unwrap_or_default();
     let text = String::from_utf8_lossy(line).to_lowercase();
+    let lines = start.trim_ascii_start().split(|byte| *byte == b'\n');
+    let mut headers = lines.take_while(|line| !line.trim_ascii().is_empty());
+    let is_header = |name: &str| name.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'-');
     is_separator(line)
-        || text.split_once(": ").is_some_and(|(name, _)| FIRST_HEADERS.contains(&name))
+        || text.split_once(": ").is_some_and(|(name, _)| {
+            FIRST_HEADERS.contains(&name)
+                || is_header(name) && headers.any(|line| line.starts_with(b"From: "))
+        })
 }
 
 /// Whether a line is `From SENDER Sun May 3 10:00:00 2026`, or Thunderbird's bare `From `. Not all

@@ -9,7 +9,7 @@ mod sides;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead, BufReader, Seek, Write};
 
 use acquaint_api::tracking::RejectReason;
@@ -32,6 +32,9 @@ use crate::warnings::Warnings;
 
 /// The references that are followed to the first mail of a thread.
 const THREAD_STEPS_MAX: usize = 100;
+/// The different `Reply-To` from which a sender looks like a form, and the watched senders.
+const FORM_VISITORS_MIN: usize = 3;
+const WATCHED_SENDERS_MAX: usize = 10_000;
 
 /// A line of the temporary file.
 #[derive(Serialize, Deserialize)]
@@ -52,6 +55,8 @@ pub(crate) struct Mailbox {
     /// The number of the mail that was taken last.
     number: u64,
     skipped: BTreeMap<Skip, u64>,
+    /// The first `Reply-To` of each sender that are at another site.
+    reply_addresses: BTreeMap<String, BTreeSet<String>>,
     pub(crate) warnings: Warnings,
 }
 
@@ -64,12 +69,18 @@ impl Mailbox {
             question: None,
             number: 0,
             skipped: BTreeMap::new(),
+            reply_addresses: BTreeMap::new(),
             warnings: Warnings::default(),
         }
     }
 
     /// Adds one mail, or those of an mbox.
     pub(crate) fn add_file(&mut self, name: &str, source: Source) -> io::Result<()> {
+        self.add_mails(name, source, false)
+    }
+
+    /// The same for mails that can be drafts or spam by their place.
+    fn add_mails(&mut self, name: &str, source: Source, is_put_aside: bool) -> io::Result<()> {
         let mut mails = RawMails::new(source, has_ending(name.as_ref(), ".mbox"));
         let mut is_empty = true;
         while let Some(raw) = mails.next()? {
@@ -79,8 +90,9 @@ impl Mailbox {
                 let max = mbox::MAIL_BYTES_MAX;
                 self.warnings.add(&format!("{place}: only {max} bytes of the mail are read"));
             }
-            let mail = Mail::parse(&raw.bytes).map_err(|error| error.to_string());
-            if let Ok(mail) = &mail {
+            let mut mail = Mail::parse(&raw.bytes).map_err(|error| error.to_string());
+            if let Ok(mail) = &mut mail {
+                mail.is_put_aside = is_put_aside;
                 self.threads.update(&mail.key.to_string(), |_| mail.thread)?;
             }
             let line = serde_json::to_string(&Kept { place, mail })? + "\n";
@@ -155,20 +167,48 @@ impl Mailbox {
             Ok(mail) => mail,
             Err(reason) => return reject(&reason),
         };
+        mail.has_known_thread = mail.thread != mail.key
+            && self.threads.update(&mail.thread.to_string(), |known| known)? != 0;
         mail.thread = self.first_of(mail.thread)?;
-        match mail.message(&self.company) {
+        match mail.messages(&self.company) {
             Err(reason) => {
                 *self.skipped.entry(reason).or_default() += 1;
                 Ok(())
             }
             // With the time of the import, an old request would wait for an answer.
             Ok(_) if mail.time.is_none() => reject("the mail has no valid `Date`"),
-            Ok(mut message) => {
-                // The node tells history from news by the prefix.
-                message["messageId"] = Value::from(format!("{}{}", MessageId::LINE, mail.id));
-                let message = serde_json::from_value(message)?;
-                entries.add(number, Draft { message, ..Draft::default() }, &place)
+            Ok(messages) => {
+                self.watch_for_form(&mail);
+                for (rank, mut message) in messages.into_iter().enumerate() {
+                    // The node tells history from news by the prefix.
+                    let id = message["messageId"].as_str().unwrap_or_default();
+                    message["messageId"] = Value::from(id.replacen("mail-", MessageId::LINE, 1));
+                    if rank > 0 {
+                        entries.add_further(number, message.to_string());
+                        continue;
+                    }
+                    let message = serde_json::from_value(message)?;
+                    entries.add(number, Draft { message, ..Draft::default() }, &place)?;
+                }
+                Ok(())
             }
+        }
+    }
+
+    /// Warns of an unknown form, whose visitors would all be one customer.
+    fn watch_for_form(&mut self, mail: &Mail) {
+        let Some((sender, other)) = mail.other_reply_address(&self.company) else { return };
+        let known = &mut self.reply_addresses;
+        if known.len() == WATCHED_SENDERS_MAX && !known.contains_key(sender) {
+            return;
+        }
+        let others = known.entry(sender.to_owned()).or_default();
+        let is_new = others.len() < FORM_VISITORS_MIN && others.insert(other.to_owned());
+        if is_new && others.len() == FORM_VISITORS_MIN {
+            self.warnings.add(&format!(
+                "the mails of {sender} have many different `Reply-To`, and become one customer: \
+                 if it is a contact form, add --company {sender}"
+            ));
         }
     }
 

@@ -86,3 +86,44 @@ fn an_unknown_or_absent_company_is_a_question() {
         assert_eq!(read(&mut file.reopen(&settings).unwrap()).len(), 4);
     }
 }
+
+#[test]
+fn a_maildir_has_only_mails_and_knows_its_drafts() {
+    let folder = tempfile::tempdir().unwrap();
+    for (path, mail) in [
+        ("cur/1.host:2,S", format!("DKIM-Signature: v=1\n{ASKS}\nWhen?")),
+        ("new/2.host", format!("X-Original-To: help@shop.example\n{ASKS}\nNow?")),
+        ("cur/3.host:2,DS", format!("{ANSWERS}\nWe refund 500 euros")),
+        (".Drafts/cur/4.host:2,S", format!("{ANSWERS}\nOr 600")),
+        (".INBOX.Junk/new/5.host", format!("Content-Type: text/plain\n{ASKS}\nYou have won")),
+    ] {
+        let path = folder.path().join(path);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, mail).unwrap();
+    }
+    let mut file = File::of_folder(&Settings { name: folder.path().into(), ..settings() }).unwrap();
+    let found = read(&mut file);
+    let texts = Vec::from_iter(found.iter().map(|one| &one["properties"]["text"]));
+    assert_eq!(texts, ["When?", "Now?"]);
+    assert_eq!(file.warnings.all(), ["3 mails are left out: draft or spam"]);
+}
+
+#[test]
+fn an_unknown_form_is_warned_of_until_the_company_has_its_address() {
+    let mail = |visitor| {
+        format!(
+            "From - Sun May  3 10:00:00 2026\nFrom: relay@host.example\nTo: help@shop.example\n\
+             Reply-To: {visitor}@gmail.com\nDate: 3 May 2026 10:00 +0000\n\nI am {visitor}\n\n"
+        )
+    };
+    let (mbox, mut settings) = (["ann", "bob", "cy", "di"].map(mail).concat(), settings());
+    let mut file = open(mbox.clone(), &settings);
+    read(&mut file);
+    let [warning] = &file.warnings.all()[..] else { panic!() };
+    assert!(warning.ends_with("add --company relay@host.example"), "{warning}");
+
+    settings.company.push("relay@host.example".into());
+    let mut file = open(mbox, &settings);
+    assert_eq!(read(&mut file)[1]["context"]["traits"]["email"], "bob@gmail.com");
+    assert!(file.warnings.all().is_empty());
+}

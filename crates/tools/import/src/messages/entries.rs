@@ -51,10 +51,14 @@ impl Entries {
             event.extend(
                 message.get("anonymousId").map(|id| ("anonymousId".to_owned(), id.clone())),
             );
-            let json = serde_json::to_string(&event)?;
-            self.ready.push_back(Ok(Entry { is_further: true, ..Entry::new(line, json) }));
+            self.add_further(line, serde_json::to_string(&event)?);
         }
         Ok(())
+    }
+
+    /// Adds a complete message to those of a line that has one already.
+    pub(crate) fn add_further(&mut self, line: u64, json: String) {
+        self.ready.push_back(Ok(Entry { is_further: true, ..Entry::new(line, json) }));
     }
 }
 
