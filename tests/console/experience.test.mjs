@@ -22,15 +22,31 @@ test("each kind of number leads to its customers", async () => {
     [nps.locator("a"), weeks],
     [nps.locator("svg a"), weeks.groups[0]],
     [nps.locator("a.good"), await group("nps", "class", "promoter")],
-    [page.locator("li", { hasText: "Retention" }).locator("a"), await group("retention", "class", "yes")],
-    [page.locator("a.stage", { hasText: "retention" }), await group("stages", "stage", "retention")],
-    [page.locator("a.step", { hasText: "awareness → purchase" }), await group("transitions", "stage", "awareness>purchase")],
-    [page.locator("tr", { hasText: "checkout" }).locator("a"), await group("friction.events", "touchpoint", "checkout")],
+    [page.locator("li", { hasText: "at first contact" }).locator("a"), await group("fcr", "class", "yes")],
+    [page.locator("a.stage", { hasText: "retention" }), await group("stages.main", "stage", "retention")],
+    [page.locator("a.step", { hasText: "awareness → purchase" }), await group("transitions.main", "stage", "awareness>purchase")],
+    [page.locator("tr", { hasText: "checkout" }).locator("td:nth-of-type(2) a"), await group("friction.events", "touchpoint", "checkout")],
   ]) {
     const path = await link.first().getAttribute("href");
     const html = await (await page.request.get(NODES[0] + path)).text();
     assert.match(html, new RegExp(`"count">${customers} customer`), path);
   }
+});
+
+test("the overview has few tiles, the count of the queue, and no line through few answers", async () => {
+  await open(page, "/experience?within=30d&by=day", "Journey map");
+  const { queues } = await api("GET", "/v1/queues");
+  const tiles = page.locator(".headlines li");
+  assert.ok((await tiles.count()) <= 4);
+  const waiting = tiles.filter({ hasText: "Waiting for a reply" }).locator("strong");
+  assert.equal(await waiting.textContent(), `${queues.find((one) => one.name === "waiting").customers}`);
+  const days = (await api("GET", "/v1/measures/nps?within=30d&by=day")).groups;
+  assert.ok(days.length > 1 && days.every((day) => day.n < 10));
+  const nps = card(page, "Net Promoter Score");
+  assert.deepEqual([await nps.locator("circle.thin").count(), await nps.locator("line.value").count()], [days.length, 0]);
+  const journey = card(page, "Journey map");
+  assert.equal(await journey.locator("a.stage, a.step").filter({ hasText: "support" }).count(), 0);
+  await see(journey, "in support");
 });
 
 test("a profile shows threads as text, and marks what waits", async () => {

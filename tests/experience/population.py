@@ -40,7 +40,8 @@ RESOLUTIONS = rows(ANSWERED, "(closed - opened) / 1000", "closed")
 EUROS = "orders WHERE currency = 'EUR'"
 NET = rows("money WHERE currency = 'EUR'", "net", den="is_order")
 VISITS = rows("messages v LEFT JOIN events USING (p, t) WHERE v.visit", "0")
-KNOWN_VISITS = f"{VISITS} AND p IN (SELECT p FROM messages WHERE identifiers LIKE '%user_id:%')"
+IS_KNOWN = "p IN (SELECT p FROM messages WHERE identifiers LIKE '%user_id:%')"
+KNOWN_VISITS = f"{VISITS} AND {IS_KNOWN}"
 CARTS = (
     """steps WHERE e = 'Product Added' AND least(again, clock()) > least(ordered, t + hrs(24))"""
 )
@@ -72,6 +73,7 @@ MEASURES = {
     "cart_abandoned": (rows(CARTS, "ordered > t + hrs(24)"), PERCENT),
     "retention": (KNOWN_VISITS, PERCENT),
     "churn": (KNOWN_VISITS, PERCENT),
+    "churn.buyers": (f"{rows('orders')} WHERE {IS_KNOWN}", PERCENT),
     "cancelled": (rows(ENDINGS), COUNT),
     "first_response": (WAITS, MEDIAN),
     "first_response.p90": (WAITS, P90),
@@ -118,6 +120,7 @@ OF_CUSTOMERS = {
     "purchase_rate": "max(num)",
     "retention": "(p IN (SELECT p FROM terms WHERE back = r.back - 1))::INT",
     "churn": "(p NOT IN (SELECT p FROM terms WHERE back = r.back - 1))::INT",
+    "churn.buyers": "(p NOT IN (SELECT p FROM terms WHERE back = r.back - 1))::INT",
     "cancelled": "1",
 }
 KEYS = {
@@ -137,8 +140,18 @@ def figures(name: str, by: str, far: int, near: int, members: str) -> str:
 
     The key of the total is empty, and that of the period before is `previous`.
     """
+    if name == "churn.buyers":
+        # The period before has its own two spans, which overlap those of the period.
+        total = _figures(name, by, near + 179, near, members)
+        before = _figures(name, by, far + 180, far + 1, members)
+        return f"""SELECT * FROM ({total}) WHERE k != 'previous' UNION ALL
+            SELECT * REPLACE ('previous' AS k) FROM ({before}) WHERE k = ''"""
+    return _figures(name, by, far, near, members)
+
+
+def _figures(name: str, by: str, far: int, near: int, members: str) -> str:
     terms, value = MEASURES[name]
-    back = int(name in ("retention", "churn"))
+    back = int(name in ("retention", "churn", "churn.buyers"))
     keys = f"if(back = {back}, ['', {KEYS[by].format(near=near)}], ['previous'])"
     keyed = f"SELECT unnest({keys}) k, * FROM terms r WHERE back IN ({back}, {back + 1})"
     if name in OF_CUSTOMERS:

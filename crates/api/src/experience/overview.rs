@@ -23,6 +23,8 @@ pub struct Overview {
     pub earlier_topics: Option<MeasureBody>,
     /// The names of measures that are known to have no data in any period.
     pub unused: BTreeSet<String>,
+    /// The measures `stages.main` and `transitions.main` by stage, if the caller may read them.
+    pub main_journey: Option<[MeasureBody; 2]>,
 }
 
 impl Overview {
@@ -33,7 +35,8 @@ impl Overview {
         comments: Result<CommentsBody, ServiceError>,
     ) -> Self {
         let (trends, unused) = (Vec::new(), BTreeSet::new());
-        Self { measures, trends, journey, comments, topics: None, earlier_topics: None, unused }
+        let (topics, earlier_topics, main_journey) = (None, None, None);
+        Self { measures, trends, journey, comments, topics, earlier_topics, unused, main_journey }
     }
 
     /// Reads the parts one by one.
@@ -53,6 +56,10 @@ impl Overview {
         for name in trends {
             overview.trends.push(service.measure(name, query, at).await);
         }
+        let by_stage = MeasureQuery { by: Some("stage".into()), ..query.clone() };
+        let stages = service.measure("stages.main", &by_stage, at).await.ok();
+        let moves = service.measure("transitions.main", &by_stage, at).await.ok();
+        overview.main_journey = stages.zip(moves).map(Into::into);
         let by_topic = MeasureQuery { by: Some("topic".into()), ..query.clone() };
         overview.topics = service.measure("nps", &by_topic, at).await.ok();
         if let Some(period) = overview.topics.as_ref().and_then(|now| now.previous.as_ref()) {

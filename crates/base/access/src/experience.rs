@@ -97,7 +97,8 @@ impl Experience {
         let enabled = conditions.iter().filter(|(name, _)| row.segments[name].is_enabled);
         let definitions = Definitions::new(
             Settings::parse(&measures).unwrap_or_default(),
-            fit.as_ref().map(|fit| fit.parameters),
+            // At a bound, the orders do not determine the model.
+            fit.as_ref().map(|fit| fit.parameters).filter(|own| own.at_bounds().is_empty()),
             enabled.cloned().collect(),
         )
         .computing(stored.parsed_computed());

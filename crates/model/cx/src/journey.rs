@@ -9,6 +9,11 @@ use crate::work::{WORK_MAX, Work};
 
 /// The instants at which the stage of one customer is evaluated.
 const STEPS_MAX: usize = 2_048;
+/// The stage that interrupts the others for a while. The *main* stage is the one beneath it.
+pub(crate) const SUPPORT: &str = "support";
+
+/// A stage, and the main stage.
+type Stages<'a> = [Option<&'a str>; 2];
 
 /// The stage of a customer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,13 +28,18 @@ pub struct Stage {
 #[derive(Default)]
 pub(crate) struct Journey<'a> {
     pub(crate) changes: Vec<(Timestamp, Option<&'a str>)>,
+    /// The same for the main stage.
+    pub(crate) main_changes: Vec<(Timestamp, Option<&'a str>)>,
     pub(crate) truncated: bool,
 }
 
 impl<'a> Journey<'a> {
-    fn enter(&mut self, time: Timestamp, stage: Option<&'a str>) {
-        if self.changes.last().and_then(|last| last.1) != stage {
-            self.changes.push((time, stage));
+    fn enter(&mut self, time: Timestamp, stages: Stages<'a>) {
+        for (changes, stage) in [&mut self.changes, &mut self.main_changes].into_iter().zip(stages)
+        {
+            if changes.last().and_then(|last| last.1) != stage {
+                changes.push((time, stage));
+            }
         }
     }
 }
@@ -46,6 +56,13 @@ impl<'a> Moment<'a> {
         stages.rfind(|(_, when)| self.holds(when)).map(|(name, _)| name.as_str())
     }
 
+    fn stage_names(&self) -> Stages<'a> {
+        let all = self.customer.definitions.settings.stages.iter().rev();
+        let mut holding = all.filter(|(_, when)| self.holds(when)).map(|(name, _)| name.as_str());
+        let stage = holding.next();
+        [stage, if stage == Some(SUPPORT) { holding.next() } else { stage }]
+    }
+
     pub(crate) fn journey(&self) -> &Journey<'a> {
         self.journey.get_or_init(|| {
             let (mut journey, seen) = (Journey::default(), self.customer.profile.rollup.seen);
@@ -54,7 +71,7 @@ impl<'a> Moment<'a> {
                 let Some(time) = next.filter(|time| self.has_passed(*time)) else { break };
                 let mut past = self.customer.as_of(time);
                 past.work = Rc::clone(&work);
-                let Some(stage) = work.whole(|| past.stage_name()) else {
+                let Some(stage) = work.whole(|| past.stage_names()) else {
                     journey.truncated = true;
                     break;
                 };
@@ -62,11 +79,12 @@ impl<'a> Moment<'a> {
                 (next, journey.truncated) = (past.next_change(), step == STEPS_MAX);
             }
             // The present also knows what a truncated history lacks.
-            let changed = journey.changes.last().map(|last| last.0);
+            let changed =
+                journey.changes.last().max(journey.main_changes.last()).map(|last| last.0);
             if let Some(time) = changed.max(seen.last).max(seen.first) {
                 // The stage does not depend on what segments have spent.
                 self.work.allow(WORK_MAX / 4);
-                match self.work.whole(|| self.stage_name()) {
+                match self.work.whole(|| self.stage_names()) {
                     Some(stage) => journey.enter(time, stage),
                     None => journey.truncated = true,
                 }

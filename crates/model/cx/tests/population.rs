@@ -116,6 +116,41 @@ fn a_journey_is_replayed_from_history() {
 }
 
 #[test]
+fn support_is_a_mark_on_the_main_stage() {
+    let ticket = |days: i64, name| message(NOW - days * DAY, name, json!({"ticket_id": 1}));
+    let (first, second) = (order(NOW - 9 * DAY, 5), order(NOW - 7 * DAY, 5));
+    let all = population([
+        (2, vec![first.clone(), ticket(8, "Ticket Opened"), second]),
+        (1, vec![first, ticket(8, "Ticket Opened"), ticket(7, "Ticket Solved")]),
+    ]);
+    assert_eq!(groups(&all, "stages", By::Stage), ["purchase 1", "support 2"]);
+    assert_eq!(groups(&all, "stages.main", By::Stage), ["purchase 1", "retention 2"]);
+    assert_eq!(groups(&all, "stages.main", By::Class), ["support 2"]);
+    let shown = ["purchase>support 3", "support>purchase 1"];
+    assert_eq!(groups(&all, "transitions", By::Stage), shown);
+    assert_eq!(groups(&all, "transitions.main", By::Stage), ["purchase>retention 2"]);
+}
+
+#[test]
+fn the_churn_of_buyers_does_not_depend_on_the_length_of_the_period() {
+    let orders = |days: &[i64]| Vec::from_iter(days.iter().map(|ago| order(NOW - ago * DAY, 5)));
+    let visitor = vec![event(NOW - 200 * DAY, "Product Viewed")];
+    let all = population([
+        (1, orders(&[180])),
+        (1, [orders(&[359]), vec![event(NOW, "Product Viewed")]].concat()),
+        (6, orders(&[300, 179])),
+        (5, orders(&[360])),
+        (5, orders(&[179])),
+        (5, visitor),
+    ]);
+    for days in [1, 7, 90, 1_000] {
+        let from = Timestamp(NOW - (days - 1) * DAY).day();
+        let total = ask(&all, Question { from, ..ever("churn.buyers") }).total;
+        assert_eq!((total.value.unwrap().to_string(), total.n), ("25".to_owned(), 8), "{days}");
+    }
+}
+
+#[test]
 fn ignored_chats_are_late_and_not_resolved() {
     let step = |minutes: i64, name| {
         message(NOW - 20 * DAY + minutes * 60_000, name, json!({"conversation_id": 1}))

@@ -61,7 +61,7 @@ pub(crate) fn body(fit: &Fit) -> ForecastBody {
     let warning = (!at_bounds.is_empty()).then(|| {
         format!(
             "the fit has reached the bound of `{}`: the orders do not determine the model, for \
-             example because nobody has left yet. Do not rely on the forecast",
+             example because nobody has left yet. Profiles have no forecast until a later fit",
             at_bounds.join("` and `")
         )
     });

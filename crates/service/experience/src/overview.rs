@@ -54,7 +54,11 @@ impl Segments {
         let trends = trends.iter().map(|name| self.question(caller, name, query)).collect();
         let by_topic = MeasureQuery { by: Some("topic".into()), ..query.clone() };
         let topics = self.question(caller, "nps", &by_topic);
-        let read = move |population: &Population<'_>| population.overview(period, trends, topics);
+        let by_stage = MeasureQuery { by: Some("stage".into()), ..query.clone() };
+        let main = ["stages.main", "transitions.main"];
+        let main = main.map(|name| self.question(caller, name, &by_stage));
+        let read =
+            move |population: &Population<'_>| population.overview(period, trends, topics, main);
         // Comments name customers.
         self.read_population(caller, Action::ReadMembers, query.segment.clone(), read).await
     }
@@ -66,6 +70,7 @@ impl Population<'_> {
         period: Period,
         trends: Vec<Asked>,
         topics: Asked,
+        main_journey: [Asked; 2],
     ) -> Result<Overview, Error> {
         let shown = self.shown_questions(&period);
         let mut pass = Pass { questions: with_earlier(&shown), ..Pass::default() };
@@ -74,6 +79,7 @@ impl Population<'_> {
         let earlier = topics.as_ref().ok().and_then(|(now, _)| {
             Some(pass.add(self, Ok((Question { by: now.by, ..now.previous()? }, Vec::new()))))
         });
+        let main_journey = main_journey.map(|asked| pass.add(self, asked));
         let of_journey = journey_questions(&period)?;
         let may_see_journey = self.require_journey(&of_journey);
         pass.questions.extend(of_journey.iter().filter(|_| may_see_journey.is_ok()).cloned());
@@ -88,6 +94,7 @@ impl Population<'_> {
         let trends = trends.into_iter().map(|asked| Ok(pass.take(self, asked)?)).collect();
         let topics = pass.take(self, topics).ok();
         let earlier_topics = earlier.and_then(|asked| pass.take(self, asked).ok());
+        let [stages, moves] = main_journey.map(|asked| pass.take(self, asked).ok());
         let journey = may_see_journey.map(|()| self.journey(&of_journey, pass.sums, &period));
         let comments = self.require_comments().and_then(|()| self.comments(complainers, &period));
         let mut overview =
@@ -96,6 +103,7 @@ impl Population<'_> {
         overview.unused = unused.map(Measure::name).map(str::to_owned).collect();
         (overview.trends, overview.topics, overview.earlier_topics) =
             (trends, topics, earlier_topics);
+        overview.main_journey = stages.zip(moves).map(Into::into);
         Ok(overview)
     }
 }

@@ -100,9 +100,12 @@ pub(super) enum Fact {
     },
     Friction(Cause),
     DropOff,
+    /// A change of the stage, of the main stage, or of both.
     Stage {
         from: Label,
         to: Label,
+        is_shown: bool,
+        is_main: bool,
     },
     /// A later wait for a reply.
     NextResponse(i64),
@@ -405,11 +408,31 @@ impl<'m, 'a> Writer<'m, 'a> {
                 self.add(gone, &visit.place, Fact::DropOff);
             }
         }
-        let mut from = 0;
-        for (time, stage) in &moment.journey().changes {
-            let to = self.label(*stage);
-            self.add(*time, &Place::default(), Fact::Stage { from, to });
-            from = to;
+        self.stages();
+    }
+
+    /// Adds the changes in the order of time. Most are those of both stages, and are stored once.
+    fn stages(&mut self) {
+        let (journey, place) = (self.moment.journey(), Place::default());
+        let mut main = self.moves(&journey.main_changes).into_iter().peekable();
+        let only_main = |(_, from, to)| Fact::Stage { from, to, is_shown: false, is_main: true };
+        for own @ (time, from, to) in self.moves(&journey.changes) {
+            while let Some(other) = main.next_if(|other| other.0 <= time && *other != own) {
+                self.add(other.0, &place, only_main(other));
+            }
+            let is_main = main.next_if_eq(&own).is_some();
+            self.add(time, &place, Fact::Stage { from, to, is_shown: true, is_main });
         }
+        main.for_each(|other| self.add(other.0, &place, only_main(other)));
+    }
+
+    /// Each change with the stages before and after it.
+    fn moves(&mut self, changes: &[(Timestamp, Option<&str>)]) -> Vec<(Timestamp, Label, Label)> {
+        let mut last = 0;
+        let with_last = changes.iter().map(|(time, stage)| {
+            let to = self.label(*stage);
+            (*time, std::mem::replace(&mut last, to), to)
+        });
+        with_last.collect()
     }
 }

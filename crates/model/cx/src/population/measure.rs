@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use acquaint_profile::Timestamp;
 
-use self::Basis::{Buyers, Each, Lost, Purchasers, Repeaters, Retained, Standing};
+use self::Basis::{Buyers, Each, Lapsed, Lost, Purchasers, Repeaters, Retained, Standing};
 use self::Shape::{Count, Mean, PerThousand, Percent, Quantile, Score, Total};
 use super::contribution::Fact;
 use super::kinds::{
@@ -82,6 +82,8 @@ pub(super) enum Basis {
     Retained,
     /// The same, with whether it has none.
     Lost,
+    /// The same for two fixed spans up to the end of the period, whatever its length.
+    Lapsed,
     /// Each customer with a stage at the end of the period.
     Standing,
 }
@@ -147,7 +149,7 @@ static MEASURES: &[Row] = &[
     ("loop_closed.days", EVENTS, Each, Mean("days", 1), loop_days, "Mean time to address feedback", FEEDBACK),
     ("loop_closed.employees", EVENTS, Each, Percent, |f| addressed(f, true), "Feedback of employees that was addressed", FEEDBACK),
     ("stages", ALL, Standing, Count, |_| None, "Customers in a stage at the end of the period", STAGE),
-    ("transitions", ALL, Each, Count, transition, "Changes from one stage to another", STAGE),
+    ("transitions", ALL, Each, Count, |f| transition(f, false), "Changes from one stage to another", STAGE),
     ("touches", EVENTS, Each, Count, touches, "Events, page views and screen views", TOUCH),
     ("friction", ALL, Each, PerThousand, friction_rate, "Friction events in 1,000 touches", FRICTION | TOUCH),
     ("friction.events", ALL, Each, Count, friction, "Friction events", FRICTION),
@@ -156,6 +158,9 @@ static MEASURES: &[Row] = &[
     ("revenue.net", ORDERS, Each, Total, |f| revenue(f, true), "Revenue minus refunds", SALE),
     ("waiting", EVENTS, Each, Count, waiting, "Cases that wait for a reply", CASE),
     ("next_response", EVENTS, Each, Quantile(50), later_wait, "Median time to each later response", CASE),
+    ("churn.buyers", ORDERS, Lapsed, Percent, order, "Buyers of the 180 days before who did not order in the last 180", SALE),
+    ("stages.main", ALL, Standing, Count, |_| None, "Customers in a stage, with support as a mark on it", STAGE),
+    ("transitions.main", ALL, Each, Count, |f| transition(f, true), "Changes between the stages beneath support", STAGE),
 ];
 
 /// A measure of a population.
@@ -207,6 +212,11 @@ impl Measure {
     #[inline]
     pub fn needs_period(self) -> bool {
         matches!(self.basis(), Retained | Lost)
+    }
+
+    /// Whether its stages are those beneath `support`.
+    pub(super) fn reads_main_stage(self) -> bool {
+        self.name().ends_with(".main")
     }
 
     /// The survey whose answers it reads.
@@ -378,8 +388,9 @@ fn loop_days(fact: Fact) -> Option<Term> {
     Some(Term::one(ONE * i128::from(ms) / i128::from(DAY_MS)))
 }
 
-fn transition(fact: Fact) -> Option<Term> {
-    once(matches!(fact, Fact::Stage { from: 1.., to: 1.. }))
+fn transition(fact: Fact, of_main: bool) -> Option<Term> {
+    let Fact::Stage { from: 1.., to: 1.., is_shown, is_main } = fact else { return None };
+    once(if of_main { is_main } else { is_shown })
 }
 
 fn touches(fact: Fact) -> Option<Term> {

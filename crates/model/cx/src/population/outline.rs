@@ -44,7 +44,8 @@ impl Outline {
             return true;
         }
         let measure = question.measure;
-        let looks_back = || measure.needs_period() || measure.basis() == Basis::Standing;
+        let looks_back =
+            || measure.needs_period() || matches!(measure.basis(), Basis::Standing | Basis::Lapsed);
         self.measures & measure.bit() != 0
             && (self.last_fact >= Some(question.from) || looks_back())
     }

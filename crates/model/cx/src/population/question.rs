@@ -8,7 +8,9 @@ use std::ops::Range;
 use acquaint_profile::{Currency, Day, Timestamp};
 
 use super::contribution::{Fact, Mark};
+use super::kinds::STAGE;
 use super::measure::{Basis, MONEY, POINTS, Shape, Term, promotion};
+use crate::journey::SUPPORT;
 use crate::number::ONE;
 use crate::settings::Scale;
 use crate::zone::calendar;
@@ -16,6 +18,8 @@ use crate::{Contribution, Data, Definitions, Invalid, Measure};
 
 /// The last days of a period that have groups, if a measure is computed again for each of them.
 const ROLLING_DAYS_MAX: u32 = 400;
+/// The days without an order after which a buyer is lost, as in the stage `lapsed`.
+const LAPSE_DAYS: u32 = 180;
 
 /// The grouping of a measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -135,7 +139,7 @@ impl Question {
     /// The data that the measure and its grouping read.
     pub fn reads(&self, definitions: &Definitions) -> BTreeSet<Data> {
         let mut data = self.measure.reads();
-        if self.by == Some(By::Stage) || matches!(self.measure.name(), "stages" | "transitions") {
+        if self.by == Some(By::Stage) || self.measure.kinds() == STAGE {
             data.extend(definitions.stage_reads());
         }
         if self.by == Some(By::Topic) {
@@ -244,17 +248,17 @@ struct Part<'q, 'a> {
 
 impl<'a> Part<'_, 'a> {
     fn terms(&self, emit: Emit<'_, 'a>) {
-        let (basis, marks) = (self.question.measure.basis(), self.own.indexes(self.from, self.to));
+        let basis = self.question.measure.basis();
+        let (from, to) = if basis == Basis::Lapsed { self.horizon() } else { (self.from, self.to) };
+        let marks = self.own.indexes(from, to);
         if basis == Basis::Each {
             return self.each(marks, emit);
         }
         if basis == Basis::Standing {
-            let group = self.stage().and(self.group_of_customer());
-            let term = Term { mark: self.entry().unwrap_or(0) as u32, ..Term::one(ONE) };
-            return group.into_iter().for_each(|group| emit(None, group, term));
+            return self.standing(emit);
         }
-        let counted = match period_before(self.from, self.to) {
-            _ if !self.question.measure.needs_period() => marks.clone(),
+        let counted = match period_before(from, to) {
+            _ if !self.question.measure.needs_period() && basis != Basis::Lapsed => marks.clone(),
             Some((from, to)) if !self.own.is_anonymous => self.own.indexes(from, to),
             _ => 0..0,
         };
@@ -274,11 +278,27 @@ impl<'a> Part<'_, 'a> {
                 Basis::Purchasers => Term::flag(sum.num >= ONE),
                 Basis::Repeaters => Term::flag(sum.num >= 2 * ONE),
                 Basis::Retained => Term::flag(is_back()),
-                Basis::Lost => Term::flag(!is_back()),
+                Basis::Lost | Basis::Lapsed => Term::flag(!is_back()),
                 _ => sum,
             };
             emit(unit, group, Term { is_inferred: sum.is_inferred, mark: sum.mark, ..term });
         }
+    }
+
+    /// The last days of the period in which a buyer must have ordered. None is in the future.
+    fn horizon(&self) -> (Day, Day) {
+        // The day of the workspace can be ahead of that in UTC.
+        let last = self.to.min(Day(self.question.now.day().0.saturating_add(1)));
+        (Day(last.0.saturating_sub(LAPSE_DAYS - 1)), last)
+    }
+
+    fn standing(&self, emit: Emit<'_, 'a>) {
+        let is_main = self.question.measure.reads_main_stage();
+        let Some((mark, _)) = self.stage(is_main) else { return };
+        let is_marked = is_main && self.stage(false).is_some_and(|(_, name)| name == SUPPORT);
+        let term =
+            Term { mark: mark as u32, class: is_marked.then_some(SUPPORT), ..Term::one(ONE) };
+        self.group_of_customer().into_iter().for_each(|group| emit(None, group, term));
     }
 
     fn each(&self, marks: Range<usize>, emit: Emit<'_, 'a>) {
@@ -320,7 +340,7 @@ impl<'a> Part<'_, 'a> {
             (By::Agent, _) => name(mark.agent)?.into(),
             (By::Topic, _) => name(mark.gloss?.topic)?.into(),
             (By::Survey, Fact::Asked(survey) | Fact::Answered(survey)) => name(survey)?.into(),
-            (By::Stage, Fact::Stage { from, to }) => {
+            (By::Stage, Fact::Stage { from, to, .. }) => {
                 format!("{}>{}", name(from)?, name(to)?).into()
             }
             (by, _) => return by.period(mark.day),
@@ -330,22 +350,21 @@ impl<'a> Part<'_, 'a> {
     fn group_of_customer(&self) -> Option<Group<'a>> {
         let name = match self.by {
             None => return Some(Group::Total),
-            Some(By::Stage) => self.stage(),
+            Some(By::Stage) => Some(self.stage(self.question.measure.reads_main_stage())?.1),
             Some(By::NpsClass) => self.latest().find_map(promotion)?.class,
             Some(_) => None,
         };
         Some(Group::Named(name?.into()))
     }
 
-    fn stage(&self) -> Option<&'a str> {
-        let stage = |fact| if let Fact::Stage { to, .. } = fact { Some(to) } else { None };
-        self.own.name(self.latest().find_map(stage)?)
-    }
-
-    /// The index of the last change of the stage until the end of the period.
-    fn entry(&self) -> Option<usize> {
-        let marks = self.own.between(Day(0), self.to);
-        marks.iter().rposition(|mark| matches!(mark.fact, Fact::Stage { .. }))
+    /// The stage or the main stage at the end of the period, after the index of its mark.
+    fn stage(&self, of_main: bool) -> Option<(usize, &'a str)> {
+        let mut marks = self.own.between(Day(0), self.to).iter().enumerate().rev();
+        let (index, to) = marks.find_map(|(index, mark)| {
+            let Fact::Stage { to, is_shown, is_main, .. } = mark.fact else { return None };
+            (if of_main { is_main } else { is_shown }).then_some((index, to))
+        })?;
+        Some((index, self.own.name(to)?))
     }
 
     /// The facts until the end of the period, latest first.

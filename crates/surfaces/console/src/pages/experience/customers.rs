@@ -166,7 +166,7 @@ fn explanation(measure: &MeasureBody, ranking: &RankingBody, fields: &Fields) ->
                 ("longest", _) => "Each row has the longest wait.",
                 ("mean", _) => "Each row has the average and the latest day.",
                 (_, "retention" | "churn") => "Each row has the last visit of the period before.",
-                (_, "stages") => "Each row has the day on which the stage began.",
+                (_, "stages" | "stages.main") => "Each row has the day on which the stage began.",
                 ("none", _) => "Each row has the latest day.",
                 _ => "Each row has the total and the latest day.",
             }

@@ -2,10 +2,12 @@
 //!
 //! Customers also move back, so each stage appears twice: on the left as the origin of moves, and
 //! on the right as their end. The height of a flow is in proportion to its moves.
+//!
+//! Support interrupts any stage for a while, so it is a mark on the others.
 
 use std::cmp::Reverse;
 
-use acquaint_api::experience::{JourneyBody, JourneyStepBody};
+use acquaint_api::experience::{JourneyBody, JourneyStepBody, MeasureBody};
 use maud::{Markup, html};
 
 use crate::request::Fields;
@@ -18,6 +20,9 @@ const GAP: f64 = 24.0;
 const STEPS_SHOWN: usize = 10;
 /// The colours of the style sheet.
 const COLOURS: usize = 4;
+
+/// The stage that is a mark.
+const SUPPORT: &str = "support";
 
 /// A stage on one side of the drawing.
 struct Bar<'a> {
@@ -75,18 +80,27 @@ impl<'a> Side<'a> {
     }
 }
 
-pub(super) fn map(journey: &JourneyBody, fields: &Fields) -> Markup {
+/// The map of the main stages, in the order that the whole journey has.
+pub(super) fn map(whole: &JourneyBody, main: &[MeasureBody; 2], fields: &Fields) -> Markup {
+    let journey = &beneath_support(whole, main);
     let most = journey.stages.iter().map(|stage| stage.customers).max().unwrap_or(0).max(1);
+    let in_support = |name: &str| {
+        main[0].groups.iter().find(|one| one.key == name)?.classes.get(SUPPORT).copied()
+    };
     let content = html! {
         h3.quiet { "Customers who had a stage on the last day" }
         ol.stages {
             @for stage in &journey.stages {
+                @let url = url("stages.main", &stage.name, fields);
                 li {
-                    a.stage href=(url("stages", &stage.name, fields)) {
+                    a.stage href=(url) {
                         (spaced(&stage.name)) " " strong { (number(stage.customers)) }
                         svg aria-hidden="true" {
                             rect width={ (100 * stage.customers / most) "%" } height="4" rx="2" {}
                         }
+                    }
+                    @if let Some(count) = in_support(&stage.name) {
+                        a.badge href=(url.with("class", SUPPORT)) { (number(count)) " in support" }
                     }
                 }
             }
@@ -100,12 +114,26 @@ pub(super) fn map(journey: &JourneyBody, fields: &Fields) -> Markup {
     card("Journey map", content)
 }
 
+fn beneath_support(whole: &JourneyBody, [stages, moves]: &[MeasureBody; 2]) -> JourneyBody {
+    let mut journey = JourneyBody { stages: whole.stages.clone(), ..JourneyBody::default() };
+    journey.stages.retain(|stage| stage.name != SUPPORT);
+    for stage in &mut journey.stages {
+        let group = stages.groups.iter().find(|group| group.key == stage.name);
+        stage.customers = group.map_or(0, |group| group.customers);
+    }
+    journey.transitions.extend(moves.groups.iter().filter_map(|group| {
+        let (from, to) = group.key.split_once('>')?;
+        Some(JourneyStepBody { from: from.to_owned(), to: to.to_owned(), count: group.n })
+    }));
+    journey
+}
+
 fn url(measure: &str, group: &str, fields: &Fields) -> Url {
     Url::measure(measure, fields).with("by", "stage").with("group", group)
 }
 
 fn step_url(step: &JourneyStepBody, fields: &Fields) -> Url {
-    url("transitions", &format!("{}>{}", step.from, step.to), fields)
+    url("transitions.main", &format!("{}>{}", step.from, step.to), fields)
 }
 
 fn flows(journey: &JourneyBody, fields: &Fields) -> Markup {

@@ -8,53 +8,28 @@ mod journey;
 pub(crate) mod measure;
 mod period;
 mod topics;
+mod touchpoints;
 mod trend;
 mod words;
 
-use acquaint_api::experience::{
-    CommentsBody, JourneyBody, MeasureBody, Overview, SegmentBody, SegmentState,
-};
+use acquaint_api::experience::{CommentsBody, MeasureBody, Overview, SegmentBody, SegmentState};
 use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError};
 use futures::FutureExt;
 use futures::future::join;
 use maud::{Markup, html};
 
+use super::queue;
 use crate::layout::{Area, Page};
 use crate::request::Fields;
 use crate::view::{
-    Url, card, counted, day, empty, heading, members, name_text, number, options, problem, table,
-    terms, text,
+    Url, card, day, empty, heading, members, name_text, options, problem, table, terms, text,
 };
 
 const TRENDS: [&str; 4] = ["nps", "revenue", "csat", "ces"];
-const HEADLINES: [&str; 12] = [
-    "revenue.net",
-    "orders",
-    "aov",
-    "repeat_purchase_rate",
-    "retention",
-    "churn",
-    "cart_abandoned",
-    "loop_closed",
-    "waiting",
-    "first_response",
-    "resolution",
-    "fcr",
-];
+const HEADLINES: [&str; 3] = ["first_response", "fcr", "churn.buyers"];
 /// The measures whose absence in a period leads to a look at other periods.
 const BASICS: [&str; 3] = ["orders", "nps", "touches"];
-/// The measure and the heading of each column of touchpoints.
-const COLUMNS: [(&str, &str); 7] = [
-    ("friction", "Problems per 1,000"),
-    ("touches", "Interactions"),
-    ("drop_offs", "Drop-offs"),
-    ("nps", "NPS"),
-    ("csat", "Satisfied"),
-    ("ces", "Effort score"),
-    ("peak_end", "Impression"),
-];
 const COMMENTS_MAX: usize = 6;
-const TOUCHPOINTS_MAX: usize = 12;
 
 pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page, ServiceError> {
     let (query, at) = (measure::query(fields), ReadOptions::default());
@@ -65,8 +40,12 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
     let undated = Url::of("/experience").keeping(fields, &["segment"]);
     let elsewhere = elsewhere(service, &overview, fields, &undated).boxed().await;
     let topics = topics::of_detractors(&overview, fields);
-    let Overview { measures: all, trends, journey, comments: said, .. } = overview;
-    let forecast = service.experience().boxed().await.ok().and_then(|body| body.forecast);
+    let Overview { measures: all, trends, journey, comments: said, main_journey, .. } = overview;
+    // The queue has all customers, so its count would not be that of a segment.
+    let waiting = match fields.get("segment") {
+        None => queue::tile(service).boxed().await,
+        Some(_) => None,
+    };
     let trends = TRENDS.iter().zip(&trends).filter_map(|(name, trend)| {
         let total = with_data(&all, name)?;
         Some(match trend {
@@ -86,18 +65,20 @@ pub(super) async fn page(service: &impl Service, fields: &Fields) -> Result<Page
             (members::building(one.building)) (members::warnings(&one.warnings))
         }
         (elsewhere.unwrap_or_default())
+        (headlines(&all, waiting, fields))
         .trends { @for trend in trends { (trend) } }
-        (headlines(&all, fields))
-        (journey.as_ref().map_or_else(problem, |journey| journey::map(journey, fields)))
+        (absent(&all, fields))
+        @match (&journey, &main_journey) {
+            (Ok(whole), Some(main)) => (journey::map(whole, main, fields)),
+            (Ok(_), None) => {}
+            (Err(error), _) => (problem(error)),
+        }
         (topics.unwrap_or_default())
         .columns {
             @if let Some(journey) = journey.iter().find(|one| !one.touchpoints.is_empty()) {
-                .wider { (touchpoints(journey, fields)) }
+                .wider { (touchpoints::worst(journey, fields)) }
             }
             (said.as_ref().map_or_else(problem, comments))
-        }
-        @if let Some(doubtful) = forecast.filter(|fit| !fit.warnings.is_empty()) {
-            (card("Forecast of orders", members::warnings(&doubtful.warnings)))
         }
         (all_measures(&all, fields))
     };
@@ -151,24 +132,25 @@ fn course(one: &MeasureBody, fields: &Fields) -> Markup {
     card(words::of(one).title, content)
 }
 
-fn headlines(all: &[MeasureBody], fields: &Fields) -> Markup {
-    let names = TRENDS.iter().chain(&HEADLINES).filter(|name| with_data(all, name).is_none());
-    let absent = Vec::from_iter(names.filter_map(|name| all.iter().find(|one| one.name == *name)));
+fn headlines(all: &[MeasureBody], waiting: Option<Markup>, fields: &Fields) -> Markup {
     html! {
         ul.figures.headlines {
+            (waiting.unwrap_or_default())
             @for one in HEADLINES.iter().filter_map(|name| with_data(all, name)) {
                 li title=(words::meaning(one)) {
-                    small {
-                        (words::of(one).title)
-                        // Retention and churn have a start also in the whole history.
-                        @if let Some(from) = one.from.as_ref().filter(|_| one.from != all[0].from) {
-                            " since " (day(from))
-                        }
-                    }
+                    small { (words::of(one).title) }
                     (figure::value(one, &measure::url(one, fields))) (figure::change(one))
                 }
             }
         }
+    }
+}
+
+/// The links to the measures that have no tile or trend for lack of data.
+fn absent(all: &[MeasureBody], fields: &Fields) -> Markup {
+    let names = TRENDS.iter().chain(&HEADLINES).filter(|name| with_data(all, name).is_none());
+    let absent = Vec::from_iter(names.filter_map(|name| all.iter().find(|one| one.name == *name)));
+    html! {
         @if !absent.is_empty() {
             small.facts {
                 span { "Nothing in this period" }
@@ -178,58 +160,6 @@ fn headlines(all: &[MeasureBody], fields: &Fields) -> Markup {
             }
         }
     }
-}
-
-fn touchpoints(journey: &JourneyBody, fields: &Fields) -> Markup {
-    let url = |name| Url::measure(name, fields).with("by", "touchpoint");
-    // The rate of friction rests on everybody. Its link leads to those who had some.
-    let behind = |name| url(if name == "friction" { "friction.events" } else { name });
-    let rows = html! {
-        @for one in journey.touchpoints.iter().take(TOUCHPOINTS_MAX) {
-            tr {
-                th scope="row" {
-                    (text(&terms::channel(&one.name))) @if one.moment_of_truth { "\u{a0}★" }
-                }
-                @for (name, _) in COLUMNS {
-                    td {
-                        @if let Some(group) = one.measures.get(name) {
-                            a.number href=(behind(name).with("group", one.name.as_str())) {
-                                @match (name, &group.value) {
-                                    ("touches" | "drop_offs", _) => (number(group.n)),
-                                    ("friction", Some(value)) => (value),
-                                    ("peak_end", Some(value)) => {
-                                        (words::short(value.as_f64().unwrap_or_default()))
-                                        small.n { (counted(group.n, "case")) }
-                                    }
-                                    (_, Some(value)) => {
-                                        (value) @if name == "csat" { " %" }
-                                        small.n { (counted(group.n, "answer")) }
-                                    }
-                                    (_, None) => "no interactions",
-                                }
-                            }
-                            (figure::inferred(group.inferred))
-                        }
-                    }
-                }
-            }
-        }
-    };
-    let headings = Vec::from_iter(["Touchpoint"].into_iter().chain(COLUMNS.map(|one| one.1)));
-    let content = html! {
-        (table("Touchpoints", &headings, rows))
-        small.facts {
-            span { "★ marks a touchpoint that your company counts as decisive" }
-            span { "The impression of a case is from -1 to +1" }
-            span { a href=(url("friction")) { "All touchpoints" } }
-            span {
-                a href=(Url::measure("friction.events", fields).with("by", "cause")) {
-                    "Causes of problems"
-                }
-            }
-        }
-    };
-    card("Worst touchpoints", content)
 }
 
 fn comments(said: &CommentsBody) -> Markup {
@@ -266,7 +196,13 @@ fn all_measures(all: &[MeasureBody], fields: &Fields) -> Markup {
         @for one in all {
             tr {
                 th scope="row" { (words::of(one).title) }
-                td { (words::meaning(one)) }
+                td {
+                    (words::meaning(one))
+                    // The returns of visitors have a start also in the whole history.
+                    @if let Some(from) = one.from.as_ref().filter(|_| one.from != all[0].from) {
+                        ", since " (day(from))
+                    }
+                }
                 td { (figure::value(one, &measure::url(one, fields))) (figure::change(one)) }
             }
         }

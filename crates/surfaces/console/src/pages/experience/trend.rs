@@ -1,7 +1,7 @@
 //! A measure over days, weeks or months: totals as bars, other values as a line with intervals.
 //!
 //! - The vertical axis has the whole scale of the measure, or else includes zero.
-//! - The horizontal axis has the whole period, and no line crosses a time without data.
+//! - The horizontal axis has the whole period, and no line crosses a time with too little data.
 
 use acquaint_api::experience::{MeasureBody, MeasureGroupBody};
 use jiff::ToSpan;
@@ -14,6 +14,8 @@ use crate::view::{Url, day};
 
 /// The fewest places for bars, so that a single one does not fill the plot.
 const SLOTS_MIN: f64 = 6.0;
+/// The fewest answers, cases or the like in a point of a line.
+const LINE_N_MIN: u64 = 10;
 
 struct Point<'a> {
     /// Its place on the horizontal axis, from 0.
@@ -23,6 +25,12 @@ struct Point<'a> {
     /// Whether it is not over, or the period has only some of its days.
     is_partial: bool,
     group: &'a MeasureGroupBody,
+}
+
+impl Point<'_> {
+    fn is_thin(&self) -> bool {
+        self.group.n < LINE_N_MIN
+    }
 }
 
 struct Plot<'a> {
@@ -40,7 +48,9 @@ pub(super) fn plot(measure: &MeasureBody, by: &str, url: &Url) -> Option<Markup>
     let plot = Plot::of(measure, by)?;
     let ticks = [plot.high, f64::midpoint(plot.low, plot.high), plot.low];
     let neighbours = plot.points.iter().zip(plot.points.iter().skip(1));
-    let joined = neighbours.filter(|(a, b)| b.slot == a.slot + 1 && !words::is_total(measure));
+    let joined = neighbours.filter(|(a, b)| {
+        b.slot == a.slot + 1 && !words::is_total(measure) && !a.is_thin() && !b.is_thin()
+    });
     Some(html! {
         .plot.trend {
             .scale aria-hidden="true" { @for tick in ticks { span { (label(measure, tick)) } } }
@@ -119,7 +129,7 @@ impl<'a> Plot<'a> {
                     (bar(class, point.value.min(0.0), point.value.max(0.0)))
                 } @else {
                     @if let Some((low, high)) = point.interval { (bar("interval", low, high)) }
-                    circle cx=(self.x(point, 0.5)) cy=(self.y(point.value)) r="3" {}
+                    circle.thin[point.is_thin()] cx=(self.x(point, 0.5)) cy=(self.y(point.value)) r="3" {}
                 }
             }
         }
@@ -133,6 +143,10 @@ impl<'a> Plot<'a> {
                 @if any(|point| point.interval.is_some()) { " Shaded: the 95 % interval." }
                 @if words::is_total(self.measure) && any(|point| point.is_partial) {
                     " A hollow bar has only a part of its " (self.by) "."
+                }
+                @if !words::is_total(self.measure) && any(|point| point.is_thin()) {
+                    " A hollow point has fewer than " (words::n(self.measure, LINE_N_MIN))
+                    ", and no line."
                 }
                 @if words::rolling_source(self.measure).is_some() {
                     " Each point stands for a whole period that ends with it."

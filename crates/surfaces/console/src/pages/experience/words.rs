@@ -55,8 +55,9 @@ const MEASURES: &[(&str, &str, &str, Better)] = &[
     ("repeat_purchase_rate", "Repeat purchases", "buyer", Higher),
     ("purchase_rate", "Visitors who buy", "visitor", Higher),
     ("cart_abandoned", "Abandoned carts", "cart", Lower),
-    ("retention", "Retention", "earlier visitor", Higher),
-    ("churn", "Churn", "earlier visitor", Lower),
+    ("retention", "Visitors who return", "earlier visitor", Higher),
+    ("churn", "Visitors who stay away", "earlier visitor", Lower),
+    ("churn.buyers", "Buyers lost within 180 days", "earlier buyer", Lower),
     ("cancelled", "Cancellations", "cancellation", Lower),
     ("first_response", "First response, median", "case", Lower),
     ("first_response.p90", "First response, 9 in 10", "case", Lower),
@@ -74,13 +75,15 @@ const MEASURES: &[(&str, &str, &str, Better)] = &[
     ("loop_closed.employees", "Staff feedback addressed", "comment", Higher),
     ("stages", "Customers in a stage", "customer", Neither),
     ("transitions", "Moves between stages", "move", Neither),
+    ("stages.main", "Customers in a main stage", "customer", Neither),
+    ("transitions.main", "Moves between main stages", "move", Neither),
     ("touches", "Interactions", "interaction", Neither),
     ("friction", "Problems per 1,000 interactions", "interaction", Lower),
     ("friction.events", "Problems", "problem", Lower),
     ("drop_offs", "Drop-offs", "drop-off", Lower),
     ("revenue", "Revenue", "order", Higher),
     ("revenue.net", "Revenue after refunds", "order", Higher),
-    ("waiting", "Unanswered cases", "unanswered case", Lower),
+    ("waiting", "Cases of the period without a reply", "unanswered case", Lower),
 ];
 
 /// The words for one measure.
@@ -107,7 +110,7 @@ pub(super) fn meaning(measure: &MeasureBody) -> &str {
         "sentiment" => "The tone of messages, from -1 (negative) to +1 (positive)",
         "peak_end" => "The strongest and the last feeling in a case, from -1 to +1",
         "friction" | "friction.events" => "Errors, slow replies, refunds and other problems",
-        "waiting" => "Cases from this period that wait for a reply",
+        "waiting" => "Cases that were opened in this period and wait now, also after 30 days",
         _ => &measure.says,
     }
 }
@@ -121,7 +124,7 @@ pub(super) fn n(measure: &MeasureBody, count: u64) -> String {
 pub(super) fn is_total(measure: &MeasureBody) -> bool {
     match measure.name.as_str() {
         "revenue" | "revenue.net" => true,
-        "purchase_frequency" | "handovers" | "stages" => false,
+        "purchase_frequency" | "handovers" | "stages" | "stages.main" => false,
         _ => measure.unit == "count",
     }
 }
@@ -129,8 +132,10 @@ pub(super) fn is_total(measure: &MeasureBody) -> bool {
 /// For a measure whose points in time each stand for a whole period, that of its single events.
 pub(super) fn rolling_source(measure: &MeasureBody) -> Option<&'static str> {
     match measure.name.as_str() {
-        "clv.historic" | "purchase_frequency" | "repeat_purchase_rate" => Some("orders"),
-        "purchase_rate" | "retention" | "churn" | "stages" => Some("touches"),
+        "clv.historic" | "purchase_frequency" | "repeat_purchase_rate" | "churn.buyers" => {
+            Some("orders")
+        }
+        "purchase_rate" | "retention" | "churn" | "stages" | "stages.main" => Some("touches"),
         _ => None,
     }
 }
@@ -142,6 +147,7 @@ pub(super) fn class(measure: &str, class: &str) -> String {
         "cart_abandoned" => ("abandoned", "ordered"),
         "retention" => ("returned", "stayed away"),
         "churn" => ("stayed away", "returned"),
+        "churn.buyers" => ("did not order again", "ordered again"),
         "within_2h" => ("in time", "late"),
         "fcr" => ("resolved at once", "not resolved at once"),
         "reopen_rate" => ("reopened", "stayed closed"),

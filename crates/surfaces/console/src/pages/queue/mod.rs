@@ -131,6 +131,25 @@ pub(super) fn overview(sizes: &[QueueSizeBody], opt_outs: Option<u64>) -> Markup
     }
 }
 
+/// The customers who wait for a reply, as a tile among the figures of all customers.
+pub(super) async fn tile(service: &impl Service) -> Option<Markup> {
+    let body = service.queues(&QueuesQuery::default(), &ReadOptions::default()).await.ok()?;
+    let size = body.queues.iter().find(|size| size.name == QueueName::Waiting)?;
+    let Wording { title, rule, .. } = wording(size.name);
+    Some(html! {
+        li title=(rule) {
+            small { (title) }
+            p.figure {
+                a.number href=(url(size.name)) { strong { (number(size.customers)) } }
+                a.number.n href=(url(size.name)) {
+                    @if size.customers == 1 { "customer" } @else { "customers" }
+                }
+            }
+            small { "Now, in the queue" }
+        }
+    })
+}
+
 fn chosen(fields: &Fields) -> Result<QueueName, ServiceError> {
     let Some(name) = fields.get("name") else { return Ok(QueueName::Waiting) };
     let known = QueueName::ALL.into_iter().find(|queue| queue.as_str() == name);
@@ -158,7 +177,7 @@ fn summary(size: &QueueSizeBody, is_complete: bool) -> Markup {
                 @if size.lapsed > 0 {
                     " Not listed: " (counted(size.lapsed, "unanswered conversation"))
                     " without an open ticket, older than 30 days. "
-                    a href=(all_unanswered) { "See all " (number(size.tasks + size.lapsed)) }
+                    a href=(all_unanswered) { "See the oldest" }
                 }
             }
         }
