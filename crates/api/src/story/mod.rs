@@ -17,6 +17,8 @@ pub use page::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
 
 /// The name in `fields` that adds the story to a profile.
 pub const STORY_FIELD: &str = "story";
+/// The part of an order's `note` which says that the `orders` of its profile count it otherwise.
+pub const NOT_IN_TOTALS_NOTE: &str = "the customer's totals lack this correction";
 /// The name in the `details` of a conversation, a matter or an event under which the words of an
 /// open opt-out stand. It is not in snake_case, so no property has it.
 pub const OPT_OUT_DETAIL: &str = "possible opt-out";

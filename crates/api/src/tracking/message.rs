@@ -129,6 +129,10 @@ pub fn parse_message(text: &[u8]) -> Result<ReadJson, Rejection> {
 }
 
 impl Message {
+    /// The detail of the rejection of a message that names no customer.
+    pub const WITHOUT_IDENTIFIER: &str =
+        "missing identifier: a message requires `userId` or `anonymousId`";
+
     /// Reads a message of a batch from the text of a JSON object.
     ///
     /// # Errors
@@ -253,6 +257,8 @@ impl Message {
     fn check_identifiers(&self) -> Result<(), Rejection> {
         let identified = match self.kind {
             MessageKind::Alias => self.user_id.is_some() && self.previous_id.is_some(),
+            // Only the node knows whether the properties have the id of an order or the like.
+            MessageKind::Track if !self.properties.is_empty() => true,
             _ => self.user_id.is_some() || self.anonymous_id.is_some(),
         };
         if !identified {
@@ -260,7 +266,7 @@ impl Message {
                 MessageKind::Alias => {
                     "missing identifier: an alias requires `userId` and `previousId`"
                 }
-                _ => "missing identifier: a message requires `userId` or `anonymousId`",
+                _ => Self::WITHOUT_IDENTIFIER,
             };
             return Err(reject(self.message_id.clone(), RejectReason::MissingIdentifier, detail));
         }

@@ -37,6 +37,17 @@ impl LoginSecret {
     }
 }
 
+/// The state of a workspace's messages under the ids of things, such as orders and tickets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Things {
+    /// A node of the cluster would take such an id for a customer.
+    Unsupported,
+    /// It has none, so no read looks for them.
+    Possible,
+    /// It has had one.
+    Stored,
+}
+
 /// A workspace, which is one tenant.
 #[derive(Clone, Debug)]
 pub struct Workspace {
@@ -76,6 +87,8 @@ pub struct Workspace {
     pub retention: Option<RetentionRow>,
     /// The latest undo of an import.
     pub undo: Option<UndoRow>,
+    /// Whether it has messages under the ids of things.
+    pub things: Things,
 }
 
 impl Workspace {
@@ -108,6 +121,7 @@ impl Workspace {
             privacy,
             retention: None,
             undo: None,
+            things: Things::Unsupported,
         }
     }
 
@@ -116,6 +130,24 @@ impl Workspace {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
         self.settings_hash = hasher.hash_one((self.settings_hash, &rules));
         self.trait_rules = rules;
+    }
+
+    /// Sets the state of its things, which cached responses depend on.
+    pub fn set_things(&mut self, things: Things) {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        self.settings_hash = hasher.hash_one((self.settings_hash, things == Things::Stored));
+        self.things = things;
+    }
+
+    /// Whether it has had a message under the id of a thing.
+    pub fn has_things(&self) -> bool {
+        self.things == Things::Stored
+    }
+
+    /// The identifier under which the messages of the thing with this name are stored. None if the
+    /// name is too long for one.
+    pub fn thing(&self, name: &str) -> Option<Identifier> {
+        Identifier::parse(self.namespaces.vendor_ids()?, name).ok()
     }
 
     /// The pseudonym of an id, for callers who do not see identifiers.

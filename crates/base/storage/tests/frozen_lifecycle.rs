@@ -205,3 +205,11 @@ fn the_other_groups_are_frozen() {
         &[("revised", RefoldsRow { sweeps: sweeps.into(), ..RefoldsRow::default() })],
     );
 }
+
+#[test]
+fn the_first_message_of_a_thing_is_frozen_and_waits_for_every_node() {
+    let command = RegistryCommand::SeeThing { workspace: WORKSPACE };
+    assert_eq!(command.since(), 11);
+    check_file("SettingRow.v1.things.txt", &[("things", SettingRow::Things(WORKSPACE))]);
+    check_file("RegistryCommand.v1.things.txt", &[("see", command)]);
+}

@@ -11,10 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
-use acquaint_access::{Caller, Experience, LoginSecret, PrivacyPolicy, Scope, Workspace, now};
+use acquaint_access::{
+    Caller, Experience, LoginSecret, PrivacyPolicy, Scope, Things, Workspace, now,
+};
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
-use acquaint_storage::command::CONNECTOR_COMMANDS;
+use acquaint_storage::command::{CONNECTOR_COMMANDS, THING_COMMANDS};
 use acquaint_storage::row::{
     AccessKeyRow, AccessRight, ExperienceRow, PrivacyPolicyRow, QuotasRow, RetentionRow,
     SettingRow, StoryRules, UndoRow, WorkspaceRow, opt_outs_setting, trait_rules_setting,
@@ -124,7 +126,7 @@ impl Workspaces {
         let (mut policies, mut stories) = (BTreeMap::new(), BTreeMap::new());
         let (mut experiences, mut retentions) = (BTreeMap::new(), BTreeMap::new());
         let (mut opt_outs, mut undos) = (BTreeMap::new(), BTreeMap::new());
-        let mut trait_rules = BTreeMap::new();
+        let (mut trait_rules, mut with_things) = (BTreeMap::new(), BTreeSet::new());
         for (key, row) in view.scan(&KeyRange::settings(), Order::Ascending, SETTINGS_MAX)? {
             let Key::Setting { name } = key else { continue };
             match row {
@@ -135,11 +137,13 @@ impl Workspaces {
                 SettingRow::Undo(row) => undos.extend([(name, row)]),
                 SettingRow::OptOuts(purposes) => opt_outs.extend([(name, purposes)]),
                 SettingRow::TraitRules(rules) => trait_rules.extend([(name, rules)]),
+                SettingRow::Things(workspace) => with_things.extend([workspace]),
                 _ => {}
             }
         }
+        let allowed = allowed_commands(&view)?;
         // An earlier program would resolve a vendor id as a browser.
-        let has_vendor_ids = allowed_commands(&view)? >= CONNECTOR_COMMANDS;
+        let has_vendor_ids = allowed >= CONNECTOR_COMMANDS;
         let range = KeyRange::workspaces();
         for (_, row) in view.scan::<WorkspaceRow>(&range, Order::Ascending, WORKSPACES_MAX)? {
             let secrets = identity_secrets.remove(&row.id).unwrap_or_default();
@@ -165,6 +169,11 @@ impl Workspaces {
             if let Some(rules) = trait_rules.remove(&trait_rules_setting(workspace.id)) {
                 workspace.set_trait_rules(rules);
             }
+            workspace.set_things(match with_things.contains(&workspace.id) {
+                true => Things::Stored,
+                false if allowed >= THING_COMMANDS => Things::Possible,
+                false => Things::Unsupported,
+            });
             *table.counts.entry(workspace.identity_group).or_default() += 1;
             table.workspaces.insert(workspace.id, Arc::new(workspace));
         }

@@ -3,8 +3,8 @@
 //! [`Mail::parse`] reads the headers and the sender's own words. [`Mail::messages`] finds the side
 //! and the customers from the addresses of the [`Company`], or gives the reason to [`Skip`] it.
 //!
-//! - Anybody can write any `From`. A message therefore has one address and no name as a trait, so
-//!   it cannot join two customers.
+//! - Anybody can write any `From`. A message therefore has at most one address and no name as a
+//!   trait, so it cannot join two customers.
 //! - What a machine has sent is neither a request nor a reply.
 //! - The crate has no IO and no clock.
 
@@ -25,6 +25,7 @@ mod tests;
 
 pub use company::Company;
 pub use mail::Mail;
+pub use message::names_customer;
 pub use skip::Skip;
 
 /// An input that cannot be read. The text has no content of a mail.

@@ -21,10 +21,15 @@ enum Writer<'a> {
     /// A customer whose mail, with this text, an employee has forwarded to the company.
     Forwarded(&'a str, &'a str),
     Agent(Vec<&'a str>),
+    /// An employee who answers through the company's list, to whoever has written in the thread.
+    AgentOnList,
 }
 
 impl Mail {
     /// A message for each customer. Its only identifier is that customer's address.
+    ///
+    /// A reply also gives one that names nobody, and answers all requests of its thread. It has the
+    /// words only if a list has given them to all.
     pub fn messages(&self, company: &Company) -> Result<Vec<Value>, Skip> {
         if let Some((event, customer)) = self.opt_out(company) {
             return Ok(vec![self.event(event, customer)]);
@@ -53,8 +58,10 @@ impl Mail {
                     }
                     messages.push(message);
                 }
+                messages.extend(self.is_reply().then(|| self.for_thread(false)));
                 messages
             }
+            Writer::AgentOnList => vec![self.for_thread(true)],
         })
     }
 
@@ -99,6 +106,21 @@ impl Mail {
         }
         if self.is_truncated {
             properties["truncated"] = true.into();
+        }
+        message
+    }
+
+    fn is_reply(&self) -> bool {
+        self.thread != self.key && self.forward.is_none()
+    }
+
+    /// The reply of an employee as a message that names nobody.
+    fn for_thread(&self, has_words: bool) -> Value {
+        let mut message = self.message(["Email Sent", "agent", "agent_name"], "");
+        message["messageId"] = json!(format!("mail-{}-thread", self.id));
+        message["context"] = json!({"channel": "email"});
+        if let Some(properties) = message["properties"].as_object_mut().filter(|_| !has_words) {
+            properties.retain(|name, _| name == "conversation_id" || name == "from");
         }
         message
     }
@@ -162,6 +184,10 @@ impl Mail {
             recipients.truncate(if self.thread == self.key { 1 } else { ANSWERED_MAX });
             return Ok(Writer::Agent(recipients));
         }
+        if is_agent && self.is_reply() && self.list.as_deref().is_some_and(|list| company.has(list))
+        {
+            return Ok(Writer::AgentOnList);
+        }
         let is_new = !self.has_known_thread && !INBOXES.contains(&parts(from).0);
         let forward = self.forward.as_ref().filter(|_| is_new).ok_or(Skip::Internal)?;
         let author = forward.from.as_deref().filter(is_customer).ok_or(Skip::Internal)?;
@@ -172,4 +198,9 @@ impl Mail {
 /// Whether the domain of one address is that of the other, or a part of it.
 fn is_one_site(a: &str, b: &str) -> bool {
     parts(a).1.rsplit('.').zip(parts(b).1.rsplit('.')).all(|(a, b)| a == b)
+}
+
+/// Whether a message of a mail is that of a customer, and not that of its whole thread.
+pub fn names_customer(message: &Value) -> bool {
+    message["context"].get("traits").is_some()
 }

@@ -204,8 +204,26 @@ fn a_reply_is_a_message_for_each_of_its_customers() {
         assert_eq!(ids.len(), messages.len());
         Vec::from_iter(messages.iter().map(|one| one["context"]["traits"]["email"].clone()))
     };
-    assert_eq!(customers("In-Reply-To: <1@x>\n"), ["ann@x.example", "gus@x.example"]);
+    let all = [json!("ann@x.example"), json!("gus@x.example"), Value::Null];
+    assert_eq!(customers("In-Reply-To: <1@x>\n"), all);
     assert_eq!(customers(""), ["ann@x.example"]);
+}
+
+#[test]
+fn a_reply_answers_its_thread_and_only_a_list_gives_all_its_words() {
+    let for_thread = |headers: &str| {
+        let mail = Mail::parse(format!("{headers}\nSoon").as_bytes()).unwrap();
+        let last = mail.messages(&company())?.pop().unwrap();
+        assert!(!crate::names_customer(&last), "{last}");
+        Ok(last["properties"].clone())
+    };
+    let bare = json!({"conversation_id": "mail-573a9c468b3a3ac1", "from": "agent"});
+    assert_eq!(for_thread(&format!("{ANSWERS}In-Reply-To: <1@x>\n")), Ok(bare));
+    let staff = "From: lou@shop.example\nTo: help@shop.example\n";
+    let on_list = format!("{staff}List-Post: <mailto:help@shop.example>\n");
+    assert_eq!(for_thread(&format!("{on_list}In-Reply-To: <1@x>\n")).unwrap()["text"], "Soon");
+    assert_eq!(for_thread(&on_list), Err(Skip::Internal));
+    assert_eq!(for_thread(&format!("{staff}In-Reply-To: <1@x>\n")), Err(Skip::Internal));
 }
 
 #[test]

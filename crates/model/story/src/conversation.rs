@@ -179,6 +179,10 @@ impl Conversation {
         if report.is_reply {
             self.answer(report.time);
         }
+        if report.is_move {
+            // The request now waits with another customer.
+            self.turns.reply(report.time);
+        }
         if report.is_request && !is_aside {
             self.turns.ask(report.time);
             self.responded = self.asked.and(self.responded);

@@ -8,6 +8,7 @@ use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, MessageId, OrderRules, Settlement, Timestamp};
 
 use crate::fields::{LIST_MAX, extend};
+use crate::thing::FailedRefunds;
 use crate::{Details, Parcel, Product, Report};
 
 /// The state of an order.
@@ -48,6 +49,11 @@ pub struct Order {
     pub steps: Vec<Step>,
     /// The last account that a step has named, without any mask.
     pub account: Option<String>,
+    /// Whether a refund under its id has failed, and is left out.
+    pub has_failed_refund: bool,
+    /// Whether the totals of its profile count it otherwise. They have neither the steps that name
+    /// nobody nor the failures of refunds.
+    pub differs_from_totals: bool,
 }
 
 /// A step of an order.
@@ -66,26 +72,37 @@ pub struct Step {
 }
 
 /// Joins sorted reports.
-pub(crate) fn join(reports: &[Report], rules: &OrderRules<'_>) -> Vec<Order> {
+pub(crate) fn join(
+    reports: &[Report],
+    failed: &FailedRefunds<'_>,
+    rules: &OrderRules<'_>,
+) -> Vec<Order> {
     let mut by_id: BTreeMap<_, Vec<&Report>> = BTreeMap::new();
     for (index, report) in reports.iter().enumerate() {
         let key = report.entry.as_ref().and_then(|entry| rules.key(&report.sender, entry));
         by_id.entry(key.ok_or(index)).or_default().push(report);
     }
-    let mut orders: Vec<Order> = by_id.into_values().flat_map(|one| orders(one, rules)).collect();
+    let mut orders = Vec::from_iter(by_id.into_values().flat_map(|one| orders(one, failed, rules)));
     orders.sort_by_key(|order| Reverse(order.updated));
     orders
 }
 
 /// The order with one id, and its renewals.
-fn orders(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Vec<Order> {
-    let entries = reports
-        .iter()
-        .flat_map(|one| one.entry.iter().chain(&one.status).map(|entry| (&one.sender, entry)));
-    let mut orders = Vec::new();
-    for settlement in Settlement::all(&Vec::from_iter(entries), rules).into_iter().rev() {
-        let earlier = reports.partition_point(|one| Some(one.time) < settlement.renewed);
-        orders.extend(order(reports.split_off(earlier), settlement, rules));
+fn orders(all: Vec<&Report>, failed: &FailedRefunds<'_>, rules: &OrderRules<'_>) -> Vec<Order> {
+    let (mut reports, failed) = failed.without(all);
+    let in_totals = (!failed.is_empty() || reports.iter().any(|one| one.is_by_id))
+        .then(|| settle(reports.iter().chain(&failed).filter(|one| !one.is_by_id), rules));
+    let (mut orders, mut failed) = (Vec::new(), failed);
+    for settlement in settle(reports.iter(), rules).into_iter().rev() {
+        let is_earlier = |one: &&Report| Some(one.time) < settlement.renewed;
+        let has_failed_refund = !failed.iter().all(is_earlier);
+        failed.retain(is_earlier);
+        let differs_from_totals = in_totals
+            .as_ref()
+            .is_some_and(|all| !all.iter().any(|one| has_same_totals(one, &settlement)));
+        let own = reports.split_off(reports.partition_point(is_earlier));
+        let order = order(own, settlement, rules);
+        orders.extend(order.map(|order| Order { has_failed_refund, differs_from_totals, ..order }));
     }
     // A renewal that names no account has that of the payment before it.
     let mut account = None;
@@ -94,6 +111,21 @@ fn orders(mut reports: Vec<&Report>, rules: &OrderRules<'_>) -> Vec<Order> {
         order.account.clone_from(&account);
     }
     orders
+}
+
+fn settle<'a>(
+    reports: impl Iterator<Item = &'a &'a Report>,
+    rules: &OrderRules<'_>,
+) -> Vec<Settlement> {
+    let entries = reports
+        .flat_map(|one| one.entry.iter().chain(&one.status).map(|entry| (&one.sender, entry)));
+    Settlement::all(&Vec::from_iter(entries), rules)
+}
+
+/// Whether two results of an order add the same to the totals of its profile.
+fn has_same_totals(a: &Settlement, b: &Settlement) -> bool {
+    let revenue = |one: &Settlement| one.counts().then_some((one.amount, one.currency));
+    (a.renewed, revenue(a), &a.refunds) == (b.renewed, revenue(b), &b.refunds)
 }
 
 fn order(
@@ -121,6 +153,8 @@ fn order(
         parcels: Vec::new(),
         steps: Vec::new(),
         account,
+        has_failed_refund: false,
+        differs_from_totals: false,
     };
     reports.into_iter().for_each(|report| order.add(report));
     order.steps.drain(..order.steps.len().saturating_sub(LIST_MAX));

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, short};
 use crate::text::clipped;
+use crate::thing::{Payment, is_move};
 use crate::{
     Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, made_matter_id,
     waiting,
@@ -83,7 +84,12 @@ pub struct Report {
     pub(crate) entry: Option<OrderEntry>,
     pub(crate) status: Option<OrderEntry>,
     /// The id of the conversation of a matter, without any mask.
-    conversation: Option<String>,
+    pub(crate) conversation: Option<String>,
+    pub(crate) payment: Option<Box<Payment>>,
+    /// Whether it names nobody, and is in the story through the id of its thing.
+    pub(crate) is_by_id: bool,
+    /// Whether it ends a case that has moved to another customer.
+    pub(crate) is_move: bool,
     pub(crate) is_request: bool,
     /// Whether this request has nothing but closing thanks.
     pub(crate) is_thanks: bool,
@@ -141,6 +147,9 @@ impl Report {
             entry: sent.order_entry(),
             status: sent.status_entry(),
             conversation: is_matter.then(|| key(&["conversation_id"])).flatten(),
+            payment: Payment::of(sent),
+            is_by_id: interaction.is_by_id(),
+            is_move: is_move(sent),
             is_request: waiting::is_request(sent, side),
             is_thanks: false,
             is_automatic: false,

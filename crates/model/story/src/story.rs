@@ -3,6 +3,7 @@
 use acquaint_profile::OrderRules;
 use acquaint_profile::reading::Role;
 
+use crate::thing::FailedRefunds;
 use crate::{
     Conversation, Matter, OptOut, Order, Report, Unclaimed, conversation, matter, opt_out, order,
     waiting,
@@ -40,11 +41,11 @@ impl Story {
                 _ => events.push(report),
             }
         }
+        let orders = order::join(&orders, &FailedRefunds::among(&events), rules);
         let mut matters = matter::join(matters, &mut events);
         let mut conversations = conversation::join(contacts);
         waiting::mark(&mut matters, &mut conversations);
         events.sort_by(|a, b| b.cmp(a));
-        let orders = order::join(&orders, rules);
         let mut story = Self { orders, matters, conversations, events, opt_outs, unclaimed: None };
         story.unclaimed = of_servers.map(|own| Box::new(Unclaimed::within(&mut story, own)));
         story

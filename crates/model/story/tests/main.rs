@@ -10,6 +10,7 @@ mod opt_outs;
 mod orders;
 mod own_words;
 mod roles;
+mod things;
 
 use std::collections::BTreeSet;
 

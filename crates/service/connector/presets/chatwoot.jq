@@ -27,6 +27,21 @@ def step($system; $id; $time; $properties):
     properties: ({conversation_id: "\($system)-\(.id)"} + $properties)
   };
 
+# A visitor who types a known address makes Chatwoot move the chat to that contact, without an event.
+def is_anonymous_chat: channel == "chat" and all(.meta.sender | .email, .phone_number; (. // "") == "");
+
+# The same for a part of the exchange, which follows an anonymous chat to its later contact.
+def turn($system; $id; $time; $properties):
+  . as $conversation
+  | step($system; $id; $time; $properties)
+  | if $conversation | is_anonymous_chat then in_conversation($system; $conversation.id) end;
+
+def claim($system):
+  select(channel == "chat" and (is_anonymous_chat | not))
+  | {id, created_at} as {$id, $created_at}
+  | {customer: (.meta.sender | person($system))}
+  | claim_conversation($system; $id; $created_at | instant);
+
 def is_automatic:
   .message_type == "template"
   or .content_attributes.automation_rule_id
@@ -51,7 +66,7 @@ def message($system; $options):
       agent_name: (if $side == "agent" then .sender.name else null end)
     } as $words
   | def sent($properties):
-      .conversation | step($system; "message:\($message.id)"; $message.created_at; $properties);
+      .conversation | turn($system; "message:\($message.id)"; $message.created_at; $properties);
     if .private then sent($words + {internal: true}) | track("Note Added")
     elif .content_type == "input_csat" then
       sent({}) | .properties = {survey: "csat"} | track("Survey Sent")
@@ -59,6 +74,7 @@ def message($system; $options):
       ((.content_attributes.email.auto_reply | select(. == true)) // null) as $automatic
       | sent($words + {from: $side, $automatic})
       | track("Message Received"), texted_refusal
+    elif $side == "agent" then sent($words + {from: $side}) | track_for_all("Message Sent")
     else sent($words + {from: $side}) | track("Message Sent")
     end;
 
@@ -96,8 +112,8 @@ def rating($system):
 def ending($system):
   require(.status == "resolved"; "the new status does not end the conversation")
   | (.updated_at // .timestamp) as $time
-  | step($system; "end:\(.id):\($time)"; $time; {})
-  | track("Conversation Ended");
+  | turn($system; "end:\(.id):\($time)"; $time; {})
+  | track_for_all("Conversation Ended");
 
 # Each visit updates a contact. Only a new address is news.
 def new_address($system):
@@ -109,10 +125,10 @@ def new_address($system):
 .options as $options
 | ($options.installation // "chatwoot") as $system
 | .body
-| if .event == "message_created" then message($system; $options)
+| if .event == "message_created" then message($system; $options), (.conversation | claim($system))
   elif .event == "message_updated" and .content_type == "input_csat" then rating($system)
   elif .event == "message_updated" then blocked($system)
-  elif .event == "conversation_status_changed" then ending($system) | follow_up
+  elif .event == "conversation_status_changed" then (ending($system), claim($system)) | follow_up
   elif .event == "contact_updated" then new_address($system) | follow_up
   else ignore_type(.event)
   end

@@ -25,6 +25,23 @@ def step($conversation; $id; $properties):
     properties: ({conversation_id: "intercom-\($conversation.id)"} + $properties)
   };
 
+def is_anonymous: is_customer and .type != "user" and all(.email, .phone; (. // "") == "");
+
+# Intercom merges a lead into a user without naming the lead. The parts of an anonymous lead's chat
+# therefore follow the conversation.
+def turn($conversation; $id; $properties):
+  (if .author | is_customer then .author else $conversation.source.author end) as $contact
+  | step($conversation; $id; $properties)
+  | if .channel == "chat" and ($contact | is_anonymous) then
+      in_conversation("intercom"; $conversation.id)
+    end;
+
+def claim:
+  select(channel == "chat")
+  | {id, created_at} as {$id, $created_at}
+  | {customer: customer("intercom"; .contacts.contacts[0].id; {})}
+  | claim_conversation("intercom"; $id; $created_at | from_seconds);
+
 # A visitor can type any name and address. One address alone joins no two customers.
 def person:
   (if (.email // "") != "" then {email} else {phone: (.phone | dialled)} end) as $address
@@ -44,11 +61,13 @@ def words($conversation; $id; $options):
      end) as $side
   | {$text, subject, agent_name: (if $side == "agent" then .author.name else null end)} as $words
   | if .part_type // "" | contains("note") then
-      step($conversation; $id; $words + {internal: true}) | track("Note Added")
+      turn($conversation; $id; $words + {internal: true}) | track("Note Added")
     else
-      step($conversation; $id; $words + {from: $side})
-      | track(if $side == "customer" then "Message Received" else "Message Sent" end),
-        texted_refusal
+      turn($conversation; $id; $words + {from: $side})
+      | if $side == "customer" then track("Message Received"), texted_refusal
+        elif $side == "agent" then track_for_all("Message Sent")
+        else track("Message Sent")
+        end
     end;
 
 def opening($options):
@@ -64,8 +83,8 @@ def parts($options):
 def ending($notification):
   . as $conversation
   | $notification
-  | step($conversation; .id; {})
-  | track("Conversation Ended")
+  | turn($conversation; .id; {})
+  | track_for_all("Conversation Ended")
   | follow_up;
 
 def rating:
@@ -129,10 +148,11 @@ def has_parts:
 | .body as $notification
 | $notification.topic as $topic
 | $notification.data.item
-| if $topic | has_parts then parts($options)
+| if $topic | has_parts then parts($options), claim
   elif $topic | IN("conversation.user.created", "conversation.admin.single.created") then
     opening($options), parts($options)
-  elif $topic == "conversation.admin.closed" then parts($options), ending($notification)
+  elif $topic == "conversation.admin.closed" then
+    parts($options), ending($notification), (claim | follow_up)
   elif $topic == "conversation.rating.added" then rating
   elif $topic == "contact.unsubscribed" then
     reported($notification; "email") | opt_out_of_all("Unsubscribed"; $options)

@@ -54,6 +54,24 @@ def track($event):
       properties: (.properties // {} | compact)
     };
 
+# A later step of an order, a ticket or a conversation that names nobody, from the same input. It
+# reaches the customers who have the id in its properties.
+def track_by_id($event):
+  {
+    type: "track",
+    event: $event,
+    messageId: .id,
+    timestamp: .time,
+    channel: (.channel // "server"),
+    properties: (.properties // {} | compact)
+  };
+
+# An event of the company in a conversation. A copy without words reaches the former customer too,
+# if the conversation has moved.
+def track_for_all($event):
+  track($event),
+  (.id += ":all" | .properties |= {conversation_id, from} | track_by_id($event));
+
 # The traits of a customer, from {time, customer}. The id follows from the content, because a
 # record can change twice in one second.
 def identify:
@@ -65,6 +83,20 @@ def identify:
       traits: .customer.traits,
       context: {externalIds: (.customer.externalIds // [])}
     };
+
+# The vendor id of a conversation. It sorts before those of contacts, so messages are stored under it.
+def id_of_conversation($system; $id): {type: "vendor_id", id: "\($system)-conversation:\($id)"};
+
+# The input of `track` for an anonymous contact, whose message follows the conversation.
+def in_conversation($system; $id): .customer.externalIds += [id_of_conversation($system; $id)];
+
+# The message that gives the anonymous part of a conversation to a known contact, from the input of
+# `track`. It has no address, so it cannot join two known people.
+def claim_conversation($system; $id; $began):
+  select(.customer.externalIds[0] and $began)
+  | {time: $began, customer: {externalIds: .customer.externalIds, traits: {}}}
+  | in_conversation($system; $id)
+  | identify;
 
 # A decision on a purpose, from the input of `track`. A grant without a time lifts no refusal.
 def consent($purpose; $granted):

@@ -49,21 +49,17 @@ def shipment($order_id; $buyer):
   | .properties = $parcel
   | track("Order Shipped");
 
-def delivery($order_id; $buyer):
+# The input of `track`, without its customer.
+def delivery($order_id):
   select(.shipment_status == "delivered")
-  | {
-      id: "delivery:\(.id):\(.updated_at)",
-      time: .updated_at,
-      customer: $buyer,
-      properties: {order_id: $order_id}
-    }
-  | track("Order Delivered");
+  | {id: "delivery:\(.id):\(.updated_at)", time: .updated_at, properties: {order_id: $order_id}};
 
 def parcels($buyer):
   .name as $order_id
   | .fulfillments[]?
   | select(.status == "success")
-  | shipment($order_id; $buyer), delivery($order_id; $buyer);
+  | shipment($order_id; $buyer),
+    (delivery($order_id) | .customer = $buyer | track("Order Delivered"));
 
 # A transaction is in the currency of the buyer, and the order in that of the shop.
 def in_shop_currency($order):
@@ -186,14 +182,12 @@ def order($options):
     ),
     (.customer | values | dated($updated_at) | (contact | step_since($created_at)), consents);
 
-# The fulfilments of the order #1001 have names such as #1001.1 or #1001-F1. They lack the time of
-# the order.
+# The fulfilments of the order #1001 have names such as #1001.1 or #1001-F1. They lack its
+# customer: their address can be that of the receiver of a gift.
 def fulfilment:
   require(.status == "success" and .shipment_status == "delivered"; "the parcel is not delivered")
-  | .created_at as $shipped
-  | delivery(.name | sub("(\\.|-F)[0-9]+$"; ""); customer({email}))
-  | step_since($shipped)
-  | follow_up;
+  | delivery(.name | sub("(\\.|-F)[0-9]+$"; ""))
+  | track_by_id("Order Delivered");
 
 # An erasure cannot be undone, so an employee decides on it.
 def redaction:

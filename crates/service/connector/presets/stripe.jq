@@ -77,6 +77,23 @@ def refund($event; $orders; $options):
       step($event; $money + {payment_id: .id}) | track("Payment Refunded")
     end;
 
+# A refund can fail days later. It names its charge, and no customer.
+def failed_refund($event; $orders):
+  require(.status == "failed" or .status == "canceled"; "the refund has not failed")
+  | require(.charge; "the refund names no charge")
+  | {
+      id: "refund:\(.id):failed",
+      time: ($event.created | from_seconds),
+      properties: {
+        (if $orders == "charges" then "order_id" else "payment_id" end): .charge,
+        refund_id: .id,
+        refund_amount: money(.amount),
+        currency: currency,
+        reason: (.failure_reason // .status)
+      }
+    }
+  | track_by_id("Refund Failed");
+
 # Any other invoice, such as that of a trial, only gives the address of its customer.
 def invoice($event; $orders):
   if $orders == "invoices" and .amount_paid > 0 then
@@ -172,6 +189,8 @@ def contact($event; $orders):
   elif $type == "charge.failed" then failure
   elif $type == "charge.refunded" then
     (.created | from_seconds) as $paid | refund($event; $orders; $options) | step_since($paid)
+  elif $type | IN("refund.failed", "refund.updated", "charge.refund.updated") then
+    failed_refund($event; $orders)
   elif $type == "invoice.paid" then invoice($event; $orders)
   elif $type == "invoice.payment_failed" then failed_invoice($event)
   elif $type == "credit_note.created" and $orders == "invoices" then

@@ -73,7 +73,7 @@ def change_of_requester:
   .detail as $ticket
   | ($ticket.status // "" | ascii_downcase | IN("new", "open")) as $waits
   | ( .event.previous as $former
-      | step({subject: $ticket.subject, reason: "moved to another requester"})
+      | step({subject: $ticket.subject, reason: "moved to another requester", moved: true})
       | .customer = customer("zendesk"; $former; {})
       | .id += ":former"
       | track("Ticket Closed")

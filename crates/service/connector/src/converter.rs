@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use acquaint_mail::{Company, Mail};
+use acquaint_mail::{Company, Mail, Skip, names_customer};
 
 use crate::mapping::{Budget, Value, short_digest};
 use crate::protocol::Format;
@@ -120,7 +120,7 @@ impl Converter {
             return Ok(Vec::new());
         }
         if let Some(company) = &self.company {
-            return mail_messages(body, company, budget);
+            return mail_messages(body, company, self.mapping.preset.is_some(), budget);
         }
         if self.protocol.body == Format::Form {
             return Ok(vec![object(fields(body)?, budget)?]);
@@ -186,13 +186,23 @@ impl Converter {
     }
 }
 
-fn mail_messages(body: &[u8], company: &Company, budget: &Budget) -> Result<Vec<Value>, Error> {
+/// The messages of a mail. An operator's own mapping can rely on an address, so only the preset
+/// gets those `for_threads`.
+fn mail_messages(
+    body: &[u8],
+    company: &Company,
+    for_threads: bool,
+    budget: &Budget,
+) -> Result<Vec<Value>, Error> {
     let mut mail = Mail::parse(body).map_err(|error| Error::Body(error.to_string()))?;
     if body.len() >= BODY_BYTES_MAX {
         mail.is_truncated = true;
         budget.leave_out("the end of a large mail")?;
     }
-    let messages = mail.messages(company);
+    let messages = mail.messages(company).and_then(|mut messages| {
+        messages.retain(|message| for_threads || names_customer(message));
+        if messages.is_empty() { Err(Skip::Internal) } else { Ok(messages) }
+    });
     if let Err(reason) = &messages {
         budget.leave_out(&reason.to_string())?;
     }

@@ -87,6 +87,8 @@ pub struct WorkspaceProgress {
     pub accounts: AccountProgress,
     /// The sizes of the queues.
     pub queues: QueueSizes,
+    /// Whether the last scan has begun after the first message under the id of a thing.
+    pub has_things: bool,
 }
 
 /// The place of a scan of all customers.

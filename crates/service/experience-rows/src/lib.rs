@@ -7,6 +7,7 @@ pub mod accounts;
 pub mod customers;
 pub mod queues;
 pub mod records;
+mod things;
 
 use acquaint_error::Error;
 use serde::Serialize;
@@ -15,7 +16,7 @@ use serde::de::DeserializeOwned;
 /// The folder of the store in the data directory.
 pub const FOLDER: &str = "experience";
 /// The version of the rows and of their meaning. With another one, they are built again.
-pub const FORMAT: u32 = 9;
+pub const FORMAT: u32 = 10;
 
 /// A key with its new value, or with none to delete it.
 pub type Write = (Vec<u8>, Option<Vec<u8>>);

@@ -211,6 +211,11 @@ impl WorkspaceChanges {
         self.ids.len() + self.added.len()
     }
 
+    /// The anchors with new or revised interactions.
+    pub fn anchors(&self) -> impl Iterator<Item = IdentifierId> {
+        self.added.keys().copied()
+    }
+
     fn has_revision(&self) -> bool {
         self.added.values().flat_map(Places::values).any(|change| *change == Change::Revision)
     }

@@ -241,6 +241,7 @@ impl Ingest {
         permit.confirm(caller, &entries, options.ack).await?;
         let taken = async {
             self.see_server_order(workspace, &entries).await?;
+            self.see_thing(workspace, &entries).await?;
             self.take(workspace.id, entries, options).await
         };
         let (done, position) = match tokio::time::timeout_at(deadline, taken).await {

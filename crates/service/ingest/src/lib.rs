@@ -30,6 +30,7 @@ mod options;
 mod returns;
 mod server_orders;
 mod statements;
+mod things;
 
 pub use annotations::Occasion;
 pub use batcher::gather::ingest;

@@ -57,5 +57,5 @@ pub use render::customer_name;
 pub use render::event_names::EventNames;
 pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};
-pub use story::{Past, StoryPart, Told, WholeStory};
+pub use story::{Past, Steps, StoryPart, Told, WholeStory};
 pub use threads::names_sharers;

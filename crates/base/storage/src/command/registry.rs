@@ -285,6 +285,11 @@ pub enum RegistryCommand {
         /// The change.
         change: super::AnnotatorChange,
     },
+    /// Records that a workspace has messages that are stored under the ids of things.
+    SeeThing {
+        /// The workspace.
+        workspace: WorkspaceId,
+    },
 }
 
 /// A change of the deliveries to a webhook.
@@ -371,6 +376,8 @@ pub const TRAIT_RULE_COMMANDS: u16 = 10;
 pub const CLAIMANT_COMMANDS: u16 = 11;
 /// The first command version with `claims` in conditions.
 pub const CLAIMS_COMMANDS: u16 = 11;
+/// The first command version with messages that are stored under the ids of things.
+pub const THING_COMMANDS: u16 = 11;
 /// The maximum number of nodes in a cluster, including admitted nodes that never started.
 pub const NODES_MAX: usize = 32;
 
@@ -439,6 +446,7 @@ impl Command for RegistryCommand {
             Self::RecordAudiences { .. } => AUDIENCE_COMMANDS,
             Self::ChangeAnnotator { .. } => super::AnnotatorRow::COMMANDS,
             Self::SetTraitRules { .. } => TRAIT_RULE_COMMANDS,
+            Self::SeeThing { .. } => THING_COMMANDS,
         }
     }
 }

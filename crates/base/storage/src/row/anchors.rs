@@ -51,6 +51,12 @@ pub struct InteractionRow {
 static INTERACTIONS_DECODED: AtomicU64 = AtomicU64::new(0);
 
 impl InteractionRow {
+    /// Whether its contribution is a part of the evidence of its strand.
+    #[must_use]
+    pub fn is_evidence(&self) -> bool {
+        self.revoked_by.is_empty() && !self.interaction.is_by_id()
+    }
+
     /// The number of rows that this process has decoded.
     pub(crate) fn decoded() -> u64 {
         INTERACTIONS_DECODED.load(Ordering::Relaxed)

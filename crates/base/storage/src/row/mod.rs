@@ -52,7 +52,9 @@ pub use registry::{
     PrivacyPolicyRow, QuotasRow, SettingRow, WorkspaceNameRow, WorkspaceRow,
 };
 pub use source::{RemarkRow, SOURCE_SAMPLES_MAX, SourceRow, SourceSample, SourceTotals};
-pub use story::{NotableRow, ReadingRow, StoryRules, opt_outs_setting, trait_rules_setting};
+pub use story::{
+    NotableRow, ReadingRow, StoryRules, opt_outs_setting, things_setting, trait_rules_setting,
+};
 pub use webhook::{
     AttemptsRow, DeadLetterRow, DeliveryRow, PendingMessage, WebhookAttempt, WebhookFailure,
     WebhookRow, WebhookSecret,

@@ -184,6 +184,9 @@ pub enum SettingRow {
     /// The sweep of a workspace's refusals. The setting has the key
     /// [`super::RefusalSweepRow::key`].
     RefusalSweep(super::RefusalSweepRow),
+    /// A workspace with messages under the ids of things. The setting has the name
+    /// [`super::things_setting`].
+    Things(WorkspaceId),
 }
 
 /// The privacy policy of a workspace.

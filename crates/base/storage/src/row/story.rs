@@ -44,6 +44,12 @@ pub fn trait_rules_setting(workspace: WorkspaceId) -> String {
     format!("trait-rules-{workspace}")
 }
 
+/// The name of the setting that says that a workspace has messages under the ids of things.
+#[must_use]
+pub fn things_setting(workspace: WorkspaceId) -> String {
+    format!("things-{workspace}")
+}
+
 /// The rules by which an anchors group reads the interactions of a workspace.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReadingRow {

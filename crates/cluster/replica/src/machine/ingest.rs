@@ -11,6 +11,7 @@
 //!
 //! - The key of a message is (message id, strand). The same id under other identifiers of the same
 //!   anchor is another message. Both rows get a flag, so that they do not depend on the order.
+//! - A message under the id of a thing is no evidence. Its strand only names its source.
 //! - Rollups and strands are read once per command, and written once, at its end.
 //! - A command writes one outbox row for each changed (strand, source), with the evidence at its
 //!   end.
@@ -188,11 +189,11 @@ impl Ingest {
         self.follow_refolds(&location, &mut interaction, batch)?;
         let kept_apart = self.roll_up(&location, &interaction, by_day, causes, batch)?
             || interaction.is_taken_back();
-        if let Some(refolds) = &mut self.refolds {
+        if let Some(refolds) = self.refolds.as_mut().filter(|_| !interaction.is_by_id()) {
             let strand = (self.workspace, location.anchor, location.strand);
             refold::add_late_evidence(refolds, strand, &interaction.source, &contribution, batch);
         }
-        self.observe(&location, &interaction, identifiers, &contribution, causes);
+        self.observe(&location, &interaction, identifiers, &contribution, causes, batch);
         self.stored_bytes += batch.put_measured(
             &self.interaction_key(&location, time),
             &InteractionRow {
@@ -327,6 +328,7 @@ impl Ingest {
         identifiers: Vec<EvidenceIdentifier>,
         contribution: &Contribution,
         causes: Causes,
+        batch: &mut Batch<'_>,
     ) {
         let place = location.place();
         let strand = self.strands.entry(place).or_default();
@@ -339,8 +341,13 @@ impl Ingest {
                 identifiers,
             );
             strand.sources.insert(source.clone(), silent);
+            if interaction.is_by_id() {
+                // Retention and revocations find an anchor by its strands.
+                batch.put(&strand_key(self.workspace, place), strand);
+            }
         }
-        let Some(evidence) = strand.sources.get_mut(source) else {
+        let Some(evidence) = strand.sources.get_mut(source).filter(|_| !interaction.is_by_id())
+        else {
             return;
         };
         let changed = evidence.add(contribution);

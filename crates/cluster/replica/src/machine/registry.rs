@@ -11,7 +11,8 @@ use acquaint_profile::WorkspaceId;
 use acquaint_storage::command::{AnnotatorRow, LifecycleCommand, RegistryCommand, RegistryOutcome};
 use acquaint_storage::row::{
     AllChanged, BackupRow, FeedChange, OrderSources, PrivacyPolicyRow, QuotasRow, SettingRow,
-    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting, trait_rules_setting,
+    SourceRow, StoryRules, WorkspaceNameRow, WorkspaceRow, opt_outs_setting, things_setting,
+    trait_rules_setting,
 };
 use acquaint_storage::{Batch, Error, Key, NameHash, Read, SlotMap, codec};
 use bytes::Bytes;
@@ -134,6 +135,12 @@ impl Machine for RegistryMachine {
             }
             RegistryCommand::SeeServerOrder { workspace } => {
                 self.order_sources(at, workspace, batch, |sources| sources.server_seen = true)?
+            }
+            RegistryCommand::SeeThing { workspace } => {
+                let key = Key::Setting { name: things_setting(workspace) };
+                batch.put(&key, &SettingRow::Things(workspace));
+                self.feed.wake(workspace);
+                RegistryOutcome::Done
             }
             RegistryCommand::CountMessages { node, sources } => {
                 count_messages(node, sources, batch)?

@@ -119,7 +119,7 @@ fn derive(
     for key in interaction_keys {
         if let Some(row) = batch.get::<InteractionRow>(key)?
             && row.interaction.source == source
-            && row.revoked_by.is_empty()
+            && row.is_evidence()
         {
             sum.add(&row.contribution);
         }

@@ -53,8 +53,10 @@ impl Flags {
     pub const REDUCED: Flags = Flags(8192);
     /// The context has an [`Annotation`](crate::Annotation).
     pub const ANNOTATED: Flags = Flags(16384);
+    /// The message names nobody. It is stored under the id of an order, a ticket or the like.
+    pub const BY_ID: Flags = Flags(32768);
 
-    const NAMES: [(Flags, &str); 15] = [
+    const NAMES: [(Flags, &str); 16] = [
         (Flags::TIME_CLAMPED, "time_clamped"),
         (Flags::ID_DERIVED, "id_derived"),
         (Flags::ID_REUSED, "id_reused"),
@@ -70,6 +72,7 @@ impl Flags {
         (Flags::REVOKED, "revoked"),
         (Flags::REDUCED, "reduced"),
         (Flags::ANNOTATED, "annotated"),
+        (Flags::BY_ID, "by_id"),
     ];
 
     /// The version of the function from the interaction to its rollup, from 1.

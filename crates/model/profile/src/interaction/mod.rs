@@ -70,6 +70,11 @@ impl Interaction {
     /// The channel of messages that report the opening of a mail or of a link in it.
     pub const MAIL_CHANNEL: &str = "email";
 
+    /// Whether it is stored under the id of a thing. It is then no evidence, and in no profile.
+    pub fn is_by_id(&self) -> bool {
+        self.flags.contains(Flags::BY_ID)
+    }
+
     /// Whether it reports the opening of a mail or of a link in it. Such a message says who
     /// received the mail. The browser can be that of another person.
     pub fn is_from_mail(&self) -> bool {

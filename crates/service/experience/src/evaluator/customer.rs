@@ -7,7 +7,7 @@
 //!        └─► contribution: if there is a new message, or its timer is due
 //! ```
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_cx::{Entry, Moment, WORK_MAX};
 use acquaint_error::Error;
@@ -77,6 +77,8 @@ struct NewRow {
     bytes: Vec<u8>,
     affiliation: Option<Option<Affiliation>>,
     is_rebuilt: bool,
+    /// The anchors of its things. None if they stay as they are.
+    things: Option<BTreeSet<IdentifierId>>,
 }
 
 /// The receipts of a customer's interactions, in milliseconds since 1970.
@@ -110,14 +112,15 @@ impl Evaluator<'_> {
         Records { view: &self.rows.view, workspace: self.rows.workspace }
     }
 
-    /// Evaluates a profile id, or deletes its rows if it has no customer.
+    /// Evaluates a profile id, or deletes its rows if it has no customer. That of a changed account
+    /// or thing `is_dependent`.
     pub(crate) fn evaluate(
         &self,
         context: &ReadContext<'_>,
         id: IdentifierId,
         customer: Option<&Customer>,
         change: Option<Change>,
-        is_member_of_changed_account: bool,
+        is_dependent: bool,
     ) -> Result<Evaluated, Error> {
         let bytes = self.rows.view.get(&self.rows.customer_key(id))?;
         let encoded = bytes.as_deref().map(Encoded::read).transpose()?;
@@ -127,6 +130,9 @@ impl Evaluator<'_> {
         let mut writes = Vec::from_iter(waiting.iter().flat_map(|one| one.delete(self.rows, id)));
         let Some(customer) = customer else {
             writes.extend(self.records().delete(id)?);
+            if self.progress.has_things {
+                writes.extend(self.rows.hold(id, &BTreeSet::new())?);
+            }
             writes.extend(old.is_some().then(|| (self.rows.customer_key(id), None)));
             let old = old.map(|old| old.row);
             return Ok(Evaluated {
@@ -144,7 +150,7 @@ impl Evaluator<'_> {
         let mut record = context.record(self.records(), &customer.view, folded, is_outdated)?;
         writes.extend(record.writes()?);
         // After a merge or a split, the row of this id is that of another customer.
-        let is_same = ancestry.previous(id).is_none() && !is_member_of_changed_account;
+        let is_same = ancestry.previous(id).is_none() && !is_dependent;
         let kept = match old.as_ref().filter(|_| is_same) {
             Some(old) if self.keeps_segments(context, &old.row, &record, folded)? => Some(old),
             _ => None,
@@ -158,6 +164,9 @@ impl Evaluator<'_> {
                 self.whole_row(context, customer, &before, kept, record)?
             }
         };
+        if let Some(things) = &new.things {
+            writes.extend(self.rows.hold(id, things)?);
+        }
         if bytes.as_ref() != Some(&new.bytes) {
             writes.push((self.rows.customer_key(id), Some(new.bytes)));
         }
@@ -252,7 +261,8 @@ impl Evaluator<'_> {
         }
         row.timer = row.timer.into_iter().chain(row.segments_timer).min();
         before.explain(&mut row, &experience.row, MembershipCause::Rebuild);
-        Ok(NewRow { bytes: encoded.with_row(&row)?, row, affiliation: None, is_rebuilt: true })
+        let bytes = encoded.with_row(&row)?;
+        Ok(NewRow { bytes, row, affiliation: None, is_rebuilt: true, things: None })
     }
 
     /// Evaluates the contribution and the segments, except for those that are `kept`.
@@ -270,6 +280,10 @@ impl Evaluator<'_> {
         let note = |entry: &Entry| receipts.add(entry, self.history_ms);
         let past =
             context.past_in(record, view, folded, &experience.definitions, Depth::Notable, note)?;
+        // A message that names nobody does not show that an erased person has returned.
+        let known_ms = self.known_ms(view.canonical, receipts.last_ms);
+        past.joined.iter().for_each(|entry| receipts.add(entry, self.history_ms));
+        let others = receipts.live_annotations + past.joined.len() as u64;
         let customer = past.customer();
         let granted = folded.profile.consents().filter(|held| {
             is_complete(view, folded) && folded.profile.has_granted(held.subject, self.at)
@@ -283,14 +297,14 @@ impl Evaluator<'_> {
             consents: granted
                 .map(|held| (held.subject.clone(), held.entry.value.expires()))
                 .collect(),
-            interactions: folded.profile.rollup.seen.count + receipts.live_annotations,
+            interactions: folded.profile.rollup.seen.count + others,
             live: receipts.live,
             live_ms: receipts.last_live_ms,
-            known_ms: self.known_ms(view.canonical, receipts.last_ms),
+            known_ms,
             ..CustomerRow::default()
         };
-        // The new message can be the first that displaces an old one.
-        let kept = kept.filter(|_| !row.is_truncated);
+        // The new message can be the first that displaces an old one, or that names a thing.
+        let kept = kept.filter(|_| !row.is_truncated && past.joined.is_empty());
         let mut moment = customer.at(self.at);
         if !self.decide(context, &moment, kept, &mut row) {
             moment = customer.at(self.at);
@@ -321,6 +335,7 @@ impl Evaluator<'_> {
             row,
             affiliation: Some(affiliation),
             is_rebuilt: own_cause == MembershipCause::Rebuild,
+            things: self.progress.has_things.then(|| past.things.clone()),
         })
     }
 

@@ -38,6 +38,8 @@ const MEMBERS_MAX: usize = 256;
 const MEMBERS_IN_TURN_MAX: usize = 32;
 /// The rows that the second part of a scan examines in one step, and the same of the backlog.
 const ROWS_MAX: usize = 8_192;
+/// The holders of a changed thing that a step evaluates. With more, it evaluates all customers.
+const HOLDERS_MAX: usize = 1_000;
 /// The longest time for which the end of a new build waits for the members of changed accounts.
 const UPDATES_MS_MAX: i64 = 600_000;
 
@@ -57,8 +59,8 @@ struct Task {
     changed: Option<Changed>,
     /// Whether its timer is due, or it has a part in a merge or a split.
     is_due: bool,
-    /// Whether it is a member of a changed account.
-    is_member: bool,
+    /// Whether it is a member of a changed account, or holds a changed thing.
+    is_dependent: bool,
     /// The time since which it is in the backlog.
     waiting: Option<Timestamp>,
     /// Whether it is evaluated even after the turn, so that the backlog ends.
@@ -103,7 +105,12 @@ pub(crate) fn step(
     let mut progress = rows.progress()?;
     let was_built = progress.edition > 0 && !progress.is_stale;
     let is_first = progress.edition == 0;
-    let is_stale = progress.begin_step(began, at) || is_first || part.is_lost || changes.all;
+    let holders = holders(&rows, workspace, &mut progress, &changes)?;
+    let is_stale = progress.begin_step(began, at)
+        || is_first
+        || part.is_lost
+        || changes.all
+        || holders.is_none();
     let has_deleted = follow_definitions(&mut progress, &workspace.experience.row, is_stale);
     let has_pages = progress.scan.is_some() || progress.is_due(at);
     let tasks = changes.subjects() + if has_pages { CUSTOMERS_MAX } else { 0 };
@@ -145,7 +152,7 @@ pub(crate) fn step(
         writes: Vec::new(),
     };
     let changed = changes.profiles(&mut workers)?;
-    step.follow(&mut workers, changed, part.index())?;
+    step.follow(&mut workers, changed, holders.unwrap_or_default(), part.index())?;
     // A scan has a turn of its own, so that it also ends under load.
     let turn = Turn::begin(segments, CUSTOMERS_MAX);
     step.scan_profiles(&mut workers, &turn)?;
@@ -173,6 +180,28 @@ pub(crate) fn step(
         derived.change_all();
     }
     Ok(Stepped { progress, ids, has_deleted })
+}
+
+/// The holders of the changed things. None if only a scan can find them.
+fn holders(
+    rows: &Rows<'_>,
+    workspace: &Workspace,
+    progress: &mut WorkspaceProgress,
+    changes: &WorkspaceChanges,
+) -> Result<Option<BTreeSet<IdentifierId>>, Error> {
+    // The rows of holders begin with the first such message.
+    if std::mem::replace(&mut progress.has_things, workspace.has_things()) != progress.has_things {
+        return Ok(None);
+    }
+    let mut all = BTreeSet::new();
+    for anchor in changes.anchors().filter(|_| progress.has_things) {
+        let own = rows.holders(IdentifierId(anchor.0), HOLDERS_MAX + 1)?;
+        if own.len() > HOLDERS_MAX {
+            return Ok(None);
+        }
+        all.extend(own);
+    }
+    Ok(Some(all))
 }
 
 /// Begins a scan if the rows or the definitions need one. Returns whether segments were only
@@ -222,6 +251,7 @@ impl Step<'_> {
         &mut self,
         workers: &mut Workers<'_>,
         changed: BTreeMap<IdentifierId, Changed>,
+        holders: BTreeSet<IdentifierId>,
         index: Option<&dyn IndexPart>,
     ) -> Result<(), Error> {
         let mut tasks: BTreeMap<IdentifierId, Task> = BTreeMap::new();
@@ -238,8 +268,8 @@ impl Step<'_> {
         }
         let turn = Turn::begin(self.segments, tasks.len());
         let limit = if matches!(turn, Turn::Until(_)) { MEMBERS_IN_TURN_MAX } else { MEMBERS_MAX };
-        for id in self.accounts.take_members(limit)? {
-            tasks.entry(id).or_default().is_member = true;
+        for id in self.accounts.take_members(limit)?.into_iter().chain(holders) {
+            tasks.entry(id).or_default().is_dependent = true;
         }
         let mut tasks = Vec::from_iter(tasks);
         // The backlog comes first, in the order of its arrival.
@@ -410,7 +440,7 @@ fn run(
     // An account must not lose the statements of a merged member in the meantime.
     let is_successor =
         evaluator.progress.accounts.customers > 0 && evaluator.lineage.origins.contains_key(&id);
-    let may_wait = !(task.is_first || task.is_member || is_successor) && turn.is_over();
+    let may_wait = !(task.is_first || task.is_dependent || is_successor) && turn.is_over();
     if let Some(since) = task.waiting.filter(|_| may_wait && change.is_none() && !task.is_due) {
         return Ok(Outcome::Waits(Vec::new(), since));
     }
@@ -426,6 +456,6 @@ fn run(
         let (writes, since) = evaluator.defer(&customer.view, change)?;
         return Ok(Outcome::Waits(writes, since));
     }
-    let evaluate = || evaluator.evaluate(context, id, customer.as_ref(), change, task.is_member);
+    let evaluate = || evaluator.evaluate(context, id, customer.as_ref(), change, task.is_dependent);
     Ok(Outcome::Evaluated(Box::new(turn.spend(evaluate)?)))
 }

@@ -303,7 +303,10 @@ impl State {
         let (changes, known) = (part.workspaces.remove(&id), self.workspaces.get(&id));
         let has_returned = known.is_some_and(|known| known.is_ahead_of(at));
         let is_idle = known.is_some_and(|known| {
-            known.scan.is_none() && known.revision == definitions.evaluated && !known.is_due(at)
+            known.scan.is_none()
+                && known.revision == definitions.evaluated
+                && known.has_things == workspace.has_things()
+                && !known.is_due(at)
         });
         let from = self.cursor.as_ref().filter(|_| !part.is_lost).unwrap_or(&part.cursor);
         let named = self.named.entry(id).or_default();

@@ -39,6 +39,7 @@ fn workspace() -> Workspace {
         privacy: Arc::default(),
         retention: None,
         undo: None,
+        things: acquaint_access::Things::Possible,
     }
 }
 

@@ -42,6 +42,7 @@ use self::candidates::{Role, candidates};
 use self::message_id::Delivery;
 use self::receipt::Receipt;
 pub(crate) use self::vendor_ids::Origin;
+use crate::things;
 
 /// The values that all messages of a request share.
 #[derive(Clone, Copy, Debug)]
@@ -134,6 +135,11 @@ impl Normalizer<'_> {
             trust: of_interaction(receipt.trust),
             flags: flags.with_rollup_version(self.rollup_version),
         };
+        if let Some(rejection) = receipt.without_thing {
+            interaction.identifiers =
+                things::of_step(self.workspace, &interaction).ok_or(rejection)?;
+            interaction.flags |= Flags::BY_ID;
+        }
         if let Some(original) = message.timestamp.or(message.original_timestamp)
             && receipt.flags.contains(Flags::TIME_CORRECTED)
         {

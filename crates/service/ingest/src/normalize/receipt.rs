@@ -5,12 +5,13 @@
 //! - A message of an export has them already ([`Recorded`]). They are used unchanged, so that the
 //!   interaction is the same on another node. This needs the scope `restore`.
 
-use acquaint_access::Scope;
+use acquaint_access::{Scope, Things};
 use acquaint_api::tracking::{Message, Recorded, RejectReason};
 use acquaint_identity::Trust;
 use acquaint_profile::{Flags, Form, Identifier, Identifiers, Interaction, Timestamp};
 
-use super::{Normalizer, Refused, invalid, time};
+use super::{Normalizer, Origin, Refused, invalid, time};
+use crate::things;
 
 /// The values of one interaction.
 pub(crate) struct Receipt {
@@ -20,6 +21,8 @@ pub(crate) struct Receipt {
     pub(crate) source: String,
     pub(crate) trust: Trust,
     pub(crate) flags: Flags,
+    /// The rejection of a message that names nobody, unless it turns out to have a thing.
+    pub(crate) without_thing: Option<Refused>,
 }
 
 impl Receipt {
@@ -28,7 +31,7 @@ impl Receipt {
         let resolved =
             time::resolve(message, normalizer.received, &normalizer.workspace.story.aliases);
         let mut flags = resolved.flags;
-        let identifiers = normalizer.identifiers(message, &mut flags)?;
+        let (identifiers, without_thing) = customer_or_thing(normalizer, message, &mut flags)?;
         let trust = normalizer.trust_of(message, &identifiers, &mut flags);
         Ok(Self {
             time: resolved.time,
@@ -37,6 +40,7 @@ impl Receipt {
             source: normalizer.source.to_owned(),
             trust,
             flags,
+            without_thing,
         })
     }
 
@@ -70,18 +74,48 @@ impl Receipt {
             let expected = format!("1 to {} bytes", Interaction::SOURCE_BYTES_MAX);
             return Err(member("source", &expected));
         }
-        Ok(Self {
-            time: time_of("time", message.timestamp.as_deref().unwrap_or_default())?,
-            received,
-            identifiers: identifiers(normalizer, &recorded.identifiers)?,
-            source: recorded.source.clone(),
-            trust,
-            flags: match recorded.order_source {
-                Some(true) => Flags::ORDER_SOURCE,
-                Some(false) => Flags::NO_ORDER_SOURCE,
-                None => Flags::NONE,
-            },
-        })
+        let time = time_of("time", message.timestamp.as_deref().unwrap_or_default())?;
+        let identifiers = identifiers(normalizer, &recorded.identifiers)?;
+        let mut flags = match recorded.order_source {
+            Some(true) => Flags::ORDER_SOURCE,
+            Some(false) => Flags::NO_ORDER_SOURCE,
+            None => Flags::NONE,
+        };
+        if things::are_of_thing(normalizer.workspace, &identifiers) {
+            if normalizer.workspace.things == Things::Unsupported || trust != Trust::Server {
+                let detail = "a message without a customer needs the trust `server`, and version \
+                              0.3.0 on every node";
+                return Err((RejectReason::MissingIdentifier, detail.to_owned()));
+            }
+            flags |= Flags::BY_ID;
+        }
+        let source = recorded.source.clone();
+        Ok(Self { time, received, identifiers, source, trust, flags, without_thing: None })
+    }
+}
+
+/// The identifiers of a message. A server's message without any gets provisional ones, with its
+/// rejection.
+fn customer_or_thing(
+    normalizer: &Normalizer<'_>,
+    message: &Message,
+    flags: &mut Flags,
+) -> Result<(Identifiers, Option<Refused>), Refused> {
+    let missing = || (RejectReason::MissingIdentifier, Message::WITHOUT_IDENTIFIER.to_owned());
+    // Only a connector can name a customer by an address alone.
+    let lacks_id = normalizer.origin != Origin::Connector
+        && message.user_id.is_none()
+        && message.anonymous_id.is_none();
+    let rejection = match normalizer.identifiers(message, flags) {
+        Err((RejectReason::MissingIdentifier, _)) if lacks_id => missing(),
+        Err(rejection @ (RejectReason::MissingIdentifier, _)) => rejection,
+        _ if lacks_id => return Err(missing()),
+        named => return Ok((named?, None)),
+    };
+    let is_server = normalizer.trust == Trust::Server;
+    match is_server.then(|| things::provisional(normalizer.workspace)).flatten() {
+        Some(provisional) => Ok((provisional, Some(rejection))),
+        None => Err(rejection),
     }
 }
 

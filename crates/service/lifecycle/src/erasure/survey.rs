@@ -1,7 +1,7 @@
 //! Completes plans with what the graph does not attribute to their people.
 //!
 //! ```text
-//! revoked strands ─► identifiers that stay ─► hashes of the messages ─► texts of other messages
+//! revoked strands ─► things ─► identifiers that stay ─► hashes of messages ─► texts of others
 //! ```
 //!
 //! A preview reads a bounded part of the revoked evidence, and no texts. The final plans of a batch
@@ -13,12 +13,13 @@ use std::ops::ControlFlow;
 
 use acquaint_api::limits::{ERASURE_MESSAGES_MAX, ERASURE_TEXTS_MAX};
 use acquaint_error::Error;
-use acquaint_identity::{Day, RowPrefix, Scope};
+use acquaint_identity::{Day, DayRange, Rank, RowPrefix, Scope};
 use acquaint_profile::{Identifier, IdentifierId, StrandId, Timestamp};
-use acquaint_query::ReadContext;
 use acquaint_query::erased::{TextMention, is_searchable, search_texts};
+use acquaint_query::{Part, ReadContext};
 use acquaint_storage::row::{
-    ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier, MessagePrefix,
+    ErasedPart, ErasurePlan, ErasureRow, ErasureSurvey, InteractionRow, KeptIdentifier,
+    MessagePrefix,
 };
 use acquaint_storage::{Key, Order, Read, SlotMap};
 
@@ -77,6 +78,7 @@ fn survey(
     revoked: &Revoked,
 ) -> Result<Vec<(Identifier, KeptIdentifier)>, Error> {
     let foreign = revoked.add_to(context, plan)?;
+    add_things(context, plan)?;
     let kept = kept::find(context, plan, revoked, foreign.doubtful)?;
     let mut messages = Messages { context, time, latest: BinaryHeap::new() };
     let (mut interactions, mut mentions) = (0, 0);
@@ -100,6 +102,27 @@ fn survey(
         }
     }
     Ok(kept)
+}
+
+/// Adds the messages under the ids of the person's orders, tickets and the like. The days on which
+/// they are another customer's too stay: without the replies, that customer would wait again.
+fn add_things(context: &ReadContext<'_>, plan: &mut ErasurePlan) -> Result<(), Error> {
+    let namespaces = &context.workspace.namespaces;
+    let rank = namespaces.vendor_ids().and_then(|spec| namespaces.get(spec.name.as_str()));
+    let Some((rank, _)) = rank.filter(|_| context.workspace.has_things()) else { return Ok(()) };
+    let parts = plan.parts.iter().filter_map(|part| {
+        let anchor = (acquaint_identity::IdentifierId(part.anchor.0), Rank(part.rank));
+        Part::new(namespaces, anchor, part.strand, &part.scope)
+    });
+    for anchor in context.steps_of_things(&Vec::from_iter(parts))?.into_keys() {
+        let kept = context.days_of_other_holders(anchor, &plan.profiles)?.into_iter();
+        let kept = Vec::from_iter(kept.map(|day| DayRange { first: Day(day.0), last: Day(day.0) }));
+        let scope = if kept.is_empty() { Scope::All } else { Scope::Except(kept) };
+        // The final plan replaces the part of the request.
+        plan.parts.retain(|part| part.anchor != anchor);
+        plan.parts.insert(ErasedPart { rank, anchor, strand: None, scope });
+    }
+    Ok(())
 }
 
 /// The strands of others that have an identifier of the person.

@@ -13,7 +13,7 @@ use acquaint_experience_rows::decode;
 use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Shelf;
 use acquaint_profile::{Timestamp, Value};
-use acquaint_story::{Matter, Report, Story};
+use acquaint_story::{Matter, Story};
 
 use super::masks::identifying_words;
 use crate::{Depth, Folded, ReadContext, render};
@@ -124,7 +124,7 @@ fn open_matters(
 ) -> Result<Vec<Matter>, Error> {
     let story = |disclosed: &Disclosed<'_>| {
         let depth = Depth::Shelf(Shelf::Matters);
-        let (mut reports, _) = context.reports(view, folded, disclosed, depth, Report::of)?;
+        let (mut reports, _) = context.reports(view, folded, disclosed, depth)?;
         reports.retain(|report| !report.sender.public);
         Ok::<_, Error>(Story::of(reports, &context.workspace.order_rules()))
     };

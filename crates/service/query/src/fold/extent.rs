@@ -46,7 +46,7 @@ impl Part {
     }
 
     /// The part within a scope. None if the scope is empty.
-    fn new(
+    pub fn new(
         namespaces: &Namespaces,
         (anchor, rank): (acquaint_identity::IdentifierId, Rank),
         strand: Option<StrandId>,

@@ -26,7 +26,7 @@ pub(crate) type TimelinePosition = (Timestamp, InteractionId);
 
 /// An interaction with its place in the store.
 pub(crate) struct Row {
-    key: Key,
+    pub(crate) key: Key,
     pub(crate) position: TimelinePosition,
     pub(crate) interaction: Interaction,
     /// The stored size.

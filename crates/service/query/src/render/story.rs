@@ -60,7 +60,7 @@ pub fn recent(told: Told, disclosed: &Disclosed<'_>, at: Timestamp) -> StoryBody
 }
 
 pub(crate) fn order(order: Order) -> OrderBody {
-    let money = &order.settlement;
+    let (money, note) = (&order.settlement, note(&order));
     let parcel = |Parcel { number, carrier }| ParcelBody { number, carrier };
     OrderBody {
         id: order.id,
@@ -78,7 +78,7 @@ pub(crate) fn order(order: Order) -> OrderBody {
         currency: text(money.currency),
         counted: money.counts(),
         unpaid: money.is_unpaid,
-        note: text(money.doubt.map(note)),
+        note,
         claimed: !money.is_of_counted_source(),
         placed_at: text(money.placed),
         updated_at: order.updated.to_string(),
@@ -90,7 +90,16 @@ pub(crate) fn order(order: Order) -> OrderBody {
     }
 }
 
-fn note(doubt: Doubt) -> &'static str {
+fn note(order: &Order) -> Option<String> {
+    let parts = [
+        order.settlement.doubt.map(doubt),
+        order.has_failed_refund.then_some("a refund has failed, and has not reached the customer"),
+        order.differs_from_totals.then_some(api::NOT_IN_TOTALS_NOTE),
+    ];
+    Some(Vec::from_iter(parts.into_iter().flatten()).join("; ")).filter(|note| !note.is_empty())
+}
+
+fn doubt(doubt: Doubt) -> &'static str {
     match doubt {
         Doubt::TakenAsRenewal => {
             "counted as a renewal, since its id came again after a billing period; it may be a \

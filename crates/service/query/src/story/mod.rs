@@ -8,12 +8,14 @@
 //!   come first, so a public key displaces nothing of theirs.
 //! - A strand under a shared anchor, and a profile that waits for its index, are read from their
 //!   latest interactions instead.
+//! - Messages that name nobody join through the ids of the visible orders, tickets and the like.
 //! - A lookup that also evaluates the customer continues the story of this evaluation, if that has
 //!   the same reports.
 
 mod index;
 mod page;
 mod past;
+mod things;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,13 +25,14 @@ use acquaint_api::story::OPT_OUT_DETAIL;
 use acquaint_cx::{Customer, Data};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::reading::{Reading, Role, Shelf};
+use acquaint_profile::reading::{OrderStep, Reading, Role, Shelf};
 use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
 use acquaint_storage::Key;
-use acquaint_story::{Report, Story};
+use acquaint_story::{REFUND_FAILED, Report, Story};
 
 pub use page::StoryPart;
 pub use past::Past;
+pub use things::Steps;
 
 use crate::context::ReadContext;
 use crate::fold::Folded;
@@ -80,7 +83,7 @@ impl ReadContext<'_> {
         disclosed: &Disclosed<'_>,
         depth: Depth,
     ) -> Result<Told, Error> {
-        let (reports, truncated) = self.reports(view, folded, disclosed, depth, Report::of)?;
+        let (reports, truncated) = self.reports(view, folded, disclosed, depth)?;
         let rules = folded.profile.order_rules(self.workspace.order_rules());
         self.tell(
             Told { story: Story::of(reports, &rules), truncated },
@@ -104,6 +107,7 @@ impl ReadContext<'_> {
         }
         // Each shelf may take half of the bytes that are left, so a quarter always fits.
         let is_same = self.disclosure.restriction().is_none()
+            && past.joined.is_empty()
             && rollup.has_story()
             && !folded.truncated
             && rows.values().sum::<usize>() as u64 == rollup.story.notable
@@ -152,7 +156,7 @@ impl ReadContext<'_> {
             shows_all && self.disclosure.shows_consents() && !matches!(depth, Depth::Shelf(_));
         if may_mark && story.open_opt_outs(&folded.profile).next().is_some() {
             let remarks = Depth::Shelf(Shelf::Remarks);
-            let (notes, _) = self.reports(view, folded, disclosed, remarks, Report::of)?;
+            let (notes, _) = self.reports(view, folded, disclosed, remarks)?;
             story.mark_opt_outs(&folded.profile, &notes, OPT_OUT_DETAIL);
         } else {
             story.opt_outs.clear();
@@ -166,8 +170,42 @@ impl ReadContext<'_> {
     }
 
     /// The visible reports of such a profile in no order, and whether older ones are missing.
+    pub(crate) fn reports(
+        &self,
+        view: &ProfileView,
+        folded: &Folded,
+        disclosed: &Disclosed<'_>,
+        depth: Depth,
+    ) -> Result<(Vec<Report>, bool), Error> {
+        let (mut reports, mut truncated) =
+            self.own_reports(view, folded, disclosed, depth, Report::of)?;
+        let is_refund = |one: &Report| one.role == Role::Order(OrderStep::Refunded);
+        if depth == Depth::Shelf(Shelf::Orders) && reports.iter().any(is_refund) {
+            // The failure of a refund is on another shelf.
+            let (remarks, lacks_older) = self.own_reports(
+                view,
+                folded,
+                disclosed,
+                Depth::Shelf(Shelf::Remarks),
+                Report::of,
+            )?;
+            let is_new = |one: &Report| one.name == REFUND_FAILED && !reports.contains(one);
+            let failures = Vec::from_iter(remarks.into_iter().filter(is_new));
+            reports.extend(failures);
+            truncated |= lacks_older;
+        }
+        let joined = self.join(reports.iter())?;
+        let mut reader = Reader::new(self, view, folded, disclosed, Report::of);
+        for row in &joined.rows {
+            reader.add_if_told(&Reading::of(&row.interaction, &self.workspace.story.aliases));
+        }
+        reports.append(&mut reader.reports);
+        Ok((reports, truncated || joined.truncated))
+    }
+
+    /// The same without the messages that name nobody, which no feed reports for a customer.
     /// `report` gets each interaction as it was sent and as it is shown.
-    pub fn reports(
+    pub fn own_reports(
         &self,
         view: &ProfileView,
         folded: &Folded,
@@ -254,13 +292,18 @@ impl<'a> Reader<'a> {
                 continue;
             }
             self.read.insert(key.clone());
-            if self.is_told(&row.interaction) {
-                let shown = self.disclosed.redacted(&row.interaction);
-                let shown = shown.as_ref().map(|shown| Reading::of(shown, aliases));
-                self.reports.push((self.report)(&sent, shown.as_ref().unwrap_or(&sent)));
-            }
+            self.add_if_told(&sent);
         }
         Ok(keys.len() <= rows_max)
+    }
+
+    fn add_if_told(&mut self, sent: &Reading<'_>) {
+        if self.is_told(sent.interaction) {
+            let (shown, aliases) =
+                (self.disclosed.redacted(sent.interaction), &self.context.workspace.story.aliases);
+            let shown = shown.as_ref().map(|shown| Reading::of(shown, aliases));
+            self.reports.push((self.report)(sent, shown.as_ref().unwrap_or(sent)));
+        }
     }
 
     /// Whether an interaction is visible, and says more than the profile.

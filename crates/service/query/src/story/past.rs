@@ -5,10 +5,12 @@
 //!
 //! A [record](crate::record) gives the same result without most of these reads.
 
+use std::collections::BTreeSet;
+
 use acquaint_access::{Disclosure, Workspace};
-use acquaint_cx::{Customer, Definitions, History};
+use acquaint_cx::{Customer, Definitions, Entry, History};
 use acquaint_error::Error;
-use acquaint_identity::ProfileView;
+use acquaint_identity::{IdentifierId, ProfileView};
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifier, Interaction, Profile, Timestamp};
 use acquaint_storage::Key;
@@ -29,6 +31,10 @@ pub struct Past<'a> {
     pub interactions: u64,
     /// The size of the rows of the notable ones.
     pub(crate) notable_bytes: usize,
+    /// The anchors of its things, if its workspace has messages under such ids.
+    pub things: BTreeSet<IdentifierId>,
+    /// The entries of the messages that it has through them.
+    pub joined: Vec<Entry>,
 }
 
 impl Past<'_> {
@@ -123,7 +129,7 @@ impl ReadContext<'_> {
         Ok(next.map(|end| Timestamp(end.time)))
     }
 
-    /// Completes a history with the identifiers and the accounts of its customer.
+    /// Completes a history with the identifiers, the accounts and the things of its customer.
     pub(crate) fn past_with<'a>(
         &'a self,
         view: &ProfileView,
@@ -137,6 +143,13 @@ impl ReadContext<'_> {
             let (accounts, is_whole) = self.memberships(view, folded, &named)?;
             history.accounts = accounts;
             history.truncated |= !is_whole;
+        }
+        let (of_things, mut joined) = (self.join(history.reports())?, Vec::new());
+        history.truncated |= of_things.truncated;
+        for row in &of_things.rows {
+            let reading = Reading::of(&row.interaction, &self.workspace.story.aliases);
+            history.add(&reading, &reading, definitions);
+            joined.extend(Entry::of(&reading, row.bytes, definitions));
         }
         history.is_anonymous = view.members.iter().all(|member| self.is_device(member.rank));
         let identifiers = view.members.iter().flat_map(|member| {
@@ -155,6 +168,8 @@ impl ReadContext<'_> {
             history,
             interactions: 0,
             notable_bytes: 0,
+            things: of_things.anchors.iter().map(|anchor| IdentifierId(anchor.0)).collect(),
+            joined,
         })
     }
 }

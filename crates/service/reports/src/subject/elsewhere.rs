@@ -50,6 +50,10 @@ impl Elsewhere {
         search_texts(context, &is_wanted, &mut |mention: TextMention| {
             let ((anchor, strand), time) = (mention.place, mention.interaction.time);
             if [None, Some(strand)].iter().any(|strand| whole.contains(&(anchor, *strand)))
+                || person
+                    .steps
+                    .get(&anchor)
+                    .is_some_and(|own| own.contains(&(time, mention.key.clone())))
                 || own.is_some() && owners.of(context, anchor, strand, time.day())? == own
             {
                 return Ok(());

@@ -178,16 +178,18 @@ impl Export<'_, '_> {
         let (disclosed, mut sources) = (self.context.disclosed_apart(), BTreeMap::new());
         self.document.section(Section::Interactions)?;
         let (context, person) = (self.context, self.person);
-        let as_guest = person.elsewhere.as_guest.iter().rev().filter(|_| self.with_inferred);
-        let mut as_guest = as_guest.peekable();
-        // Writes the later messages as a guest, and then this one.
+        let as_guest = person.elsewhere.as_guest.iter().filter(|_| self.with_inferred);
+        let mut outside = Vec::from_iter(as_guest.chain(person.steps.values().flatten()));
+        outside.sort_by_key(|(time, _)| *time);
+        let mut outside = outside.into_iter().rev().peekable();
+        // Writes the later messages that are outside the profile, and then this one.
         let mut write = |next: Option<&Interaction>| {
             let mut item = |one: &Interaction| {
                 *sources.entry(one.source.clone()).or_insert(0) += 1;
                 self.document.item(&render::stored_interaction(&disclosed, one)?)
             };
             let after = next.map_or(Timestamp::MIN, |next| next.time);
-            while let Some((_, key)) = as_guest.next_if(|(time, _)| *time > after) {
+            while let Some((_, key)) = outside.next_if(|(time, _)| *time > after) {
                 let row = context.view.get::<InteractionRow>(key)?;
                 row.iter().try_for_each(|row| item(&row.interaction))?;
             }

@@ -16,7 +16,7 @@ use acquaint_profile::{IdentifierId, Interaction, StrandId, Strength};
 use acquaint_query::Part;
 use acquaint_query::astray;
 use acquaint_query::timeline::Merge;
-use acquaint_query::{Claimants, ReadContext, TimelineOptions};
+use acquaint_query::{Claimants, ReadContext, Steps, TimelineOptions};
 use acquaint_storage::codec::{self, Stored};
 use acquaint_storage::row::{InteractionRow, StrandRow};
 use acquaint_storage::{KeyRange, Order, Read, Slot, SlotMap};
@@ -41,6 +41,8 @@ pub(super) struct Person {
     /// The number of inferred interactions that are not among them.
     pub(super) left_out: u64,
     pub(super) facts: Vec<FactRow>,
+    /// The messages that name nobody, under the ids of the person's things.
+    pub(super) steps: Steps,
     /// The messages that no identifier leads to.
     pub(super) elsewhere: Elsewhere,
     /// The profiles that claim an address of the person.
@@ -78,6 +80,7 @@ impl Person {
         if person.add_facts(context)? {
             person.add_revoked(context, &mut all)?;
         }
+        person.steps = context.steps_of_things(if with_inferred { &all } else { &person.parts })?;
         person.elsewhere = Elsewhere::search(context, slots, (&person, key), &all)?;
         let as_guest = person.elsewhere.as_guest.len() as u64;
         let is_empty = all.is_empty() && person.facts.is_empty() && as_guest == 0;

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead, BufReader, Seek, Write};
 
 use acquaint_api::tracking::RejectReason;
-use acquaint_mail::{Company, Mail, Skip};
+use acquaint_mail::{Company, Mail, Skip, names_customer};
 use acquaint_profile::MessageId;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -183,12 +183,15 @@ impl Mailbox {
                     // The node tells history from news by the prefix.
                     let id = message["messageId"].as_str().unwrap_or_default();
                     message["messageId"] = Value::from(id.replacen("mail-", MessageId::LINE, 1));
-                    if rank > 0 {
+                    if names_customer(&message) {
+                        let message = serde_json::from_value(message)?;
+                        entries.add(number, Draft { message, ..Draft::default() }, &place)?;
+                    } else {
                         entries.add_further(number, message.to_string());
-                        continue;
                     }
-                    let message = serde_json::from_value(message)?;
-                    entries.add(number, Draft { message, ..Draft::default() }, &place)?;
+                    if let Some(Ok(entry)) = entries.ready.back_mut() {
+                        entry.is_further = rank > 0;
+                    }
                 }
                 Ok(())
             }

@@ -46,7 +46,10 @@ fn read(file: &mut File) -> Vec<Value> {
 #[test]
 fn an_mbox_and_a_folder_give_the_same_conversation() {
     let mut file = open(mbox().replace('\n', "\r\n"), &settings());
-    let found = read(&mut file);
+    let mut found = read(&mut file);
+    let whole = found[..4].to_vec();
+    let for_thread = found.remove(2);
+    assert!(for_thread["anonymousId"].is_null() && for_thread["properties"]["text"].is_null());
     let all = |name: &str| Vec::from_iter(found[..3].iter().map(|one| &one["properties"][name]));
     assert_eq!(all("text"), ["From now on\nFrom Mon 10:00", "Soon", "When?"]);
     assert_eq!(all("from"), ["customer", "agent", "customer"]);
@@ -62,7 +65,16 @@ fn an_mbox_and_a_folder_give_the_same_conversation() {
     for (name, mail) in ["a.eml", "b.EML", "cur/1"].iter().zip(mails()) {
         std::fs::write(folder.path().join(name), mail).unwrap();
     }
-    assert_eq!(read(&mut File::of_folder(&settings).unwrap()), found[..3]);
+    assert_eq!(read(&mut File::of_folder(&settings).unwrap()), whole);
+}
+
+#[test]
+fn each_customer_of_a_reply_has_an_id_and_the_mail_counts_once() {
+    let mail = format!("{ANSWERS}Cc: gus@x.example\nIn-Reply-To: <1@x>\n\nSoon\n");
+    let mut file = open(format!("From - Sun May  3 10:00:00 2026\n{mail}"), &settings());
+    let entries = file.lines.by_ref().map(|item| item.unwrap().ok().unwrap());
+    let found = entries.map(|entry| (entry.json.contains("anonymousId"), entry.is_further));
+    assert_eq!(Vec::from_iter(found), [(true, false), (true, true), (false, true)]);
 }
 
 #[test]

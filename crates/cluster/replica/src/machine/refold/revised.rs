@@ -117,7 +117,7 @@ impl Strand {
                 let key = Key::Interaction { slot, workspace, anchor, time, row };
                 let Some(row) = page.get::<InteractionRow>(&key, batch)? else { continue };
                 let sum = self.sum(sums, &row.interaction.source);
-                if row.revoked_by.is_empty() {
+                if row.is_evidence() {
                     sum.add(&row.contribution);
                 }
             }

@@ -19,6 +19,7 @@ mod purposes;
 mod queues;
 mod rankings;
 mod records;
+mod things;
 mod triggers;
 
 use std::collections::BTreeSet;

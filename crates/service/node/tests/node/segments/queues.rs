@@ -20,7 +20,7 @@ fn scored(user: &str, days_ago: i64, score: u8) -> Value {
 }
 
 /// The texts of a queue, read in pages of one. Its size must be that of its condition.
-async fn texts(service: &NodeService, name: QueueName) -> String {
+pub(super) async fn texts(service: &NodeService, name: QueueName) -> String {
     let mut query = QueuesQuery { name: Some(name), limit: Some(1), page: None };
     let mut texts = Vec::new();
     let size = loop {

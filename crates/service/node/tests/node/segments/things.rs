@@ -1,0 +1,212 @@
+//! Messages that name nobody follow the ids of orders, tickets and conversations.
+
+use acquaint_api::experience::QueueName;
+use acquaint_api::story::NOT_IN_TOTALS_NOTE;
+use acquaint_api::tracking::{Message, RejectReason, VerdictKind};
+use acquaint_api::{NdjsonStream, ProfileQuery, Service};
+use acquaint_node::{IngestOptions, NodeService};
+use futures::TryStreamExt;
+use rand::SeedableRng;
+use rand::rngs::StdRng;
+use rand::seq::SliceRandom;
+use serde_json::{Value, json};
+
+use super::queues::texts;
+use super::{AT, HOUR, Shop, event, now, typed};
+use crate::support::{caller, ingest};
+
+const DAY: i64 = 24 * HOUR;
+
+/// A message of some days ago. Without a user, it names nobody.
+fn did(user: &str, days_ago: i64, name: &str, properties: Value) -> Value {
+    let mut message = event(user, name, (now() / DAY - days_ago) * DAY, properties);
+    if user.is_empty() {
+        message.as_object_mut().unwrap().remove("userId");
+    }
+    message
+}
+
+fn asks(user: &str, days_ago: i64, thread: &str) -> Value {
+    did(user, days_ago, "Message Received", json!({"conversation_id": thread, "text": user}))
+}
+
+fn reply(days_ago: i64, thread: &str, text: &str) -> Value {
+    did("", days_ago, "Email Sent", json!({"conversation_id": thread, "text": text}))
+}
+
+async fn waiting(shop: &Shop) -> String {
+    shop.settle().await;
+    texts(&shop.service, QueueName::Waiting).await
+}
+
+async fn story(service: &NodeService, user: &str) -> Value {
+    let query = ProfileQuery { fields: vec!["story".into()], ..Default::default() };
+    json!(service.profile(&format!("user_id:{user}"), &query).await.unwrap().story)
+}
+
+async fn text(stream: NdjsonStream) -> String {
+    String::from_utf8(stream.try_collect::<Vec<_>>().await.unwrap().concat()).unwrap()
+}
+
+async fn export(shop: &Shop) -> String {
+    text(shop.service.export(AT).await.unwrap()).await
+}
+
+fn life() -> Vec<Value> {
+    let moved = json!({"ticket_id": 2, "moved": true});
+    vec![
+        did("ada", 9, "Order Completed", json!({"order_id": 1, "total": 80})),
+        did("ada", 8, "Order Refunded", json!({"order_id": 1, "total": 80})),
+        did("", 7, "Refund Failed", json!({"order_id": 1, "reason": "closed card"})),
+        did("ada", 9, "Ticket Opened", json!({"ticket_id": 1, "text": "ada"})),
+        did("", 6, "Ticket Solved", json!({"ticket_id": 1})),
+        asks("bob", 5, "t"),
+        asks("cy", 4, "t"),
+        reply(3, "t", "To both"),
+        asks("cy", 2, "t"),
+        did("dee", 6, "Ticket Opened", json!({"ticket_id": 2, "text": "dee"})),
+        did("", 5, "Ticket Closed", moved),
+        did("eve", 5, "Ticket Opened", json!({"ticket_id": 2, "text": "eve"})),
+        did("", 4, "Ticket Updated", json!({"ticket_id": 2, "from": "bot", "text": "For Eve"})),
+    ]
+}
+
+async fn check_life(shop: &Shop) {
+    assert_eq!(waiting(shop).await, "eve cy");
+    let ada = story(&shop.service, "ada").await;
+    assert_eq!([&ada["orders"][0]["state"], &ada["matters"][0]["state"]], ["placed", "closed"]);
+    assert!(ada["orders"][0]["note"].as_str().unwrap().contains(NOT_IN_TOTALS_NOTE), "{ada}");
+    let page = shop.service.orders("user_id:ada", &Default::default()).await.unwrap();
+    assert_eq!(json!(page.orders), ada["orders"]);
+    for (user, words, has_them) in
+        [("bob", "To both", true), ("eve", "For Eve", true), ("dee", "For Eve", false)]
+    {
+        let own = story(&shop.service, user).await.to_string();
+        let all = shop.service.export_subject(&format!("user_id:{user}"), typed(json!({}))).await;
+        let all = text(all.unwrap()).await;
+        assert_eq!([own.contains(words), all.contains(words)], [has_them; 2], "{user}: {own}");
+    }
+    let profiles = export(shop).await.lines().filter(|one| one.starts_with("{\"profile")).count();
+    assert_eq!(profiles, 5, "a thing is no customer, and joins none");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn steps_find_their_customers_in_any_order_and_after_a_restore() {
+    for seed in 0..3 {
+        let (shop, mut messages) = (Shop::new().await, life());
+        messages.extend_from_within(..);
+        if seed > 0 {
+            messages.shuffle(&mut StdRng::seed_from_u64(seed));
+        }
+        // Each is evaluated alone, so a step must find the customers who were evaluated before.
+        for message in messages {
+            shop.send(&[message]).await;
+        }
+        check_life(&shop).await;
+        if seed == 0 {
+            let (restored, export) = (Shop::new().await, export(&shop).await);
+            let lines = export.lines().filter_map(|line| Message::from_export(line.as_bytes()));
+            let (node, options) = (&restored.node, IngestOptions::default());
+            node.ingest.ingest(&caller(node), Vec::from_iter(lines), &options).await.unwrap();
+            check_life(&restored).await;
+            restored.node.shutdown().await;
+        }
+        shop.node.shutdown().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn erasure_follows_the_ids_and_leaves_the_replies_of_others() {
+    let shop = Shop::new().await;
+    shop.send(&[life(), vec![reply(5, "t", "Only to Bob")]].concat()).await;
+    let link = shop.link("ada", "eve").await.unwrap();
+    assert_eq!(waiting(&shop).await, "eve cy");
+    shop.service.undo_fact(&link).await.unwrap();
+    check_life(&shop).await;
+
+    shop.erase(&["ada", "bob"]).await;
+    let rest = export(&shop).await;
+    let kept =
+        ["closed card", "Ticket Solved", "Only to Bob", "To both"].map(|one| rest.contains(one));
+    assert_eq!(kept, [false, false, false, true], "{rest}");
+    assert!(story(&shop.service, "cy").await.to_string().contains("To both"));
+
+    shop.erase(&["cy", "dee", "eve"]).await;
+    assert_eq!(export(&shop).await, "");
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_step_fires_a_segment_and_ends_with_its_source_or_its_period() {
+    let mut shop = Shop::new().await;
+    shop.put("delivered", json!({"when": {"did": "Order Delivered"}})).await.unwrap();
+    let order = |user| did(user, 3, "Order Completed", json!({"order_id": user}));
+    shop.send(&[order("ada"), order("bob"), asks("cy", 20, "t"), reply(19, "t", "Hi")]).await;
+    assert_eq!(story(&shop.service, "ada").await["orders"][0]["state"], "placed");
+    let mut delivery = event("", "Order Delivered", now(), json!({"order_id": "ada"}));
+    delivery.as_object_mut().unwrap().remove("userId");
+    shop.send(&[delivery]).await;
+    shop.until_told("entered!").await;
+    assert_eq!(shop.members("delivered").await, [shop.id("ada").await].into());
+    assert_eq!(story(&shop.service, "ada").await["orders"][0]["state"], "delivered");
+
+    let (lifecycle, caller) = (&shop.node.lifecycle, caller(&shop.node));
+    lifecycle.set_retention(&caller, typed(json!({"interactionsDays": 10}))).await.unwrap();
+    while lifecycle.retention(&caller).await.unwrap().sweeping {
+        shop.settle().await;
+    }
+    assert!(!export(&shop).await.contains("Email Sent"));
+    assert_eq!(story(&shop.service, "ada").await["orders"][0]["state"], "delivered");
+
+    let revoke = json!({"kind": "revoke", "source": caller.source, "author": "test",
+        "reason": "wrong"});
+    let fact = shop.service.state_fact(&typed(revoke)).await.unwrap();
+    shop.service.undo_fact(&fact.id).await.unwrap();
+    shop.settle().await;
+    assert_eq!(export(&shop).await.matches("{\"profile").count(), 2);
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_later_step_of_a_server_needs_no_customer() {
+    let shop = Shop::new().await;
+    let mut addressed = did("", 1, "Ticket Solved", json!({"ticket_id": 1}));
+    addressed["context"] = json!({"traits": {"email": "ada@example.com"}});
+    let messages = [
+        did("", 1, "Order Completed", json!({"order_id": 1})),
+        did("", 1, "Song Played", json!({"order_id": 1})),
+        did("", 1, "Order Shipped", json!({"order_id": "x".repeat(600)})),
+        addressed,
+    ];
+    for verdict in ingest(&shop.node, &messages).await.verdicts {
+        assert_eq!(verdict.reason, Some(RejectReason::MissingIdentifier), "{verdict:?}");
+    }
+    let step = || vec![Message::from_json(reply(1, "t", "Hi"), None)];
+    let (node, options) = (&shop.node, IngestOptions::default());
+    let public =
+        acquaint_access::Caller { trust: acquaint_identity::Trust::Public, ..caller(node) };
+    for (caller, expected) in
+        [(public, VerdictKind::Rejected), (caller(node), VerdictKind::Accepted)]
+    {
+        let report = node.ingest.ingest(&caller, step(), &options).await.unwrap();
+        assert_eq!(report.verdicts[0].verdict, expected);
+    }
+    shop.node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_purpose_shows_a_step_only_with_its_thing() {
+    let shop = Shop::new().await;
+    let policy = "[purpose.parcels]\nevents = [\"Order Delivered\"]\nfields = [\"interactions\"]\n";
+    shop.service.set_privacy_policy(&typed(json!({"policy": policy}))).await.unwrap();
+    shop.send(&[
+        did("ada", 3, "Order Completed", json!({"order_id": 1})),
+        did("", 2, "Order Delivered", json!({"order_id": 1})),
+    ])
+    .await;
+    let caller = caller(&shop.node).for_purpose(Some("parcels")).unwrap();
+    let limited = NodeService::new(shop.node.clone(), caller);
+    assert_eq!(story(&shop.service, "ada").await["orders"][0]["state"], "delivered");
+    assert!(!story(&limited, "ada").await.to_string().contains("delivered"));
+    shop.node.shutdown().await;
+}
