@@ -19,7 +19,8 @@ const FOOTER_LINES: usize = 6;
 const MODEL_WORDS_MAX: usize = 3;
 
 /// Whether the lines begin with the footer of a list, or with a notice of confidentiality.
-pub(crate) fn begins_footer(lines: &[&str]) -> bool {
+/// Without words above them, they can be the sender's own, unless they tell where to unsubscribe.
+pub(crate) fn begins_footer(lines: &[&str], has_words: impl Fn() -> bool) -> bool {
     let first = lines[0].trim().to_lowercase();
     let block = || {
         let own = lines.iter().take(FOOTER_LINES).filter(|line| !line.starts_with('>'));
@@ -29,9 +30,10 @@ pub(crate) fn begins_footer(lines: &[&str]) -> bool {
         let is_of_list = |line: &String| {
             line.contains("/listinfo/") || OF_LISTS.iter().any(|start| line.starts_with(start))
         };
-        return block().iter().any(is_of_list);
+        let has_place = |line: &String| line.contains('@') || line.contains("://");
+        return block().iter().any(|line| is_of_list(line) && (has_place(line) || has_words()));
     }
-    NOTICES.split('|').any(|start| first.starts_with(start)) && {
+    NOTICES.split('|').any(|start| first.starts_with(start)) && has_words() && {
         // The sender's own sentence can begin in the same way, above a notice.
         let paragraph = block().into_iter().take_while(|line| !line.is_empty());
         let text = Vec::from_iter(paragraph).join(" ");

@@ -92,6 +92,12 @@ impl Mail {
         let list = list(&headers);
         let original = original_sender(&headers).filter(|_| list.as_ref() == Some(&from));
         let (subject, name) = readable_headers(&headers, &raw[..raw.len() - body.len()]);
+        // Such a list also adds its name, as in `Ann via Help`.
+        let own_name = |name: String| match name.rsplit_once(" via ") {
+            Some((own, _)) if list.as_ref() == Some(&from) => own.trim_matches('\'').to_owned(),
+            _ => name,
+        };
+        let name = name.map(own_name);
         let (from, sender_name) = original.unwrap_or((from, name));
 
         let content = Content::of(raw);

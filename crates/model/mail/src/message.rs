@@ -159,8 +159,13 @@ impl Mail {
         if is_customer(&from) {
             return Ok(Writer::Customer(from));
         }
-        // A list that passes a mail on can write its own address as the sender.
-        let is_agent = company.has(from) && self.list.as_deref() != Some(from);
+        // A list that passes a mail on can write its own address as the sender, and the writer's
+        // as `Reply-To`.
+        let is_of_staff =
+            |address: &str| company.has(address) && self.list.as_deref() != Some(address);
+        let is_rewritten = self.list.as_deref() == Some(from);
+        let is_agent =
+            is_of_staff(from) || is_rewritten && self.reply_to.as_deref().is_some_and(is_of_staff);
         let mut recipients = Vec::new();
         for address in self.recipients.iter().map(String::as_str).filter(is_customer) {
             if is_agent && !recipients.contains(&address) {

@@ -67,7 +67,7 @@ pub(crate) fn own_words(text: &str, envelope: Envelope<'_>) -> String {
             break;
         }
         let has_words = || own.iter().any(|line| !line.is_empty());
-        if *line == "-- " || is_rule(line) || begins_footer(rest) && has_words() {
+        if *line == "-- " || is_rule(line) || begins_footer(rest, has_words) {
             break;
         }
         if let Some(after) = after_introduction(rest, envelope) {

@@ -139,6 +139,12 @@ fn only_the_words_of_the_sender_stay() {
 }
 
 #[test]
+fn the_footer_of_a_list_is_no_text_of_an_empty_mail() {
+    let footer = "\n____\nHelp list\nTo unsubscribe send an email to leave@shop.example";
+    assert_eq!(message(ASKS, footer).unwrap()["properties"]["text"], Value::Null);
+}
+
+#[test]
 fn machines_neither_ask_nor_answer() {
     for (header, skip) in [
         ("Auto-Submitted: no", None),
@@ -222,6 +228,9 @@ fn a_reply_answers_its_thread_and_only_a_list_gives_all_its_words() {
     let staff = "From: lou@shop.example\nTo: help@shop.example\n";
     let on_list = format!("{staff}List-Post: <mailto:help@shop.example>\n");
     assert_eq!(for_thread(&format!("{on_list}In-Reply-To: <1@x>\n")).unwrap()["text"], "Soon");
+    let rewritten = on_list.replace("lou@shop.example", "Lou via Help <help@shop.example>");
+    let reply = for_thread(&format!("{rewritten}Reply-To: lou@shop.example\nIn-Reply-To: <1@x>\n"));
+    assert_eq!(reply.unwrap()["agent_name"], "Lou");
     assert_eq!(for_thread(&on_list), Err(Skip::Internal));
     assert_eq!(for_thread(&format!("{staff}In-Reply-To: <1@x>\n")), Err(Skip::Internal));
 }

@@ -164,7 +164,7 @@ impl Conversation {
         self.event = report.event.clone().unwrap_or_default();
         // A mail can have its request in the subject, and nothing but thanks below it.
         let opens_subject = self.messages.is_empty() && report.has_new_subject();
-        let is_aside = report.is_automatic || report.is_thanks && !opens_subject;
+        let is_aside = report.is_automatic || self.thread.is_closed_by(&report) && !opens_subject;
         match (step, report.side) {
             (ContactStep::Ended, _) => self.ended = Some(report.time),
             // A late reply to it would be slow, while no reply is needed.

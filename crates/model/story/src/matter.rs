@@ -213,7 +213,8 @@ impl Matter {
             self.turns = Turns::default();
         } else if report.is_reply || step == MatterStep::Closed {
             self.turns.reply(report.time);
-        } else if report.is_request && !(report.is_thanks || report.is_automatic) || is_opened_again
+        } else if is_opened_again
+            || report.is_request && !(report.is_automatic || self.thread.is_closed_by(report))
         {
             self.turns.ask(report.time);
         }

@@ -125,7 +125,9 @@ fn settle<'a>(
 /// Whether two results of an order add the same to the totals of its profile.
 fn has_same_totals(a: &Settlement, b: &Settlement) -> bool {
     let revenue = |one: &Settlement| one.counts().then_some((one.amount, one.currency));
-    (a.renewed, revenue(a), &a.refunds) == (b.renewed, revenue(b), &b.refunds)
+    let refunds =
+        |one: &Settlement| Vec::from_iter(one.refunds.iter().map(|one| (one.amount, one.currency)));
+    (a.renewed, revenue(a), refunds(a)) == (b.renewed, revenue(b), refunds(b))
 }
 
 fn order(

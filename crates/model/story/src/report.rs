@@ -15,6 +15,7 @@ use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, short};
 use crate::text::clipped;
 use crate::thing::{Payment, is_move};
+use crate::waiting::Courtesy;
 use crate::{
     Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, made_matter_id,
     waiting,
@@ -91,8 +92,8 @@ pub struct Report {
     /// Whether it ends a case that has moved to another customer.
     pub(crate) is_move: bool,
     pub(crate) is_request: bool,
-    /// Whether this request has nothing but closing thanks.
-    pub(crate) is_thanks: bool,
+    /// The courtesy in a request that has nothing else.
+    pub(crate) courtesy: Option<Courtesy>,
     /// Whether a program has written this request, as in a reply from an absent customer.
     pub(crate) is_automatic: bool,
     /// Whether an employee answers the customer in it.
@@ -151,7 +152,7 @@ impl Report {
             is_by_id: interaction.is_by_id(),
             is_move: is_move(sent),
             is_request: waiting::is_request(sent, side),
-            is_thanks: false,
+            courtesy: None,
             is_automatic: false,
             is_reply: waiting::is_reply(sent, side),
             is_internal: is_matter && waiting::is_internal(sent),
@@ -163,9 +164,9 @@ impl Report {
         report.opt_out = has_words.then(|| report.find_opt_out(sent)).flatten().map(Box::new);
         report.is_automatic = report.is_request && waiting::is_automatic(sent);
         // Thanks beside an attachment deliver something that the company has asked for.
-        report.is_thanks = report.is_request
-            && report.text.as_deref().is_some_and(waiting::is_thanks)
-            && sent.value(&["attachments"]).and_then(short).is_none();
+        let words = report.text.as_deref().filter(|_| report.is_request);
+        report.courtesy = (words.and_then(waiting::courtesy))
+            .filter(|_| sent.value(&["attachments"]).and_then(short).is_none());
         report.text = report.text.map(|text| clipped(text, WORDS_CHARS_MAX));
         if let Some(entry) = &report.entry {
             (report.products, report.parcels) = (fields.products(), fields.parcels());

@@ -5,6 +5,7 @@ use acquaint_profile::reading::Side;
 use acquaint_profile::rollup::Sender;
 
 use crate::Report;
+use crate::waiting::{Courtesy, takes_leave};
 
 /// The texts that a thread keeps.
 const WORDS_MAX: usize = 12;
@@ -38,6 +39,15 @@ pub struct Words {
 }
 
 impl Thread {
+    /// Whether a later request only ends the exchange.
+    pub(crate) fn is_closed_by(&self, request: &Report) -> bool {
+        let has_left = || {
+            let last = self.words.iter().rfind(|one| one.side != Some(Side::Customer));
+            last.is_some_and(|last| last.side == Some(Side::Agent) && takes_leave(&last.text))
+        };
+        request.courtesy.is_some_and(|one| one == Courtesy::Thanks || has_left())
+    }
+
     /// Adds the text of a later report, if it has one.
     pub(crate) fn add(&mut self, report: &Report, side: Option<Side>) {
         self.words.extend(report.text.clone().map(|text| Words {

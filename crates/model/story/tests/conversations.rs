@@ -116,6 +116,7 @@ fn only_closing_thanks_wait_for_nothing() {
         "Merci beaucoup, bonne journée",
         "ありがとうございました。",
         "👍",
+        "Thank you for your help Lou.",
     ] {
         assert!(!waits(text), "{text}");
     }
@@ -138,6 +139,28 @@ fn only_closing_thanks_wait_for_nothing() {
         "Thanks. Regards, Ann. P.S. Send the bill",
     ] {
         assert!(waits(text), "{text}");
+    }
+}
+
+#[test]
+fn an_assent_closes_only_after_an_agent_has_taken_leave() {
+    for (from, last, text, waits) in [
+        ("agent", "Is there anything else I can do?", "No, all good", false),
+        ("agent", "It is on its way. Have a nice day!", "ok.", false),
+        ("agent", "Gern. Schönen Tag noch!", "Prima", false),
+        ("agent", "Shall I send a new one?", "ok", true),
+        ("agent", "Anything else?", "Yes", true),
+        ("agent", "Anything else?", "Help", true),
+        ("agent", "Anything else?", "No, it is still loud", true),
+        ("bot", "Anything else?", "No", true),
+    ] {
+        let lines = format!(
+            "desk: Message Sent {}\ndesk: Message Received {}",
+            serde_json::json!({"from": from, "text": last}),
+            serde_json::json!({"text": text}),
+        );
+        let waiting = story(&script(&lines), DEFAULT).conversations[0].waiting;
+        assert_eq!(waiting.is_some(), waits, "{last} {text}");
     }
 }
 

@@ -30,7 +30,9 @@ fn text(summary: &Summary) -> anyhow::Result<String> {
     }
     if summary.further > 0 {
         let further = counted(summary.further, "further message");
-        text.push_str(&format!("{further} accepted, for dated consents and steps of orders\n"));
+        text.push_str(&format!(
+            "{further} accepted, such as dated consents, steps of orders and copies of replies\n"
+        ));
     }
     if let Some(Restored { profiles, facts }) = summary.restored {
         let (profiles, facts) = (counted(profiles, "profile"), counted(facts, "operator fact"));

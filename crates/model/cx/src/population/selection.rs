@@ -65,7 +65,9 @@ impl Selection {
         let is_present = to == zone.day(now);
         if measure.basis() == Basis::Standing {
             let is_stage = by == Some(By::Stage) && is_present && self.class.is_none();
-            return is_stage.then(|| vec![json!({"stage": self.group})]);
+            // No condition reads the stage beneath support.
+            return (is_stage && !measure.reads_main_stage())
+                .then(|| vec![json!({"stage": self.group})]);
         }
         let (mut events, kind) = self.events().filter(|_| !newest_only)?;
         self.add_period(&mut events, zone, moves && is_present);

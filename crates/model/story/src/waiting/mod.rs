@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use acquaint_profile::reading::{ContactStep, MatterKind, MatterStep, Reading, Role, Side, WORDS};
 use acquaint_profile::{Timestamp, Value};
 
-pub(crate) use thanks::is_thanks;
+pub(crate) use thanks::{Courtesy, courtesy, takes_leave};
 
 use crate::{Conversation, Matter};
 

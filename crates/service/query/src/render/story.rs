@@ -93,7 +93,7 @@ pub(crate) fn order(order: Order) -> OrderBody {
 fn note(order: &Order) -> Option<String> {
     let parts = [
         order.settlement.doubt.map(doubt),
-        order.has_failed_refund.then_some("a refund has failed, and has not reached the customer"),
+        order.has_failed_refund.then_some("a refund that has failed is left out"),
         order.differs_from_totals.then_some(api::NOT_IN_TOTALS_NOTE),
     ];
     Some(Vec::from_iter(parts.into_iter().flatten()).join("; ")).filter(|note| !note.is_empty())
