@@ -276,6 +276,7 @@ part clients end clients
 if has_short_runs; then
     part releases releases
     part measures measures
+    part presets python3 -B tests/presets/run.py "$CARGO_TARGET_DIR/debug/acquaint"
 fi
 part tests tests
 if has_short_runs; then

@@ -27,8 +27,9 @@ def step($system; $id; $time; $properties):
     properties: ({conversation_id: "\($system)-\(.id)"} + $properties)
   };
 
-# A visitor who types a known address makes Chatwoot move the chat to that contact, without an event.
-def is_anonymous_chat: channel == "chat" and all(.meta.sender | .email, .phone_number; (. // "") == "");
+# Chatwoot moves the chat of a visitor who types a known address to that contact, without an event.
+def is_anonymous_chat:
+  channel == "chat" and all(.meta.sender | .email, .phone_number; (. // "") == "");
 
 # The same for a part of the exchange, which follows an anonymous chat to its later contact.
 def turn($system; $id; $time; $properties):
@@ -127,6 +128,8 @@ def new_address($system):
 | .body
 | if .event == "message_created" then message($system; $options), (.conversation | claim($system))
   elif .event == "message_updated" and .content_type == "input_csat" then rating($system)
+  elif .event == "message_updated" and .content_type == "input_email" then
+    (.conversation | claim($system)) // ignore("the chat has no known contact")
   elif .event == "message_updated" then blocked($system)
   elif .event == "conversation_status_changed" then (ending($system), claim($system)) | follow_up
   elif .event == "contact_updated" then new_address($system) | follow_up

@@ -131,8 +131,12 @@ def flags($notification; $options):
   (flagged("marked_email_as_spam"; "email") | opt_out_of_all("Email Marked as Spam"; $options)),
   (flagged("unsubscribed_from_sms"; "sms") | refusal);
 
+# The bare id of a lead would remain as a customer after its merge.
 def contact($notification; $options):
-  ({time: ($notification.created_at | from_seconds), customer: person} | identify),
+  ( {time: ($notification.created_at | from_seconds), customer: person}
+    | require(.customer | .traits != {} or .externalIds[1]; "the contact has no name or address")
+    | identify
+  ),
   flags($notification; $options);
 
 def is_new_contact: IN("contact.user.created", "contact.lead.created", "contact.lead.added_email");

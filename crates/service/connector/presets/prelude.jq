@@ -84,7 +84,7 @@ def identify:
       context: {externalIds: (.customer.externalIds // [])}
     };
 
-# The vendor id of a conversation. It sorts before those of contacts, so messages are stored under it.
+# The vendor id of a conversation. It sorts before those of contacts, and so holds the messages.
 def id_of_conversation($system; $id): {type: "vendor_id", id: "\($system)-conversation:\($id)"};
 
 # The input of `track` for an anonymous contact, whose message follows the conversation.

@@ -77,9 +77,14 @@ def refund($event; $orders; $options):
       step($event; $money + {payment_id: .id}) | track("Payment Refunded")
     end;
 
-# A refund can fail days later. It names its charge, and no customer.
+# A refund can fail days later. It names its charge, and in earlier versions of the API no customer.
+# A later update would give the failure another time, at which the money can be paid again.
 def failed_refund($event; $orders):
   require(.status == "failed" or .status == "canceled"; "the refund has not failed")
+  | require(
+      $event.type == "refund.failed" or ($event.data.previous_attributes // {} | has("status"));
+      "the refund has failed earlier"
+    )
   | require(.charge; "the refund names no charge")
   | {
       id: "refund:\(.id):failed",

@@ -105,6 +105,13 @@ def user:
   | {time, customer: customer("zendesk"; .detail.id; {email: .detail.email, $phone})}
   | identify;
 
+# Only an address joins two ids. It can be that of the user who is gone, so it is no trait.
+def merge:
+  [.detail.email | present | {type: "email", id: .}] as $address
+  | {time, customer: customer("zendesk"; .detail.id, .event.user.id; {})}
+  | .customer.externalIds += $address
+  | identify;
+
 .options as $options
 | .body
 | (.type // "" | ltrimstr("zen:event-type:") | ltrimstr("zen:event-type/")) as $type
@@ -115,5 +122,6 @@ def user:
   elif $type == "ticket.csat_received" then rating($options)
   elif $type | IN("user.created", "user.identity_created") then user
   elif $type == "user.identity_changed" then user | follow_up
+  elif $type == "user.merged" then merge | follow_up
   else ignore_type($type)
   end
