@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::due::DUE;
 use crate::fields::{Fields, LIST_MAX, WORDS_CHARS_MAX, short};
 use crate::text::clipped;
-use crate::thing::{Payment, is_move};
+use crate::thing::marks::{Payment, is_move};
 use crate::waiting::Courtesy;
 use crate::{
     Certainty, Details, Due, OptOut, Parcel, Product, Topic, Wording, channel_of, made_matter_id,

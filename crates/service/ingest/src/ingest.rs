@@ -240,8 +240,7 @@ impl Ingest {
         let deadline = tokio::time::Instant::now() + self.local.wait_max();
         permit.confirm(caller, &entries, options.ack).await?;
         let taken = async {
-            self.see_server_order(workspace, &entries).await?;
-            self.see_thing(workspace, &entries).await?;
+            self.see_firsts(workspace, &entries).await?;
             self.take(workspace.id, entries, options).await
         };
         let (done, position) = match tokio::time::timeout_at(deadline, taken).await {

@@ -107,7 +107,7 @@ impl Ingest {
             }
         }
         let entries = entries.finish();
-        self.see_server_order(workspace, &entries).await?;
+        self.see_firsts(workspace, &entries).await?;
         for entry in entries {
             let group = local.group(entry.group)?;
             let (index, _) = crate::ingest(local.store(), group, entry.batch.messages).await?;

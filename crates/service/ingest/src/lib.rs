@@ -21,6 +21,7 @@ mod annotations;
 mod batcher;
 mod error;
 pub mod expiry;
+mod firsts;
 mod ingest;
 mod legacy;
 mod metrics;
@@ -28,7 +29,6 @@ mod named_contacts;
 mod normalize;
 mod options;
 mod returns;
-mod server_orders;
 mod statements;
 mod things;
 

@@ -1,17 +1,9 @@
 //! Messages that name nobody, and are stored under the id of an order, a ticket or the like.
-//!
-//! The registry records the first one of a workspace before it is proposed. Only from then on do
-//! reads look for them.
 
 use acquaint_access::{Things, Workspace};
-use acquaint_error::Error;
 use acquaint_profile::reading::Reading;
 use acquaint_profile::{Identifiers, Interaction};
-use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
 use acquaint_story::{is_name_of_thing, thing_of_step};
-
-use crate::Ingest;
-use crate::batcher::entries::Entry;
 
 /// The identifiers of a message before its thing is known. None if the cluster cannot store it.
 pub(crate) fn provisional(workspace: &Workspace) -> Option<Identifiers> {
@@ -32,24 +24,4 @@ pub(crate) fn are_of_thing(workspace: &Workspace, identifiers: &Identifiers) -> 
 
 fn named(workspace: &Workspace, name: &str) -> Option<Identifiers> {
     Identifiers::new(&workspace.namespaces, vec![workspace.thing(name)?]).ok()
-}
-
-impl Ingest {
-    /// Records the first such message of a workspace, if one of these entries has it.
-    pub(crate) async fn see_thing(
-        &self,
-        workspace: &Workspace,
-        entries: &[Entry],
-    ) -> Result<(), Error> {
-        let mut messages = entries.iter().flat_map(|entry| &entry.batch.messages.messages);
-        if workspace.has_things() || !messages.any(|message| message.interaction.is_by_id()) {
-            return Ok(());
-        }
-        match self.local.register(RegistryCommand::SeeThing { workspace: workspace.id }).await? {
-            RegistryOutcome::Done => Ok(()),
-            other => Err(Error::Inconsistent(format!(
-                "unexpected outcome of recording a message without a customer: {other:?}"
-            ))),
-        }
-    }
 }

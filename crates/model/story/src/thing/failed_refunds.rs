@@ -1,42 +1,11 @@
 //! Refunds that have failed afterwards, and so have not reached the customer.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use acquaint_profile::Money;
-use acquaint_profile::reading::{ORDER_IDS, OrderStep, Reading, Role};
-use serde::{Deserialize, Serialize};
+use acquaint_profile::reading::{OrderStep, Role};
 
+use super::marks::{Payment, REFUND_FAILED};
 use crate::Report;
-
-/// The standard name of the event.
-pub const REFUND_FAILED: &str = "refund_failed";
-
-/// The ids by which a payment or a refund is named, without any mask.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Payment {
-    pub(crate) payment: Option<String>,
-    pub(crate) refund: Option<String>,
-    /// The order and the amount of a failed refund.
-    order: Option<String>,
-    amount: Option<Money>,
-}
-
-impl Payment {
-    pub(crate) fn of(reading: &Reading<'_>) -> Option<Box<Self>> {
-        if matches!(reading.role, Role::Routine | Role::Matter(..) | Role::Contact(_)) {
-            return None;
-        }
-        let id = |names| reading.id(names).map(Cow::into_owned);
-        let (payment, refund) = (id(&["payment_id"]), id(&["refund_id"]));
-        let is_failure = reading.event == REFUND_FAILED;
-        let order = is_failure.then(|| id(ORDER_IDS)).flatten();
-        let amount = is_failure.then(|| Money::parse(reading.value(&["refund_amount", "amount"])?));
-        let amount = amount.flatten().map(|money| Money(money.0.abs()));
-        (payment.is_some() || refund.is_some() || order.is_some())
-            .then(|| Box::new(Self { payment, refund, order, amount }))
-    }
-}
 
 /// The failures that servers have reported, oldest first. Each refund has one.
 pub(crate) struct FailedRefunds<'a>(Vec<(&'a Report, &'a Payment)>);

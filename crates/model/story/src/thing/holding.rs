@@ -5,9 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use acquaint_profile::reading::{ContactStep, MatterStep, Reading, Role};
-use acquaint_profile::{Timestamp, Value};
+use acquaint_profile::Timestamp;
+use acquaint_profile::reading::Reading;
 
+use super::marks::is_move;
 use super::{Kind, things};
 use crate::Report;
 
@@ -23,12 +24,6 @@ pub struct Holding {
     named: BTreeSet<Timestamp>,
     /// The times at which it has moved away.
     left: BTreeSet<Timestamp>,
-}
-
-/// Whether a step ends a case only because it has moved to another customer.
-pub(crate) fn is_move(step: &Reading<'_>) -> bool {
-    matches!(step.role, Role::Matter(_, MatterStep::Closed) | Role::Contact(ContactStep::Ended))
-        && step.value(&["moved"]) == Some(&Value::Bool(true))
 }
 
 impl Holdings {

@@ -10,6 +10,7 @@
 
 mod failed_refunds;
 mod holding;
+pub(crate) mod marks;
 
 use std::borrow::Cow;
 
@@ -18,10 +19,9 @@ use acquaint_profile::reading::{
     Side, WORDS,
 };
 
-pub use failed_refunds::REFUND_FAILED;
-pub(crate) use failed_refunds::{FailedRefunds, Payment};
-pub(crate) use holding::is_move;
+pub(crate) use failed_refunds::FailedRefunds;
 pub use holding::{Holding, Holdings};
+pub use marks::REFUND_FAILED;
 
 use crate::Report;
 

@@ -3,7 +3,7 @@
 //!
 //! - If the sources are configured, each order gets a flag with the decision at its arrival. Only
 //!   a profile without a complete ledger still uses it.
-//! - Otherwise servers are the sources ([`crate::server_orders`]).
+//! - Otherwise servers are the sources ([`crate::firsts`]).
 
 use acquaint_profile::reading::{OrderStep, Reading, Role};
 use acquaint_profile::{Flags, Interaction, OrderRules, Trust};

@@ -1,0 +1,47 @@
+//! The first messages of a kind, which the registry records before they are proposed.
+//!
+//! - From the first order of a server on, the profiles of a workspace without configured sources
+//!   of orders count only the orders of servers.
+//! - From the first message that names nobody on, reads look for such messages.
+
+use acquaint_access::Workspace;
+use acquaint_error::Error;
+use acquaint_profile::{Interaction, Trust};
+use acquaint_storage::command::{RegistryCommand, RegistryOutcome};
+
+use crate::Ingest;
+use crate::batcher::entries::Entry;
+
+impl Ingest {
+    /// Records what these entries are the first to have in their workspace.
+    pub(crate) async fn see_firsts(
+        &self,
+        workspace: &Workspace,
+        entries: &[Entry],
+    ) -> Result<(), Error> {
+        let has = |is_of_kind: fn(&Interaction) -> bool| {
+            let mut messages = entries.iter().flat_map(|entry| &entry.batch.messages.messages);
+            messages.any(|message| is_of_kind(&message.interaction))
+        };
+        if !workspace.order_sources.server_seen && has(is_order_of_server) {
+            self.record(RegistryCommand::SeeServerOrder { workspace: workspace.id }).await?;
+        }
+        if !workspace.has_things() && has(Interaction::is_by_id) {
+            self.record(RegistryCommand::SeeThing { workspace: workspace.id }).await?;
+        }
+        Ok(())
+    }
+
+    async fn record(&self, first: RegistryCommand) -> Result<(), Error> {
+        match self.local.register(first).await? {
+            RegistryOutcome::Done => Ok(()),
+            other => Err(Error::Inconsistent(format!(
+                "unexpected outcome of recording the first message of a kind: {other:?}"
+            ))),
+        }
+    }
+}
+
+fn is_order_of_server(interaction: &Interaction) -> bool {
+    interaction.trust == Trust::Server && interaction.is_order()
+}
