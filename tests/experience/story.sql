@@ -230,3 +230,11 @@ WITH instants AS (SELECT DISTINCT p, unnest([since, till]) t FROM spans),
         WHERE t BETWEEN since AND clock() AND coalesce(t < till, true) GROUP BY ALL)
 SELECT *, lag(stage) OVER (PARTITION BY p ORDER BY t) previous FROM staged
 QUALIFY stage IS DISTINCT FROM previous;
+
+CREATE TABLE main_stages AS
+WITH instants AS (SELECT DISTINCT p, unnest([since, till]) t FROM spans),
+    staged AS (SELECT p, t, arg_max(stage, rank) stage FROM instants JOIN spans USING (p)
+        WHERE t BETWEEN since AND clock() AND coalesce(t < till, true) AND stage <> 'support'
+        GROUP BY ALL)
+SELECT *, lag(stage) OVER (PARTITION BY p ORDER BY t) previous FROM staged
+QUALIFY stage IS DISTINCT FROM previous;

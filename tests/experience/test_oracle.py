@@ -90,7 +90,11 @@ class Oracle(unittest.TestCase):
             if name not in OF_CUSTOMERS or by not in ("day", "week", "month"):
                 sql = figures(name, by, far, near, "FROM chosen")
                 self.check_measure(name, sql, far, near, by=by, segment=segment)
-        known = f"""FROM stages JOIN chosen USING (p)
+        self.check_stages("stages", "", far, near, segment)
+        self.check_stages("main_stages", ".main", far, near, segment)
+
+    def check_stages(self, table: str, ending: str, far: int, near: int, segment: Json) -> None:
+        known = f"""FROM {table} JOIN chosen USING (p)
             JOIN (VALUES ({near}), ({far + 1})) ends(d) ON ago(t) >= d"""
         for name, rows in [
             ("stages", f"arg_max(stage, t) k {known} GROUP BY p, d"),
@@ -99,7 +103,7 @@ class Oracle(unittest.TestCase):
             sql = f"""SELECT key, count(*), count(*), count(DISTINCT p)
                 FROM (SELECT p, unnest(if(d = {near}, ['', k], ['previous'])) AS key
                       FROM (SELECT p, d, {rows}) WHERE k IS NOT NULL) GROUP BY key"""
-            self.check_measure(name, sql, far, near, by="stage", segment=segment)
+            self.check_measure(name + ending, sql, far, near, by="stage", segment=segment)
 
     def check_new_zone(self) -> None:
         """The time zone applies to the stored history, in summer and in winter."""

@@ -106,7 +106,7 @@ class StripeCharges(Life):
         totals = {"orders": 2, "revenue": "110.00", "refunds": 2, "refunded": "50.00"}
         self.assertEqual(ada["totals"], {"EUR": totals})
         notes = by_id(ada["orders"], "note")
-        self.assertIn("a refund has failed", notes["ch_kettle"][0])
+        self.assertIn("a refund that has failed is left out", notes["ch_kettle"][0])
         self.assertIn("totals lack this correction", notes["ch_cups"][0])
 
     def test_each_failure_is_told_once(self) -> None:

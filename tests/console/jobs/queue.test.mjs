@@ -61,7 +61,7 @@ test("a service lead works the three queues, oldest first", async () => {
   ]);
   await follow(page, "Work the queue");
   await see(page, /25 customers with 26 requests.*Not listed: 1 unanswered conversation/);
-  const measure = await page.getByRole("link", { name: "See all 27" }).evaluate((one) => one.href);
+  const measure = await page.getByRole("link", { name: "See the oldest" }).evaluate((one) => one.href);
   assert.match(await (await page.request.get(measure)).text(), /Tina.*Otto.*Carl/s);
   await page.keyboard.press("End");
   await see(page, "Guest 21");

@@ -55,6 +55,7 @@ const EVENTS: &[&str] = &[
     "Live Chat Message Received",
     "Live Chat Conversation Transferred",
     "Live Chat Conversation Ended",
+    "Conversation Ended",
     "Call Started",
     "Call Ended",
     "Email Sent",

@@ -81,7 +81,7 @@ fn each_customer_of_a_reply_has_an_id_and_the_mail_counts_once() {
 fn a_damaged_mbox_loses_no_mail_in_silence() {
     let settings = Settings { name: "a.mbox".into(), ..settings() };
     let headless = mbox().split_once('\n').unwrap().1.to_owned();
-    assert_eq!(read(&mut open(headless, &settings)).len(), 4);
+    assert_eq!(read(&mut open(headless, &settings)).len(), 5);
     assert_eq!(open(mbox().replace('\n', "\r"), &settings).warnings.all().len(), 1);
 }
 
@@ -95,7 +95,7 @@ fn an_unknown_or_absent_company_is_a_question() {
         let offered = Vec::from_iter(choices.iter().map(|choice| choice.flags[0].1.as_str()));
         assert_eq!(offered, ["ann@gmail.com", "shop.example", ""]);
         settings.answer(&choices[1].flags[0]).unwrap();
-        assert_eq!(read(&mut file.reopen(&settings).unwrap()).len(), 4);
+        assert_eq!(read(&mut file.reopen(&settings).unwrap()).len(), 5);
     }
 }
 

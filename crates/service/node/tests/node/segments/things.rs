@@ -82,7 +82,7 @@ async fn check_life(shop: &Shop) {
         [("bob", "To both", true), ("eve", "For Eve", true), ("dee", "For Eve", false)]
     {
         let own = story(&shop.service, user).await.to_string();
-        let all = shop.service.export_subject(&format!("user_id:{user}"), typed(json!({}))).await;
+        let all = shop.service.export_subject(&format!("user_id:{user}"), Default::default()).await;
         let all = text(all.unwrap()).await;
         assert_eq!([own.contains(words), all.contains(words)], [has_them; 2], "{user}: {own}");
     }
@@ -163,7 +163,8 @@ async fn a_step_fires_a_segment_and_ends_with_its_source_or_its_period() {
     let fact = shop.service.state_fact(&typed(revoke)).await.unwrap();
     shop.service.undo_fact(&fact.id).await.unwrap();
     shop.settle().await;
-    assert_eq!(export(&shop).await.matches("{\"profile").count(), 2);
+    let rest = export(&shop).await;
+    assert_eq!(rest.matches("{\"profile").count(), 2, "{rest}");
     shop.node.shutdown().await;
 }
 
