@@ -17,7 +17,7 @@ const CLOSING: &str = "thanks thank thankyou thanx thx thnx thks ty tysm tyvm ch
     kiitos dziękuję dzięki děkuji díky teşekkürler teşekkür спасибо благодарю дякую ありがとう \
     ありがとうございます ありがとうございました 谢谢 谢谢你 謝謝 감사합니다 감사해요 감사드립니다 고맙습니다 고마워요 \
     수고하세요 شكرا شكراً agradeço remercie igualmente gleichfalls ebenfalls hetzelfde insgelijks \
-    pareillement doei";
+    pareillement doei likewise equally";
 /// The words after which a signature follows.
 const SIGN_OFFS: &str = "regards sincerely grüße grüßen gruß grüsse mfg cordialement saludos \
     saluti cumprimentos groet groeten hälsningar hilsen pozdrawiam";
@@ -32,7 +32,8 @@ const FILLERS: &str = "a again ah all alright also always amazing an and anyway 
     one patience perfect perfectly prompt quick quickly really reply response rest right s same \
     service should so solved sounds super support take care that thats the then think this time to \
     today too understand understood update ve very warm was weekend well will wonderful worked \
-    works wow you u your \
+    works wow you u your ahead beautiful efforts far going happy holidays job moment pleasant re \
+    try welcome wish \
     alles antwort das die dir einen es euch freundlichen funktioniert für geklappt gut hat \
     herzlichen hilfe ihnen ihre info jetzt klar liebe mit nein noch prima schnelle schön schönen \
     sehr tag viele vielen \
@@ -53,7 +54,8 @@ const REQUESTS: &str = "cancel refund return broken damaged still not never miss
 /// The pairs of fillers that say goodbye.
 const FAREWELLS: &str = "you too|u too|take care|s all|thats all|is all|be all|was all|s it|\
     thats it|be it|nothing else|nice day|good day|great day|wonderful day|good night|good one|\
-    schönen tag|bonne journée|fijne dag|você também|vous aussi|ihnen auch|dir auch";
+    excellent day|lovely day|beautiful day|pleasant day|nice evening|nice weekend|re welcome|\
+    wish you|schönen tag|bonne journée|fijne dag|você também|vous aussi|ihnen auch|dir auch";
 /// The pairs of fillers that complain or ask, also without a question mark.
 const OBJECTIONS: &str = "for nothing|no help|no reply|no response|no update|no good|no info|\
     no information|no support|no service|nothing works|nothing worked|nothing helped|nothing helps|\
@@ -61,10 +63,11 @@ const OBJECTIONS: &str = "for nothing|no help|no reply|no response|no update|no 
     need it|need this|need info|need information|need you|need your|need my|can you|can u|can i|\
     will you|will it|do you|do it|do that|did you|have you|is it|is that|help me|\
     update my|no one|got nothing|nichts funktioniert|funktioniert nichts|hat nichts|ist nichts|\
-    est rien";
+    est rien|wish to|wish it";
 /// The words with which an agent takes leave, or asks whether anything is left.
 const LEAVES: &str = "anything else|something else|any other question|further question|nice day|\
     good day|great day|wonderful day|lovely day|good night|great rest|take care|\
+    excellent day|excellent evening|any further assistance|other issue|\
     goodbye|sonst noch|noch etwas|noch weitere|weitere fragen|schönen tag|schönen abend|\
     wiedersehen|autre chose|autres questions|bonne journée|bonne soirée|au revoir|algo más|\
     buen día|algo mais|mais alguma|ótimo dia|nog iets|iets anders|fijne dag|\
