@@ -14,6 +14,8 @@ def buyer:
 
 def product: {sku, name: .title, variant: .variant_title, price, quantity} | compact;
 
+def postal_address: [.address1, .address2, .zip, .city, .country_code | present] | join(", ");
+
 # An authorization can expire, and no later placement could take a payment back.
 def payment_status:
   if .financial_status == "voided" then "voided"
@@ -38,6 +40,8 @@ def placement($buyer):
         revenue: (.total_price | tonumber),
         currency,
         payment_status: $status,
+        coupon: ([.discount_codes[]?.code | present] | join(", ")),
+        shipping_address: (.shipping_address | postal_address),
         products: [.line_items[:products_max][]? | product]
       }
     }
