@@ -13,7 +13,8 @@ pub use crate::token::ContextPosition;
 pub struct ContextQuery {
     /// The maximum number of tokens, 100 to 8,000; by default 600.
     pub budget: Option<usize>,
-    /// Words or a whole question. Hits from the whole history get up to half of the budget.
+    /// Words or a whole question, or several wordings with `|` between them. The context then
+    /// counts and shows the matches in the whole history.
     pub topic: Option<String>,
     /// Only what has changed since an earlier context: its `asOf`. A time selects later facts.
     pub since: Option<String>,

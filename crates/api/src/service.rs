@@ -42,7 +42,7 @@ use crate::review::{
     FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
 };
 use crate::search::{SearchBody, SearchRequest};
-use crate::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+use crate::story::{ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery, Tallied};
 use crate::tracking::{Report, SourcesBody, SourcesReport};
 use crate::{DoctorReport, ReadOptions, ServiceError};
 
@@ -64,10 +64,11 @@ fn unsupported<T: Send>(action: &'static str) -> impl Reply<T> {
 macro_rules! optional {
     ($(
         $(#[$doc:meta])*
-        fn $name:ident(&self $(, $parameter:ident: $type:ty)*) -> $body:tt else $action:literal;
+        fn $name:ident(&self $(, $parameter:ident: $type:ty)*) -> $body:tt $(<$inner:ty>)?
+            else $action:literal;
     )*) => {$(
         $(#[$doc])*
-        fn $name(&self $(, $parameter: $type)*) -> impl Reply<$body> {
+        fn $name(&self $(, $parameter: $type)*) -> impl Reply<$body $(<$inner>)?> {
             $(let _ = $parameter;)*
             unsupported($action)
         }
@@ -83,6 +84,11 @@ macro_rules! optional {
 ///   call.
 /// - A `key` is `namespace:value` or a profile id.
 pub trait Service: Send + Sync {
+    /// Whether the caller has a [token for one customer](crate::keys::customer_tokens).
+    fn is_for_one_customer(&self) -> bool {
+        false
+    }
+
     /// Stores messages, each the text of one JSON object. The report has their verdicts in the same
     /// order.
     fn ingest(&self, messages: &[&str]) -> impl Reply<Report>;
@@ -297,6 +303,22 @@ pub trait Service: Send + Sync {
         /// Returns a page of the conversations of a customer.
         fn conversations(&self, key: &str, query: &StoryQuery) -> ConversationsPage
             else "read conversations";
+
+        /// Returns the page of [`recall`](Self::recall) with the tally of all matches.
+        fn tallied_timeline(&self, key: &str, query: &RecallQuery) -> Tallied<TimelinePage>
+            else "tally a timeline";
+
+        /// Returns a page of the orders that were placed in a period, with their tally.
+        fn tallied_orders(&self, key: &str, query: &StoryQuery, period: &Period)
+            -> Tallied<OrdersPage> else "tally orders";
+
+        /// Returns a page of the matters that were opened in a period, with their tally.
+        fn tallied_matters(&self, key: &str, query: &StoryQuery, period: &Period)
+            -> Tallied<MattersPage> else "tally matters";
+
+        /// Returns a page of the conversations that began in a period, with their tally.
+        fn tallied_conversations(&self, key: &str, query: &StoryQuery, period: &Period)
+            -> Tallied<ConversationsPage> else "tally conversations";
 
         /// Gives a webhook a new secret. The earlier ones sign too for a time.
         fn rotate_webhook(&self, id: &str, rotation: &RotateKeyBody) -> WebhookSecretBody

@@ -68,6 +68,12 @@ impl Client {
         Ok(Self { http, base, token: None, write_key: None, reason: None })
     }
 
+    /// Whether its token is one for a single customer.
+    pub(crate) fn has_customer_token(&self) -> bool {
+        let prefix = acquaint_api::keys::customer_tokens::CUSTOMER_TOKEN_PREFIX;
+        self.token.as_ref().is_some_and(|token| token.starts_with(prefix))
+    }
+
     /// Sets the access token.
     #[must_use]
     pub fn with_token(mut self, token: Option<String>) -> Self {

@@ -37,7 +37,9 @@ use acquaint_api::review::{
     FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
-use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+use acquaint_api::story::{
+    ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery, Tallied,
+};
 use acquaint_api::tracking::{Report, SourcesBody, SourcesReport};
 use acquaint_api::{DoctorReport, NdjsonStream, ReadOptions, Service, ServiceError};
 use futures::TryStreamExt;
@@ -53,6 +55,10 @@ macro_rules! service {
             $(async fn $name(&self, $($argument: $type),*) -> Result<$body, ServiceError> {
                 Ok(Client::$name(self, $($argument),*).await?)
             })*
+
+            fn is_for_one_customer(&self) -> bool {
+                self.has_customer_token()
+            }
 
             async fn ingest(&self, messages: &[&str]) -> Result<Report, ServiceError> {
                 Ok(self.send(messages.iter().copied()).await?)
@@ -106,6 +112,11 @@ service! {
     fn orders(key: &str, query: &StoryQuery) -> OrdersPage;
     fn matters(key: &str, query: &StoryQuery) -> MattersPage;
     fn conversations(key: &str, query: &StoryQuery) -> ConversationsPage;
+    fn tallied_timeline(key: &str, query: &RecallQuery) -> Tallied<TimelinePage>;
+    fn tallied_orders(key: &str, query: &StoryQuery, period: &Period) -> Tallied<OrdersPage>;
+    fn tallied_matters(key: &str, query: &StoryQuery, period: &Period) -> Tallied<MattersPage>;
+    fn tallied_conversations(key: &str, query: &StoryQuery, period: &Period)
+        -> Tallied<ConversationsPage>;
     fn accounts(query: &AccountsQuery, at: &ReadOptions) -> AccountsBody;
     fn account(id: &str, query: &AccountQuery, at: &ReadOptions) -> AccountBody;
     fn identifiers(key: &str, at: &ReadOptions) -> IdentifiersBody;

@@ -30,6 +30,7 @@ const ROUTES = [
   ["get", "/v1/profiles/{key}/matters"],
   ["get", "/v1/profiles/{key}/conversations"],
   ["post", "/v1/profiles/{key}/statements"],
+  ["post", "/v1/customer-tokens"],
   ["get", "/v1/accounts"],
   ["get", "/v1/search"],
   ["post", "/v1/match"],

@@ -17,6 +17,9 @@ pub struct ClaimedProfileBody {
     /// The ids of the profiles that only a page connects with the address in the key.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub claimed_by: Vec<String>,
+    /// With the story, the time zone of the workspace, unless it is UTC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
 }
 
 impl ClaimedProfileBody {
@@ -33,17 +36,19 @@ impl<'de> Deserialize<'de> for ClaimedProfileBody {
         struct Claims {
             #[serde(default)]
             claimed_by: Vec<String>,
+            time_zone: Option<String>,
         }
 
         let json = Box::<RawValue>::deserialize(deserializer)?;
-        let Claims { claimed_by } = serde_json::from_str(json.get()).map_err(D::Error::custom)?;
+        let Claims { claimed_by, time_zone } =
+            serde_json::from_str(json.get()).map_err(D::Error::custom)?;
         let profile = serde_json::from_str(json.get()).map_err(D::Error::custom)?;
-        Ok(Self { profile, claimed_by })
+        Ok(Self { profile, claimed_by, time_zone })
     }
 }
 
 impl From<ProfileBody> for ClaimedProfileBody {
     fn from(profile: ProfileBody) -> Self {
-        Self { profile, claimed_by: Vec::new() }
+        Self { profile, claimed_by: Vec::new(), time_zone: None }
     }
 }

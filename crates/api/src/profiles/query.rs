@@ -22,9 +22,9 @@ pub struct TimelineQuery {
     pub channel: Option<String>,
     /// Only interactions with this event.
     pub event: Option<String>,
-    /// Only interactions at this time or later, RFC 3339.
+    /// Only interactions at this time or later, RFC 3339, or from this day on.
     pub from: Option<String>,
-    /// Only interactions before this time, RFC 3339.
+    /// Only interactions before this time, RFC 3339, or until the end of this day.
     pub to: Option<String>,
     /// The page size, 1 to 1,000; by default 50.
     pub limit: Option<usize>,

@@ -4,6 +4,7 @@ mod conversation;
 mod matter;
 mod order;
 mod page;
+mod tally;
 
 use std::collections::BTreeMap;
 
@@ -14,11 +15,14 @@ pub use conversation::{ConversationBody, PeakEndBody, Side, WordsBody};
 pub use matter::{MatterBody, MatterKind, MatterState};
 pub use order::{OrderBody, OrderState, OrderStepBody, ParcelBody, ProductBody};
 pub use page::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+pub use tally::{EVERYTHING, Period, Tallied, TallyBody, TallyKindBody};
 
 /// The name in `fields` that adds the story to a profile.
 pub const STORY_FIELD: &str = "story";
 /// The part of an order's `note` which says that the `orders` of its profile count it otherwise.
 pub const NOT_IN_TOTALS_NOTE: &str = "the customer's totals lack this correction";
+/// The start of the `note` of an order that only the payment of its invoice has reported.
+pub const PAID_INVOICE_NOTE: &str = "a paid invoice";
 /// The name in the `details` of a conversation, a matter or an event under which the words of an
 /// open opt-out stand. It is not in snake_case, so no property has it.
 pub const OPT_OUT_DETAIL: &str = "possible opt-out";

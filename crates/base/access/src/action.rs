@@ -57,6 +57,7 @@ actions! {
     ListSources = "list_sources",
     ReadRules = "read_rules",
     ListKeys = "list_keys",
+    CreateCustomerToken = "create_customer_token",
     ReadPrivacyPolicy = "read_privacy_policy",
     ListWebhooks = "list_webhooks",
     ReadDeadLetters = "read_dead_letters",
@@ -157,6 +158,7 @@ impl Action {
             | Self::ListSources
             | Self::ReadRules
             | Self::ListKeys
+            | Self::CreateCustomerToken
             | Self::ReadPrivacyPolicy
             | Self::ListWebhooks
             | Self::ReadDeadLetters

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use acquaint_api::ErrorCode;
+use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_identity::Trust;
 use acquaint_profile::WorkspaceId;
 
@@ -31,6 +31,17 @@ pub struct Caller {
     pub messages_per_second: u32,
     /// The reason of the request, for the audit log. Empty if the caller gave none.
     pub reason: String,
+    /// The limit of a token for one customer. All other members are those of its parent, or less.
+    pub confinement: Option<Arc<Confinement>>,
+}
+
+/// The limit of a token for one customer.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Confinement {
+    /// The name of the token in the audit log.
+    pub token_id: String,
+    /// The identifier of its customer. Each request resolves it.
+    pub key: ProfileKey,
 }
 
 impl Caller {
@@ -42,6 +53,17 @@ impl Caller {
     /// Whether the key is public: anyone can read it in a page.
     pub fn is_public(&self) -> bool {
         self.trust == Trust::Public
+    }
+
+    /// Whether it has a token for one customer.
+    pub fn is_confined(&self) -> bool {
+        self.confinement.is_some()
+    }
+
+    /// Fails for a token for one customer.
+    pub fn require_unconfined(&self) -> Result<(), Error> {
+        let message = "a token for one customer cannot do this";
+        if self.is_confined() { Err(Error::refused(ErrorCode::Forbidden, message)) } else { Ok(()) }
     }
 
     /// Whether the key has this scope, or one that includes it.

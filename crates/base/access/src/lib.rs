@@ -16,7 +16,7 @@ mod trail;
 mod workspace;
 
 pub use action::Action;
-pub use caller::{Caller, ISSUED_PREFIX};
+pub use caller::{Caller, Confinement, ISSUED_PREFIX};
 pub use clock::now;
 pub use error::Error;
 pub use experience::{Experience, StoredSettings, with_sections};

@@ -46,6 +46,8 @@ impl Operation {
     /// The record of the operation, whose outcome is unknown.
     pub fn into_record(self, caller: &Caller) -> AuditRecord {
         let Self { action, object, mut customers } = self;
+        // No use case of such a token has an object of its own.
+        let object = caller.confinement.as_ref().map_or(object, |own| own.token_id.clone());
         if customers.is_empty() && action.concerns_all_customers() {
             customers.insert(ALL_CUSTOMERS);
         }

@@ -1,6 +1,7 @@
 //! `acquaint context`: what an agent needs to know of a customer.
 
 use acquaint_api::context::ContextQuery;
+use acquaint_api::story::Period;
 use clap::Args;
 
 use crate::connect::{self, Connection, ReadArguments};
@@ -20,9 +21,15 @@ pub(crate) struct Arguments {
     /// Maximum number of tokens, 100 to 8,000
     #[arg(long, default_value_t = 600, value_name = "TOKENS")]
     budget: usize,
-    /// Subject of the conversation; facts about it come first
+    /// Subject of the conversation; its matches are counted and shown. Separate wordings by |
     #[arg(long, value_name = "TEXT")]
     topic: Option<String>,
+    /// Only matches from this day on, or from this time
+    #[arg(long, value_name = "DAY")]
+    from: Option<String>,
+    /// Only matches until the end of this day, or before this time
+    #[arg(long, value_name = "DAY")]
+    to: Option<String>,
     /// Only what has changed since an earlier context (its `asOf`), or the facts after a time
     #[arg(long, value_name = "POSITION")]
     since: Option<String>,
@@ -41,7 +48,8 @@ pub(crate) async fn run(arguments: Arguments) -> anyhow::Result<Exit> {
     };
     let client = arguments.connection.client()?;
     let now = jiff::Timestamp::now();
-    let context = acquaint_context::context(&client, &arguments.key, &query, now).await?;
+    let (key, period) = (&arguments.key, Period { from: arguments.from, to: arguments.to });
+    let context = acquaint_context::context_with_period(&client, key, &query, &period, now).await?;
     match &context.text {
         Some(text) if !arguments.json => terminal::print(text)?,
         _ => terminal::print_json(&context)?,

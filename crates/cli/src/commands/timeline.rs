@@ -2,7 +2,7 @@
 
 use acquaint_api::TimelineQuery;
 use acquaint_api::profiles::{RecallQuery, TimelinePage};
-use acquaint_context::hits_text;
+use acquaint_context::{Calendar, hits_text};
 use clap::Args;
 
 use crate::connect::{self, Connection, ReadArguments};
@@ -117,6 +117,8 @@ fn print_hits(page: &TimelinePage, as_json: bool) -> anyhow::Result<()> {
         return Ok(());
     }
     let changes = page.changes.iter().filter(|change| change.before.is_some());
-    terminal::print(&(hits_text(&page.hits) + &String::from_iter(changes.map(change_line))))?;
+    terminal::print(
+        &(hits_text(&page.hits, &Calendar::utc()) + &String::from_iter(changes.map(change_line))),
+    )?;
     Ok(())
 }

@@ -21,6 +21,7 @@ from .experience import ExperienceCalls
 from .models import (
     ContextBody,
     ConversationsPage,
+    CustomerTokenBody,
     MatterKind,
     MattersPage,
     OrdersPage,
@@ -141,9 +142,16 @@ class Client(
         *,
         format: Optional[Literal["text", "json"]] = None,
         after: Optional[str] = None,
+        from_: Optional[Time] = None,
+        to: Optional[Time] = None,
     ) -> ContextBody:
-        """The facts that matter in a conversation, in at most `budget` tokens."""
+        """The facts that matter in a conversation, in at most `budget` tokens.
+
+        It counts and shows the matches of `topic`, and of the days from `from_` through `to`.
+        """
         query = {
+            "from": from_,
+            "to": to,
             "budget": budget,
             "topic": topic,
             "since": since,
@@ -152,6 +160,20 @@ class Client(
             "after": after,
         }
         return cast(ContextBody, self._request("GET", _profile(key, "context"), query))
+
+    def create_customer_token(
+        self,
+        customer: str,
+        *,
+        purpose: Optional[str] = None,
+        scopes: Optional[Iterable[str]] = None,
+        seconds: Optional[int] = None,
+    ) -> CustomerTokenBody:
+        """A short-lived token for the customer with an identifier. With it, the key is `me`."""
+        names = None if scopes is None else [scopes] if isinstance(scopes, str) else list(scopes)
+        body = {"customer": customer, "purpose": purpose, "scopes": names, "seconds": seconds}
+        created = self._request("POST", "/v1/customer-tokens", body=_without_none(body))
+        return cast(CustomerTokenBody, created)
 
     def preferences(
         self,
@@ -252,14 +274,17 @@ class Client(
         purpose: Optional[str] = None,
         q: Optional[str] = None,
         changes: bool = False,
+        tally: bool = False,
     ) -> TimelinePage:
         """The interactions, latest first. `page` is the `next` of a response.
 
-        With words or a question in `q`, those that fit best. `changes` adds the changed traits.
+        With words or a question in `q`, those that fit best. `changes` adds the changed traits,
+        and `tally` the count and the sums of all matches.
         """
         query = {
             "q": q,
             "changes": changes or None,
+            "tally": tally or None,
             "limit": limit,
             "channel": channel,
             "event": event,
@@ -281,9 +306,13 @@ class Client(
         page: Optional[str] = None,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        from_: Optional[Time] = None,
+        to: Optional[Time] = None,
+        tally: bool = False,
     ) -> OrdersPage:
         """The orders with products, parcels and steps, latest change first."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
+        query.update(_period(from_, to, tally))
         return cast(OrdersPage, self._request("GET", _profile(key, "orders"), query))
 
     def matters(
@@ -296,9 +325,13 @@ class Client(
         page: Optional[str] = None,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        from_: Optional[Time] = None,
+        to: Optional[Time] = None,
+        tally: bool = False,
     ) -> MattersPage:
         """The promises, tickets and feedback. `state` is `open`, `overdue` or `closed`."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
+        query.update(_period(from_, to, tally))
         return cast(MattersPage, self._request("GET", _profile(key, "matters"), query))
 
     def conversations(
@@ -311,9 +344,13 @@ class Client(
         page: Optional[str] = None,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        from_: Optional[Time] = None,
+        to: Optional[Time] = None,
+        tally: bool = False,
     ) -> ConversationsPage:
         """The conversations with their last words, latest first. `state` is `open` or `ended`."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
+        query.update(_period(from_, to, tally))
         return cast(ConversationsPage, self._request("GET", _profile(key, "conversations"), query))
 
     def record(
@@ -466,6 +503,10 @@ def _api_error(response: Response) -> AcquaintError:
     except (ValueError, KeyError, AttributeError):
         # A proxy in front of the node has responses of its own.
         return AcquaintError(response.status, "http", f"status {response.status} {response.reason}")
+
+
+def _period(from_: Optional[Time], to: Optional[Time], tally: bool) -> dict[str, Any]:
+    return {"from": from_, "to": to, "tally": tally or None}
 
 
 def _profile(key: str, *rest: str) -> str:

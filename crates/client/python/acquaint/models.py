@@ -445,6 +445,8 @@ class ConversationsPage(_ConversationsPage, total=False):
     """A page of the conversations of a customer, latest message first."""
 
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    tally: TallyBody
+    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -494,6 +496,31 @@ class CustomerMeasuresBody(TypedDict, total=False):
     preferredChannel: Optional[str]  # The channel that was used most in 90 days.
     rfm: Optional[str]  # Recency, frequency and value, each a digit from 1 to 5.
     risk: Optional[PointsBody]
+
+
+class _CustomerTokenBody(TypedDict):
+    expiresAt: str  # The time of its end, RFC 3339.
+    id: str  # Its name in the audit log.
+    scopes: list[str]  # Its scopes.
+    token: str  # The bearer token.
+
+
+class CustomerTokenBody(_CustomerTokenBody, total=False):
+    """A token for one customer."""
+
+    purpose: Optional[str]  # The purpose of its reads.
+
+
+class _CustomerTokenRequest(TypedDict):
+    customer: str
+
+
+class CustomerTokenRequest(_CustomerTokenRequest, total=False):
+    """The request for a token for one customer."""
+
+    purpose: Optional[str]  # The purpose of its reads.
+    scopes: Optional[list[str]]
+    seconds: Optional[int]  # Its life in seconds, 1 to 3,600; by default 900.
 
 
 class DeliveriesBody(TypedDict):
@@ -1093,6 +1120,8 @@ class MattersPage(_MattersPage, total=False):
     """A page of the matters of a customer: open ones first, then by their latest change."""
 
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    tally: TallyBody
+    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -1320,6 +1349,8 @@ class OrdersPage(_OrdersPage, total=False):
     """A page of the orders of a customer, latest change first."""
 
     next: Optional[str]  # The token of the next page, for the parameter `page`.
+    tally: TallyBody
+    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool  # Whether older messages are missing, because a limit was reached.
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
@@ -1514,6 +1545,7 @@ class ProfileBody(_ProfileBody, total=False):
     stage: Optional[StageBody]
     story: Optional[StoryBody]
     surveys: Optional[dict[str, SurveyBody]]  # The survey answers by survey: `nps`, `csat`, `ces`.
+    timeZone: str  # With the story, the time zone of the workspace, unless it is UTC.
     traitRules: dict[str, TraitRuleBody]
     traits: Optional[dict[str, TraitBody]]
     truncated: list[str]
@@ -1913,6 +1945,33 @@ class SurveyBody(TypedDict):
     min: float  # The lowest score.
 
 
+class _TallyBody(TypedDict):
+    count: int  # The number of matches.
+    kinds: list[TallyKindBody]  # Up to 32 kinds of matches, events last.
+
+
+class TallyBody(_TallyBody, total=False):
+    """The count and the sums of all matches."""
+
+    ofHits: list[int]  # In a search, the number of the match of each of the first hits.
+    partial: int  # In a search, the number of further hits.
+    truncated: bool  # Whether a limit has kept older messages out of the count and the sums.
+
+
+class _TallyKindBody(TypedDict):
+    count: int  # The number of matches.
+    kind: str  # `order`, `ticket`, `promise`, `feedback`, `conversation` or `event`.
+
+
+class TallyKindBody(_TallyKindBody, total=False):
+    """The matches of one kind."""
+
+    event: Optional[str]  # The name of the event, or else the type of the message.
+    notSummed: dict[str, int]
+    refunded: dict[str, str]  # The refunds of these orders by currency.
+    totals: dict[str, str]  # The sums of their amounts by currency, such as `360.00`.
+
+
 class _TimelinePage(TypedDict):
     id: str  # The canonical profile id.
     interactions: list[InteractionBody]  # The interactions, latest first.
@@ -1926,6 +1985,8 @@ class TimelinePage(_TimelinePage, total=False):
     hits: list[HitBody]  # In a search, a hit for each of the interactions.
     next: Optional[str]  # The token of the next page, for the parameter `page`.
     older: Optional[str]
+    tally: TallyBody
+    timeZone: str  # With `tally`, the time zone of the workspace, unless it is UTC.
     truncated: bool
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 

@@ -11,7 +11,7 @@ there is one.
 import os
 import sys
 import uuid
-from datetime import datetime, timezone
+from datetime import date, datetime, timezone
 from pathlib import Path
 
 # Behind the installed packages, so that a wheel can be tested.
@@ -110,6 +110,12 @@ client.track(f"ada-{name}", "Order Completed", {"order_id": "A/1", "total": 20, 
 client.track(f"ada-{name}", "Order Shipped", {"order_id": "A/1", "tracking_number": "PX7"})
 found = client.orders(email, id="A/1", state="shipped")["orders"]
 expect([order["parcels"] for order in found] == [[{"number": "PX7"}]], "orders", found)
+tally = client.orders(email, from_=date(2020, 1, 1), tally=True)["tally"]
+expect(tally["kinds"][0]["totals"] == {"EUR": "20.00"}, "tally", tally)
+context = client.context(email, to=date(2001, 1, 1))
+expect("to 2001-01-01: no match" in context["text"], "context of a period", context)
+with Client(url, token=client.create_customer_token(email, seconds=60)["token"]) as own:
+    expect(own.orders("me")["total"] == 1, "token for one customer", own.orders("me"))
 client.record(email, "Call Ended", {"text": "Asked for the parcel"}, channel="phone")
 found = client.conversations(email, limit=1)["conversations"]
 expect(found[0]["words"][0]["text"] == "Asked for the parcel", "conversations", found)

@@ -9,6 +9,8 @@ import type {
   BulkMergeRequest,
   ContextBody,
   ConversationsPage,
+  CustomerTokenBody,
+  CustomerTokenRequest,
   DuplicatesBody,
   ErasureBody,
   ErasureMode,
@@ -123,6 +125,14 @@ export class Client extends ExperienceCalls {
   /** The facts that matter in a conversation, in at most `budget` tokens. */
   context(key: string, options: ContextOptions = {}): Promise<ContextBody> {
     return this.#request("GET", profile(key, "context"), { query: options });
+  }
+
+  /** A short-lived token for the customer with an identifier. With it, the key is `me`. */
+  createCustomerToken(
+    customer: string,
+    options: Omit<CustomerTokenRequest, "customer"> = {},
+  ): Promise<CustomerTokenBody> {
+    return this.#request("POST", "/v1/customer-tokens", { body: { ...options, customer } });
   }
 
   /** The preferences and consents; with scopes, those in force there. */

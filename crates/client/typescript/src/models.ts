@@ -641,6 +641,9 @@ export interface components {
             next?: string | null;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            tally?: components["schemas"]["TallyBody"];
+            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            timeZone?: string;
             /** @description The number of entries on all pages. */
             total: number;
             /** @description Whether older messages are missing, because a limit was reached. */
@@ -734,6 +737,39 @@ export interface components {
             /** @description Recency, frequency and value, each a digit from 1 to 5. */
             rfm?: string | null;
             risk?: components["schemas"]["PointsBody"] | null;
+        };
+        /** @description A token for one customer. */
+        CustomerTokenBody: {
+            /** @description The time of its end, RFC 3339. It ends earlier with the token that has requested it. */
+            expiresAt: string;
+            /** @description Its name in the audit log. */
+            id: string;
+            /** @description The purpose of its reads. */
+            purpose?: string | null;
+            /** @description Its scopes. */
+            scopes: string[];
+            /** @description The bearer token. */
+            token: string;
+        };
+        /** @description The request for a token for one customer. */
+        CustomerTokenRequest: {
+            /**
+             * @description An identifier `namespace:value` that you have verified, such as the login of a session. It
+             *     need not be known yet.
+             */
+            customer: string;
+            /** @description The purpose of its reads. By default it is that of your token, if it has one. */
+            purpose?: string | null;
+            /**
+             * @description Those of your scopes that it gets: `profiles:read`, `profiles:masked` or `ingest`. By
+             *     default it only reads.
+             */
+            scopes?: string[] | null;
+            /**
+             * Format: int32
+             * @description Its life in seconds, 1 to 3,600; by default 900.
+             */
+            seconds?: number | null;
         };
         /** @description The latest attempts to send a message to a webhook. */
         DeliveriesBody: {
@@ -1521,6 +1557,9 @@ export interface components {
             next?: string | null;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            tally?: components["schemas"]["TallyBody"];
+            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            timeZone?: string;
             /** @description The number of entries on all pages. */
             total: number;
             /** @description Whether older messages are missing, because a limit was reached. */
@@ -1873,6 +1912,9 @@ export interface components {
             orders: components["schemas"]["OrderBody"][];
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            tally?: components["schemas"]["TallyBody"];
+            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            timeZone?: string;
             /** @description The number of entries on all pages. */
             total: number;
             /** @description Whether older messages are missing, because a limit was reached. */
@@ -2186,6 +2228,8 @@ export interface components {
             surveys?: {
                 [key: string]: components["schemas"]["SurveyBody"];
             } | null;
+            /** @description With the story, the time zone of the workspace, unless it is UTC. */
+            timeZone?: string;
             /**
              * @description The rules that have chosen the values of these traits, by name. A trait without one has its
              *     newest value. Only with `verbose`.
@@ -2809,6 +2853,49 @@ export interface components {
              */
             min: number;
         };
+        /** @description The count and the sums of all matches. */
+        TallyBody: {
+            /**
+             * Format: int64
+             * @description The number of matches. An order, a matter or a conversation is one, whatever its messages.
+             */
+            count: number;
+            /** @description Up to 32 kinds of matches, events last. */
+            kinds: components["schemas"]["TallyKindBody"][];
+            /** @description In a search, the number of the match of each of the first hits. The other hits are partial. */
+            ofHits?: number[];
+            /**
+             * Format: int64
+             * @description In a search, the number of further hits. They lack a word, and are not counted.
+             */
+            partial?: number;
+            /** @description Whether a limit has kept older messages out of the count and the sums. */
+            truncated?: boolean;
+        };
+        /** @description The matches of one kind. */
+        TallyKindBody: {
+            /**
+             * Format: int64
+             * @description The number of matches.
+             */
+            count: number;
+            /** @description The name of the event, or else the type of the message. */
+            event?: string | null;
+            /** @description `order`, `ticket`, `promise`, `feedback`, `conversation` or `event`. */
+            kind: string;
+            /** @description The number of matches that the totals lack, by reason, such as `cancelled`. */
+            notSummed?: {
+                [key: string]: number;
+            };
+            /** @description The refunds of these orders by currency. They are not subtracted from the totals. */
+            refunded?: {
+                [key: string]: string;
+            };
+            /** @description The sums of their amounts by currency, such as `360.00`. `XXX` stands for none. */
+            totals?: {
+                [key: string]: string;
+            };
+        };
         /**
          * @description The kind of a task in a queue.
          * @enum {string}
@@ -2839,6 +2926,9 @@ export interface components {
             older?: string | null;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
+            tally?: components["schemas"]["TallyBody"];
+            /** @description With `tally`, the time zone of the workspace, unless it is UTC. */
+            timeZone?: string;
             /** @description Whether a limit has kept older interactions out of the search or of `changes`. */
             truncated?: boolean;
             /** @description The fields that the caller may not see, or sees in part. */
@@ -3117,6 +3207,8 @@ export type ConversationsPage = components['schemas']['ConversationsPage'];
 export type CountBody = components['schemas']['CountBody'];
 export type CustomerMatch = components['schemas']['CustomerMatch'];
 export type CustomerMeasuresBody = components['schemas']['CustomerMeasuresBody'];
+export type CustomerTokenBody = components['schemas']['CustomerTokenBody'];
+export type CustomerTokenRequest = components['schemas']['CustomerTokenRequest'];
 export type DeliveriesBody = components['schemas']['DeliveriesBody'];
 export type DeliveryBody = components['schemas']['DeliveryBody'];
 export type DuplicateBody = components['schemas']['DuplicateBody'];
@@ -3240,6 +3332,8 @@ export type SubjectSummaryBody = components['schemas']['SubjectSummaryBody'];
 export type SubjectTransitionBody = components['schemas']['SubjectTransitionBody'];
 export type Successors = components['schemas']['Successors'];
 export type SurveyBody = components['schemas']['SurveyBody'];
+export type TallyBody = components['schemas']['TallyBody'];
+export type TallyKindBody = components['schemas']['TallyKindBody'];
 export type TaskKind = components['schemas']['TaskKind'];
 export type Thousandths = components['schemas']['Thousandths'];
 export type TimelinePage = components['schemas']['TimelinePage'];

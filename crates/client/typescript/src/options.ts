@@ -54,8 +54,12 @@ export type LookupManyOptions = LookupOptions & Pick<PreferencesOptions, "topic"
 export interface ContextOptions extends ReadOptions {
   /** The maximum number of tokens. */
   budget?: number;
-  /** The subject of the conversation. */
+  /** The subject of the conversation, or several wordings with `|` between them. */
   topic?: string;
+  /** Only matches from this day of the workspace on, such as `2026-03-01`, or from this time. */
+  from?: Time;
+  /** Only matches until the end of this day, or before this time. */
+  to?: Time;
   /** Only what has changed since an earlier context: its `asOf`. */
   since?: string;
   /** The form of the facts; by default one text. */
@@ -108,6 +112,8 @@ export interface TimelineOptions extends ReadOptions {
   q?: string;
   /** Whether the page has the traits that its interactions changed. */
   changes?: boolean;
+  /** Whether the first page counts and sums all matches. */
+  tally?: boolean;
   limit?: number;
   channel?: string;
   event?: string;
@@ -122,6 +128,12 @@ export interface StoryOptions extends ReadOptions {
   id?: string;
   /** Only entries in this state. */
   state?: string;
+  /** Only entries that began on this day of the workspace or later, or from this time. */
+  from?: Time;
+  /** Only entries that began until the end of this day, or before this time. */
+  to?: Time;
+  /** Whether the page counts and sums the entries of all pages. */
+  tally?: boolean;
   limit?: number;
   /** The `next` of the previous page. */
   page?: string;

@@ -118,6 +118,9 @@ await step("orders and conversations", async () => {
   await client.track({ userId, event: "Order Cancelled", properties });
   const { orders } = await client.orders(email, { id: "A/1" });
   assert.deepEqual(orders.map(({ state }) => state), ["cancelled"]);
+  const { token } = await client.createCustomerToken(email, { seconds: 60 });
+  const own = await new Client(url, { token }).orders("me", { from: "2020-01-01", tally: true });
+  assert.deepEqual(own.tally.kinds[0].notSummed, { cancelled: 1 });
   await client.record(email, "Call Ended", { text: "Asked why" }, { channel: "phone" });
   const { conversations } = await client.conversations(email, { limit: 1 });
   assert.equal(conversations[0].words[0].text, "Asked why");

@@ -276,17 +276,22 @@ impl Workspaces {
 
     /// The caller with this write key.
     pub fn holder_of_write_key(&self, key: &str) -> Option<Caller> {
-        self.holder(key, |right| matches!(right, AccessRight::Write(_)))
+        self.holder(KeyDigest::of(key), |right| matches!(right, AccessRight::Write(_)))
     }
 
     /// The caller with this token.
     pub fn holder_of_token(&self, token: &str) -> Option<Caller> {
+        self.holder_of_digest(KeyDigest::of(token))
+    }
+
+    /// The same by the digest of the token.
+    pub fn holder_of_digest(&self, token: KeyDigest) -> Option<Caller> {
         self.holder(token, |right| matches!(right, AccessRight::Token(_)))
     }
 
-    fn holder(&self, key: &str, is_of_kind: fn(&AccessRight) -> bool) -> Option<Caller> {
+    fn holder(&self, key: KeyDigest, is_of_kind: fn(&AccessRight) -> bool) -> Option<Caller> {
         let table = self.table.load();
-        let holder = table.keys.get(&KeyDigest::of(key))?;
+        let holder = table.keys.get(&key)?;
         let now = now().0;
         if !is_of_kind(&holder.row.right) || !holder.row.is_valid(now) {
             return None;
@@ -319,6 +324,7 @@ impl Holder {
             purposes: Arc::new(row.purposes.clone()),
             messages_per_second: row.messages_per_second,
             reason: String::new(),
+            confinement: None,
         };
         let used_ms = AtomicI64::new(row.used_ms.unwrap_or(i64::MIN));
         Self { row, caller, used_ms }

@@ -49,6 +49,8 @@ pub struct Order {
     pub steps: Vec<Step>,
     /// The last account that a step has named, without any mask.
     pub account: Option<String>,
+    /// Whether it began with the payment of an invoice.
+    pub is_invoice: bool,
     /// Whether a refund under its id has failed, and is left out.
     pub has_failed_refund: bool,
     /// Whether the totals of its profile count it otherwise. They have neither the steps that name
@@ -155,6 +157,7 @@ fn order(
         parcels: Vec::new(),
         steps: Vec::new(),
         account,
+        is_invoice: step(first) == OrderStep::Placed && first.name.contains("invoice"),
         has_failed_refund: false,
         differs_from_totals: false,
     };

@@ -12,7 +12,7 @@
 //! - Text from customers is data. [`fence()`] marks it, and [`clean`] shows what could hide in it.
 //! - Contradictions are shown as they are.
 
-mod ages;
+mod calendar;
 mod candidates;
 mod card;
 mod facts;
@@ -27,21 +27,24 @@ mod text;
 mod tokens;
 mod topic;
 
+pub use calendar::Calendar;
 pub use candidates::question;
 pub use facts::name as customer_name;
 pub use fence::{clean, fence};
 pub use preferences::{effective, is_same_name};
 pub use selection::Selection;
-pub use service::{candidates, context};
+pub use service::{candidates, context, context_with_period};
 pub use statement::{
     closing_statement, consent_statement, preference_statement, removal_statement, statement,
 };
 pub use text::inferred::{annotation_text, inferred_mark};
 pub use text::outline::{Outline, beside_thread, duration_text, product_text};
 pub use text::story_page::StoryPage;
+pub use text::tally::tally_text;
 pub use text::timeline::{change_text, distinct_hits, hits_text, passage_text};
 pub use text::wording::{
     computed_rows, computed_trait_text, condition_text, coverage_text, experience_rows,
     interval_text, measure_caveats, measure_text,
 };
 pub use tokens::count as count_tokens;
+pub use topic::tallied_timeline;

@@ -9,6 +9,7 @@ pub(crate) enum Section {
     Avoid,
     Open,
     Topic,
+    Near,
     LastContact,
     Orders,
     Problems,
@@ -59,6 +60,7 @@ impl Section {
             Self::Avoid => "avoid",
             Self::Open => "open matters",
             Self::Topic => "about the topic",
+            Self::Near => "partly about the topic",
             Self::LastContact => "last contact",
             Self::Orders => "orders",
             Self::Problems => "problems",
@@ -81,7 +83,7 @@ impl Section {
         match self {
             Self::Customer => 1_000,
             Self::Avoid => 400,
-            Self::Open | Self::Topic => 600,
+            Self::Open | Self::Topic | Self::Near => 600,
             Self::LastContact => 600,
             Self::Orders | Self::Problems => 600,
             Self::Notes | Self::Account => 400,
@@ -94,6 +96,20 @@ impl Section {
             Self::Closed => 200,
             Self::Contacts => 250,
         }
+    }
+
+    /// Whether its facts stay in it if a search finds them: the heading says what holds now.
+    pub(crate) fn keeps_its_facts(self) -> bool {
+        !matches!(
+            self,
+            Self::Topic
+                | Self::Orders
+                | Self::Problems
+                | Self::Notes
+                | Self::Activity
+                | Self::Closed
+                | Self::Contacts
+        )
     }
 
     /// Whether a card always has its first fact.

@@ -1,19 +1,23 @@
 //! Reads a customer for a context.
 
+use std::collections::BTreeSet;
+
 use acquaint_api::accounts::ACCOUNTS_FIELD;
 use acquaint_api::context::{CandidateBody, ContextBody, ContextFormat, ContextQuery};
 use acquaint_api::experience::COMPUTED_CONTEXT_FIELD;
 use acquaint_api::limits::{CONTEXT_TOKENS_DEFAULT, CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN};
 use acquaint_api::profiles::{ClaimedProfileBody, LookupRequest, ProfileBody, Section};
-use acquaint_api::story::STORY_FIELD;
+use acquaint_api::story::{Period, STORY_FIELD};
 use acquaint_api::{ErrorCode, ProfileQuery, ReadOptions, Service, ServiceError};
 use jiff::Timestamp;
 
+use crate::calendar::Calendar;
 use crate::candidates::{bodies, question};
-use crate::card::{Room, choose};
-use crate::facts::facts;
+use crate::card::{Card, Room, choose, pin_what_is_open};
+use crate::facts::{Fact, claimants, facts, today};
 use crate::since::{Since, position};
-use crate::{tokens, topic};
+use crate::tokens;
+use crate::topic::{Headline, Relevance, Subject, merge};
 
 /// Candidates in a response. An error about a shared identifier names as many customers.
 const CANDIDATES_MAX: usize = 16;
@@ -31,6 +35,21 @@ pub async fn context<S: Service>(
     query: &ContextQuery,
     now: Timestamp,
 ) -> Result<ContextBody, ServiceError> {
+    context_with_period(service, key, query, &Period::default(), now).await
+}
+
+/// The same with the matches in a period. Without a topic, everything in it matches.
+///
+/// # Errors
+///
+/// Those of [`context`]. An invalid period is `invalid_request`.
+pub async fn context_with_period<S: Service>(
+    service: &S,
+    key: &str,
+    query: &ContextQuery,
+    period: &Period,
+    now: Timestamp,
+) -> Result<ContextBody, ServiceError> {
     let budget = query.budget.unwrap_or(CONTEXT_TOKENS_DEFAULT);
     if !(CONTEXT_TOKENS_MIN..=CONTEXT_TOKENS_MAX).contains(&budget) {
         return Err(invalid(format!(
@@ -38,22 +57,34 @@ pub async fn context<S: Service>(
         )));
     }
     let since = query.since.as_deref().map(str::parse::<Since>).transpose().map_err(invalid)?;
-    let ClaimedProfileBody { profile, claimed_by, .. } = match read(service, key, &query.at).await {
-        Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
-            return ambiguous(service, &error, query).await;
-        }
-        profile => profile?,
-    };
-    let mut facts = facts(&profile, now);
-    facts.extend(crate::facts::claimants(&claimed_by));
-    let as_of = position(&facts).to_string();
-    let topic = query.topic.as_deref().and_then(topic::clipped);
-    if let Some(topic) = topic.filter(|_| since.is_none()) {
-        facts.extend(topic::search(service, &profile, topic, budget, &query.at).await?);
+    if since.is_some() && !period.is_unbounded() {
+        return Err(invalid("`since` cannot be combined with `from` or `to`"));
     }
-    let replaced = since.map(|since| since.keep_changes(&mut facts)).unwrap_or_default();
-    let room = Room { budget, topic, format: query.format, now, replaced };
-    let card = choose(facts, &room);
+    let ClaimedProfileBody { profile, claimed_by, time_zone, .. } =
+        match read(service, key, &query.at).await {
+            Err(error) if error.successors().is_some_and(|successors| !successors.more) => {
+                return ambiguous(service, &error, query).await;
+            }
+            profile => profile?,
+        };
+    let calendar = &Calendar::new(now, time_zone.as_deref());
+    let mut facts = facts(&profile, calendar);
+    facts.extend(claimants(&claimed_by));
+    let as_of = position(&facts).to_string();
+    let replaced = since.as_ref().map(|since| since.keep_changes(&mut facts)).unwrap_or_default();
+    facts.push(today(calendar));
+    let mut room = Room { budget, format: query.format, calendar, replaced, usual: None };
+    room.set_usual_source(&facts);
+    let card = match Subject::new(query.topic.as_deref(), period, &query.at) {
+        Some(subject) if since.is_none() => {
+            card_about(service, &subject, &profile, facts, &mut room).await?
+        }
+        subject => {
+            let relevance =
+                subject.and_then(|one| one.topic).map(|topic| Relevance::of(topic, &facts));
+            choose(facts, &relevance.map_or_else(BTreeSet::new, |one| one.some_words), &room)
+        }
+    };
     let mut body = ContextBody {
         id: Some(profile.id),
         as_of,
@@ -68,13 +99,37 @@ pub async fn context<S: Service>(
             body.text = Some(text);
         }
         ContextFormat::Json => {
-            let list = card.list();
+            let list = card.list(&room);
             body.tokens = tokens::count(&serde_json::to_string(&list).unwrap_or_default());
             body.facts = Some(list);
         }
     }
     body.left_out = card.left_out;
     Ok(body)
+}
+
+/// The card with the results of a search.
+async fn card_about(
+    service: &impl Service,
+    subject: &Subject<'_>,
+    profile: &ProfileBody,
+    mut facts: Vec<Fact>,
+    room: &mut Room<'_>,
+) -> Result<Card, ServiceError> {
+    let Some(found) = subject.search(service, &profile.id, room.budget).await? else {
+        return Ok(choose(facts, &BTreeSet::new(), room));
+    };
+    pin_what_is_open(&mut facts, room);
+    facts.extend(subject.search_accounts(service, profile, room.calendar).await);
+    let relevant = merge(&mut facts, &found, subject, profile, room.calendar);
+    room.check_usual_source(&facts);
+    let headline = Headline::of(&found, subject);
+    facts.extend(headline.as_ref().map(|headline| headline.fact(&facts)));
+    let mut card = choose(facts, &relevant, room);
+    if let Some(headline) = headline {
+        headline.count_shown(&mut card.facts);
+    }
+    Ok(card)
 }
 
 /// The customers with these profile ids, and the question that tells them apart.

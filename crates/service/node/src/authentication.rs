@@ -22,9 +22,11 @@ impl Node {
         self.local.workspaces().holder_of_write_key(key)
     }
 
-    /// The caller with this token, which is one of the cluster or of the OAuth issuer.
+    /// The caller with this token, which is one of the cluster, for one customer, or of the OAuth issuer.
     pub fn authenticate_token(&self, token: &str) -> Option<Caller> {
-        self.local.workspaces().holder_of_token(token).or_else(|| self.holder_of_issued(token))
+        let holder = self.holder_of_customer_token(token);
+        let holder = holder.or_else(|| self.local.workspaces().holder_of_token(token));
+        holder.or_else(|| self.holder_of_issued(token))
     }
 
     /// The reason why a token is none of the OAuth issuer, if there is an issuer.
@@ -50,11 +52,12 @@ impl Node {
             purposes: Arc::default(),
             messages_per_second: 0,
             reason: String::new(),
+            confinement: None,
         })
     }
 
     /// The caller with a token of the OAuth issuer.
-    fn holder_of_issued(&self, token: &str) -> Option<Caller> {
+    pub(crate) fn holder_of_issued(&self, token: &str) -> Option<Caller> {
         let verified = self.issuer.as_ref()?.verify(token);
         let grant =
             verified.inspect_err(|error| tracing::debug!(%error, "rejected a token")).ok()?;
@@ -68,6 +71,7 @@ impl Node {
             purposes: Arc::new(oauth.purposes.clone()),
             messages_per_second: 0,
             reason: String::new(),
+            confinement: None,
         })
     }
 }

@@ -23,6 +23,7 @@
 mod admin;
 mod authentication;
 mod connectors;
+mod customer_tokens;
 mod health;
 mod node;
 mod open_files;
@@ -43,7 +44,8 @@ pub use acquaint_ingest::{Ack, IngestOptions};
 pub use acquaint_oauth::Error as OAuthError;
 pub use acquaint_profile::{Timestamp, WorkspaceId};
 pub use acquaint_query::{
-    AuditFilters, LookupOptions, RecallOptions, StoryPart, TimelineOptions, profile_api,
+    AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions,
+    profile_api,
 };
 pub use acquaint_replica::{Freshness, Metrics, ReadGuarantee, Replica, newest_matching};
 pub use acquaint_reports::Safeguards;

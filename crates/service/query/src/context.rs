@@ -279,6 +279,9 @@ impl<'a> ReadContext<'a> {
         let vertex = self.vertex(key)?;
         match self.resolve(|resolver| resolver.lookup(vertex))? {
             Lookup::Profile(profile) => {
+                if self.disclosure.is_confined() {
+                    self.check_proof(vertex, &profile)?;
+                }
                 let id = self.noted(profile.canonical);
                 Trace::current().count_profile(|| render::profile_id(id));
                 Ok(profile)

@@ -36,6 +36,7 @@ pub mod record;
 pub mod render;
 mod safeguards;
 mod story;
+mod tally;
 mod threads;
 pub mod timeline;
 
@@ -57,5 +58,5 @@ pub use render::customer_name;
 pub use render::event_names::EventNames;
 pub use render::experience::{MEASURED_DATA, json_number};
 pub use render::notes::{self, notes};
-pub use story::{Past, Steps, StoryPart, Told, WholeStory};
+pub use story::{Past, Steps, StoryOptions, StoryPart, Told, WholeStory};
 pub use threads::names_sharers;

@@ -122,6 +122,13 @@ pub struct TimelineOptions {
     pub is_earliest_first: bool,
 }
 
+impl TimelineOptions {
+    /// Whether a time is in the period.
+    pub(crate) fn covers(&self, time: Timestamp) -> bool {
+        self.from.is_none_or(|from| from <= time) && self.to.is_none_or(|to| time < to)
+    }
+}
+
 /// The filters of the audit log.
 #[derive(Clone, Debug, Default)]
 pub struct AuditFilters {

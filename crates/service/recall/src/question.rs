@@ -7,9 +7,11 @@ use crate::language::Languages;
 use crate::words::{is_hiragana, is_unspaced, words};
 
 /// The terms of a question that count.
-const TERMS_MAX: usize = 128;
+const TERMS_MAX: usize = Terms::BITS as usize;
+/// The character between two wordings of a question.
+const OR: char = '|';
 /// The strength of another form of a term, where the term itself has 1.
-const SAME_STEM: f32 = 0.9;
+pub(crate) const SAME_STEM: f32 = 0.9;
 /// The strength of a part of a compound, and of a form that no stemmer knows.
 const SIMILAR: f32 = 0.4;
 /// The letters that similar words have in common.
@@ -18,6 +20,9 @@ const SHARED_LETTERS_MIN: usize = 5;
 const ENDING_LETTERS_MAX: usize = 3;
 /// The letters of each part of a compound.
 const PART_LETTERS_MIN: usize = 4;
+
+/// A set of terms, with a bit for each.
+pub(crate) type Terms = u128;
 
 /// A word of a question.
 pub(crate) struct Term {
@@ -39,6 +44,8 @@ pub(crate) struct Match {
 /// A question.
 pub(crate) struct Question {
     pub(crate) terms: Vec<Term>,
+    /// The terms of each wording.
+    pub(crate) wordings: Vec<Terms>,
     languages: Languages,
 }
 
@@ -52,7 +59,7 @@ impl Question {
         if words.iter().any(has_meaning) {
             words.retain(has_meaning);
         }
-        let mut question = Self { terms: Vec::new(), languages };
+        let mut question = Self { terms: Vec::new(), wordings: Vec::new(), languages };
         for word in &words {
             if question.terms.len() == TERMS_MAX {
                 break;
@@ -66,7 +73,17 @@ impl Question {
                 });
             }
         }
+        let wordings = text.split(OR).filter_map(|wording| question.terms_of(wording, &words));
+        question.wordings = wordings.filter(|terms| *terms != 0).collect();
         question
+    }
+
+    /// The terms of the words of a wording that count. None if one is beyond the limit.
+    fn terms_of(&self, wording: &str, counted: &[String]) -> Option<Terms> {
+        words(wording).iter().filter(|word| counted.contains(word)).try_fold(0, |terms, word| {
+            let found = self.match_of(word).filter(|found| found.strength >= SAME_STEM)?;
+            Some(terms | 1 << found.term)
+        })
     }
 
     /// The term that a word matches, if any.

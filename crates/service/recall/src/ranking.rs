@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 
 use crate::Corpus;
-use crate::question::{Match, Question};
+use crate::question::{Match, Question, SAME_STEM, Terms};
 use crate::words::Splitter;
 
 /// BM25's `k1`, and its `b`. A long turn seldom says less about a word than a short one.
@@ -48,6 +48,8 @@ pub struct Ranking<'a> {
     postings: Vec<Vec<Posting>>,
     /// The weight of each term. A rare one has more.
     weights: Vec<f32>,
+    /// The terms of each wording of the question.
+    wordings: Vec<Terms>,
 }
 
 impl<'a> Ranking<'a> {
@@ -64,7 +66,17 @@ impl<'a> Ranking<'a> {
             let (all, with_term) = (corpus.documents.len() as f32, postings.len() as f32);
             term.weight * ((all + 1.0) / (with_term + 0.5)).ln()
         });
-        Self { corpus, matches, weights: weights.collect(), postings }
+        let weights = weights.collect();
+        Self { corpus, matches, weights, postings, wordings: question.wordings }
+    }
+
+    /// Whether a document has each word of one wording, in any form. `|` separates wordings.
+    pub fn is_match(&self, document: usize) -> bool {
+        let words = &self.corpus.words[self.corpus.documents[document].words.clone()];
+        let found = words.iter().filter_map(|word| self.matches[*word as usize]);
+        let same = found.filter(|found| found.strength >= SAME_STEM);
+        let terms: Terms = same.fold(0, |terms, found| terms | 1 << found.term);
+        self.wordings.iter().any(|wording| wording & !terms == 0)
     }
 
     /// All hits, best first.

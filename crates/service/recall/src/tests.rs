@@ -89,3 +89,22 @@ fn some_questions_ask_for_an_earlier_value() {
     );
     assert!(!asks_for_earlier("Where does he live?"));
 }
+
+#[test]
+fn a_match_has_all_words_of_one_wording() {
+    let mut corpus = Corpus::default();
+    for text in ["green teas", "black tea", "a green sofa", "espresso beans"] {
+        corpus.add_text(text);
+        corpus.end_document(None);
+    }
+    for (question, expected) in [
+        ("tea", vec![0, 1]),
+        ("the green tea", vec![0]),
+        ("green tea | espresso | the |", vec![0, 3]),
+        ("green coffee", vec![]),
+    ] {
+        let ranking = Ranking::new(&corpus, question);
+        let matches = Vec::from_iter((0..4).filter(|document| ranking.is_match(*document)));
+        assert_eq!(matches, expected, "{question}");
+    }
+}

@@ -24,7 +24,7 @@ const BUSY_PAUSE: Duration = Duration::from_millis(20);
 pub(crate) enum Rank {
     /// No valid credential.
     Unknown,
-    /// A public write key, which anyone can read in a page.
+    /// A public write key, which anyone can read in a page, or a token for one customer.
     Public,
     /// A token or the key of a server.
     Trusted,

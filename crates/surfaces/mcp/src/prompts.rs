@@ -19,7 +19,8 @@ const PROMPTS: [(&str, &str, &str); 2] = [
     ),
 ];
 
-pub(crate) fn all() -> Vec<Prompt> {
+/// The prompts. With a token for one customer, they have no argument.
+pub(crate) fn all(is_for_one_customer: bool) -> Vec<Prompt> {
     let customer = || {
         let argument = PromptArgument::new("customer");
         argument
@@ -27,7 +28,7 @@ pub(crate) fn all() -> Vec<Prompt> {
             .with_required(true)
     };
     let prompt = |(name, description, _): (&str, &str, &str)| {
-        Prompt::new(name, Some(description), Some(vec![customer()]))
+        Prompt::new(name, Some(description), (!is_for_one_customer).then(|| vec![customer()]))
     };
     PROMPTS.into_iter().map(prompt).collect()
 }

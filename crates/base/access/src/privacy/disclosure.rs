@@ -20,6 +20,8 @@ pub struct Disclosure {
     pub purpose: Option<Arc<Purpose>>,
     /// Whether identifiers are masked.
     pub(super) is_masked: bool,
+    /// Whether the reader may see one customer only.
+    is_confined: bool,
 }
 
 impl Disclosure {
@@ -28,11 +30,21 @@ impl Disclosure {
         Self::default()
     }
 
+    /// Everything of the customers whom a caller may change, for the checks of a write.
+    pub fn for_write(caller: &Caller) -> Self {
+        Self { is_confined: caller.is_confined(), ..Self::default() }
+    }
+
+    /// Whether the reader may see one customer only.
+    pub fn is_confined(&self) -> bool {
+        self.is_confined
+    }
+
     /// The disclosure for a purpose of the configuration. Fails if the policy lacks it.
     pub fn for_purpose(name: Option<&str>, workspace: &Workspace) -> Result<Self, Error> {
         let found = name.map(|name| workspace.privacy.purpose(name).cloned()).transpose();
         let purpose = found.map_err(|text| Error::refused(ErrorCode::InvalidRequest, text))?;
-        Ok(Self { purpose, is_masked: false })
+        Ok(Self { purpose, ..Self::default() })
     }
 
     /// The disclosure to a caller. Fails if its purpose is unclear or unknown.
@@ -51,7 +63,7 @@ impl Disclosure {
                 )));
             }
         };
-        Ok(Self { purpose, is_masked: caller.is_masked() })
+        Ok(Self { purpose, is_masked: caller.is_masked(), is_confined: caller.is_confined() })
     }
 
     /// Whether some entries of a section are visible.
@@ -78,7 +90,7 @@ impl Disclosure {
     /// A number that distinguishes it from all others in the workspace. 0 is everything.
     pub fn id(&self) -> u64 {
         let purpose = self.purpose.as_ref().map_or(0, |purpose| purpose.id);
-        (purpose << 1) | u64::from(self.is_masked)
+        ((purpose << 1) | u64::from(self.is_masked)) ^ (u64::from(self.is_confined) << 63)
     }
 
     /// The reason why some data is not visible. None if everything is.
@@ -115,10 +127,13 @@ impl Disclosure {
     /// Whether links between identifiers are visible for every customer. They show identifiers,
     /// first names and birth dates, also of other customers.
     pub fn shows_links(&self) -> bool {
-        self.purpose.as_ref().is_none_or(|purpose| {
-            let is_whole = |section| purpose.shows_all(section);
-            purpose.consent.is_none() && is_whole(Section::Identifiers) && is_whole(Section::Traits)
-        })
+        !self.is_confined
+            && self.purpose.as_ref().is_none_or(|purpose| {
+                let is_whole = |section| purpose.shows_all(section);
+                purpose.consent.is_none()
+                    && is_whole(Section::Identifiers)
+                    && is_whole(Section::Traits)
+            })
     }
 
     /// Whether customers must have granted a consent.

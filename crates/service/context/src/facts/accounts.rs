@@ -4,19 +4,18 @@ use std::collections::BTreeMap;
 
 use acquaint_api::accounts::{AccountBody, AccountMatterBody, HOUSEHOLD};
 use acquaint_api::profiles::ProfileBody;
-use jiff::Timestamp;
 use serde_json::Value;
 
 use super::line::Line;
 use super::{Fact, counted, value_text};
-use crate::ages::recency;
+use crate::calendar::Calendar;
 use crate::section::Section;
 
-pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) {
+pub(super) fn add(profile: &ProfileBody, calendar: &Calendar, facts: &mut Vec<Fact>) {
     for (rank, account) in (1..).zip(profile.accounts.iter().flatten()) {
         let title = if account.kind == HOUSEHOLD { HOUSEHOLD } else { "company or group" };
         facts.push(headline(title, &account.id, &account.traits).weighing(50 / rank));
-        add_members(account, now, facts);
+        add_members(account, calendar, facts);
         facts.extend(totals(account));
     }
     let is_claimed = |id| profile.accounts.is_none() || profile.claimed_groups.contains(id);
@@ -41,17 +40,28 @@ fn name_of(account: &AccountBody) -> &str {
     account.name.as_ref().unwrap_or(&account.id)
 }
 
-fn add_members(account: &AccountBody, now: Timestamp, facts: &mut Vec<Fact>) {
-    let relation = if account.kind == HOUSEHOLD { "relative" } else { "colleague" };
+fn relation(account: &AccountBody) -> &'static str {
+    if account.kind == HOUSEHOLD { "relative" } else { "colleague" }
+}
+
+/// The open matters of the listed members.
+pub(crate) fn open_matters(account: &AccountBody, calendar: &Calendar) -> Vec<Fact> {
+    let mut facts = Vec::new();
     for member in &account.members {
-        let who = format!("{relation} {}", member.name.as_ref().unwrap_or(&member.id));
+        let who = format!("{} {}", relation(account), member.name.as_ref().unwrap_or(&member.id));
         for (rank, matter) in (1..).zip(&member.open_matters) {
             let mut line = open_matter(&who, matter);
             line.detail(", customer ", member.name.as_ref().map(|_| &member.id));
             let fact = line.fact(Section::Account).of(&matter.updated_at, "");
-            facts.push(fact.weighing((100 + recency(now, &matter.updated_at)) / rank));
+            facts.push(fact.weighing((100 + calendar.recency(&matter.updated_at)) / rank));
         }
     }
+    facts
+}
+
+fn add_members(account: &AccountBody, calendar: &Calendar, facts: &mut Vec<Fact>) {
+    let relation = relation(account);
+    facts.extend(open_matters(account, calendar));
     if account.member_count > 1 {
         let others = account.member_count - 1;
         let names = Vec::from_iter(account.members.iter().filter_map(|one| one.name.as_deref()));

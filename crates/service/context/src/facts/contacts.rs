@@ -1,15 +1,15 @@
 //! Conversations: one fact for each text, and one for the course of the conversation.
 //!
-//! - The last contact is the latest conversation in which the business did not speak alone.
+//! - The last contact is the latest ticket, or the latest conversation in which the business did not speak alone.
 //! - A recent conversation without a reply is an open matter.
 
-use acquaint_api::story::{ConversationBody, Side, WordsBody};
-use jiff::Timestamp;
+use acquaint_api::story::{ConversationBody, MatterKind, Side, StoryBody, WordsBody};
 
+use super::fact::keep_replies;
 use super::feelings::number;
 use super::line::Line;
 use super::{Fact, counted, named_channel};
-use crate::ages::{day, days, duration, recency};
+use crate::calendar::{Calendar, duration};
 use crate::section::Section;
 
 /// The characters below which a text is seldom more than a greeting or thanks.
@@ -17,41 +17,63 @@ const SHORT_CHARS: usize = 20;
 /// The days after its last request for which a conversation is open, as in `waiting_cases`.
 pub(super) const OPEN_DAYS: i64 = 30;
 
-pub(super) fn add(conversations: &[ConversationBody], now: Timestamp, facts: &mut Vec<Fact>) {
-    let is_real = |one: &ConversationBody| {
-        one.messages.is_empty()
-            || one.messages.keys().any(|side| !matches!(side.as_str(), "agent" | "bot"))
-    };
-    let last = conversations.iter().position(is_real).unwrap_or(0);
+fn is_real(one: &ConversationBody) -> bool {
+    one.messages.is_empty()
+        || one.messages.keys().any(|side| !matches!(side.as_str(), "agent" | "bot"))
+}
+
+/// The place of the ticket that is the last contact, if no conversation is later.
+pub(super) fn last_ticket(story: &StoryBody) -> Option<usize> {
+    let instant = |time: &String| time.parse::<jiff::Timestamp>().ok();
+    let tickets =
+        story.matters.iter().enumerate().filter(|(_, one)| one.kind == MatterKind::Ticket);
+    // A step without words, such as an automatic end, is no contact.
+    let contacts = tickets.filter_map(|(place, one)| {
+        Some((instant(one.words.last().map(|last| &last.time).or(one.opened_at.as_ref())?)?, place))
+    });
+    let (time, place) = contacts.max()?;
+    let conversation = story.conversations.iter().find(|one| is_real(one));
+    (conversation.and_then(|one| instant(&one.updated_at)) < Some(time)).then_some(place)
+}
+
+/// Adds the conversations. `has_last` says that one of them is the last contact.
+pub(super) fn add(
+    conversations: &[ConversationBody],
+    has_last: bool,
+    calendar: &Calendar,
+    facts: &mut Vec<Fact>,
+) {
+    let last = has_last.then(|| conversations.iter().position(is_real).unwrap_or(0));
     let mut open_rank = 0;
     for (index, one) in conversations.iter().enumerate() {
-        let waited = last_request(one).and_then(|asked| days(now, asked));
-        let as_open = waited.is_some_and(|days| days < OPEN_DAYS).then(|| {
+        let waited = last_request(one);
+        let as_open = waited.is_some_and(|asked| calendar.is_within(OPEN_DAYS, asked)).then(|| {
             open_rank += 1;
-            (Section::Open, recency(now, &one.updated_at) / open_rank)
+            (Section::Open, calendar.recency(&one.updated_at) / open_rank)
         });
         let as_earlier =
-            (Section::Contacts, recency(now, &one.updated_at) * 4 / (index as u64 + 3));
-        let (section, weight) = match index == last {
+            (Section::Contacts, calendar.recency(&one.updated_at) * 4 / (index as u64 + 3));
+        let (section, weight) = match Some(index) == last {
             true => (Section::LastContact, 100),
             false => as_open.unwrap_or(as_earlier),
         };
         let request = one.words.iter().position(|words| {
             words.side == Side::Customer && words.text.chars().count() >= SHORT_CHARS
         });
-        for (later, (place, words)) in (0..).zip(one.words.iter().enumerate().rev()) {
+        let turns = (0..).zip(one.words.iter().enumerate().rev()).map(|(later, (place, words))| {
             let share = match is_slight(words) {
                 true => 15,
                 false if request == Some(place) => 100,
                 false => 200 / (later + 2),
             };
-            facts.push(said(words, &one.channel, section).weighing(weight * share / 100));
-        }
+            (words.side, said(words, &one.channel, section).weighing(weight * share / 100))
+        });
+        facts.extend(keep_replies(turns));
         let is_notable = one.words.is_empty() || one.handovers > 0 || waited.is_some();
         let share = if is_notable { 70 } else { 25 };
         let (section, weight) = as_open.unwrap_or((section, weight * share / 100));
         facts.extend(
-            course(one)
+            course(one, calendar)
                 .map(|line| line.fact(section).of(&one.updated_at, &one.source).weighing(weight)),
         );
     }
@@ -84,11 +106,11 @@ pub(super) fn spoken(words: &WordsBody, before_place: &str, place: Option<&str>)
 
 fn said(words: &WordsBody, channel: &str, section: Section) -> Fact {
     let fact = spoken(words, " on ", named_channel(channel)).fact(section);
-    fact.of(&words.time, &words.source).saying(Some(&words.text))
+    fact.of(&words.time, &words.source).saying(&words.text)
 }
 
 /// All about a conversation that its texts do not show.
-fn course(one: &ConversationBody) -> Option<Line> {
+fn course(one: &ConversationBody, calendar: &Calendar) -> Option<Line> {
     let start = match (one.words.is_empty(), named_channel(&one.channel)) {
         (true, Some(channel)) => format!("{} on {channel}", one.event),
         (true, None) => one.event.clone(),
@@ -97,7 +119,7 @@ fn course(one: &ConversationBody) -> Option<Line> {
     let mut line = Line::new(start.as_str());
     line.text(" about ", one.subject.as_ref());
     line.text(", inferred topic ", one.inferred_topic.as_ref());
-    line.add(", unanswered since ", one.waiting_since.as_deref().map(day));
+    line.add(", unanswered since ", one.waiting_since.as_deref().map(|time| calendar.day(time)));
     let has_spoken = |agent| one.words.iter().any(|words| words.agent.as_ref() == Some(agent));
     line.add(", ", (one.handovers > 0).then(|| counted(one.handovers, "hand-over")));
     let names_agents =

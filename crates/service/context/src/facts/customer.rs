@@ -2,10 +2,10 @@
 
 use acquaint_api::profiles::{ProfileBody, TraitBody};
 use acquaint_api::story::NOT_IN_TOTALS_NOTE;
-use jiff::Timestamp;
 
-use super::{Fact, counted, named_channel, trait_value, value_text, words_of};
-use crate::ages::{age, day};
+use super::line::SENDER_NAME;
+use super::{Fact, Rank, counted, named_channel, trait_value, value_text, words_of};
+use crate::calendar::Calendar;
 use crate::section::Section;
 
 /// Identifiers in a card.
@@ -27,11 +27,12 @@ const KNOWN: [&str; 13] = [
     "created_at",
 ];
 
-pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) {
-    let name = name(profile).unwrap_or_else(|| "name unknown".to_owned());
+pub(super) fn add(profile: &ProfileBody, calendar: &Calendar, facts: &mut Vec<Fact>) {
+    let name = name(profile).or_else(|| sender_name(profile));
+    let name = name.unwrap_or_else(|| "name unknown".to_owned());
     facts.push(Fact::new(Section::Customer, format!("{name}, {}", profile.id)).weighing(1_000));
     facts.extend(identity(profile));
-    facts.extend(seen(profile, now));
+    facts.extend(seen(profile, calendar));
     facts.extend(incomplete(profile));
     add_value(profile, facts);
     for (name, value) in profile.traits.iter().flatten() {
@@ -47,6 +48,20 @@ pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) 
             });
         }
     }
+}
+
+/// Today's date, from which a reader counts the ages and "tomorrow".
+pub(crate) fn today(calendar: &Calendar) -> Fact {
+    let fact = Fact::new(Section::Customer, format!("today is {}", calendar.today()));
+    let brief = Some(format!("today is {}", calendar.short_today()));
+    Fact { rank: Rank::Required, brief, ..fact.weighing(999) }
+}
+
+/// The name under which a customer has last sent a mail.
+fn sender_name(profile: &ProfileBody) -> Option<String> {
+    let mut conversations = profile.story.as_ref()?.conversations.iter();
+    let name = conversations.find_map(|one| one.details.get(SENDER_NAME))?;
+    Some(format!("{} (the name in a mail)", value_text(&name.as_str().into())?))
 }
 
 /// The name of a customer.
@@ -94,11 +109,11 @@ pub(crate) fn claimants(ids: &[String]) -> Option<Fact> {
     (!ids.is_empty()).then(|| Fact::new(Section::Customer, text).weighing(500))
 }
 
-fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
+fn seen(profile: &ProfileBody, calendar: &Calendar) -> Option<Fact> {
     let seen = profile.seen.as_ref()?;
     let first = seen.first.as_ref()?;
     let Some(last) = &seen.last else {
-        let text = format!("known since {}, no visit so far", day(first));
+        let text = format!("known since {}, no visit so far", calendar.day(first));
         return Some(Fact::new(Section::Customer, text).weighing(20));
     };
     let channels = seen.by_channel.iter();
@@ -106,8 +121,8 @@ fn seen(profile: &ProfileBody, now: Timestamp) -> Option<Fact> {
     let latest = latest.and_then(|(name, _)| named_channel(name));
     let text = format!(
         "customer since {}, last seen {}{}, {} on {}",
-        day(first),
-        age(now, last),
+        calendar.day(first),
+        calendar.age(last),
         latest.map(|channel| format!(" on {channel}")).unwrap_or_default(),
         counted(seen.interactions, "interaction"),
         counted(seen.by_channel.len() as u64, "channel")

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use acquaint_api::profiles::ProfileBody;
 use acquaint_api::story::{StoryEventBody, StoryEventKind};
-use jiff::Timestamp;
 
 use super::feelings::is_last_answer;
 use super::line::Line;
-use super::{Fact, named_channel};
-use crate::ages::{is_future_day, recency};
+use super::{Fact, Origin, named_channel};
+use crate::calendar::Calendar;
 use crate::section::Section;
 
 /// The last words of the names of properties that refer to a booking, an invoice or the like.
@@ -21,7 +20,7 @@ const FREQUENT: u64 = 10;
 pub(super) fn add(
     profile: &ProfileBody,
     events: &[StoryEventBody],
-    now: Timestamp,
+    calendar: &Calendar,
     facts: &mut Vec<Fact>,
 ) {
     let (mut ranks, mut references) = (BTreeMap::new(), BTreeMap::new());
@@ -33,13 +32,13 @@ pub(super) fn add(
         *rank += 1;
         let count = profile.events.as_ref().and_then(|counts| counts.get(&event.event)).copied();
         // A booking is as recent as the latest event about it, and until its day has come.
-        let own = recency(now, &event.time);
+        let own = calendar.recency(&event.time);
         let mut recency = own.max(if *rank == 1 { 20 } else { 0 });
         for (name, value) in &event.details {
             if name.rsplit('_').next().is_some_and(|last| REFERENCES.contains(&last)) {
                 recency = recency.max(*references.entry(value).or_insert(own) * 3 / 4 / *rank);
             }
-            recency = recency.max(if is_future_day(now, value) { 80 } else { 0 });
+            recency = recency.max(if calendar.is_future_day(value) { 80 } else { 0 });
         }
         let (section, share) = match event.kind {
             StoryEventKind::Failure => (Section::Problems, 100),
@@ -53,7 +52,10 @@ pub(super) fn add(
             StoryEventKind::Routine => (Section::Activity, 20),
         };
         let fact = line(event, count.filter(|count| *count > 1 && *rank == 1)).fact(section);
-        let fact = fact.saying(event.text.as_ref());
+        let fact = match &event.text {
+            Some(words) => fact.saying(words),
+            None => Fact { origin: Origin::Event(event.event.clone()), ..fact },
+        };
         let weight = recency * share / 50 / (*rank + 1);
         facts.push(fact.of(&event.time, &event.source).weighing(weight));
     }

@@ -2,17 +2,16 @@
 
 use acquaint_api::profiles::{ProfileBody, SentimentBody, SurveyBody, Thousandths};
 use acquaint_api::story::{StoryEventBody, StoryEventKind};
-use jiff::Timestamp;
 
 use super::line::Line;
 use super::{Fact, counted};
-use crate::ages::recency;
+use crate::calendar::Calendar;
 use crate::section::Section;
 
 /// The distance between the last score and the mean from which there is a trend.
 const TREND: i64 = 200;
 
-pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) {
+pub(super) fn add(profile: &ProfileBody, calendar: &Calendar, facts: &mut Vec<Fact>) {
     facts.extend(profile.sentiment.as_ref().map(sentiment));
     for (survey, answers) in profile.surveys.iter().flatten() {
         let mut events = profile.story.iter().flat_map(|story| &story.events);
@@ -26,8 +25,12 @@ pub(super) fn add(profile: &ProfileBody, now: Timestamp, facts: &mut Vec<Fact>) 
         let mean = || format!("{} of {}", number(answers.mean), counted(answers.count, "answer"));
         line.add(", mean ", (answers.count > 1).then(mean));
         line.properties(&details, false);
-        let weight = 40 + 2 * recency(now, &answers.last_time);
-        facts.push(line.fact(Section::Feelings).of(&answers.last_time, "").weighing(weight));
+        let weight = 40 + 2 * calendar.recency(&answers.last_time);
+        let fact = line.fact(Section::Feelings).of(&answers.last_time, "").weighing(weight);
+        facts.push(match last.and_then(|last| last.text.as_ref()) {
+            Some(words) => fact.saying(words),
+            None => fact,
+        });
     }
 }
 

@@ -12,6 +12,8 @@ use crate::section::Section;
 const ESSENTIAL_CHARS_MAX: usize = 220;
 /// The longest fact.
 const FACT_CHARS_MAX: usize = 4_000;
+/// The property with the name in the `From` of a mail.
+pub(super) const SENDER_NAME: &str = "sender_name";
 /// The last words of the names of properties that mean little to a person.
 const TECHNICAL: &[&str] = &[
     "url",
@@ -100,6 +102,14 @@ impl Line {
         }
     }
 
+    /// Makes a text essential, which may be a detail so far.
+    pub(super) fn stress(&mut self, text: &str) {
+        if !self.brief.contains(text) {
+            self.brief.extend([", ", text]);
+            self.detail(", ", (!self.whole.contains(text)).then_some(text));
+        }
+    }
+
     /// Whether anything can be said beyond its first `bytes`.
     pub(super) fn exceeds(&self, bytes: usize) -> bool {
         self.whole.len() > bytes
@@ -111,15 +121,19 @@ impl Line {
     }
 }
 
-/// Whether a property only steers the program: who may see a message, or which refunds are one.
+/// Whether a property only steers the program: who may see a message, or which refunds are one. The
+/// name of a sender is in the first line.
 fn is_flag(name: &str, value: &str) -> bool {
     matches!(
         (name, value),
-        ("internal" | "private" | "public", "true" | "false") | ("refund_id", "part" | "whole")
+        ("internal" | "private" | "public", "true" | "false")
+            | ("refund_id", "part" | "whole")
+            | (SENDER_NAME, _)
     )
 }
 
 fn is_technical(name: &str) -> bool {
-    name.strip_suffix("_id").is_some_and(|thing| TECHNICAL_IDS.contains(&thing))
+    name == "shipping_address"
+        || name.strip_suffix("_id").is_some_and(|thing| TECHNICAL_IDS.contains(&thing))
         || name.rsplit('_').next().is_some_and(|last| TECHNICAL.contains(&last))
 }

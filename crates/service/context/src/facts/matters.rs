@@ -3,12 +3,12 @@
 //! Each text of a ticket after its opening is a fact of its own.
 
 use acquaint_api::story::{MatterBody, MatterKind, MatterState, Side, WordsBody};
-use jiff::Timestamp;
 
 use super::contacts::{OPEN_DAYS, is_slight, spoken};
+use super::fact::keep_replies;
 use super::line::Line;
-use super::{Fact, counted};
-use crate::ages::{day, days, recency};
+use super::{Fact, Origin, counted};
+use crate::calendar::Calendar;
 use crate::section::Section;
 use crate::text::outline::beside_thread;
 
@@ -17,22 +17,49 @@ const LATEST_SHARE: u64 = 70;
 /// The same for a greeting, thanks, or the text of a bot.
 const SLIGHT_SHARE: u64 = 10;
 
-pub(super) fn add(matters: &[MatterBody], now: Timestamp, facts: &mut Vec<Fact>) {
-    for matter in matters {
-        let summary = summary(matter, now);
-        add_thread(matter, &summary, facts);
+/// Adds the matters. `last_contact` is the place of the ticket that is the last contact.
+pub(super) fn add(
+    matters: &[MatterBody],
+    last_contact: Option<usize>,
+    calendar: &Calendar,
+    facts: &mut Vec<Fact>,
+) {
+    for (place, matter) in matters.iter().enumerate() {
+        let mut summary = Fact { origin: Origin::Matter(place), ..summary(matter, calendar) };
+        if last_contact == Some(place) && summary.section == Section::Open {
+            facts.push(reference(matter));
+        } else if last_contact == Some(place) {
+            (summary.section, summary.weight) = (Section::LastContact, 100);
+        }
+        let thread = thread(matter, &summary);
+        let reply = matter.words.iter().find(|words| words.side == Side::Agent);
+        let is_reply =
+            |one: &&Fact| reply.is_some_and(|words| one.time.as_ref() == Some(&words.time));
+        // An open matter needs its place more than its request needs the first reply.
+        if summary.section != Section::Open {
+            summary.needs = thread.iter().find(is_reply).map(Fact::key);
+        }
         facts.push(summary);
+        facts.extend(thread);
     }
 }
 
+/// The last contact, if it is an open ticket. The open matters have its words.
+fn reference(ticket: &MatterBody) -> Fact {
+    let time = ticket.words.last().map(|last| &last.time).or(ticket.opened_at.as_ref());
+    let fact =
+        Line::new(format!("in ticket {}, see open matters", ticket.id)).fact(Section::LastContact);
+    fact.of(time.unwrap_or(&ticket.updated_at), "")
+}
+
 /// The sides are ranked apart, so that no number of the customer's texts displaces the reply.
-fn add_thread(matter: &MatterBody, summary: &Fact, facts: &mut Vec<Fact>) {
+fn thread(matter: &MatterBody, summary: &Fact) -> Vec<Fact> {
     let is_opening = |words: &WordsBody| {
         matter.opened_at.as_ref() == Some(&words.time)
             && matter.text.as_ref().is_some_and(|text| text.ends_with(&words.text))
     };
     let (mut requests, mut replies) = (0, 0);
-    for words in matter.words.iter().rev().filter(|words| !is_opening(words)) {
+    keep_replies(matter.words.iter().rev().filter(|words| !is_opening(words)).map(|words| {
         let is_reply = matches!(words.side, Side::Agent | Side::Unknown);
         let share = if is_reply || !is_slight(words) {
             let rank = if is_reply { &mut replies } else { &mut requests };
@@ -42,13 +69,13 @@ fn add_thread(matter: &MatterBody, summary: &Fact, facts: &mut Vec<Fact>) {
             SLIGHT_SHARE
         };
         let fact = spoken(words, " in ticket ", Some(&matter.id)).fact(summary.section);
-        let fact = fact.of(&words.time, &words.source).saying(Some(&words.text));
+        let fact = fact.of(&words.time, &words.source).saying(&words.text);
         let subject = matter.subject.as_ref().or(matter.text.as_ref()).cloned();
-        facts.push(Fact { subject, ..fact.weighing(summary.weight * share / 100) });
-    }
+        (words.side, Fact { subject, ..fact.weighing(summary.weight * share / 100) })
+    }))
 }
 
-fn summary(matter: &MatterBody, now: Timestamp) -> Fact {
+fn summary(matter: &MatterBody, calendar: &Calendar) -> Fact {
     let (is_open, kind) = (matter.state == MatterState::Open, matter.kind.as_str());
     let mut line = Line::new(match (is_open, matter.kind, matter.last_step.as_str()) {
         (true, MatterKind::Promise, _) => "promised".to_owned(),
@@ -61,10 +88,18 @@ fn summary(matter: &MatterBody, now: Timestamp) -> Fact {
     texts.dedup();
     line.text(": ", texts.first().copied());
     line.text("; ", texts.get(1).copied());
-    line.add(", due ", matter.due_at.as_deref().filter(|_| is_open).map(due));
-    line.add(" ", matter.overdue.then_some("(overdue)"));
+    // The line has the date of the latest step, and these words are those of the first.
+    let opened = matter.opened_at.as_deref().map(|time| calendar.day(time));
+    line.add(", opened ", opened.filter(|day| *day != calendar.day(&matter.updated_at)));
+    let due = matter.due_at.as_deref().filter(|_| is_open);
+    line.add(", due ", due.map(|due| calendar.clock(due)));
+    let is_overdue = match due.filter(|due| !due.contains('T')) {
+        Some(day) => calendar.days_since(day) > Some(0),
+        None => matter.overdue,
+    };
+    line.add(" ", is_overdue.then_some("(overdue)"));
     line.add(", id ", Some(&matter.id));
-    line.add(", unanswered since ", matter.waiting_since.as_deref().map(day));
+    line.add(", unanswered since ", matter.waiting_since.as_deref().map(|time| calendar.day(time)));
     let update = beside_thread(matter.update.as_deref(), &matter.words);
     line.text("; then: ", update.as_ref().filter(|update| !texts.contains(update)));
     line.add(", agent ", matter.agent.as_ref());
@@ -72,11 +107,10 @@ fn summary(matter: &MatterBody, now: Timestamp) -> Fact {
     let left_out = matter.words_left_out;
     line.add(", ", (left_out > 0).then(|| counted(left_out, "more message") + " in the timeline"));
     line.properties(&matter.details, is_open);
-    let recency = recency(now, &matter.updated_at);
-    let is_urgent = matter.overdue || matter.waiting_since.is_some();
+    let recency = calendar.recency(&matter.updated_at);
+    let is_urgent = is_overdue || matter.waiting_since.is_some();
     // A customer can write to a ticket after its end.
-    let waits = matter.waiting_since.is_some()
-        && days(now, &matter.updated_at).is_some_and(|days| days < OPEN_DAYS);
+    let waits = matter.waiting_since.is_some() && calendar.is_within(OPEN_DAYS, &matter.updated_at);
     let (section, weight) = match is_open || waits {
         // Much feedback needs no answer, and is never closed.
         true if matter.kind == MatterKind::Feedback || matter.claimed => {
@@ -86,9 +120,4 @@ fn summary(matter: &MatterBody, now: Timestamp) -> Fact {
         false => (Section::Closed, recency),
     };
     line.fact(section).of(&matter.updated_at, &matter.source).weighing(weight)
-}
-
-/// A day, or a time to the minute.
-fn due(due: &str) -> String {
-    due.get(..16).map_or_else(|| due.to_owned(), |time| time.replace('T', " ") + " UTC")
 }

@@ -14,6 +14,11 @@ use crate::text::wording::is_risk_unknown;
 
 /// The name in `truncated` if the measures lack older events.
 const TRUNCATED: &str = "experience";
+/// The default stage of whoever was seen. A customer of years has it too, if no order is known.
+const STAGE_WITHOUT_EVIDENCE: &str = "awareness";
+/// The points from which a risk says something. One slow reply, or a month without an order, has
+/// fewer.
+const RISK_MIN: u32 = 20;
 /// The categories in a card.
 const CATEGORIES_MAX: usize = 3;
 /// The weight of a computed trait. An operator has chosen it, so it comes before sent traits.
@@ -21,9 +26,9 @@ const COMPUTED_WEIGHT: u64 = 400;
 
 pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
     let measures = profile.measures.as_ref()?;
-    let mut parts =
-        Vec::from_iter(profile.stage.iter().map(|one| format!("journey stage {}", one.name)));
-    let risk = measures.risk.as_ref().filter(|risk| risk.score > 0);
+    let stage = profile.stage.iter().filter(|one| one.name != STAGE_WITHOUT_EVIDENCE);
+    let mut parts = Vec::from_iter(stage.map(|one| format!("journey stage {}", one.name)));
+    let risk = measures.risk.as_ref().filter(|risk| risk.score >= RISK_MIN);
     parts.extend(risk.map(|risk| format!("risk of leaving {} of 100: {}", risk.score, why(risk))));
     parts.extend(measures.clv.iter().filter_map(|value| {
         let unit = if value.currency == "XXX" { "revenue" } else { &value.currency };
@@ -33,8 +38,8 @@ pub(super) fn fact(profile: &ProfileBody) -> Option<Fact> {
         return None;
     }
     let is_partial = profile.truncated.iter().any(|part| part == TRUNCATED);
-    let mut line = Line::new(if is_partial { "without older activity: " } else { "" });
-    line.add("", Some(parts.join("; ")));
+    let mut line = Line::new(parts.join("; "));
+    line.add(" ", is_partial.then_some("(computed from the latest activity only)"));
     add_details(measures, &mut line);
     let weight = 60 + 2 * risk.map_or(0, |risk| risk.score);
     Some(line.fact(Section::Measures).weighing(weight.into()))

@@ -3,13 +3,13 @@
 use acquaint_api::profiles::{PreferenceBody, ProfileBody};
 
 use super::{Fact, value_text, words_of};
-use crate::ages::day;
+use crate::calendar::Calendar;
 use crate::section::Section;
 
 /// The weight of an inferred preference, in percent of a stated one.
 const INFERRED_WEIGHT: u64 = 50;
 
-pub(super) fn add(profile: &ProfileBody, facts: &mut Vec<Fact>) {
+pub(super) fn add(profile: &ProfileBody, calendar: &Calendar, facts: &mut Vec<Fact>) {
     let preferences = profile.preferences.as_deref().unwrap_or_default();
     facts.extend(preferences.iter().filter_map(preference));
     for consent in profile.consents.iter().flatten() {
@@ -18,12 +18,13 @@ pub(super) fn add(profile: &ProfileBody, facts: &mut Vec<Fact>) {
             Some(claim) => format!("; {} claims the opposite", claim.source),
             None => String::new(),
         };
-        let (section, state) = match (consent.granted, consent.expires_at.as_deref().map(day)) {
-            (true, None) => (Section::Consents, "granted".to_owned()),
-            (true, Some(day)) => (Section::Consents, format!("granted until {day}")),
-            (false, None) => (Section::Avoid, "refused".to_owned()),
-            (false, Some(day)) => (Section::Avoid, format!("expired on {day}")),
-        };
+        let (section, state) =
+            match (consent.granted, consent.expires_at.as_deref().map(|time| calendar.day(time))) {
+                (true, None) => (Section::Consents, "granted".to_owned()),
+                (true, Some(day)) => (Section::Consents, format!("granted until {day}")),
+                (false, None) => (Section::Avoid, "refused".to_owned()),
+                (false, Some(day)) => (Section::Avoid, format!("expired on {day}")),
+            };
         let fact = Fact::new(section, format!("{purpose}: {state}{claimed}"));
         facts.push(fact.of(&consent.time, &consent.source));
     }

@@ -44,6 +44,6 @@ pub(super) fn named_channel(channel: &str) -> Option<&str> {
 }
 
 /// A name such as `sms_marketing` in words.
-pub(super) fn words_of(name: &str) -> String {
+pub(crate) fn words_of(name: &str) -> String {
     clean(&name.replace('_', " "), VALUE_CHARS_MAX)
 }

@@ -3,5 +3,6 @@
 pub(crate) mod inferred;
 pub(crate) mod outline;
 pub(crate) mod story_page;
+pub(crate) mod tally;
 pub(crate) mod timeline;
 pub(crate) mod wording;

@@ -6,8 +6,7 @@ use acquaint_api::story::{
     ConversationBody, MatterBody, OPT_OUT_DETAIL, OrderBody, ProductBody, StoryEventBody, WordsBody,
 };
 
-use crate::clean;
-use crate::inferred_mark;
+use crate::{Calendar, clean, inferred_mark};
 
 /// The characters of one line, at most.
 const LINE_CHARS_MAX: usize = 1_200;
@@ -15,7 +14,12 @@ const LINE_CHARS_MAX: usize = 1_200;
 /// An entry of a story that can be written out.
 pub trait Outline {
     /// A heading and indented lines. No text of a customer can begin a line.
-    fn outline(&self) -> String;
+    fn outline_in(&self, calendar: &Calendar) -> String;
+
+    /// The same with times in UTC.
+    fn outline(&self) -> String {
+        self.outline_in(&Calendar::utc())
+    }
 }
 
 /// A product as `2 × Trail runner (blue)`.
@@ -51,7 +55,7 @@ pub fn beside_thread(text: Option<&str>, thread: &[WordsBody]) -> Option<String>
 }
 
 impl Outline for OrderBody {
-    fn outline(&self) -> String {
+    fn outline_in(&self, calendar: &Calendar) -> String {
         let currency = self.currency.as_ref().map(|code| format!(" {code}")).unwrap_or_default();
         let mut lines = Lines::about(
             "order",
@@ -78,7 +82,7 @@ impl Outline for OrderBody {
             let products = step.products.iter().map(product_text).map(Some);
             let parts = [Some(step.state.as_str().to_owned()), step.reason.clone()];
             lines.add(
-                &minute(&step.time),
+                &calendar.clock(&step.time),
                 parts.into_iter().chain(products).chain(named(&step.details)),
             );
         }
@@ -87,14 +91,14 @@ impl Outline for OrderBody {
 }
 
 impl Outline for MatterBody {
-    fn outline(&self) -> String {
+    fn outline_in(&self, calendar: &Calendar) -> String {
         let mut lines = Lines::about(
             self.kind.as_str(),
             Some(&self.id),
             [
                 Some(if self.overdue { "overdue" } else { self.state.as_str() }.to_owned()),
-                self.waiting_since.as_deref().map(unanswered),
-                self.due_at.as_ref().map(|due| format!("due {}", minute(due))),
+                self.waiting_since.as_deref().map(|since| unanswered(since, calendar)),
+                self.due_at.as_ref().map(|due| format!("due {}", calendar.clock(due))),
                 Some(format!("on {}", self.channel)),
                 self.agent.as_ref().map(|agent| format!("with {agent}")),
                 (self.reopened > 0).then(|| format!("reopened {} ×", self.reopened)),
@@ -105,26 +109,26 @@ impl Outline for MatterBody {
         lines.add("topic (inferred)", [self.inferred_topic.clone()]);
         lines.add("text", [beside_thread(self.text.as_deref(), &self.words)]);
         if let Some(opened) = self.opened_at.as_ref().filter(|time| **time != self.updated_at) {
-            lines.add(&minute(opened), [Some("opened".to_owned())]);
+            lines.add(&calendar.clock(opened), [Some("opened".to_owned())]);
         }
-        lines.thread(&self.words, self.words_left_out);
+        lines.thread(&self.words, self.words_left_out, calendar);
         let update = beside_thread(self.update.as_deref(), &self.words);
-        lines.add(&minute(&self.updated_at), [Some(self.last_step.clone()), update]);
+        lines.add(&calendar.clock(&self.updated_at), [Some(self.last_step.clone()), update]);
         lines.details(&self.details);
         lines.0
     }
 }
 
 impl Outline for ConversationBody {
-    fn outline(&self) -> String {
+    fn outline_in(&self, calendar: &Calendar) -> String {
         let mut lines = Lines::about(
             "conversation",
             self.id.as_deref(),
             [
                 Some(format!("on {}", self.channel)),
-                Some(format!("started {}", minute(&self.started_at))),
-                self.ended_at.as_ref().map(|time| format!("ended {}", minute(time))),
-                self.waiting_since.as_deref().map(unanswered),
+                Some(format!("started {}", calendar.clock(&self.started_at))),
+                self.ended_at.as_ref().map(|time| format!("ended {}", calendar.clock(time))),
+                self.waiting_since.as_deref().map(|since| unanswered(since, calendar)),
             ],
         );
         lines.add("subject", [self.subject.clone()]);
@@ -137,15 +141,16 @@ impl Outline for ConversationBody {
             let mark = inferred_mark(sentiment.inferred);
             lines.add("sentiment (-1 to 1)", [Some(format!("peak {peak}, end {end}{mark}"))]);
         }
-        lines.thread(&self.words, self.words_left_out);
+        lines.thread(&self.words, self.words_left_out, calendar);
         lines.details(&self.details);
         lines.0
     }
 }
 
 impl Outline for StoryEventBody {
-    fn outline(&self) -> String {
-        let parts = [Some(self.event.clone()), Some(minute(&self.time)), unverified(self.claimed)];
+    fn outline_in(&self, calendar: &Calendar) -> String {
+        let parts =
+            [Some(self.event.clone()), Some(calendar.clock(&self.time)), unverified(self.claimed)];
         let mut lines = Lines::about(self.kind.as_str(), None, parts);
         lines.add("text", [self.text.clone()]);
         lines.add("reason", [self.reason.clone()]);
@@ -177,11 +182,11 @@ impl Lines {
         self.add("details", named(&others));
     }
 
-    fn thread(&mut self, thread: &[WordsBody], left_out: u64) {
+    fn thread(&mut self, thread: &[WordsBody], left_out: u64, calendar: &Calendar) {
         for words in thread {
             let doubt = if words.claimed { " (unverified)" } else { "" };
             let side = if words.reported { "record" } else { words.side.as_str() };
-            let label = format!("{} {side}{doubt}", minute(&words.time));
+            let label = format!("{} {side}{doubt}", calendar.clock(&words.time));
             self.add(&label, [Some(words.text.clone())]);
         }
         self.add("further texts in the timeline", [(left_out > 0).then(|| left_out.to_string())]);
@@ -198,15 +203,10 @@ fn named(details: &BTreeMap<String, String>) -> impl Iterator<Item = Option<Stri
     details.iter().map(|(name, value)| Some(format!("{name} {value}")))
 }
 
-fn unanswered(since: &str) -> String {
-    format!("unanswered since {}", minute(since))
+fn unanswered(since: &str, calendar: &Calendar) -> String {
+    format!("unanswered since {}", calendar.clock(since))
 }
 
 fn unverified(is_claimed: bool) -> Option<String> {
     is_claimed.then(|| "unverified".to_owned())
-}
-
-/// A time up to its minute. A day stays a day.
-fn minute(time: &str) -> String {
-    time.get(..16).map_or_else(|| time.to_owned(), |time| time.replacen('T', " ", 1) + " UTC")
 }

@@ -5,8 +5,8 @@ use std::fmt::Write;
 
 use acquaint_api::profiles::{HitBody, PassageBody, TraitChangeBody};
 
-use crate::clean;
 use crate::facts::{passage_fact, value_text};
+use crate::{Calendar, clean};
 
 /// The longest id or name.
 const NAME_CHARS_MAX: usize = 100;
@@ -31,7 +31,9 @@ pub fn distinct_hits(hits: &[HitBody]) -> BTreeMap<usize, HitBody> {
 }
 
 /// A line for each hit, with its related interactions indented below it. None stands twice.
-pub fn hits_text(hits: &[HitBody]) -> String {
+pub fn hits_text(hits: &[HitBody], calendar: &Calendar) -> String {
+    let passage_line =
+        |one: &PassageBody| format!("{} {}", calendar.minute(&one.time), passage_text(one));
     let mut text = String::new();
     for hit in distinct_hits(hits).values() {
         let id = hit.passage.conversation.as_ref().map(|id| clean(id, NAME_CHARS_MAX));
@@ -42,10 +44,6 @@ pub fn hits_text(hits: &[HitBody]) -> String {
         }
     }
     text
-}
-
-fn passage_line(passage: &PassageBody) -> String {
-    format!("{} {}", passage.time.get(..16).unwrap_or(&passage.time), passage_text(passage))
 }
 
 /// The speaker, the text and the main details of an interaction.
@@ -84,7 +82,7 @@ mod tests {
         };
         let hits = [hit(1, [2, 5]), hit(7, [5, 8]), hit(2, [1, 3])];
         assert_eq!(
-            hits_text(&hits),
+            hits_text(&hits, &Calendar::utc()),
             "- 1 Chat\n  2 Chat\n  3 Chat\n  5 Chat\n- 7 Chat\n  8 Chat\n"
         );
     }

@@ -277,6 +277,8 @@ fn receivers(
                 .then(|| Receivers::one(itself(), true))
                 .ok_or(Error::refused(error.code(), message))
         }
+        // Others can share the address, and such a token changes nobody else.
+        found if context.disclosure().is_confined() => Ok(Receivers::one(found?, false)),
         found @ (Ok(_) | Err(Error::Shared { .. })) if draft.is_refusal() && !is_public => {
             match context.address(key)? {
                 Some(address) => Ok(Receivers::all(itself(), context.holders(address)?)),

@@ -144,6 +144,7 @@ impl Node {
             purposes: Arc::default(),
             messages_per_second: 0,
             reason: "all tokens are lost".to_owned(),
+            confinement: None,
         };
         let request = NewKeyBody {
             kind: KeyKind::Token,

@@ -71,7 +71,9 @@ impl Authorized<ProfilesRead> {
             Ok(self.finish(freshness, outcome))
         })
     }
+}
 
+impl<S> Authorized<S> {
     /// Runs a read as soon as the node and the accounts of these customers give the guarantee. A
     /// customer without a group waits for no account.
     pub(super) fn read_members<'a, T: Send + 'a, E: Send + 'a>(

@@ -5,7 +5,10 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use acquaint_access::{Caller, Error as AccessError};
+use acquaint_api::ProfileKey;
+use acquaint_api::keys::customer_tokens::OWN_KEY;
 use acquaint_error::Error;
+use acquaint_query::profile_key;
 use acquaint_replica::{Freshness, ReadGuarantee};
 use futures::future::BoxFuture;
 
@@ -28,6 +31,9 @@ pub struct Authorized<S> {
 impl<S: ScopeMarker> Authorized<S> {
     /// Checks the scope of a caller.
     pub fn new(node: &Arc<Node>, caller: Caller) -> Result<Self, AccessError> {
+        if !S::ADMITS_CONFINED {
+            caller.require_unconfined()?;
+        }
         caller.require(S::SCOPE)?;
         Ok(Self { node: Arc::clone(node), caller, scope: PhantomData })
     }
@@ -49,6 +55,25 @@ impl<S> Authorized<S> {
     /// The use cases of all scopes for this caller. Each checks its own.
     pub fn service(&self) -> NodeService {
         NodeService::new(Arc::clone(&self.node), self.caller.clone())
+    }
+
+    /// Parses a key. With a token for one customer, it can be `me`.
+    pub fn key(&self, text: &str) -> Result<ProfileKey, Error> {
+        match &self.caller.confinement {
+            Some(own) if text == OWN_KEY => Ok(own.key.clone()),
+            _ => profile_key(text),
+        }
+    }
+
+    /// The key with which a use case reads or writes. That of a token for one customer is always
+    /// its own, so no change of identity after this check can lead to another.
+    pub(super) async fn own<'a>(&'a self, key: &'a ProfileKey) -> Result<&'a ProfileKey, Error> {
+        let Some(own) = &self.caller.confinement else { return Ok(key) };
+        if own.key != *key {
+            Box::pin(self.node.query.check_own_key(&self.caller, own.key.clone(), key.clone()))
+                .await?;
+        }
+        Ok(&own.key)
     }
 
     /// Runs a read as soon as the node can give the guarantee.

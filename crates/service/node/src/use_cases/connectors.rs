@@ -15,6 +15,7 @@ use acquaint_access::{Caller, Scope, now};
 use acquaint_api::ErrorCode;
 use acquaint_api::context::ContextQuery;
 use acquaint_api::limits::BATCH_PARSED_BYTES_MAX;
+use acquaint_api::story::Period;
 use acquaint_api::tracking::json::parsed_bytes;
 use acquaint_api::tracking::{Message, RejectReason, Verdict, VerdictKind};
 use acquaint_connector::{BODY_BYTES_MAX, Error as ConnectorError, Protocol, Request};
@@ -26,7 +27,7 @@ use acquaint_replica::ReadGuarantee;
 use futures::future::BoxFuture;
 
 use super::Authorized;
-use super::scopes::ProfilesRead;
+use super::scopes::ReadOne;
 use crate::Node;
 use crate::connectors::{Listening, Outcome};
 
@@ -176,8 +177,9 @@ impl ConnectorAccess {
         use ErrorCode::{IdentifierBlocked, IdentifierShared, InvalidKey, ProfileNotFound};
         let purposes = Arc::new(self.listening.connector.config.purpose.iter().cloned().collect());
         let caller = Caller { purposes, ..self.caller(Scope::ProfilesRead) };
-        let reader = Authorized::<ProfilesRead>::new(&self.node, caller).map_err(Error::from)?;
-        let read = reader.context(key, &ContextQuery::default(), &ReadGuarantee::default()).await?;
+        let reader = Authorized::<ReadOne>::new(&self.node, caller).map_err(Error::from)?;
+        let (query, period) = (ContextQuery::default(), Period::default());
+        let read = reader.context(key, &query, &period, &ReadGuarantee::default()).await?;
         // The texts of these errors can quote the key.
         match read.outcome.map_err(|error| error.code()) {
             Ok(context) => Ok(context.id.and(context.text)),
@@ -198,6 +200,7 @@ impl ConnectorAccess {
             purposes: Arc::default(),
             messages_per_second: self.listening.connector.config.messages_per_second,
             reason: String::new(),
+            confinement: None,
         }
     }
 

@@ -1,69 +1,25 @@
-//! The use cases that read and find customers.
+//! The use cases that find customers, or read several.
 
 use std::collections::BTreeMap;
 
-use acquaint_api::context::{ContextBody, ContextQuery};
-use acquaint_api::profiles::{
-    ClaimedProfileBody, ExplanationBody, GraphBody, IdentifiersBody, LookupBody, LookupRequest,
-    TimelinePage,
-};
+use acquaint_api::keys::customer_tokens::{CustomerTokenBody, CustomerTokenRequest};
+use acquaint_api::profiles::{ExplanationBody, GraphBody, LookupBody, LookupRequest};
 use acquaint_api::review::duplicates::{MatchRequest, MatchesBody};
 use acquaint_api::search::{SearchBody, SearchRequest};
-use acquaint_api::story::StoryQuery;
-use acquaint_api::{ErrorCode, ProfileKey, ServiceError};
+use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_context::Selection;
 use acquaint_error::Error;
-use acquaint_query::{
-    LookupOptions, RecallOptions, StoryPart, TimelineOptions, parsed, profile_api,
-};
+use acquaint_query::{LookupOptions, parsed, profile_api};
 use acquaint_replica::ReadGuarantee;
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::Authorized;
 use super::authorized::{Reading, Running};
 use super::scopes::ProfilesRead;
-use super::{Authorized, Read};
 
 impl Authorized<ProfilesRead> {
-    /// The customer with this key, as JSON.
-    pub async fn profile(
-        &self,
-        key: &ProfileKey,
-        options: &LookupOptions,
-        at: &ReadGuarantee,
-    ) -> Result<Read<Bytes>, Error> {
-        if options.reads_accounts() && *at != ReadGuarantee::default() {
-            let lookup = self.node.query.lookup(&self.caller, key, options);
-            return self.read_members(vec![key.clone()], at, lookup).await;
-        }
-        let freshness = self.node.local.ensure_fresh(at).await?;
-        Ok(self.finish(freshness, self.node.query.lookup(&self.caller, key, options).await))
-    }
-
-    /// The same as types.
-    pub fn profile_body<'a>(
-        &'a self,
-        key: &'a ProfileKey,
-        options: &'a LookupOptions,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, ClaimedProfileBody> {
-        let members = Vec::from_iter(options.reads_accounts().then(|| key.clone()));
-        self.read_members(members, at, self.node.query.lookup_body(&self.caller, key, options))
-    }
-
-    /// The context of a customer for an agent.
-    pub fn context<'a>(
-        &'a self,
-        key: &'a str,
-        query: &'a ContextQuery,
-        at: &'a ReadGuarantee,
-    ) -> Running<'a, Read<ContextBody, ServiceError>> {
-        self.read_members(Vec::from_iter(key.parse().ok()), at, async move {
-            acquaint_context::context(&self.service(), key, query, jiff::Timestamp::now()).await
-        })
-    }
-
     /// Finds customers. The index gives the guarantee, too.
     pub fn search<'a>(
         &'a self,
@@ -87,78 +43,6 @@ impl Authorized<ProfilesRead> {
         let members = keys.iter().take_while(|_| options.reads_accounts());
         let members = members.filter_map(|key| key.parse().ok()).collect();
         self.read_members(members, at, self.node.query.lookup_many(&self.caller, keys, options))
-    }
-
-    /// A page of a customer's interactions.
-    pub fn timeline<'a>(
-        &'a self,
-        key: ProfileKey,
-        options: TimelineOptions,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, TimelinePage> {
-        self.read(at, self.node.query.timeline(&self.caller, key, options))
-    }
-
-    /// The same as JSON, of which a page can have more.
-    pub fn timeline_json<'a>(
-        &'a self,
-        key: ProfileKey,
-        options: TimelineOptions,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, Bytes> {
-        self.read(at, self.node.query.timeline_json(&self.caller, key, options))
-    }
-
-    /// A search in a customer's interactions, or a page with its changes, as JSON.
-    pub fn recall<'a>(
-        &'a self,
-        key: ProfileKey,
-        options: RecallOptions,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, Bytes> {
-        self.read(at, self.node.query.recall(&self.caller, key, options))
-    }
-
-    /// The values of a trait before a time, as JSON.
-    pub fn trait_history<'a>(
-        &'a self,
-        key: ProfileKey,
-        name: String,
-        to: Option<&'a str>,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, Bytes> {
-        self.read(at, self.node.query.trait_history(&self.caller, key, name, to))
-    }
-
-    /// The traits, preferences and consents at a time, as JSON.
-    pub fn profile_as_of<'a>(
-        &'a self,
-        key: ProfileKey,
-        time: &'a str,
-        options: LookupOptions,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, Bytes> {
-        self.read(at, self.node.query.lookup_as_of(&self.caller, key, time, options))
-    }
-
-    /// A page of orders, matters or conversations, as JSON.
-    pub fn story_page<'a>(
-        &'a self,
-        key: ProfileKey,
-        part: StoryPart,
-        query: StoryQuery,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, Bytes> {
-        self.read(at, self.node.query.story_page(&self.caller, key, part, query))
-    }
-
-    /// All identifiers of a customer.
-    pub fn identifiers<'a>(
-        &'a self,
-        key: ProfileKey,
-        at: &'a ReadGuarantee,
-    ) -> Reading<'a, IdentifiersBody> {
-        self.read(at, self.node.query.identifiers(&self.caller, key))
     }
 
     /// The identity graph of a customer.
@@ -188,6 +72,15 @@ impl Authorized<ProfilesRead> {
         self.read_members(keys, at, self.node.query.profile_api(&self.caller, id, resource, asked))
     }
 
+    /// Creates a token for one customer. `bearer` is the token of the caller.
+    pub fn create_customer_token<'a>(
+        &'a self,
+        bearer: Option<&'a str>,
+        request: &'a CustomerTokenRequest,
+    ) -> Running<'a, CustomerTokenBody> {
+        Box::pin(self.node.create_customer_token(&self.caller, bearer, request))
+    }
+
     /// The customers who match a person.
     pub fn match_person<'a>(
         &'a self,
@@ -198,7 +91,7 @@ impl Authorized<ProfilesRead> {
     }
 }
 
-impl Authorized<ProfilesRead> {
+impl<S> Authorized<S> {
     /// The preferences of customers who have none.
     pub fn default_preferences(&self) -> BTreeMap<String, Value> {
         self.node.query.default_preferences(self.caller.workspace)
@@ -208,7 +101,9 @@ impl Authorized<ProfilesRead> {
     pub fn parsed<T: DeserializeOwned>(&self, profile: Bytes) -> Result<T, Error> {
         parsed::body(&self.node.query.reduce_for_parsing(profile)?)
     }
+}
 
+impl Authorized<ProfilesRead> {
     /// The preferences that a request selects. It has defaults only if it names preferences.
     pub fn selection<'a>(&self, request: &'a LookupRequest) -> Selection<'a> {
         let (topics, scopes) = (request.topic.as_deref(), request.scope.as_deref());

@@ -1,7 +1,5 @@
 //! The use cases of senders.
 
-use acquaint_api::ProfileKey;
-use acquaint_api::profiles::{StatedBody, StatementRequest};
 use acquaint_api::tracking::Report;
 use acquaint_ingest::{IngestOptions, Messages};
 use acquaint_query::LookupOptions;
@@ -24,15 +22,6 @@ impl Authorized<Ingest> {
     /// Whether the caller's messages can get the mark of an import run.
     pub fn marks_imports(&self) -> bool {
         self.node.ingest.marks_imports(&self.caller)
-    }
-
-    /// Stores a statement about a customer.
-    pub fn state<'a>(
-        &'a self,
-        key: ProfileKey,
-        statement: &'a StatementRequest,
-    ) -> Running<'a, StatedBody> {
-        Box::pin(self.node.ingest.state(&self.caller, key, statement))
     }
 
     /// The customer who proves a login, as JSON.

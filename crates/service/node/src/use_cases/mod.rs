@@ -7,6 +7,7 @@
 //!
 //! - A use case is a method of [`Authorized`] with its scope, so no caller reaches it without the
 //!   scope. Those of the cluster are methods of [`ClusterAccess`], which records them.
+//! - A token for one customer has only the use cases of `customer`. All others refuse it.
 //! - A read takes its guarantee, waits for it, and reports its freshness with the outcome.
 //! - Futures are boxed, because the compiler copies the body of an `async fn` into each crate that
 //!   awaits it. The lookup of one key is the exception: a cached response needs no allocation.
@@ -17,6 +18,7 @@ mod annotation;
 mod authorized;
 mod cluster;
 mod connectors;
+mod customer;
 mod customers;
 mod erasure;
 mod experience;

@@ -6,6 +6,8 @@ use acquaint_access::Scope;
 pub trait ScopeMarker: Send + Sync + 'static {
     /// The scope that a token must have.
     const SCOPE: Scope;
+    /// Whether a token for one customer will do. Each use case must then keep it to this customer.
+    const ADMITS_CONFINED: bool = false;
 }
 
 /// Declares the marker of each scope.
@@ -33,3 +35,19 @@ scope_markers!(
     KeysAdmin,
     ClusterAdmin
 );
+
+/// The scope `profiles:read` for the use cases about one key, which a token for one customer has.
+pub enum ReadOne {}
+
+impl ScopeMarker for ReadOne {
+    const SCOPE: Scope = Scope::ProfilesRead;
+    const ADMITS_CONFINED: bool = true;
+}
+
+/// The same for statements, with the scope `ingest`.
+pub enum StateOne {}
+
+impl ScopeMarker for StateOne {
+    const SCOPE: Scope = Scope::Ingest;
+    const ADMITS_CONFINED: bool = true;
+}

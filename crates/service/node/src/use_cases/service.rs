@@ -37,23 +37,27 @@ use acquaint_api::review::{
     FactEffectBody, HubsBody, MergeCandidatesBody, MergesBody, PreviewBody, ReviewQuery,
 };
 use acquaint_api::search::{SearchBody, SearchRequest};
-use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+use acquaint_api::story::{
+    ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery, Tallied,
+};
 use acquaint_api::tracking::{Message, Report, SourcesBody, SourcesReport};
 use acquaint_api::{
-    DoctorReport, ErrorCode, NdjsonStream, ReadOptions, Service, ServiceError, experience as cx,
+    DoctorReport, ErrorCode, NdjsonStream, ReadOptions, Reply, Service, ServiceError,
+    experience as cx,
 };
 use acquaint_error::Error;
 use acquaint_ingest::{IngestOptions, Messages};
 use acquaint_query::{
-    AuditFilters, LookupOptions, StoryPart, TimelineOptions, parsed, profile_key,
+    AuditFilters, LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions, parsed,
+    profile_key,
 };
 use acquaint_replica::ReadGuarantee;
 use acquaint_reports::Safeguards;
-use bytes::Bytes;
+use serde::de::DeserializeOwned;
 
 use super::scopes::{
     Admin, AuditRead, Erase, Export, FactsRead, FactsWrite, Ingest, KeysAdmin, ProfilesRead,
-    ScopeMarker,
+    ReadOne, ScopeMarker, StateOne,
 };
 use super::{Authorized, Chunks, ClusterAccess};
 use crate::{Node, NodeId};
@@ -77,6 +81,20 @@ macro_rules! calls {
     ($($scope:ident $name:ident($($argument:ident: $type:ty),*) -> $body:ty;)*) => {$(
         async fn $name(&self, $($argument: $type),*) -> Result<$body, ServiceError> {
             Ok(self.with::<$scope>()?.$name($($argument),*).await?)
+        }
+    )*};
+}
+
+/// Implements the reads of a part of a story, without and with its tally.
+macro_rules! story_pages {
+    ($($part:ident $plain:ident $tallied:ident -> $page:ty;)*) => {$(
+        fn $plain(&self, key: &str, query: &StoryQuery) -> impl Reply<$page> {
+            self.story_page(key, StoryPart::$part, query.clone().into())
+        }
+
+        fn $tallied(&self, key: &str, of: &StoryQuery, days: &Period) -> impl Reply<Tallied<$page>> {
+            let options = StoryOptions { query: of.clone(), period: days.clone(), tally: true };
+            self.story_page(key, StoryPart::$part, options)
         }
     )*};
 }
@@ -112,14 +130,27 @@ impl NodeService {
         self.with().map(ClusterAccess::from)
     }
 
-    async fn story_page(
+    async fn story_page<P: DeserializeOwned>(
         &self,
         key: &str,
         part: StoryPart,
-        query: &StoryQuery,
-    ) -> Result<Bytes, Error> {
-        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
-        reader.story_page(profile_key(key)?, part, query.clone(), &at).await?.outcome
+        options: StoryOptions,
+    ) -> Result<P, ServiceError> {
+        let (reader, at) = self.reader::<ReadOne>(&options.query.at)?;
+        let json = reader.story_page(reader.key(key)?, part, options, &at).await?.outcome?;
+        Ok(parsed::body(&json)?)
+    }
+
+    async fn recalled<P: DeserializeOwned>(
+        &self,
+        key: &str,
+        query: &RecallQuery,
+        tally: bool,
+    ) -> Result<P, ServiceError> {
+        let (reader, at) = self.reader::<ReadOne>(&query.timeline.at)?;
+        let (key, timeline) = (reader.key(key)?, reader.with_instants(query.timeline.clone())?);
+        let options = RecallOptions::new(&RecallQuery { q: query.q.clone(), timeline }, tally)?;
+        Ok(parsed::body(&reader.recall(key, options, &at).await?.outcome?)?)
     }
 }
 
@@ -135,6 +166,10 @@ fn batch(messages: &[&str]) -> Result<Messages, Error> {
 }
 
 impl Service for NodeService {
+    fn is_for_one_customer(&self) -> bool {
+        self.caller.is_confined()
+    }
+
     reads! {
         Export transitions(query: &cx::TransitionsQuery) -> cx::TransitionsBody;
         FactsRead preview_fact(statement: &FactStatement) -> PreviewBody;
@@ -229,7 +264,8 @@ impl Service for NodeService {
         key: &str,
         statement: &StatementRequest,
     ) -> Result<StatedBody, ServiceError> {
-        Ok(self.with::<Ingest>()?.state(profile_key(key)?, statement).await?)
+        let sender = self.with::<StateOne>()?;
+        Ok(sender.state(sender.key(key)?, statement).await?)
     }
 
     async fn profile(&self, key: &str, query: &ProfileQuery) -> Result<ProfileBody, ServiceError> {
@@ -241,8 +277,8 @@ impl Service for NodeService {
         key: &str,
         query: &ProfileQuery,
     ) -> Result<acquaint_api::profiles::ClaimedProfileBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
-        let key = profile_key(key)?;
+        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+        let key = reader.key(key)?;
         let options = LookupOptions::try_from(query)?;
         Ok(reader.profile_body(&key, &options, &at).await?.outcome?)
     }
@@ -262,16 +298,18 @@ impl Service for NodeService {
         key: &str,
         query: &TimelineQuery,
     ) -> Result<TimelinePage, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
-        let key = profile_key(key)?;
-        let options = TimelineOptions::try_from(query)?;
+        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+        let key = reader.key(key)?;
+        let options = TimelineOptions::try_from(&reader.with_instants(query.clone())?)?;
         Ok(reader.timeline(key, options, &at).await?.outcome?)
     }
 
     async fn recall(&self, key: &str, query: &RecallQuery) -> Result<TimelinePage, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(&query.timeline.at)?;
-        let json = reader.recall(profile_key(key)?, query.try_into()?, &at).await?.outcome?;
-        Ok(parsed::body(&json)?)
+        self.recalled(key, query, false).await
+    }
+
+    fn tallied_timeline(&self, key: &str, of: &RecallQuery) -> impl Reply<Tallied<TimelinePage>> {
+        self.recalled(key, of, true)
     }
 
     async fn trait_history(
@@ -280,8 +318,8 @@ impl Service for NodeService {
         name: &str,
         query: &TraitHistoryQuery,
     ) -> Result<TraitHistoryBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
-        let read = reader.trait_history(profile_key(key)?, name.into(), query.to.as_deref(), &at);
+        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+        let read = reader.trait_history(reader.key(key)?, name.into(), query.to.as_deref(), &at);
         Ok(parsed::body(&read.await?.outcome?)?)
     }
 
@@ -291,25 +329,15 @@ impl Service for NodeService {
         time: &str,
         query: &ProfileQuery,
     ) -> Result<ProfileBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(&query.at)?;
-        let read = reader.profile_as_of(profile_key(key)?, time, query.try_into()?, &at);
+        let (reader, at) = self.reader::<ReadOne>(&query.at)?;
+        let read = reader.profile_as_of(reader.key(key)?, time, query.try_into()?, &at);
         Ok(reader.parsed(read.await?.outcome?)?)
     }
 
-    async fn orders(&self, key: &str, query: &StoryQuery) -> Result<OrdersPage, ServiceError> {
-        Ok(parsed::body(&self.story_page(key, StoryPart::Orders, query).await?)?)
-    }
-
-    async fn matters(&self, key: &str, query: &StoryQuery) -> Result<MattersPage, ServiceError> {
-        Ok(parsed::body(&self.story_page(key, StoryPart::Matters, query).await?)?)
-    }
-
-    async fn conversations(
-        &self,
-        key: &str,
-        query: &StoryQuery,
-    ) -> Result<ConversationsPage, ServiceError> {
-        Ok(parsed::body(&self.story_page(key, StoryPart::Conversations, query).await?)?)
+    story_pages! {
+        Orders orders tallied_orders -> OrdersPage;
+        Matters matters tallied_matters -> MattersPage;
+        Conversations conversations tallied_conversations -> ConversationsPage;
     }
 
     async fn identifiers(
@@ -317,8 +345,8 @@ impl Service for NodeService {
         key: &str,
         at: &ReadOptions,
     ) -> Result<IdentifiersBody, ServiceError> {
-        let (reader, at) = self.reader::<ProfilesRead>(at)?;
-        Ok(reader.identifiers(profile_key(key)?, &at).await?.outcome?)
+        let (reader, at) = self.reader::<ReadOne>(at)?;
+        Ok(reader.identifiers(reader.key(key)?, &at).await?.outcome?)
     }
 
     async fn graph(&self, key: &str, at: &ReadOptions) -> Result<GraphBody, ServiceError> {

@@ -65,6 +65,7 @@ impl AutomaticMerges {
             purposes: Arc::default(),
             messages_per_second: 0,
             reason: String::new(),
+            confinement: None,
         };
         let (_, serving) = node.local.serving(workspace)?;
         let add_undone = |ends: &mut BTreeSet<KeyId>, row: FactRow| {

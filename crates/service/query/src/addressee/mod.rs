@@ -8,6 +8,7 @@
 
 mod claimants;
 mod claims;
+mod confined;
 mod holders;
 
 use std::sync::Arc;
@@ -60,8 +61,8 @@ impl Query {
         let part_bytes_max = usize::try_from(part_bytes_max).unwrap_or(usize::MAX);
         let names = names_sharers(caller)
             && Disclosure::to(caller, &workspace).is_ok_and(|own| own.shows_links());
+        let all = Disclosure::for_write(caller);
         let run = move |_| {
-            let all = Disclosure::everything();
             let context = ReadContext::of_replica(&replica, &workspace, all, None, part_bytes_max)?;
             read(&context.naming_sharers(names))
         };

@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use acquaint_access::Disclosed;
 use acquaint_api::limits::{RECALL_HITS_DEFAULT, RECALL_HITS_MAX, RECALL_QUESTION_BYTES_MAX};
 use acquaint_api::profiles::RecallQuery;
+use acquaint_api::story::TallyBody;
 use acquaint_api::{ErrorCode, ProfileKey};
 use acquaint_error::Error;
+use acquaint_identity::ProfileView;
 use acquaint_profile::{Interaction, MessageId, Timestamp};
 use bytes::Bytes;
 
@@ -16,6 +18,7 @@ use super::window::Window;
 use crate::fold::extent::Part;
 use crate::options::check_page;
 use crate::parsed::page_weight;
+use crate::tally::Matches;
 use crate::timeline::{self, PageJson};
 use crate::{ReadContext, TimelineOptions, page_size, render};
 
@@ -24,16 +27,25 @@ use crate::{ReadContext, TimelineOptions, page_size, render};
 pub struct RecallOptions {
     search: Option<(String, Cursor)>,
     filters: TimelineOptions,
+    /// Whether the first page has a tally, and a search has its matches first.
+    tally: bool,
 }
 
 impl TryFrom<&RecallQuery> for RecallOptions {
     type Error = Error;
 
     fn try_from(query: &RecallQuery) -> Result<Self, Error> {
+        Self::new(query, false)
+    }
+}
+
+impl RecallOptions {
+    /// Validates a request. With `tally`, its first page counts and sums all matches.
+    pub fn new(query: &RecallQuery, tally: bool) -> Result<Self, Error> {
         let Some(question) = query.q.as_deref().map(str::trim).filter(|q| !q.is_empty()) else {
             let filters = TimelineOptions::try_from(&query.timeline)?;
             check_page(filters.page, timeline::question(&filters))?;
-            return Ok(Self { search: None, filters });
+            return Ok(Self { search: None, filters, tally });
         };
         if question.len() > RECALL_QUESTION_BYTES_MAX {
             let message = format!("`q` exceeds the limit of {RECALL_QUESTION_BYTES_MAX} bytes");
@@ -41,7 +53,8 @@ impl TryFrom<&RecallQuery> for RecallOptions {
         }
         let limit = page_size(query.timeline.limit, RECALL_HITS_DEFAULT, RECALL_HITS_MAX)?;
         let filters = TimelineOptions { limit, ..TimelineOptions::try_from(&query.timeline)? };
-        Ok(Self { search: Some((question.to_owned(), Cursor::of(question, &filters)?)), filters })
+        let cursor = Cursor::of(question, &filters, tally)?;
+        Ok(Self { search: Some((question.to_owned(), cursor)), filters, tally })
     }
 }
 
@@ -54,16 +67,23 @@ pub(super) fn json(
     let view = context.profile(key)?;
     let (disclosed, parts) = (&context.disclosed(&view)?, &context.extent(&view)?);
     let json = PageJson { truncated: view.truncated, ..PageJson::empty(&view, disclosed) };
-    let mut page = Page { context, disclosed, parts, json, with_traits: BTreeSet::new() };
+    let with_traits = BTreeSet::new();
+    let mut page = Page { context, view: &view, disclosed, parts, json, with_traits };
+    let RecallOptions { filters, tally, .. } = options;
+    page.json.tally = (*tally && filters.page.is_none()).then(TallyBody::default);
+    page.json.time_zone = context.time_zone().filter(|_| *tally).map(str::to_owned);
     match &options.search {
         Some(_) if !disclosed.has_consent() => {}
         Some((question, cursor)) => {
-            Search { question, cursor: *cursor, filters: &options.filters }.fill(&mut page)?;
+            Search { question, cursor: *cursor, filters, matches_first: *tally }.fill(&mut page)?;
         }
         None => {
             let add = |one: &Interaction| page.add(one);
-            page.json.next = timeline::visit(context, disclosed, parts, &options.filters, add)?;
+            page.json.next = timeline::visit(context, disclosed, parts, filters, add)?;
             page.read_changes()?;
+            if page.json.tally.is_some() && disclosed.shows_interactions() {
+                page.json.tally = Some(page.tally(filters)?);
+            }
         }
     }
     Ok(serde_json::to_vec(&page.json).map_err(render::unwritten)?.into())
@@ -72,6 +92,7 @@ pub(super) fn json(
 /// A page that is being filled.
 pub(super) struct Page<'a> {
     pub(super) context: &'a ReadContext<'a>,
+    pub(super) view: &'a ProfileView,
     pub(super) disclosed: &'a Disclosed<'a>,
     pub(super) parts: &'a [Part],
     pub(super) json: PageJson,
@@ -89,6 +110,19 @@ impl Page<'_> {
         let weight = page_weight(json.get().as_bytes());
         self.json.interactions.push(json);
         Ok(weight)
+    }
+
+    /// The tally of all interactions that pass the filters.
+    fn tally(&self, filters: &TimelineOptions) -> Result<TallyBody, Error> {
+        let window = Window::read(self.context, self.parts, filters)?;
+        let mut matches = Matches::new(self.context, self.view, self.disclosed, filters);
+        for row in 0..window.len() {
+            let interaction = window.interaction(row)?;
+            if timeline::matches(self.disclosed, &interaction, filters) {
+                matches.add(&interaction)?;
+            }
+        }
+        Ok(matches.body(window.truncated || self.view.truncated))
     }
 
     /// Whether one of its interactions has made a change.

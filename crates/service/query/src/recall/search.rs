@@ -3,14 +3,16 @@
 //! Pages go through the hits of one window, and then to the next older window. A token has the top
 //! of its window, so a message with a later time moves no hit.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use acquaint_api::PageToken;
 use acquaint_api::profiles::HitBody;
+use acquaint_api::story::{EVERYTHING, TallyBody};
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
-use acquaint_profile::reading::{Reading, Side, plain_name};
-use acquaint_recall::{Corpus, Ranking, asks_for_earlier};
+use acquaint_profile::reading::{Aliases, OrderStep, Reading, Role, Side, plain_name};
+use acquaint_recall::{Corpus, Hit, Ranking, asks_for_earlier};
 use acquaint_storage::InteractionId;
 
 use super::documents::Documents;
@@ -20,6 +22,7 @@ use super::traits::{Change, Replay};
 use super::window::Window;
 use crate::fold::kept::TimelinePosition;
 use crate::options::check_page;
+use crate::tally::Matches;
 use crate::{TimelineOptions, render, timeline};
 
 /// The interactions that a hit brings, and the next turns among them.
@@ -32,6 +35,8 @@ const ASKED_TRAITS_MAX: usize = 8;
 const ASKED_CHANGES_MAX: usize = 4;
 /// The bits of the digest in a token that hold the number of the next hit instead.
 const OFFSET_MASK: u32 = 0xffff;
+/// The number of later events with its name after which one counts half, if there are no words.
+const REPEATS_HALF: u32 = 4;
 
 /// The start of a page among the hits of its window.
 #[derive(Clone, Copy, Debug)]
@@ -41,9 +46,14 @@ pub(super) struct Cursor {
 }
 
 impl Cursor {
-    pub(super) fn of(question: &str, filters: &TimelineOptions) -> Result<Self, Error> {
-        let digest = PageToken::digest([question, &timeline::question(filters).to_string()]);
-        let digest = digest & !OFFSET_MASK;
+    pub(super) fn of(
+        question: &str,
+        filters: &TimelineOptions,
+        tally: bool,
+    ) -> Result<Self, Error> {
+        let of_filters = timeline::question(filters).to_string();
+        let parts = [question, &of_filters].into_iter().chain(tally.then_some("tally"));
+        let digest = PageToken::digest(parts) & !OFFSET_MASK;
         let offset = filters.page.map_or(0, |page| page.query & OFFSET_MASK);
         check_page(filters.page, digest | offset)?;
         Ok(Self { digest, offset: offset as usize })
@@ -60,6 +70,8 @@ pub(super) struct Search<'a> {
     pub(super) question: &'a str,
     pub(super) cursor: Cursor,
     pub(super) filters: &'a TimelineOptions,
+    /// Whether the hits with all words of a wording precede the others.
+    pub(super) matches_first: bool,
 }
 
 impl Search<'_> {
@@ -103,9 +115,15 @@ impl Search<'_> {
         let read = |document: usize| window.interaction(documents.all[document].row);
         let related_passage =
             |document| Ok(passage(disclosed, aliases, &ranking, &read(document)?));
-        let hits = ranking.hits().into_iter().filter(|hit| documents.all[hit.document].is_wanted);
+        let (hits, matches) = self.hits(&ranking, window, documents, aliases)?;
+        let mut numbers = BTreeMap::new();
+        if page.json.tally.is_some() {
+            let mut tally = self.tally(page, window, documents, &hits[..matches], &mut numbers)?;
+            tally.partial = (hits.len() - matches) as u64;
+            page.json.tally = Some(tally);
+        }
         let mut bytes = 0;
-        for (number, hit) in hits.enumerate().skip(self.cursor.offset) {
+        for (number, hit) in hits.into_iter().enumerate().skip(self.cursor.offset) {
             if page.json.hits.len() == self.filters.limit || bytes >= page.context.part_bytes_max {
                 return Ok(Some(number));
             }
@@ -124,8 +142,50 @@ impl Search<'_> {
             let json = serde_json::value::to_raw_value(&body).map_err(render::unwritten)?;
             bytes += json.get().len() + page.add(&interaction)?;
             page.json.hits.push(json);
+            if let Some(tally) = &mut page.json.tally {
+                tally.of_hits.extend(numbers.get(&hit.document));
+            }
         }
         Ok(None)
+    }
+
+    /// The hits that pass the filters, and the number of the first ones that are matches.
+    fn hits(
+        &self,
+        ranking: &Ranking<'_>,
+        window: &Window,
+        documents: &Documents,
+        aliases: &Aliases,
+    ) -> Result<(Vec<Hit>, usize), Error> {
+        if self.matches_first && self.question == EVERYTHING {
+            let hits = notable_first(window, documents, aliases)?;
+            let count = hits.len();
+            return Ok((hits, count));
+        }
+        let hits = ranking.hits().into_iter().filter(|hit| documents.all[hit.document].is_wanted);
+        let (mut hits, partial): (Vec<_>, Vec<_>) =
+            hits.partition(|hit| self.matches_first && ranking.is_match(hit.document));
+        let matches = hits.len();
+        hits.extend(partial);
+        Ok((hits, matches))
+    }
+
+    /// The tally of some hits. `numbers` gets the number of the match of each document.
+    fn tally(
+        &self,
+        page: &Page<'_>,
+        window: &Window,
+        documents: &Documents,
+        hits: &[Hit],
+        numbers: &mut BTreeMap<usize, u64>,
+    ) -> Result<TallyBody, Error> {
+        let mut matches = Matches::new(page.context, page.view, page.disclosed, self.filters);
+        for document in BTreeSet::from_iter(hits.iter().map(|hit| hit.document)) {
+            let interaction = window.interaction(documents.all[document].row)?;
+            numbers.insert(document, matches.add(&interaction)?);
+        }
+        let is_partial = window.truncated && page.disclosed.shows_interactions();
+        Ok(matches.body(is_partial || page.view.truncated))
     }
 
     /// The position above a window with hits. A hidden row counts only if the window is full.
@@ -170,6 +230,32 @@ impl Search<'_> {
         }
         by_trait.into_values().flatten().collect()
     }
+}
+
+/// All documents that pass the filters, by what they say about a period: purchases and the words
+/// of the customer most, and a frequent click least.
+fn notable_first(
+    window: &Window,
+    documents: &Documents,
+    aliases: &Aliases,
+) -> Result<Vec<Hit>, Error> {
+    let (mut hits, mut later) = (Vec::new(), BTreeMap::new());
+    for (document, own) in documents.all.iter().enumerate().filter(|(_, own)| own.is_wanted) {
+        let interaction = window.interaction(own.row)?;
+        let reading = Reading::of(&interaction, aliases);
+        let score = match (reading.role, reading.side()) {
+            (Role::Routine, _) => 30,
+            (Role::Matter(..) | Role::Contact(_), Some(Side::Agent | Side::Bot)) => 50,
+            (Role::Order(OrderStep::Placed) | Role::Matter(..) | Role::Contact(_), _) => 100,
+            _ => 80,
+        };
+        let repeats: &mut u32 = later.entry((reading.event.into_owned(), score)).or_default();
+        let score = (score * REPEATS_HALF / (REPEATS_HALF + *repeats)).max(1);
+        *repeats += 1;
+        hits.push(Hit { document, score });
+    }
+    hits.sort_by_key(|hit| Reverse(hit.score));
+    Ok(hits)
 }
 
 /// The documents that a hit brings, oldest first: its replies, the turn before it, and the latest

@@ -35,6 +35,7 @@ impl ProfileJson<'_> {
         self.add_statements(&mut profile);
         self.add_counts(&mut profile);
         self.add_sums(&mut profile);
+        let time_zone = self.story.as_ref().and(self.context.time_zone()).map(str::to_owned);
         let Self { story, experience, withheld, claimants, .. } = self;
         let mut body = ClaimedProfileBody::from(ProfileBody {
             story,
@@ -49,6 +50,7 @@ impl ProfileJson<'_> {
             ..profile
         });
         body.claimed_by = claimants.ids.into_iter().map(profile_id).collect();
+        body.time_zone = time_zone;
         body
     }
 

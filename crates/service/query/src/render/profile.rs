@@ -270,6 +270,9 @@ impl ProfileJson<'_> {
             let ids = || self.claimants.ids.iter().copied().map(id);
             map.serialize_entry(ClaimedProfileBody::CLAIMED_BY, &Seq(ids))?;
         }
+        if let Some(zone) = self.story.as_ref().and(self.context.time_zone()) {
+            map.serialize_entry("timeZone", zone)?;
+        }
         Ok(())
     }
 }

@@ -92,6 +92,7 @@ pub(crate) fn order(order: Order) -> OrderBody {
 
 fn note(order: &Order) -> Option<String> {
     let parts = [
+        order.is_invoice.then_some(api::PAID_INVOICE_NOTE),
         order.settlement.doubt.map(doubt),
         order.has_failed_refund.then_some("a refund that has failed is left out"),
         order.differs_from_totals.then_some(api::NOT_IN_TOTALS_NOTE),

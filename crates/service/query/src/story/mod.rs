@@ -30,7 +30,7 @@ use acquaint_profile::{FactEvent, Interaction, Kind, Rollup, Timestamp};
 use acquaint_storage::Key;
 use acquaint_story::{REFUND_FAILED, Report, Story};
 
-pub use page::StoryPart;
+pub use page::{StoryOptions, StoryPart};
 pub use past::Past;
 pub use things::Steps;
 

@@ -3,18 +3,24 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use acquaint_access::{Action, Caller, now};
+use acquaint_access::{Action, Caller, Disclosed, now};
 use acquaint_api::limits::{STORY_PAGE_DEFAULT, STORY_PAGE_MAX};
-use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
+use acquaint_api::story::{
+    ConversationBody, ConversationsPage, MatterBody, MattersPage, OrderBody, OrdersPage, Period,
+    StoryQuery, Tallied,
+};
 use acquaint_api::{ErrorCode, PageToken, ProfileKey};
 use acquaint_error::Error;
 use acquaint_profile::Timestamp;
 use acquaint_profile::reading::Shelf;
+use acquaint_story::{Conversation, Matter, Order};
 use bytes::Bytes;
+use serde::Serialize;
 
 use super::{Depth, Told};
-use crate::options::{check_page, page_size};
-use crate::{Query, ReadContext, render};
+use crate::options::{check_page, page_size, time};
+use crate::tally::{CONVERSATION, Tally};
+use crate::{Query, ReadContext, TimelineOptions, render};
 
 /// A part of a story that has pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +50,23 @@ impl StoryPart {
     }
 }
 
+/// The options of a page of a story.
+#[derive(Clone, Debug, Default)]
+pub struct StoryOptions {
+    /// The filters and the page.
+    pub query: StoryQuery,
+    /// The period in which the entries began.
+    pub period: Period,
+    /// Whether the page has the tally of all entries that pass the filters.
+    pub tally: bool,
+}
+
+impl From<StoryQuery> for StoryOptions {
+    fn from(query: StoryQuery) -> Self {
+        Self { query, ..Self::default() }
+    }
+}
+
 impl Query {
     /// A page of a story, as the JSON of an [`OrdersPage`], a [`MattersPage`] or a
     /// [`ConversationsPage`].
@@ -52,9 +75,10 @@ impl Query {
         caller: &Caller,
         key: ProfileKey,
         part: StoryPart,
-        query: StoryQuery,
+        options: StoryOptions,
     ) -> Result<Bytes, Error> {
-        let request = Request::new(part, query)?;
+        let period = self.instants(caller, options.period)?;
+        let request = Request::new(part, StoryOptions { period, ..options })?;
         self.usage.check_lookups(caller, 1)?;
         self.read(caller, Action::ReadStory, move |_, context| request.json(context, &key)).await
     }
@@ -66,23 +90,31 @@ type Place = (bool, Timestamp);
 struct Request {
     part: StoryPart,
     query: StoryQuery,
+    period: TimelineOptions,
+    tally: bool,
     limit: usize,
     /// The digest of the part and the filters.
     digest: u32,
 }
 
 impl Request {
-    fn new(part: StoryPart, query: StoryQuery) -> Result<Self, Error> {
+    fn new(part: StoryPart, options: StoryOptions) -> Result<Self, Error> {
+        let StoryOptions { query, period: Period { from, to }, tally } = options;
         let (states, state) = (part.states(), query.state.as_deref());
         if let Some(state) = state.filter(|state| states.split(", ").all(|known| known != *state)) {
             let message = format!("unknown state `{state}`: expected one of {states}");
             return Err(Error::refused(ErrorCode::InvalidRequest, message));
         }
         let id = query.id.as_deref().unwrap_or_default();
-        let digest = PageToken::digest([states, state.unwrap_or_default(), id]);
+        let ends = [from.as_deref(), to.as_deref()].map(Option::unwrap_or_default);
+        let ends = ends.into_iter().filter(|_| from.is_some() || to.is_some());
+        let digest =
+            PageToken::digest([states, state.unwrap_or_default(), id].into_iter().chain(ends));
         check_page(query.page, digest)?;
         let limit = page_size(query.limit, STORY_PAGE_DEFAULT, STORY_PAGE_MAX)?;
-        Ok(Self { part, query, limit, digest })
+        let (from, to) = (time("from", from.as_deref())?, time("to", to.as_deref())?);
+        let period = TimelineOptions { from, to, ..TimelineOptions::default() };
+        Ok(Self { part, query, period, tally, limit, digest })
     }
 
     fn json(&self, context: &ReadContext<'_>, key: &ProfileKey) -> Result<Bytes, Error> {
@@ -91,48 +123,26 @@ impl Request {
         let disclosed = context.disclosed_of(&view, &folded);
         let Told { story, truncated } =
             context.story(&view, &folded, &disclosed, self.part.depth())?;
-        let (id, pending, at) = (render::profile_id(view.canonical), view.pending, now());
-        let withheld = disclosed.withheld(|_| false, true);
+        let (id, pending) = (render::profile_id(view.canonical), view.pending);
+        let (withheld, mut tally) = (disclosed.withheld(|_| false, true), Tally::default());
         let json = match self.part {
             StoryPart::Orders => {
-                let (orders, total, next) = self.page(story.orders, |order| {
-                    let (place, body) = ((false, order.updated), render::story::order(order));
-                    self.wants(body.id.as_deref(), &[body.state.as_str()]).then_some((place, body))
-                });
-                serde_json::to_vec(&OrdersPage {
-                    id,
-                    orders,
-                    total,
-                    next,
-                    truncated,
-                    withheld,
-                    pending,
-                })
+                let (orders, total, next) =
+                    self.page(story.orders, |one| self.order(one, &mut tally));
+                let page = OrdersPage { id, orders, total, next, truncated, withheld, pending };
+                self.written(context, page, tally, truncated)
             }
             StoryPart::Matters => {
-                let (matters, total, next) = self.page(story.matters, |matter| {
-                    let place = (!matter.is_open(), matter.updated);
-                    let body = render::story::matter(matter, &disclosed, at);
-                    let states = [body.state.as_str(), if body.overdue { "overdue" } else { "" }];
-                    self.wants(Some(&body.id), &states).then_some((place, body))
-                });
-                serde_json::to_vec(&MattersPage {
-                    id,
-                    matters,
-                    total,
-                    next,
-                    truncated,
-                    withheld,
-                    pending,
-                })
+                let at = now();
+                let wanted = |one| self.matter(one, &disclosed, at, &mut tally);
+                let (matters, total, next) = self.page(story.matters, wanted);
+                let page = MattersPage { id, matters, total, next, truncated, withheld, pending };
+                self.written(context, page, tally, truncated)
             }
             StoryPart::Conversations => {
-                let (conversations, total, next) = self.page(story.conversations, |one| {
-                    let state = if one.ended.is_some() { "ended" } else { "open" };
-                    self.wants(one.id.as_deref(), &[state])
-                        .then(|| ((false, one.updated), render::story::conversation(one)))
-                });
-                serde_json::to_vec(&ConversationsPage {
+                let wanted = |one| self.conversation(one, &mut tally);
+                let (conversations, total, next) = self.page(story.conversations, wanted);
+                let page = ConversationsPage {
                     id,
                     conversations,
                     total,
@@ -140,7 +150,8 @@ impl Request {
                     truncated,
                     withheld,
                     pending,
-                })
+                };
+                self.written(context, page, tally, truncated)
             }
         };
         let json = json.map_err(render::unwritten)?;
@@ -148,10 +159,65 @@ impl Request {
         Ok(json.into())
     }
 
+    fn written(
+        &self,
+        context: &ReadContext<'_>,
+        page: impl Serialize,
+        tally: Tally,
+        truncated: bool,
+    ) -> serde_json::Result<Vec<u8>> {
+        let mut page = Tallied::from(page);
+        if self.tally {
+            page.tally = Some(tally.body(truncated));
+            page.time_zone = context.time_zone().map(str::to_owned);
+        }
+        serde_json::to_vec(&page)
+    }
+
+    fn order(&self, order: Order, tally: &mut Tally) -> Option<(Place, OrderBody)> {
+        let begun = order.settlement.placed.unwrap_or(order.origin.0);
+        let (place, money) = ((false, order.updated), order.settlement.clone());
+        let body = render::story::order(order);
+        self.wants(begun, body.id.as_deref(), &[body.state.as_str()]).then(|| {
+            tally.add_order(&money);
+            (place, body)
+        })
+    }
+
+    fn matter(
+        &self,
+        matter: Matter,
+        disclosed: &Disclosed<'_>,
+        at: Timestamp,
+        tally: &mut Tally,
+    ) -> Option<(Place, MatterBody)> {
+        let (place, begun) =
+            ((!matter.is_open(), matter.updated), matter.opened.unwrap_or(matter.updated));
+        let body = render::story::matter(matter, disclosed, at);
+        let states = [body.state.as_str(), if body.overdue { "overdue" } else { "" }];
+        self.wants(begun, Some(&body.id), &states).then(|| {
+            tally.add(body.kind.as_str());
+            (place, body)
+        })
+    }
+
+    fn conversation(
+        &self,
+        one: Conversation,
+        tally: &mut Tally,
+    ) -> Option<(Place, ConversationBody)> {
+        let state = if one.ended.is_some() { "ended" } else { "open" };
+        self.wants(one.started, one.id.as_deref(), &[state]).then(|| {
+            tally.add(CONVERSATION);
+            ((false, one.updated), render::story::conversation(one))
+        })
+    }
+
     /// Whether an entry passes the filters. They see what the caller sees, so they undo no mask.
-    fn wants(&self, id: Option<&str>, states: &[&str]) -> bool {
+    fn wants(&self, begun: Timestamp, id: Option<&str>, states: &[&str]) -> bool {
         let bare = |id: &str| id.trim().trim_start_matches('#').to_lowercase();
-        self.query.id.as_deref().is_none_or(|wanted| id.map(bare) == Some(bare(wanted)))
+        self.period.covers(begun)
+            && self.query.id.as_deref().is_none_or(|wanted| id.map(bare) == Some(bare(wanted)))
             && self.query.state.as_deref().is_none_or(|wanted| states.contains(&wanted))
     }
 
@@ -160,7 +226,7 @@ impl Request {
     fn page<T, Body>(
         &self,
         entries: Vec<T>,
-        wanted: impl Fn(T) -> Option<(Place, Body)>,
+        wanted: impl FnMut(T) -> Option<(Place, Body)>,
     ) -> (Vec<Body>, usize, Option<PageToken>) {
         let rank = |token: PageToken| (token.row[0], Reverse(token.time), token.row);
         let (mut page, mut total, mut end, mut next) = (Vec::new(), 0, None, None);

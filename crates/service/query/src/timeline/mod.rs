@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use acquaint_access::Disclosed;
 use acquaint_api::profiles::{TraitChangeBody, WithheldBody};
+use acquaint_api::story::TallyBody;
 use acquaint_api::{PageToken, ProfileKey};
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
@@ -73,6 +74,10 @@ pub(crate) struct PageJson {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) withheld: Vec<WithheldBody>,
     pub(crate) pending: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) tally: Option<TallyBody>,
+    #[serde(rename = "timeZone", skip_serializing_if = "Option::is_none")]
+    pub(crate) time_zone: Option<String>,
 }
 
 impl PageJson {

@@ -15,7 +15,8 @@ use crate::failure::Failure;
 impl NodeAccess {
     /// The rank of the login of a request.
     pub(crate) fn console_rank(&self, headers: &HeaderMap) -> Rank {
-        self.holder(&Login::of_cookie(headers)).map_or(Rank::Unknown, |_| Rank::Trusted)
+        let holder = self.holder(&Login::of_cookie(headers));
+        holder.filter(|caller| !caller.is_confined()).map_or(Rank::Unknown, |_| Rank::Trusted)
     }
 
     /// The session of a login. The service checks the scopes.
@@ -26,6 +27,7 @@ impl NodeAccess {
         let invalid = || Failure::new(ErrorCode::Unauthorized, "missing or invalid token");
         let mut caller =
             self.holder(login).ok_or_else(invalid)?.for_purpose(login.purpose.as_deref())?;
+        caller.require_unconfined()?;
         if caller.purposes.len() > 1 {
             let names = Vec::from_iter(caller.purposes.iter().map(String::as_str)).join(", ");
             let message = format!("missing purpose: expected one of {names}");

@@ -33,6 +33,14 @@ pub(crate) fn credential(headers: &HeaderMap) -> Option<Credential<'_>> {
     (!user.is_empty()).then(|| Credential::Basic(user.to_owned()))
 }
 
+/// The bearer token of a request.
+pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
+    match credential(headers)? {
+        Credential::Bearer(token) => Some(token),
+        Credential::Basic(_) => None,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]

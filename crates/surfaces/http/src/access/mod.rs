@@ -10,6 +10,7 @@ mod reason;
 pub(crate) mod rebinding_guard;
 
 pub use bootstrap_auth::BootstrapAuth;
+pub(crate) use credentials::bearer;
 pub(crate) use node_access::NodeAccess;
 pub(crate) use protected_resource::ProtectedResource;
 pub(crate) use rebinding_guard::is_loopback_origin;

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use acquaint_api::ErrorCode;
+use acquaint_api::keys::customer_tokens::CUSTOMER_TOKEN_PREFIX;
 use acquaint_api::profiles::HealthBody;
-use acquaint_node::scopes::{ClusterAdmin, Ingest, ProfilesRead, ScopeMarker};
+use acquaint_node::config::Scope;
+use acquaint_node::scopes::{ClusterAdmin, ProfilesRead, ScopeMarker};
 use acquaint_node::{
     AccessError, Authorized, Caller, ClusterAccess, Config, ConnectorAccess, Node, OAuthError,
 };
@@ -69,7 +71,7 @@ impl NodeAccess {
             None => None,
         };
         match caller {
-            Some(caller) if caller.is_public() => Rank::Public,
+            Some(caller) if caller.is_public() || caller.is_confined() => Rank::Public,
             Some(_) => Rank::Trusted,
             // Callers of an open node need no credential.
             None if self.is_open() => Rank::Trusted,
@@ -86,11 +88,12 @@ impl NodeAccess {
     ///
     /// SDKs send the write key as the Basic user name, as `writeKey` in the body, or both. One
     /// valid key is enough.
-    pub(crate) fn sender(
+    pub(crate) fn sender<S: ScopeMarker>(
         &self,
         headers: &HeaderMap,
         body_key: Option<&str>,
-    ) -> Result<Authorized<Ingest>, Failure> {
+    ) -> Result<Authorized<S>, Failure> {
+        const { assert!(matches!(S::SCOPE, Scope::Ingest)) };
         let credential = credential(headers);
         let basic_key = match &credential {
             Some(Credential::Basic(key)) => Some(key.as_str()),
@@ -105,6 +108,7 @@ impl NodeAccess {
             if let Some(caller) = self.node.authenticate_token(token) {
                 return self.with_scope(caller, headers);
             }
+            check_not_ended(token)?;
             match self.node.token_error(token) {
                 // An SDK discards its messages after a 401.
                 Some(error @ OAuthError::NoKeys) => {
@@ -130,6 +134,7 @@ impl NodeAccess {
                 if let Some(caller) = self.node.authenticate_token(token) {
                     return self.with_scope(caller, headers);
                 }
+                check_not_ended(token)?;
                 if let Some(error) = self.node.token_error(token) {
                     return Err(rejection(&error));
                 }
@@ -176,8 +181,9 @@ impl NodeAccess {
         caller: Caller,
         headers: &HeaderMap,
     ) -> Result<Authorized<S>, Failure> {
-        let lacking =
-            |error: AccessError| Failure { missing_scope: Some(S::SCOPE), ..error.into() };
+        // No further scope would help a token for one customer.
+        let missing_scope = (!caller.is_confined()).then_some(S::SCOPE);
+        let lacking = |error: AccessError| Failure { missing_scope, ..error.into() };
         let authorized = Authorized::new(&self.node, caller).map_err(lacking)?;
         Ok(authorized.with_reason(reason::of(headers)?))
     }
@@ -191,6 +197,17 @@ impl NodeAccess {
         let caller = self.node.anonymous();
         let caller = caller.ok_or_else(|| Failure::new(ErrorCode::Unauthorized, refusal))?;
         self.with_scope(caller, headers)
+    }
+}
+
+/// Fails for a token for one customer that was not accepted. On a node without keys, its holder
+/// would otherwise get every scope.
+fn check_not_ended(token: &str) -> Result<(), Failure> {
+    let message =
+        "the token for one customer has expired, or the token that requested it has ended";
+    match token.starts_with(CUSTOMER_TOKEN_PREFIX) {
+        true => Err(Failure::new(ErrorCode::Unauthorized, message)),
+        false => Ok(()),
     }
 }
 

@@ -75,6 +75,7 @@ fn body(method: &str, path: &str) -> Option<Value> {
     });
     Some(match (method, path) {
         ("post", "/v1/connectors/{workspace}/{name}") => json!({"id": "evt_1", "type": "ping"}),
+        ("post", "/v1/customer-tokens") => json!({"customer": EMAIL, "seconds": 600}),
         ("post", "/v1/profiles/lookup") => json!({"keys": [EMAIL, PHONE], "interactions": 3}),
         ("put", "/v1/profiles/{key}/preferences/{topic}") => json!({"value": "m"}),
         ("put", "/v1/profiles/{key}/consents/{purpose}") => json!({"granted": true}),

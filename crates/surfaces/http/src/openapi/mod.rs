@@ -3,6 +3,7 @@
 mod examples;
 mod responses;
 mod shapes;
+mod tallies;
 
 use std::sync::LazyLock;
 
@@ -75,6 +76,7 @@ pub(crate) fn document() -> OpenApi {
     if let Some(components) = &mut document.components {
         shapes::rewrite(&mut components.schemas);
         add_claimants(components);
+        tallies::add(components);
     }
     secure(&mut document);
     responses::add(&mut document);

@@ -6,7 +6,7 @@ use acquaint_api::ErrorCode;
 use acquaint_api::limits::BODY_BYTES_MAX;
 use acquaint_node::Authorized;
 use acquaint_node::config::Scope;
-use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::scopes::ReadOne;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -23,7 +23,7 @@ use crate::request::body;
 
 /// Answers a request of the protocol.
 pub(crate) async fn respond(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     State(app): State<App>,
     request: Request,
 ) -> Result<Response<Body>, Failure> {

@@ -2,15 +2,16 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::context::{ContextBody, ContextFormat, ContextQuery};
+use acquaint_api::story::Period;
 use acquaint_node::Authorized;
-use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::scopes::ReadOne;
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
 
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
-use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
+use crate::request::{ReadParameters, ReadQuery, Segment, respond};
 
 /// The parameters of a context.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -19,8 +20,14 @@ use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 pub(crate) struct ContextParameters {
     /// The maximum number of tokens, 100 to 8,000; by default 600.
     budget: Option<usize>,
-    /// The subject of the conversation. Facts with its words come first.
+    /// The subject of the conversation, or several wordings with `|` between them. The context
+    /// counts, sums and shows its matches in the history.
     topic: Option<String>,
+    /// Only matches from this day of the workspace on, or from this time, RFC 3339. Without a
+    /// topic, everything in the period matches.
+    from: Option<String>,
+    /// Only matches until the end of this day, or before this time.
+    to: Option<String>,
     /// Only what has changed since an earlier context: its `asOf`. A time selects later facts.
     since: Option<String>,
     /// The form of the facts: `text` or `json`.
@@ -49,13 +56,14 @@ pub(crate) struct ContextParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<ContextParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    extract::key(&key)?;
-    let ContextParameters { budget, topic, since, format } = parameters;
+    caller.key(&key)?;
+    let ContextParameters { budget, topic, from, to, since, format } = parameters;
+    let period = Period { from, to };
     let query = ContextQuery { budget, topic, since, format, ..ContextQuery::default() };
-    Ok(respond(caller.context(&key, &query, &at).await?, |body| known.json(&body)))
+    Ok(respond(caller.context(&key, &query, &period, &at).await?, |body| known.json(&body)))
 }

@@ -11,6 +11,7 @@ mod computed;
 pub(crate) mod connectors;
 pub(crate) mod console;
 mod context;
+mod customer_tokens;
 mod docs;
 mod duplicates;
 mod erasures;
@@ -65,6 +66,7 @@ pub(crate) fn bounded() -> OpenApiRouter<App> {
         .routes(routes!(preferences::consent))
         .routes(routes!(preferences::event))
         .routes(routes!(context::read))
+        .routes(routes!(customer_tokens::create))
         .routes(routes!(lookup::lookup))
         .routes(routes!(timeline::timeline))
         .routes(routes!(profiles::trait_history))

@@ -5,7 +5,7 @@ use acquaint_api::profiles::{
 };
 use acquaint_api::{ErrorBody, ErrorCode};
 use acquaint_context::{Selection, consent_statement, preference_statement, removal_statement};
-use acquaint_node::scopes::{Ingest, ProfilesRead};
+use acquaint_node::scopes::{Ingest, ReadOne, ScopeMarker, StateOne};
 use acquaint_node::{Authorized, LookupOptions, Read};
 use axum::Json;
 use axum::extract::{FromRequestParts, Path};
@@ -20,7 +20,7 @@ use crate::app::App;
 use crate::entity_tag::IfNoneMatch;
 use crate::failure::Failure;
 use crate::request::{
-    JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment, extract, respond,
+    JsonBody, NoParameters, Parameters, ReadParameters, ReadQuery, Segment, respond,
 };
 
 /// The sections of a profile that are preferences.
@@ -30,9 +30,9 @@ const USER: &str = "acquaint-user";
 const IDENTITY_HASH: &str = "acquaint-identity-hash";
 
 /// The caller of a statement. A statement is a message, so a write key is enough.
-pub(crate) struct Sender(Authorized<Ingest>);
+pub(crate) struct Sender<S = StateOne>(Authorized<S>);
 
-impl FromRequestParts<App> for Sender {
+impl<S: ScopeMarker> FromRequestParts<App> for Sender<S> {
     type Rejection = Failure;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Failure> {
@@ -46,7 +46,7 @@ impl Sender {
         key: &str,
         statement: &StatementRequest,
     ) -> Result<Json<StatedBody>, Failure> {
-        Ok(Json(self.0.state(extract::key(key)?, statement).await?))
+        Ok(Json(self.0.state(self.0.key(key)?, statement).await?))
     }
 }
 
@@ -87,12 +87,12 @@ pub(crate) struct PreferencesParameters {
     ),
 )]
 pub(crate) async fn read(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<PreferencesParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let key = extract::key(&key)?;
+    let key = caller.key(&key)?;
     let further =
         [parameters.segments.then_some("segments"), parameters.computed.then_some("computed")];
     let fields = FIELDS.into_iter().chain(further.into_iter().flatten());
@@ -240,7 +240,7 @@ pub(crate) async fn event(
 /// The preferences and consents of the customer who asks: see `docs/guides/preferences.md`. It
 /// needs the proof of a login, which no example can have, so it is not in the OpenAPI document.
 pub(crate) async fn center(
-    Sender(caller): Sender,
+    Sender(caller): Sender<Ingest>,
     Parameters(NoParameters {}): Parameters<NoParameters>,
     headers: HeaderMap,
     known: IfNoneMatch,

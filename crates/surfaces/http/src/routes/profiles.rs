@@ -2,7 +2,7 @@
 
 use acquaint_api::ErrorBody;
 use acquaint_api::profiles::{IdentifiersBody, ProfileBody, TraitHistoryBody};
-use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::scopes::ReadOne;
 use acquaint_node::{Authorized, LookupOptions};
 use axum::extract::Path;
 use axum::response::Response;
@@ -50,12 +50,12 @@ pub(crate) struct ProfileParameters {
     ),
 )]
 pub(crate) async fn profile(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<ProfileParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let key = extract::key(&key)?;
+    let key = caller.key(&key)?;
     let fields = parameters.fields.as_deref().map(|text| text.split(','));
     let options = LookupOptions::new(fields, parameters.verbose, parameters.interactions)?;
     let profile = match &parameters.as_of {
@@ -94,12 +94,12 @@ pub(crate) struct HistoryParameters {
     ),
 )]
 pub(crate) async fn trait_history(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Path((key, name)): Path<(String, String)>,
     ReadQuery { parameters, at }: ReadQuery<HistoryParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let history = caller.trait_history(extract::key(&key)?, name, parameters.to.as_deref(), &at);
+    let history = caller.trait_history(caller.key(&key)?, name, parameters.to.as_deref(), &at);
     Ok(respond(history.await?, |body| known.json_text(body)))
 }
 
@@ -120,12 +120,12 @@ pub(crate) async fn trait_history(
     ),
 )]
 pub(crate) async fn identifiers(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     ReadQuery { at, .. }: ReadQuery<NoParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let key = extract::key(&key)?;
+    let key = caller.key(&key)?;
     let identifiers = caller.identifiers(key, &at).await?;
     Ok(respond(identifiers, |body| known.json(&body)))
 }

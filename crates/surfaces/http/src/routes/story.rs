@@ -1,9 +1,9 @@
 //! The orders, matters and conversations of a customer.
 
 use acquaint_api::ErrorBody;
-use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, StoryQuery};
-use acquaint_node::scopes::ProfilesRead;
-use acquaint_node::{Authorized, StoryPart};
+use acquaint_api::story::{ConversationsPage, MattersPage, OrdersPage, Period, StoryQuery};
+use acquaint_node::scopes::ReadOne;
+use acquaint_node::{Authorized, StoryOptions, StoryPart};
 use axum::response::Response;
 use serde::Deserialize;
 use utoipa::IntoParams;
@@ -23,6 +23,13 @@ pub(crate) struct StoryParameters {
     /// Only entries in this state: that of an order; `open`, `overdue` or `closed` for matters;
     /// `open` or `ended` for conversations.
     state: Option<String>,
+    /// Only entries that began on this day of the workspace or later, or from this time, RFC 3339.
+    from: Option<String>,
+    /// Only entries that began until the end of this day, or before this time.
+    to: Option<String>,
+    /// Whether to count and sum the entries of all pages.
+    #[serde(default, deserialize_with = "extract::boolean")]
+    tally: bool,
     /// The page size, 1 to 200; by default 50.
     limit: Option<usize>,
     /// The `next` token of the previous page.
@@ -48,7 +55,7 @@ pub(crate) struct StoryParameters {
     ),
 )]
 pub(crate) async fn orders(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     query: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -75,7 +82,7 @@ pub(crate) async fn orders(
     ),
 )]
 pub(crate) async fn matters(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     query: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -102,7 +109,7 @@ pub(crate) async fn matters(
     ),
 )]
 pub(crate) async fn conversations(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     query: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
@@ -112,14 +119,15 @@ pub(crate) async fn conversations(
 
 async fn page(
     part: StoryPart,
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     key: &str,
     ReadQuery { parameters, at }: ReadQuery<StoryParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let key = extract::key(key)?;
-    let StoryParameters { id, state, limit, page } = parameters;
+    let key = caller.key(key)?;
+    let StoryParameters { id, state, from, to, tally, limit, page } = parameters;
     let query = StoryQuery { id, state, limit, page: page_token(page)?, ..StoryQuery::default() };
-    let page = caller.story_page(key, part, query, &at).await?;
+    let options = StoryOptions { query, period: Period { from, to }, tally };
+    let page = caller.story_page(key, part, options, &at).await?;
     Ok(respond(page, |json| known.json_text(json)))
 }

@@ -2,7 +2,7 @@
 
 use acquaint_api::profiles::{RecallQuery, TimelinePage, TimelineQuery};
 use acquaint_api::{ErrorBody, ErrorCode, PageToken, TokenError};
-use acquaint_node::scopes::ProfilesRead;
+use acquaint_node::scopes::ReadOne;
 use acquaint_node::{Authorized, RecallOptions, TimelineOptions};
 use axum::response::Response;
 use serde::Deserialize;
@@ -18,17 +18,22 @@ use crate::request::{ReadParameters, ReadQuery, Segment, extract, respond};
 #[serde(deny_unknown_fields)]
 pub(crate) struct TimelineParameters {
     /// Words or a whole question. The page then has the interactions that fit best, with `hits`.
+    /// `|` separates several wordings.
     q: Option<String>,
     /// Whether to return the traits that the interactions changed. A search always has them.
     #[serde(default, deserialize_with = "extract::boolean")]
     changes: bool,
+    /// Whether the first page counts and sums all matches. It implies `changes`. In a search, the
+    /// hits with all words of a wording then come first, and `q=*` matches everything.
+    #[serde(default, deserialize_with = "extract::boolean")]
+    tally: bool,
     /// Only interactions of this channel.
     channel: Option<String>,
     /// Only interactions with this event.
     event: Option<String>,
-    /// Only interactions at this time or later, RFC 3339.
+    /// Only interactions at this time or later, RFC 3339, or from this day of the workspace on.
     from: Option<String>,
-    /// Only interactions before this time, RFC 3339.
+    /// Only interactions before this time, RFC 3339, or until the end of this day.
     to: Option<String>,
     /// The page size, 1 to 1,000; by default 50. With `q`, 1 to 100; by default 10.
     limit: Option<usize>,
@@ -55,17 +60,19 @@ pub(crate) struct TimelineParameters {
     ),
 )]
 pub(crate) async fn timeline(
-    caller: Authorized<ProfilesRead>,
+    caller: Authorized<ReadOne>,
     Segment(key): Segment,
     ReadQuery { parameters, at }: ReadQuery<TimelineParameters>,
     known: IfNoneMatch,
 ) -> Result<Response, Failure> {
-    let key = extract::key(&key)?;
-    let TimelineParameters { q, changes, channel, event, from, to, limit, page } = parameters;
+    let key = caller.key(&key)?;
+    let TimelineParameters { q, changes, tally, channel, event, from, to, limit, page } =
+        parameters;
     let page = page_token(page)?;
     let query = TimelineQuery { channel, event, from, to, limit, page, ..TimelineQuery::default() };
-    let page = if changes || q.as_ref().is_some_and(|q| !q.trim().is_empty()) {
-        let options = RecallOptions::try_from(&RecallQuery { q, timeline: query })?;
+    let query = caller.with_instants(query)?;
+    let page = if changes || tally || q.as_ref().is_some_and(|q| !q.trim().is_empty()) {
+        let options = RecallOptions::new(&RecallQuery { q, timeline: query }, tally)?;
         caller.recall(key, options, &at).await?
     } else {
         caller.timeline_json(key, TimelineOptions::try_from(&query)?, &at).await?

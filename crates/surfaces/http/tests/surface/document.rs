@@ -6,7 +6,7 @@ use crate::{Surface, TOKEN};
 
 /// Every route of the product. A route that is added is added here, in the docs, and in the
 /// document.
-const ROUTES: &[&str] = &[
+pub(crate) const ROUTES: &[&str] = &[
     "DELETE /v1/annotation/history",
     "DELETE /v1/cluster/backup",
     "DELETE /v1/cluster/nodes/{node}",
@@ -114,6 +114,7 @@ const ROUTES: &[&str] = &[
     "POST /v1/cluster/nodes/{node}/drain",
     "POST /v1/cluster/nodes/{node}/promote",
     "POST /v1/connectors/{workspace}/{name}",
+    "POST /v1/customer-tokens",
     "POST /v1/duplicates/preview",
     "POST /v1/duplicates/runs",
     "POST /v1/erasures/preview",

@@ -12,6 +12,7 @@ mod changes;
 mod cluster;
 mod console;
 mod console_import;
+mod customer_tokens;
 mod disclosure;
 mod document;
 mod duplicates;

@@ -19,7 +19,7 @@ async fn with_ada() -> Surface {
     surface
 }
 
-async fn request(surface: &Surface, token: &str, method: &str, params: Value) -> Answer {
+pub(crate) async fn request(surface: &Surface, token: &str, method: &str, params: Value) -> Answer {
     let request = Request::post("/mcp")
         .header("authorization", token)
         .header("content-type", "application/json")

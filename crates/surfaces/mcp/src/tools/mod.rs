@@ -12,9 +12,10 @@ mod timeline;
 mod write;
 
 use std::fmt::Write;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use acquaint_api::context::{ContextBody, ContextQuery};
+use acquaint_api::keys::customer_tokens::OWN_KEY;
 use acquaint_api::{Service, ServiceError};
 use jiff::Timestamp;
 use rmcp::model::{JsonObject, Tool};
@@ -26,6 +27,20 @@ use answer::Answer;
 static TOOLS: LazyLock<Vec<Tool>> = LazyLock::new(|| {
     // The file is a part of the program, and tests read it.
     serde_json::from_str(include_str!("tools.json")).unwrap_or_default()
+});
+
+/// The argument that names the customer.
+const CUSTOMER: &str = "customer";
+
+/// The tools for a token for one customer: those that take a customer, without this argument.
+static OWN_TOOLS: LazyLock<Vec<Tool>> = LazyLock::new(|| {
+    let without_customer = |mut tool: Tool| {
+        let schema = Arc::make_mut(&mut tool.input_schema);
+        schema.get_mut("properties")?.as_object_mut()?.remove(CUSTOMER)?;
+        schema.get_mut("required")?.as_array_mut()?.retain(|name| name != CUSTOMER);
+        Some(tool)
+    };
+    TOOLS.iter().cloned().filter_map(without_customer).collect()
 });
 
 /// The error of a tool. It says what to do.
@@ -45,6 +60,11 @@ pub(crate) enum ToolError {
 /// All tools, always in the same order.
 pub(crate) fn all() -> &'static [Tool] {
     &TOOLS
+}
+
+/// The tools that the caller of a service is offered.
+pub(crate) fn offered(service: &impl Service) -> &'static [Tool] {
+    if service.is_for_one_customer() { &OWN_TOOLS } else { all() }
 }
 
 fn named(name: &str) -> Option<&'static Tool> {
@@ -91,7 +111,13 @@ pub(crate) async fn call<S: Service>(
     if let Some(tool) = named(name) {
         remove_absent(tool, &mut arguments);
     }
-    for name in ["customer", "a", "b"] {
+    if service.is_for_one_customer() && OWN_TOOLS.iter().any(|tool| tool.name == name) {
+        let named = arguments.entry(CUSTOMER).or_insert("".into());
+        if named.as_str().is_some_and(|key| key.trim().is_empty()) {
+            *named = OWN_KEY.into();
+        }
+    }
+    for name in [CUSTOMER, "a", "b"] {
         if let Some(Value::String(key)) = arguments.get_mut(name) {
             complete_key(key);
         }
@@ -99,14 +125,14 @@ pub(crate) async fn call<S: Service>(
     match name {
         "customer_context" => read::context(service, parse(arguments)?, now).await,
         "find_customer" => find::find(service, parse(arguments)?).await,
-        "customer_timeline" => timeline::page(service, parse(arguments)?).await,
+        "customer_timeline" => timeline::page(service, parse(arguments)?, now).await,
         "what_changed" => read::changes(service, parse(arguments)?, now).await,
         "explain_identity" => read::explain(service, parse(arguments)?).await,
         "set_preference" => write::preference(service, parse(arguments)?).await,
         "record_interaction" => write::interaction(service, parse(arguments)?).await,
         "record_opt_out" => write::opt_out(service, parse(arguments)?).await,
         _ => {
-            let names: Vec<&str> = all().iter().map(|tool| tool.name.as_ref()).collect();
+            let names: Vec<&str> = offered(service).iter().map(|tool| tool.name.as_ref()).collect();
             let message = format!("unknown tool `{name}`: expected {}", names.join(", "));
             Err(ToolError::Unknown(message))
         }

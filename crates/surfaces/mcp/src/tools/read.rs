@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use acquaint_api::context::ContextQuery;
+use acquaint_api::story::Period;
 use acquaint_api::{ReadOptions, Service};
 use acquaint_context::{clean, fence};
 use jiff::Timestamp;
@@ -20,16 +21,18 @@ const LINE_CHARS_MAX: usize = 400;
 pub(super) struct Context {
     customer: String,
     topic: Option<String>,
+    from: Option<String>,
+    to: Option<String>,
     budget: Option<usize>,
 }
 
 pub(super) async fn context<S: Service>(
     service: &S,
-    Context { customer, topic, budget }: Context,
+    Context { customer, topic, from, to, budget }: Context,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
     let query = ContextQuery { budget, topic, ..ContextQuery::default() };
-    read(service, &customer, &query, now).await
+    read(service, &customer, &query, &Period { from, to }, now).await
 }
 
 /// The arguments of `what_changed`.
@@ -46,16 +49,18 @@ pub(super) async fn changes<S: Service>(
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
     let query = ContextQuery { since: Some(since), ..ContextQuery::default() };
-    read(service, &customer, &query, now).await
+    read(service, &customer, &query, &Period::default(), now).await
 }
 
 async fn read<S: Service>(
     service: &S,
     customer: &str,
     query: &ContextQuery,
+    period: &Period,
     now: Timestamp,
 ) -> Result<Answer, ToolError> {
-    let context = acquaint_context::context(service, customer, query, now).await?;
+    let context =
+        acquaint_context::context_with_period(service, customer, query, period, now).await?;
     Ok(Answer { text: text(&context), structured: json!(context) })
 }
 

@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 
-use acquaint_api::story::StoryQuery;
-use acquaint_api::{Service, ServiceError};
-use acquaint_context::{Outline, StoryPage, fence};
+use acquaint_api::story::{Period, StoryQuery, Tallied};
+use acquaint_api::{ErrorCode, Service, ServiceError};
+use acquaint_context::{Calendar, Outline, StoryPage, fence, tally_text};
+use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -26,19 +27,43 @@ pub(super) async fn page(
     service: &impl Service,
     key: &str,
     shown: Shown,
-    query: &StoryQuery,
+    (query, period): (&StoryQuery, &Period),
+    now: Timestamp,
 ) -> Result<Option<Answer>, ServiceError> {
+    // A node of an earlier release has the page without a period and a tally.
+    let is_earlier =
+        |error: &ServiceError| error.code() == ErrorCode::InvalidRequest && period.is_unbounded();
+    macro_rules! read {
+        ($tallied:ident, $plain:ident) => {{
+            let found = match service.$tallied(key, query, period).await {
+                Err(error) if is_earlier(&error) => service.$plain(key, query).await?.into(),
+                found => found?,
+            };
+            Some(answer(found, now))
+        }};
+    }
     Ok(match shown {
         Shown::Interactions => None,
-        Shown::Orders => Some(answer(service.orders(key, query).await?.into())),
-        Shown::Matters => Some(answer(service.matters(key, query).await?.into())),
-        Shown::Conversations => Some(answer(service.conversations(key, query).await?.into())),
+        Shown::Orders => read!(tallied_orders, orders),
+        Shown::Matters => read!(tallied_matters, matters),
+        Shown::Conversations => read!(tallied_conversations, conversations),
     })
 }
 
-fn answer(page: StoryPage<impl Outline>) -> Answer {
-    let mut text = fence(&page.entries.iter().map(Outline::outline).collect::<String>());
+fn answer<Page, Entry: Outline>(found: Tallied<Page>, now: Timestamp) -> Answer
+where
+    StoryPage<Entry>: From<Page>,
+{
+    let calendar = Calendar::new(now, found.time_zone.as_deref());
+    let page = StoryPage::from(found.page);
+    let mut text =
+        fence(&page.entries.iter().map(|one| one.outline_in(&calendar)).collect::<String>());
     let _ = writeln!(text, "{} of {} {}.", page.entries.len(), page.total, page.part);
+    if let Some(tally) = &found.tally {
+        // The tally of a story has no name that a customer could choose.
+        let _ = writeln!(text, "In all pages: {}.", tally_text(tally));
+    }
+    let _ = writeln!(text, "Today is {}.", calendar.today());
     if page.truncated {
         text.push_str("Older ones are only among the interactions.\n");
     }

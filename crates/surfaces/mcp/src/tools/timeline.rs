@@ -1,12 +1,15 @@
 //! The tool `customer_timeline`: interactions by time or by words, and the parts of the story.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use acquaint_api::profiles::{InteractionBody, RecallQuery, TimelinePage};
-use acquaint_api::story::StoryQuery;
+use acquaint_api::story::{Period, StoryQuery, Tallied};
 use acquaint_api::{ErrorCode, Service, ServiceError, TimelineQuery};
-use acquaint_context::{change_text, clean, fence, hits_text};
-use jiff::civil::Date;
+use acquaint_context::{
+    Calendar, change_text, clean, fence, hits_text, tallied_timeline, tally_text,
+};
+use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -40,6 +43,7 @@ pub(super) struct Timeline {
 pub(super) async fn page<S: Service>(
     service: &S,
     arguments: Timeline,
+    now: Timestamp,
 ) -> Result<Answer, ToolError> {
     let Timeline { customer, show, id, state, q, from, to, channel, event, limit, page } =
         arguments;
@@ -48,54 +52,73 @@ pub(super) async fn page<S: Service>(
     let limit = Some(limit.unwrap_or(INTERACTIONS_DEFAULT).clamp(1, INTERACTIONS_MAX));
     let unused = match show {
         Shown::Interactions => vec![&id, &state],
-        _ => vec![&q, &from, &to, &channel, &event],
+        _ => vec![&q, &channel, &event],
     };
     if unused.iter().any(|filter| filter.is_some()) {
-        let message = "`q`, `from`, `to`, `channel` and `event` filter interactions; `id` and \
+        let message = "`q`, `channel` and `event` filter interactions; `id` and \
             `state` need `show` with orders, matters or conversations";
         return Err(ToolError::Arguments(message.into()));
     }
     let query = StoryQuery { id, state, limit, page, ..StoryQuery::default() };
-    if let Some(answer) = story::page(service, &customer, show, &query).await? {
+    let period = Period { from, to };
+    if let Some(answer) = story::page(service, &customer, show, (&query, &period), now).await? {
         return Ok(answer);
     }
-    let from = from.map(|from| midnight(from, Some));
-    let to = to.map(|to| midnight(to, |last| last.tomorrow().ok()));
+    let Period { from, to } = period;
     let timeline = TimelineQuery { channel, event, from, to, limit, page, ..Default::default() };
     let query = RecallQuery { q: q.filter(|q| !q.trim().is_empty()), timeline };
-    Ok(answer(&read(service, &customer, &query).await?, query.q.is_some()))
-}
-
-/// The start of the day that `bound` gives for a date. Any other text stays as it is.
-fn midnight(text: String, bound: fn(Date) -> Option<Date>) -> String {
-    let day = Date::strptime("%Y-%m-%d", &text).ok().and_then(bound);
-    day.map_or(text, |day| format!("{day}T00:00:00Z"))
+    Ok(answer(&read(service, &customer, &query).await?, query.q.is_some(), now))
 }
 
 async fn read<S: Service>(
     service: &S,
     customer: &str,
     query: &RecallQuery,
-) -> Result<TimelinePage, ServiceError> {
-    match service.recall(customer, query).await {
+) -> Result<Tallied<TimelinePage>, ServiceError> {
+    match tallied_timeline(service, customer, query).await {
         // A node of an earlier release has the page without its changes.
         Err(error) if query.q.is_none() && error.code() == ErrorCode::InvalidRequest => {
-            service.timeline(customer, &query.timeline).await
+            service.timeline(customer, &query.timeline).await.map(Tallied::from)
         }
         page => page,
     }
 }
 
-fn answer(page: &TimelinePage, is_search: bool) -> Answer {
-    let mut list = hits_text(&page.hits);
+/// The line with the count and the sums of all pages.
+fn headline(found: &Tallied<TimelinePage>) -> Option<String> {
+    let (tally, page) = (found.tally.as_ref()?, &found.page);
+    let shown = BTreeSet::from_iter(&tally.of_hits).len();
+    let partial = page.hits.len().saturating_sub(tally.of_hits.len());
+    let mut text = match tally.count {
+        0 if partial > 0 => "no message has all the words; the nearest follow".to_owned(),
+        0 => tally_text(tally),
+        _ if page.hits.is_empty() => format!("in all pages: {}", tally_text(tally)),
+        _ if partial > 0 => {
+            format!("{}, {shown} shown; the hits after them lack a word", tally_text(tally))
+        }
+        _ => format!("{}, {shown} shown", tally_text(tally)),
+    };
+    text.extend(tally.truncated.then_some("; older messages are not counted"));
+    Some(text + "\n")
+}
+
+fn answer(found: &Tallied<TimelinePage>, is_search: bool, now: Timestamp) -> Answer {
+    let (page, calendar) = (&found.page, &Calendar::new(now, found.time_zone.as_deref()));
+    let mut list = hits_text(&page.hits, calendar);
     if is_search {
         for change in page.changes.iter().filter(|change| change.before.is_some()) {
-            let _ = writeln!(list, "- {} changed {}", minute(&change.time), change_text(change));
+            let time = calendar.minute(&change.time);
+            let _ = writeln!(list, "- {time} changed {}", change_text(change));
         }
     } else {
-        list.extend(page.interactions.iter().map(|one| line(one, page)));
+        list.extend(page.interactions.iter().map(|one| line(one, page, calendar)));
     }
-    let (mut text, mut structured) = (fence(&list), json!({"id": page.id}));
+    let mut text = fence(&(headline(found).unwrap_or_default() + &list));
+    let _ = writeln!(text, "Today is {}. Times are in this zone.", calendar.today());
+    let mut structured = json!({"id": page.id});
+    if let Some(tally) = &found.tally {
+        structured["total"] = tally.count.into();
+    }
     if is_search && list.is_empty() {
         text.push_str("Nothing that you may see has these words. Try others, also in the customer's language.\n");
     }
@@ -113,7 +136,7 @@ fn answer(page: &TimelinePage, is_search: bool) -> Answer {
 }
 
 /// An interaction with its properties, and the traits that it changed.
-fn line(one: &InteractionBody, page: &TimelinePage) -> String {
+fn line(one: &InteractionBody, page: &TimelinePage, calendar: &Calendar) -> String {
     let mut own = Vec::from_iter(page.changes.iter().filter(|change| {
         change.time == one.time && change.message_id.as_ref() == Some(&one.message_id)
     }));
@@ -125,9 +148,10 @@ fn line(one: &InteractionBody, page: &TimelinePage) -> String {
         (!own.is_empty()).then(|| Vec::from_iter(own.into_iter().map(change_text)).join("; ")),
     ];
     let parts = parts.iter().flatten().map(|part| clean(part, PROPERTIES_CHARS_MAX));
-    format!("- {} {} {}\n", minute(&one.time), one.channel, Vec::from_iter(parts).join(" "))
-}
-
-fn minute(time: &str) -> &str {
-    time.get(..16).unwrap_or(time)
+    format!(
+        "- {} {} {}\n",
+        calendar.minute(&one.time),
+        one.channel,
+        Vec::from_iter(parts).join(" ")
+    )
 }

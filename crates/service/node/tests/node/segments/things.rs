@@ -164,7 +164,7 @@ async fn a_step_fires_a_segment_and_ends_with_its_source_or_its_period() {
     shop.service.undo_fact(&fact.id).await.unwrap();
     shop.settle().await;
     let rest = export(&shop).await;
-    assert_eq!(rest.matches("{\"profile").count(), 2, "{rest}");
+    assert_eq!(rest.matches("{\"profile\":").count(), 2, "{rest}");
     shop.node.shutdown().await;
 }
 

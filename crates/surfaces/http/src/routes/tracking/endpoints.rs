@@ -8,6 +8,7 @@
 use acquaint_api::limits::{AUTHORIZED_BATCH_BYTES_MAX, BATCH_BYTES_MAX, MESSAGE_BYTES_MAX};
 use acquaint_api::tracking::{Message, MessageKind, Rejection, Report, Verdict};
 use acquaint_api::{ErrorCode, Position};
+use acquaint_node::scopes::Ingest;
 use acquaint_node::{Ack, IngestOptions};
 use axum::Json;
 use axum::body::Body;
@@ -185,7 +186,7 @@ where
     let parameter = |name| extract::parameter(head.uri.query().unwrap_or_default(), name);
     // A beacon of a browser cannot have headers.
     let write_key = parsed.write_key.or_else(|| parameter("writeKey").map(String::from));
-    let caller = app.access.sender(&head.headers, write_key.as_deref())?;
+    let caller = app.access.sender::<Ingest>(&head.headers, write_key.as_deref())?;
     let earlier = parameter("extends").map(|text| text.parse::<Position>()).transpose();
     let earlier = earlier
         .map_err(|error| Failure::new(ErrorCode::InvalidToken, format!("`extends`: {error}")))?;

@@ -1,5 +1,6 @@
 //! The configuration that RudderStack's SDKs for browsers and apps load before they send messages.
 
+use acquaint_node::scopes::Ingest;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, Uri};
@@ -25,7 +26,7 @@ async fn read(
     headers: HeaderMap,
 ) -> Result<Json<Value>, TrackingFailure> {
     let key = extract::parameter(uri.query().unwrap_or_default(), "writeKey");
-    let sender = app.access.sender(&headers, key.as_deref())?;
+    let sender = app.access.sender::<Ingest>(&headers, key.as_deref())?;
     let off = json!({"enabled": false});
     Ok(Json(json!({"source": {
         "id": sender.source,

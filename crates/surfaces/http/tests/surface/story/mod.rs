@@ -2,6 +2,7 @@
 
 mod context;
 mod earlier;
+mod found;
 mod judged;
 mod recall;
 

@@ -1,5 +1,7 @@
 //! The access keys of a workspace.
 
+pub mod customer_tokens;
+
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

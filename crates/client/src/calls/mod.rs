@@ -1,5 +1,8 @@
 //! The calls of the HTTP API: one method per route.
 
+mod keys;
+mod tallies;
+
 use acquaint_api::audit::AuditQuery;
 use acquaint_api::changes::{
     ChangesBody, ChangesQuery, DeadLettersBody, DeliveriesBody, DeliveryBody, NewWebhookBody,
@@ -9,7 +12,7 @@ use acquaint_api::cluster::{
     AdmissionBody, AdmitBody, ClusterBody, ComparisonsBody, DrainBody, QuotasBody, TransferBody,
     WorkersBody, WorkspacesBody,
 };
-use acquaint_api::keys::{KeySecretBody, KeysBody, NewKeyBody, RotateKeyBody};
+use acquaint_api::keys::RotateKeyBody;
 use acquaint_api::privacy::{PolicyBody, PolicyRequest};
 use acquaint_api::profiles::{
     DoctorBody, EpochBody, ExplanationBody, FactBody, FactRequest, FactsBody, GraphBody,
@@ -166,7 +169,7 @@ impl Client {
         self.read(self.story_request(key, "conversations", query)).await
     }
 
-    fn story_request(&self, key: &str, part: &str, query: &StoryQuery) -> reqwest::RequestBuilder {
+    fn story_request(&self, key: &str, part: &str, query: &StoryQuery) -> RequestBuilder {
         let given = [
             ("id", query.id.clone()),
             ("state", query.state.clone()),
@@ -345,30 +348,6 @@ impl Client {
         request: &RebuildRequest,
     ) -> Result<RebuildBody, ClientError> {
         self.read(self.authorized(Method::POST, &["v1", "identity", "rebuild"]).json(request)).await
-    }
-
-    /// Returns the access keys of the workspace, without their secrets.
-    pub async fn keys(&self) -> Result<KeysBody, ClientError> {
-        self.read(self.authorized(Method::GET, &["v1", "keys"])).await
-    }
-
-    /// Creates an access key. The response is the only one with its secret.
-    pub async fn create_key(&self, key: &NewKeyBody) -> Result<KeySecretBody, ClientError> {
-        self.read(self.authorized(Method::POST, &["v1", "keys"]).json(key)).await
-    }
-
-    /// Gives an access key a new secret. The earlier ones are accepted for a time.
-    pub async fn rotate_key(
-        &self,
-        id: &str,
-        rotation: &RotateKeyBody,
-    ) -> Result<KeySecretBody, ClientError> {
-        self.read(self.authorized(Method::POST, &["v1", "keys", id]).json(rotation)).await
-    }
-
-    /// Revokes an access key. Revoking it twice is not an error.
-    pub async fn revoke_key(&self, id: &str) -> Result<(), ClientError> {
-        self.command(self.authorized(Method::DELETE, &["v1", "keys", id])).await
     }
 
     /// Returns the privacy policy of the workspace.

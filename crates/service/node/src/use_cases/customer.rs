@@ -1,0 +1,172 @@
+//! The use cases about the customer of one key. They are all that a token for one customer can do.
+
+use acquaint_api::context::{ContextBody, ContextQuery};
+use acquaint_api::profiles::{
+    ClaimedProfileBody, IdentifiersBody, StatedBody, StatementRequest, TimelinePage,
+};
+use acquaint_api::story::Period;
+use acquaint_api::{ProfileKey, ServiceError, TimelineQuery};
+use acquaint_error::Error;
+use acquaint_query::{LookupOptions, RecallOptions, StoryOptions, StoryPart, TimelineOptions};
+use acquaint_replica::ReadGuarantee;
+use bytes::Bytes;
+
+use super::authorized::{Reading, Running};
+use super::scopes::{ReadOne, StateOne};
+use super::{Authorized, Read};
+
+impl Authorized<ReadOne> {
+    /// The customer with this key, as JSON.
+    pub async fn profile(
+        &self,
+        key: &ProfileKey,
+        options: &LookupOptions,
+        at: &ReadGuarantee,
+    ) -> Result<Read<Bytes>, Error> {
+        let lookup =
+            async || self.node.query.lookup(&self.caller, self.own(key).await?, options).await;
+        if options.reads_accounts() && *at != ReadGuarantee::default() {
+            return self.read_members(self.as_member(key), at, lookup()).await;
+        }
+        let freshness = self.node.local.ensure_fresh(at).await?;
+        Ok(self.finish(freshness, lookup().await))
+    }
+
+    /// The same as types.
+    pub fn profile_body<'a>(
+        &'a self,
+        key: &'a ProfileKey,
+        options: &'a LookupOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, ClaimedProfileBody> {
+        let members = if options.reads_accounts() { self.as_member(key) } else { Vec::new() };
+        self.read_members(members, at, async move {
+            self.node.query.lookup_body(&self.caller, self.own(key).await?, options).await
+        })
+    }
+
+    /// The context of a customer for an agent. Its reads are other use cases of this file.
+    pub fn context<'a>(
+        &'a self,
+        key: &'a str,
+        query: &'a ContextQuery,
+        period: &'a Period,
+        at: &'a ReadGuarantee,
+    ) -> Running<'a, Read<ContextBody, ServiceError>> {
+        let members = self.key(key).map(|key| self.as_member(&key)).unwrap_or_default();
+        self.read_members(members, at, async move {
+            let now = jiff::Timestamp::now();
+            acquaint_context::context_with_period(&self.service(), key, query, period, now).await
+        })
+    }
+
+    /// A page of a customer's interactions.
+    pub fn timeline<'a>(
+        &'a self,
+        key: ProfileKey,
+        options: TimelineOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, TimelinePage> {
+        self.read_own(key, at, |key| self.node.query.timeline(&self.caller, key, options))
+    }
+
+    /// The same as JSON, of which a page can have more.
+    pub fn timeline_json<'a>(
+        &'a self,
+        key: ProfileKey,
+        options: TimelineOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read_own(key, at, |key| self.node.query.timeline_json(&self.caller, key, options))
+    }
+
+    /// A search in a customer's interactions, or a page with its changes, as JSON.
+    pub fn recall<'a>(
+        &'a self,
+        key: ProfileKey,
+        options: RecallOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read_own(key, at, |key| self.node.query.recall(&self.caller, key, options))
+    }
+
+    /// The values of a trait before a time, as JSON.
+    pub fn trait_history<'a>(
+        &'a self,
+        key: ProfileKey,
+        name: String,
+        to: Option<&'a str>,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read_own(key, at, move |key| {
+            self.node.query.trait_history(&self.caller, key, name, to)
+        })
+    }
+
+    /// The traits, preferences and consents at a time, as JSON.
+    pub fn profile_as_of<'a>(
+        &'a self,
+        key: ProfileKey,
+        time: &'a str,
+        options: LookupOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read_own(key, at, |key| self.node.query.lookup_as_of(&self.caller, key, time, options))
+    }
+
+    /// A page of orders, matters or conversations, as JSON.
+    pub fn story_page<'a>(
+        &'a self,
+        key: ProfileKey,
+        part: StoryPart,
+        options: StoryOptions,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, Bytes> {
+        self.read_own(key, at, move |key| {
+            self.node.query.story_page(&self.caller, key, part, options)
+        })
+    }
+
+    /// All identifiers of a customer.
+    pub fn identifiers<'a>(
+        &'a self,
+        key: ProfileKey,
+        at: &'a ReadGuarantee,
+    ) -> Reading<'a, IdentifiersBody> {
+        self.read_own(key, at, |key| self.node.query.identifiers(&self.caller, key))
+    }
+
+    /// The filters of a timeline, with instants in place of days of the workspace.
+    pub fn with_instants(&self, query: TimelineQuery) -> Result<TimelineQuery, Error> {
+        let period = Period { from: query.from, to: query.to };
+        let Period { from, to } = self.node.query.instants(&self.caller, period)?;
+        Ok(TimelineQuery { from, to, ..query })
+    }
+
+    fn read_own<'a, T: Send + 'a, F: Future<Output = Result<T, Error>> + Send + 'a>(
+        &'a self,
+        key: ProfileKey,
+        at: &'a ReadGuarantee,
+        read: impl FnOnce(ProfileKey) -> F + Send + 'a,
+    ) -> Reading<'a, T> {
+        self.read(at, async move { read(self.own(&key).await?.clone()).await })
+    }
+
+    /// The keys for whose accounts a read waits. A token for one customer sees no account.
+    fn as_member(&self, key: &ProfileKey) -> Vec<ProfileKey> {
+        Vec::from_iter((!self.caller.is_confined()).then(|| key.clone()))
+    }
+}
+
+impl Authorized<StateOne> {
+    /// Stores a statement about a customer.
+    pub fn state<'a>(
+        &'a self,
+        key: ProfileKey,
+        statement: &'a StatementRequest,
+    ) -> Running<'a, StatedBody> {
+        Box::pin(async move {
+            self.node.ingest.state(&self.caller, self.own(&key).await?.clone(), statement).await
+        })
+    }
+}

@@ -1,0 +1,55 @@
+//! The days of a workspace's calendar as instants.
+
+use acquaint_access::Caller;
+use acquaint_api::ErrorCode;
+use acquaint_api::story::Period;
+use acquaint_cx::Zone;
+use acquaint_error::Error;
+use acquaint_profile::{Day, Timestamp};
+
+use crate::{Query, ReadContext};
+
+/// The years in which a zone decides on the start of a day. Others only stand for "always".
+const YEARS: std::ops::Range<&str> = "1971".."2100";
+
+impl Query {
+    /// A period with an instant in place of each day. The day in `to` belongs to the period.
+    pub fn instants(&self, caller: &Caller, period: Period) -> Result<Period, Error> {
+        if period.is_unbounded() {
+            return Ok(period);
+        }
+        let workspace = self.local.workspace(caller.workspace)?;
+        let zone = workspace.experience.definitions.settings().zone();
+        // Two times in the wrong order give an empty page, as in each release.
+        let days = period.from.as_ref().zip(period.to.as_ref());
+        if let Some((from, to)) =
+            days.filter(|(from, to)| day(from).is_some() && day(to).is_some() && to < from)
+        {
+            let message = format!("the period ends on {to}, before it begins on {from}");
+            return Err(Error::refused(ErrorCode::InvalidRequest, message));
+        }
+        let from = period.from.map(|from| instant(zone, from, false));
+        Ok(Period { from, to: period.to.map(|to| instant(zone, to, true)) })
+    }
+}
+
+impl ReadContext<'_> {
+    /// The name of the workspace's time zone, unless it is UTC.
+    pub(crate) fn time_zone(&self) -> Option<&str> {
+        let zone = self.workspace.experience.definitions.settings().zone();
+        (!zone.is_utc()).then(|| zone.name())
+    }
+}
+
+/// The start or the end of a day. Any other text stays as it is.
+fn instant(zone: &Zone, text: String, is_end: bool) -> String {
+    match day(&text) {
+        Some(day) if !YEARS.contains(&text.as_str()) => day.start().to_string(),
+        Some(day) => zone.start(if is_end { Day(day.0 + 1) } else { day }).to_string(),
+        None => text,
+    }
+}
+
+fn day(text: &str) -> Option<Day> {
+    Timestamp::parse_rfc3339(&format!("{text}T00:00:00Z")).ok().map(Timestamp::day)
+}
