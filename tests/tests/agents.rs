@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use acquaint_context::count_tokens;
 use acquaint_testing::{
     AgentClient, Host, ImportOptions, Server, ServerOptions, TOKEN, WRITE_KEY_SERVER, binary,
-    client_builder, form_cluster, import, skip,
+    client_builder, form_cluster, import, repository, skip,
 };
 use serde_json::{Value, json};
 
@@ -340,4 +340,53 @@ async fn the_context_answers_questions_within_its_budget() {
     let [context, interactions] = answered[&600];
     assert!(context * 100 >= asked * 95, "{answered:?} of {asked}");
     assert!(context > interactions, "{answered:?}");
+}
+
+#[tokio::test]
+async fn the_public_chat_of_the_guide_works_on_every_node() {
+    let node = || Server::prepare_at(Host::loopback_with_peers(), &OPTIONS);
+    let mut nodes = [node(), node(), node()];
+    form_cluster(&mut nodes.iter_mut().collect::<Vec<_>>()).await.unwrap();
+    for name in ["Ada", "Bob"] {
+        let traits = json!({"name": name});
+        track(
+            &nodes[0],
+            &json!({"type": "identify", "userId": name.to_lowercase(), "traits": traits}),
+        )
+        .await;
+    }
+    let read = |path: &str| std::fs::read_to_string(repository().join(path)).unwrap();
+    let policy = json!({"policy": read("config/privacy.toml")});
+    let set = nodes[0].http().put(nodes[0].url("/v1/privacy")).bearer_auth(TOKEN).json(&policy);
+    assert!(set.send().await.unwrap().status().is_success());
+    for node in &nodes {
+        node.get("/v1/profiles/user_id:bob?consistency=strong").await;
+    }
+
+    let guide = read("docs/guides/public-chat.md");
+    let (example, _) = guide.split_once("```python\n").unwrap().1.split_once("```").unwrap();
+    let script = format!(
+        "{example}\nimport json\nprint(json.dumps([begin_chat('ada'), begin_chat('new')]))"
+    );
+    let mut python = Command::new("python3");
+    python.args(["-B", "-c", &script]).current_dir(repository().join("crates/client/python"));
+    let output =
+        python.env("ACQUAINT_URL", nodes[0].url("")).env("ACQUAINT_TOKEN", TOKEN).output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let chat = serde_json::from_slice::<Value>(&output.stdout).unwrap()[0].take();
+    assert!(chat["prompt"].as_str().unwrap().contains("Ada"), "{chat}");
+
+    let authorization = chat["tools"]["headers"]["Authorization"].as_str().unwrap();
+    for node in &nodes {
+        for (arguments, expected) in
+            [(json!({}), "Ada"), (json!({"customer": "user_id:bob"}), "another customer")]
+        {
+            let call = json!({"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                "params": {"name": "customer_context", "arguments": arguments}});
+            let request = node.http().post(node.url("/mcp")).header("authorization", authorization);
+            let request = request.header("accept", "application/json, text/event-stream");
+            let body: Value = request.json(&call).send().await.unwrap().json().await.unwrap();
+            assert!(text(&body["result"]).contains(expected), "{body}");
+        }
+    }
 }
