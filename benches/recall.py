@@ -20,6 +20,7 @@ from pathlib import Path
 from statistics import mean, median
 from urllib.parse import urlencode, urlsplit
 
+from agent_calls import judge_calls
 from live_node import BATCH, Json, call, node
 from rows import figure, print_row
 
@@ -201,6 +202,7 @@ def main() -> None:
         sys.exit(__doc__)
     with node(sys.argv[1], True) as (url, _):
         judge_questions(url)
+        judge_calls(url)
         for path in sys.argv[2:]:
             judge_locomo(url, Path(path))
         for count in (300, 3_000, 30_000):

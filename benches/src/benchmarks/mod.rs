@@ -25,7 +25,7 @@ use crate::harness::benchmark::Benchmark;
 use crate::harness::filter::Set;
 
 /// The first five share their servers. Those that write much come last among them.
-pub const ALL: [Benchmark; 30] = [
+pub const ALL: [Benchmark; 31] = [
     population::BENCHMARK,
     lookups::BENCHMARK,
     conversations::BENCHMARK,
@@ -50,6 +50,7 @@ pub const ALL: [Benchmark; 30] = [
     scripted::BACKUP,
     scripted::CONSOLE,
     scripted::RECALL,
+    scripted::CUSTOMER_TOKEN,
     scripted::ACCOUNTS,
     scripted::ANNOTATION,
     scripted::COMPUTED,

@@ -57,6 +57,12 @@ pub(super) const RECALL: Benchmark = script(
     &[],
     "The hits and the time of a search in a timeline, beside SQLite's BM25.",
 );
+pub(super) const CUSTOMER_TOKEN: Benchmark = script(
+    ["customer-token", "A token for one customer"],
+    "benches/customer_token.py",
+    &[],
+    "1,000 customers, each with a token of its own, on 16 connections.",
+);
 pub(super) const ACCOUNTS: Benchmark = script(
     ["accounts", "Accounts"],
     "benches/accounts.py",
