@@ -118,7 +118,17 @@ const write = await fetch(resource, {
 assert.match(write.headers.get("www-authenticate"), /insufficient_scope", scope="ingest profiles:read", res/);
 assert.equal((await get(token({ scope: "export" }), "/v1/export")).status, 403, "a scope beyond oauth.scopes");
 
+const exchange = await fetch(new URL("/v1/customer-tokens", resource), {
+  method: "POST",
+  headers: { authorization: `Bearer ${first}` },
+  body: JSON.stringify({ customer: "user_id:ada" }),
+});
+const { token: forAda } = await exchange.json();
+assert.equal((await get(forAda, "/v1/profiles/me")).status, 200);
+assert.equal((await get(forAda, "/v1/profiles/user_id:bob")).status, 403);
+
 keys = { next: curve("P-256") };
 await accepted(token({}, { kid: "next" }));
 assert.equal((await get(first)).status, 401, "a withdrawn key");
+assert.equal((await get(forAda)).status, 401, "a token for one customer ends with its parent");
 process.exit(0);

@@ -40,7 +40,7 @@ pub use statement::{
 pub use text::inferred::{annotation_text, inferred_mark};
 pub use text::outline::{Outline, beside_thread, duration_text, product_text};
 pub use text::story_page::StoryPage;
-pub use text::tally::tally_text;
+pub use text::tally::{tally_text, whole_orders_text};
 pub use text::timeline::{change_text, distinct_hits, hits_text, passage_text};
 pub use text::wording::{
     computed_rows, computed_trait_text, condition_text, coverage_text, experience_rows,

@@ -27,7 +27,10 @@ pub fn tally_text(tally: &TallyBody) -> String {
     let matches = matches_text(tally.count);
     match &tally.kinds[..] {
         [] => matches,
-        [only] if only.count == tally.count => matches + &sums(only),
+        // A sum without a name reads as that of orders, so that of refunds must have one.
+        [only] if only.count == tally.count && (only.event.is_none() || only.totals.is_empty()) => {
+            matches + &sums(only)
+        }
         kinds => {
             let named = &kinds[..kinds.len().min(KINDS_MAX)];
             let mut parts = Vec::from_iter(named.iter().map(|kind| name(kind) + &sums(kind)));
@@ -36,6 +39,12 @@ pub fn tally_text(tally: &TallyBody) -> String {
             format!("{matches} ({})", parts.join("; "))
         }
     }
+}
+
+/// The remark that a sum has the whole of each order that a search has found. Empty if it has none.
+pub fn whole_orders_text(tally: &TallyBody) -> &'static str {
+    let has_sum = tally.kinds.iter().any(|kind| kind.kind == "order" && !kind.totals.is_empty());
+    if has_sum { "; whole orders are summed" } else { "" }
 }
 
 fn name(kind: &TallyKindBody) -> String {

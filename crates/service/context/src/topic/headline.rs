@@ -10,7 +10,7 @@ use super::results::IDENTIFY;
 use crate::facts::{Fact, Rank};
 use crate::fence::clean;
 use crate::section::Section;
-use crate::text::tally::{matches_text, tally_text};
+use crate::text::tally::{matches_text, tally_text, whole_orders_text};
 
 /// The longest text of the end of a period.
 const END_CHARS_MAX: usize = 40;
@@ -85,16 +85,12 @@ impl Headline {
                 (!elsewhere.is_empty())
                     .then(|| format!(" ({} in other sections)", elsewhere.len())),
             );
-            let sums_orders =
-                self.tally.kinds.iter().any(|kind| kind.kind == "order" && !kind.totals.is_empty());
-            text.extend(
-                (is_whole && self.has_topic && sums_orders).then_some("; whole orders are summed"),
-            );
+            text.extend((is_whole && self.has_topic).then(|| whole_orders_text(&self.tally)));
             text
         } else if results().any(|found| found.section == Section::Topic) {
             "no message has all the words; the nearest follow".to_owned()
         } else if let Some(first) = results().map(|found| found.section).min() {
-            format!("not in this customer's messages, but see under {}", first.as_str())
+            format!("see under {}", first.as_str())
         } else if self.has_topic {
             "no match; try other words".to_owned()
         } else {

@@ -15,6 +15,7 @@ use acquaint_api::profiles::{ProfileBody, RecallQuery, TimelinePage};
 use acquaint_api::story::{EVERYTHING, Period, Tallied};
 use acquaint_api::{ErrorCode, ReadOptions, Service, ServiceError, TimelineQuery};
 use acquaint_recall::{Corpus, Ranking};
+use jiff::Timestamp;
 
 use crate::calendar::Calendar;
 use crate::facts::{Fact, open_matters_of_others};
@@ -48,6 +49,16 @@ impl<'a> Subject<'a> {
         let topic =
             (1..=topic.len().min(RECALL_QUESTION_BYTES_MAX)).rev().find_map(|end| topic.get(..end));
         (topic.is_some() || !period.is_unbounded()).then_some(Self { topic, period, at })
+    }
+
+    /// Whether a time is in the period, each end of which is a day or a time.
+    fn covers(&self, time: &str, calendar: &Calendar) -> bool {
+        let (day, instant) = (calendar.day(time), time.parse::<Timestamp>().ok());
+        let has_begun =
+            |from: &String| from.parse().map_or(*from <= day, |from| Some(from) <= instant);
+        let goes_on = |to: &String| to.parse().map_or(day <= *to, |to| instant < Some(to));
+        self.period.from.as_ref().is_none_or(has_begun)
+            && self.period.to.as_ref().is_none_or(goes_on)
     }
 
     /// Searches the history of a customer. None if the node cannot.

@@ -69,6 +69,9 @@ pub(crate) fn merge(
             fact.found.get_or_insert(alone(fact.section, ANSWER_WEIGHT));
         }
     }
+    if !has_matches {
+        mark_steps(facts, subject, calendar);
+    }
     for change in changes(subject.topic, &found.page.changes, profile, calendar) {
         let is_its_value = |fact: &&mut Fact| {
             let rest = change.text.strip_prefix(&fact.text);
@@ -80,6 +83,19 @@ pub(crate) fn merge(
         }
     }
     relevance.some_words
+}
+
+/// Marks the facts of the story that fit. No search reads the steps that name no customer, such as a
+/// parcel under the id of its order, and a card must not deny what it shows.
+fn mark_steps(facts: &mut [Fact], subject: &Subject<'_>, calendar: &Calendar) {
+    let with_words = subject.topic.map(|topic| Relevance::of(topic, facts).all_words);
+    for (place, fact) in facts.iter_mut().enumerate() {
+        let has_words = with_words.as_ref().is_none_or(|places| places.contains(&place));
+        let is_in_period = fact.time.as_ref().is_some_and(|time| subject.covers(time, calendar));
+        if fact.origin != Origin::None && has_words && is_in_period {
+            fact.found.get_or_insert(alone(fact.section, ANSWER_WEIGHT));
+        }
+    }
 }
 
 /// A result that is in no thread.

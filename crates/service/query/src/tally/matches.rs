@@ -10,7 +10,7 @@ use acquaint_access::Disclosed;
 use acquaint_api::story::TallyBody;
 use acquaint_error::Error;
 use acquaint_identity::ProfileView;
-use acquaint_profile::reading::{AMOUNTS, CONVERSATION_IDS, Reading, Role, Shelf};
+use acquaint_profile::reading::{AMOUNTS, CONVERSATION_IDS, OrderStep, Reading, Role, Shelf};
 use acquaint_profile::rollup::Sender;
 use acquaint_profile::{Channel, Currency, Interaction, Kind, MessageId, Money, Timestamp, Value};
 use acquaint_story::{Order, Story, longest_pause_ms};
@@ -59,6 +59,10 @@ impl<'a> Matches<'a> {
     pub(crate) fn add(&mut self, interaction: &Interaction) -> Result<u64, Error> {
         let sent = Reading::of(interaction, &self.context.workspace.story.aliases);
         let (kind, thing) = match sent.role {
+            // Whoever asks for the refunds wants their sum, not that of their orders.
+            Role::Order(step) if self.filters.event.is_some() && step != OrderStep::Placed => {
+                (None, None)
+            }
             Role::Order(_) => (None, self.order_of(&sent)?.map(Thing::Order)),
             Role::Matter(kind, _) => {
                 let id = sent.id(kind.ids());

@@ -147,14 +147,14 @@ async fn only_the_listed_routes_are_open_and_only_for_its_customer() {
 async fn no_colleague_claimant_or_sharer_shows() {
     let surface = shop().await;
     surface.batch(BASIC, &[track("cy", "Signed In", json!({}))]).await;
-    surface.batch(PUBLIC, &[identify("cy", "guest@example.com")]).await;
+    surface.batch(PUBLIC, &[identify("cy", "ann@example.com")]).await;
     let guest =
-        json!({"type": "identify", "anonymousId": "g", "traits": {"email": "guest@example.com"}});
+        json!({"type": "identify", "anonymousId": "g", "traits": {"email": "ann@example.com"}});
     surface.batch(BASIC, &[guest]).await;
     for (key, path, theirs) in [
         ("user_id:ada", "/context?topic=secret&consistency=strong", "secret"),
         ("user_id:ada", "?fields=accounts&consistency=strong", "T-1"),
-        ("email:guest@example.com", "?consistency=strong", "claimedBy"),
+        ("email:ann@example.com", "?consistency=strong", "claimedBy"),
     ] {
         // The first answer is in the cache when the second is asked for.
         let (path, token) = (format!("{key}{path}"), token_for(&surface, key).await);
@@ -163,14 +163,16 @@ async fn no_colleague_claimant_or_sharer_shows() {
         assert!(own.status == 200 && !own.text.contains(theirs), "{own:?}");
     }
 
-    let token = token_for(&surface, "email:guest@example.com").await;
+    let token = token_for(&surface, "email:ann@example.com").await;
     let refusal = call(&surface, &token, "record_opt_out", json!({"purpose": "ads"})).await;
     assert_eq!(refusal["structuredContent"]["effective"], true, "{refusal}");
     assert!(!read(&surface, TOKEN, "user_id:cy").await.text.contains("ads"));
 
-    let family =
-        Vec::from_iter((0..12).map(|user| identify(&format!("u{user}"), "home@example.com")));
-    surface.batch(BASIC, &family).await;
+    for days_ago in [60, 40, 20] {
+        let mut family = [0, 1, 2, 3, 4].map(|n| identify(&format!("u{n}"), "home@example.com"));
+        family.iter_mut().for_each(|one| one["timestamp"] = ago(days_ago * 86_400).into());
+        surface.batch(BASIC, &family).await;
+    }
     let token = token_for(&surface, "email:home@example.com").await;
     for path in ["me?consistency=strong", "me/context"] {
         let shared = read(&surface, &token, path).await;

@@ -7,7 +7,7 @@ use acquaint_api::profiles::{InteractionBody, RecallQuery, TimelinePage};
 use acquaint_api::story::{Period, StoryQuery, Tallied};
 use acquaint_api::{ErrorCode, Service, ServiceError, TimelineQuery};
 use acquaint_context::{
-    Calendar, change_text, clean, fence, hits_text, tallied_timeline, tally_text,
+    Calendar, change_text, clean, fence, hits_text, tallied_timeline, tally_text, whole_orders_text,
 };
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -98,6 +98,7 @@ fn headline(found: &Tallied<TimelinePage>) -> Option<String> {
         }
         _ => format!("{}, {shown} shown", tally_text(tally)),
     };
+    text.extend((!page.hits.is_empty()).then(|| whole_orders_text(tally)));
     text.extend(tally.truncated.then_some("; older messages are not counted"));
     Some(text + "\n")
 }

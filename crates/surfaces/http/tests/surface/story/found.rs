@@ -124,6 +124,11 @@ async fn every_part_of_the_timeline_takes_a_period_and_counts_all_pages() {
     let text = timeline(&surface, json!({"q": "kettle | tea", "limit": 2})).await;
     assert!(text.contains("13 matches, 434 EUR, 2 shown"), "{text}");
 
+    let refund = json!({"order_id": "K-1", "total": 10, "currency": "EUR"});
+    surface.batch(BASIC, &[at("2025-06-01T12:00:00Z", "Order Refunded", refund)]).await;
+    let text = timeline(&surface, json!({"event": "Order Refunded"})).await;
+    assert!(text.contains("1 match (1 Order Refunded, 10 EUR)"), "{text}");
+
     // A purpose without orders counts none of their money.
     let policy = json!({"policy": "[purpose.chat]\nfields = [\"interactions\"]"});
     surface.ask("PUT /v1/privacy", TOKEN, policy.to_string()).await;
@@ -220,6 +225,23 @@ async fn nothing_that_a_topic_finds_stands_twice() {
     ] {
         assert_eq!(text.matches(once).count(), 1, "{once}: {text}");
     }
+}
+
+#[tokio::test]
+async fn a_card_does_not_deny_a_step_that_names_nobody() {
+    let surface = tea_shop().await;
+    let parcel = json!({"order_id": "T-12", "tracking_number": "ZX9", "carrier": "Hermes"});
+    let mut shipped = at("2025-12-12T12:00:00Z", "Order Shipped", parcel);
+    shipped.as_object_mut().unwrap().remove("userId");
+    surface.batch(BASIC, &[shipped]).await;
+    for query in ["topic=hermes", "from=2025-12-12&to=2025-12-12"] {
+        let text = card(&surface, query).await;
+        assert!(text.contains("see under orders") && text.contains("ZX9"), "{text}");
+    }
+    for query in ["topic=hermes&to=2025-12-11", "from=2025-12-12T12:00:01Z"] {
+        assert!(card(&surface, query).await.contains("no match"), "{query}");
+    }
+    assert!(card(&surface, "topic=tea&budget=100").await.contains("today is"));
 }
 
 #[tokio::test]
