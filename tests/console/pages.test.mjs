@@ -67,7 +67,7 @@ test("counts agree between pages", async () => {
     { profile: "# orders plus # cancelled", orders: "# in all" },
     { profile: "Revenue #", search: "# USD" },
     { profile: "summit-guides # members", accounts: "# members", account: "Members #" },
-    { accounts: "# open matters", account: "Open matters #" },
+    { accounts: "# open matter", account: "Open matters #" },
     { accounts: "# USD", account: "Revenue #" },
     { start: "Waiting for a reply #", queue: "Waiting for a reply #" },
     { start: "Unanswered detractors #", queue: "Unanswered detractors #" },

@@ -9,7 +9,7 @@ use super::{decision, review};
 use crate::Viewer;
 use crate::layout::Page;
 use crate::request::Fields;
-use crate::view::{Url, card, counted, hidden, identifier, options, problem, table, text};
+use crate::view::{Url, card, counted, hidden, identifier, options, problem, spaced, table, text};
 
 const KINDS: [(&str, &str); 4] = [
     ("must_link", "Same person"),
@@ -89,7 +89,7 @@ fn consents(changes: &[ConsentChangeBody]) -> Markup {
         @for one in changes {
             tr {
                 th scope="row" { (identifier(&one.key)) }
-                td { (text(&one.purpose)) } td { (word(one.before)) } td { (word(one.after)) }
+                td { (spaced(&one.purpose)) } td { (word(one.before)) } td { (word(one.after)) }
             }
         }
     };
