@@ -35,7 +35,7 @@ def send(url: str, body: Json | None = None) -> str:
 
 
 def processor_seconds(api: str) -> float:
-    """Linux counts them in hundredths, so a round is long."""
+    """The metric has whole seconds, so only the sum of all rounds can be compared."""
     metrics = send(api.removesuffix("/v1") + "/metrics")
     return float(re.findall(r"^process_cpu_seconds_total (\S+)", metrics, re.MULTILINE)[0])
 

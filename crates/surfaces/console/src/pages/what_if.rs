@@ -9,7 +9,7 @@ use super::{decision, review};
 use crate::Viewer;
 use crate::layout::Page;
 use crate::request::Fields;
-use crate::view::{Url, card, counted, hidden, identifier, options, problem, spaced, table, text};
+use crate::view::{Url, card, counted, hidden, identifier, options, problem, spaced, table};
 
 const KINDS: [(&str, &str); 4] = [
     ("must_link", "Same person"),
