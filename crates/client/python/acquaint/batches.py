@@ -32,6 +32,7 @@ class BatchCalls:
         scope: str | Iterable[str] | None = None,
         after: str | None = None,
         purpose: str | None = None,
+        proof: bool = False,
     ) -> LookupBody:
         """The `profile` or the `error` of each key. `topic` and `scope` select preferences."""
         if isinstance(keys, str):
@@ -51,7 +52,8 @@ class BatchCalls:
         answers: list[LookupAnswer] = []
         for start in range(0, len(wanted), size):
             body = {"keys": wanted[start : start + size], **options}
-            answers += self._request("POST", "/v1/profiles/lookup", body=body)["answers"]
+            found = self._request("POST", "/v1/profiles/lookup", {"proof": proof or None}, body)
+            answers += found["answers"]
         return {"answers": answers}
 
     def batch(self, messages: Iterable[Mapping[str, Any]]) -> TrackingAnswer:

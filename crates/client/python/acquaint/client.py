@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import copy
 import json
 import random
 import time
@@ -13,6 +14,7 @@ from urllib.parse import urlencode
 from .accounts import AccountCalls
 from .annotation import AnnotationCalls
 from .batches import BatchCalls
+from .changes import ChangeCalls
 from .connections import Connections, Response
 from .duplicates import DuplicateCalls
 from .erasures import ErasureCalls
@@ -25,7 +27,6 @@ from .models import (
     MatterKind,
     MattersPage,
     OrdersPage,
-    PreferencesBody,
     ProfileBody,
     SearchBody,
     StatedBody,
@@ -34,6 +35,7 @@ from .models import (
     TrackingAnswer,
 )
 from .paths import path_of
+from .preferences import PreferenceCalls
 from .tagged import TaggedResponses
 from .values import Time, listed, moment, parameter, to_json
 
@@ -48,7 +50,14 @@ CLOSING_EVENTS = {
 
 
 class Client(
-    AccountCalls, AnnotationCalls, BatchCalls, DuplicateCalls, ErasureCalls, ExperienceCalls
+    AccountCalls,
+    AnnotationCalls,
+    BatchCalls,
+    ChangeCalls,
+    DuplicateCalls,
+    ErasureCalls,
+    ExperienceCalls,
+    PreferenceCalls,
 ):
     """A client of one node. It keeps its connections open, and several threads can share it.
 
@@ -61,6 +70,8 @@ class Client(
       are repeated only after the status 429, which stores nothing.
     - `cache_bytes` limits the responses that are kept with their `ETag`. Each read asks the node,
       which sends no body if the kept one is current.
+
+    A read with `proof=True` shows nothing of a customer to a key that only claims to be theirs.
     """
 
     def __init__(
@@ -81,6 +92,7 @@ class Client(
         if write_key:
             user = base64.b64encode(f"{write_key}:".encode()).decode()
             self._write_authorization = f"Basic {user}"
+        self._timeout = timeout
         self._retries = retries
         self._connections = Connections(self._url, timeout)
         self._tagged = TaggedResponses(cache_bytes)
@@ -104,6 +116,7 @@ class Client(
         purpose: Optional[str] = None,
         *,
         as_of: Optional[Time] = None,
+        proof: bool = False,
     ) -> ProfileBody:
         """The profile of the customer with an identifier such as `email:ada@example.com`.
 
@@ -115,6 +128,7 @@ class Client(
             "interactions": interactions or None,
             "after": after,
             "purpose": purpose,
+            "proof": proof or None,
         }
         return cast(ProfileBody, self._request("GET", _profile(key), query))
 
@@ -126,10 +140,11 @@ class Client(
         to: Optional[Time] = None,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        proof: bool = False,
     ) -> TraitHistoryBody:
         """The values that a trait has had, latest first."""
         path = _profile(key, "traits", name, "history")
-        query = {"to": moment(to), "after": after, "purpose": purpose}
+        query = {"to": moment(to), "after": after, "purpose": purpose, "proof": proof or None}
         return cast(TraitHistoryBody, self._request("GET", path, query))
 
     def context(
@@ -144,6 +159,7 @@ class Client(
         after: Optional[str] = None,
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
+        proof: bool = False,
     ) -> ContextBody:
         """The facts that matter in a conversation, in at most `budget` tokens.
 
@@ -156,6 +172,7 @@ class Client(
             "topic": topic,
             "since": since,
             "purpose": purpose,
+            "proof": proof or None,
             "format": format,
             "after": after,
         }
@@ -175,66 +192,6 @@ class Client(
         created = self._request("POST", "/v1/customer-tokens", body=_without_none(body))
         return cast(CustomerTokenBody, created)
 
-    def preferences(
-        self,
-        key: str,
-        topic: Union[str, Iterable[str], None] = None,
-        scope: Union[str, Iterable[str], None] = None,
-        after: Optional[str] = None,
-        *,
-        purpose: Optional[str] = None,
-        segments: bool = False,
-        computed: bool = False,
-    ) -> PreferencesBody:
-        """The preferences and consents; with scopes, narrowest first, those in force there."""
-        query = {"topic": listed(topic), "scope": listed(scope), "after": after, "purpose": purpose}
-        query["segments"] = "true" if segments else None
-        query["computed"] = "true" if computed else None
-        return cast(PreferencesBody, self._request("GET", _profile(key, "preferences"), query))
-
-    def set_preference(
-        self,
-        key: str,
-        topic: str,
-        value: Any,
-        scope: Optional[str] = None,
-        inferred: bool = False,
-        several: bool = False,
-        *,
-        confidence: Optional[float] = None,
-        expires_at: Optional[Time] = None,
-    ) -> StatedBody:
-        """States a preference. With `several`, the value is added to the others of the topic."""
-        options = {
-            "scope": scope,
-            "inferred": inferred or None,
-            "several": several or None,
-            "confidence": confidence,
-            "expiresAt": moment(expires_at),
-        }
-        path = _profile(key, "preferences", topic)
-        body = {"value": value, **_without_none(options)}
-        return cast(StatedBody, self._request("PUT", path, body=body))
-
-    def remove_preference(
-        self,
-        key: str,
-        topic: str,
-        scope: Optional[str] = None,
-        value: Optional[str] = None,
-    ) -> StatedBody:
-        """Removes a preference, or one value of a topic that has several."""
-        path = _profile(key, "preferences", topic)
-        return cast(StatedBody, self._request("DELETE", path, {"scope": scope, "value": value}))
-
-    def set_consent(
-        self, key: str, purpose: str, granted: bool, *, expires_at: Optional[Time] = None
-    ) -> StatedBody:
-        """States whether the customer consents to a purpose. A grant ends at `expires_at`."""
-        path = _profile(key, "consents", purpose)
-        body = {"granted": granted, "expiresAt": moment(expires_at)}
-        return cast(StatedBody, self._request("PUT", path, body=body))
-
     def search(
         self,
         query: str,
@@ -246,6 +203,7 @@ class Client(
         complete: bool = False,
         after: Optional[str] = None,
         purpose: Optional[str] = None,
+        proof: bool = False,
     ) -> SearchBody:
         """The customers that match a query, best first. `page` is the `next` of a response."""
         parameters = {
@@ -257,6 +215,7 @@ class Client(
             "complete": complete or None,
             "after": after,
             "purpose": purpose,
+            "proof": proof or None,
         }
         return cast(SearchBody, self._request("GET", "/v1/search", parameters))
 
@@ -275,6 +234,7 @@ class Client(
         q: Optional[str] = None,
         changes: bool = False,
         tally: bool = False,
+        proof: bool = False,
     ) -> TimelinePage:
         """The interactions, latest first. `page` is the `next` of a response.
 
@@ -293,6 +253,7 @@ class Client(
             "page": page,
             "after": after,
             "purpose": purpose,
+            "proof": proof or None,
         }
         return cast(TimelinePage, self._request("GET", _profile(key, "timeline"), query))
 
@@ -309,10 +270,11 @@ class Client(
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
         tally: bool = False,
+        proof: bool = False,
     ) -> OrdersPage:
         """The orders with products, parcels and steps, latest change first."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
-        query.update(_period(from_, to, tally))
+        query.update(_period(from_, to, tally), proof=proof or None)
         return cast(OrdersPage, self._request("GET", _profile(key, "orders"), query))
 
     def matters(
@@ -328,10 +290,11 @@ class Client(
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
         tally: bool = False,
+        proof: bool = False,
     ) -> MattersPage:
         """The promises, tickets and feedback. `state` is `open`, `overdue` or `closed`."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
-        query.update(_period(from_, to, tally))
+        query.update(_period(from_, to, tally), proof=proof or None)
         return cast(MattersPage, self._request("GET", _profile(key, "matters"), query))
 
     def conversations(
@@ -347,10 +310,11 @@ class Client(
         from_: Optional[Time] = None,
         to: Optional[Time] = None,
         tally: bool = False,
+        proof: bool = False,
     ) -> ConversationsPage:
         """The conversations with their last words, latest first. `state` is `open` or `ended`."""
         query = dict(limit=limit, id=id, state=state, page=page, after=after, purpose=purpose)
-        query.update(_period(from_, to, tally))
+        query.update(_period(from_, to, tally), proof=proof or None)
         return cast(ConversationsPage, self._request("GET", _profile(key, "conversations"), query))
 
     def record(
@@ -427,6 +391,14 @@ class Client(
             if verdict["verdict"] == "rejected":
                 raise AcquaintError(400, "invalid_message", verdict.get("detail", "rejected"))
         return sent
+
+    def _copy(self, timeout: float, retries: int) -> Client:
+        """A client of the same node with connections of its own, which keeps no responses."""
+        other = copy.copy(self)
+        other._timeout, other._retries = timeout, retries
+        other._connections = Connections(self._url, timeout)
+        other._tagged = TaggedResponses(0)
+        return other
 
     def _request(
         self,

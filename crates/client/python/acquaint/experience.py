@@ -16,8 +16,8 @@ class ExperienceCalls:
     """A part of `Client`.
 
     A read takes the parameters of its route as keywords, with `from_` and `class_` for the two that
-    Python reserves. All take `after` and `purpose`. A population is chosen by `segment`, `from_`,
-    `to` and `within`. A response with `building` is still incomplete.
+    Python reserves. All take `after`, `purpose` and `proof`. A population is chosen by `segment`,
+    `from_`, `to` and `within`. A response with `building` is still incomplete.
     """
 
     _request: Callable[..., Any]

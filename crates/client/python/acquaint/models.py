@@ -317,6 +317,7 @@ class ComputedTraitBody(_ComputedTraitBody, total=False):
     limit: Optional[int]  # The most items of a list, if the definition states it.
     property: Optional[str]  # The property of the events.
     says: Optional[str]  # The description.
+    warnings: list[str]
 
 
 class _ComputedTraitRequest(TypedDict):
@@ -540,6 +541,30 @@ class DeliveryBody(_DeliveryBody, total=False):
     """An attempt to send a message to a webhook."""
 
     error: Optional[str]  # The reason of the failure.
+
+
+class _DerivedChange(TypedDict):
+    kind: ChangeKind  # The kind of the change.
+    new: list[str]  # The new profile ids.
+    old: list[str]  # The previous profile ids.
+
+
+class DerivedChange(_DerivedChange, total=False):
+    """A change that can also name derived sections."""
+
+    cause: Optional[ChangeCause]
+    fact: Optional[str]  # The id of the fact that an operator stated or undid.
+    sampleMessageIds: list[str]
+    sections: list[str]
+
+
+class DerivedChangesBody(TypedDict):
+    """A page of changes that can also name derived sections."""
+
+    changes: list[DerivedChange]  # The changes.
+    cursor: str  # The cursor of the next page.
+    more: bool  # Whether the reader is not up to date yet.
+    position: str  # The position of the page.
 
 
 class _DuplicateBody(TypedDict):
@@ -1478,8 +1503,11 @@ class PreferencesBody(_PreferencesBody, total=False):
     computed: Optional[dict[str, Any]]  # The computed traits by name, if they were requested.
     defaults: dict[str, Any]  # The values of the workspace for topics without a preference.
     id: Optional[str]  # The profile id.
+    link: KeyLink  # The link of the key.
+    ownMessagesOnly: bool
     segments: Optional[list[str]]  # The names of the segments, if they were requested.
     truncated: list[str]
+    validUntil: Optional[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
@@ -1536,8 +1564,10 @@ class ProfileBody(_ProfileBody, total=False):
     identifiers: Optional[list[IdentifierBody]]  # The identifiers, strongest namespace first.
     interactions: Optional[list[InteractionBody]]
     kinds: Optional[dict[str, int]]
+    link: KeyLink  # The link of the key.
     measures: Optional[CustomerMeasuresBody]
     orders: Optional[dict[str, MoneyBody]]  # The orders, revenue and refunds by currency.
+    ownMessagesOnly: bool
     preferences: Optional[list[PreferenceBody]]  # The preferences by topic and scope.
     seen: Optional[SeenBody]
     segments: Optional[list[str]]  # The names of the segments, if `fields` has `segments`.
@@ -1549,6 +1579,7 @@ class ProfileBody(_ProfileBody, total=False):
     traitRules: dict[str, TraitRuleBody]
     traits: Optional[dict[str, TraitBody]]
     truncated: list[str]
+    validUntil: Optional[str]
     withheld: list[WithheldBody]  # The fields that the caller may not see, or sees in part.
 
 
@@ -2157,6 +2188,14 @@ class WordsBody(_WordsBody, total=False):
     reported: bool
 
 
+# The cause of a change.
+ChangeCause = Literal[
+    "message", "retraction", "fact", "undo", "step", "rules", "order_sources", "too_many", "missed",
+]
+# The kind of a change.
+ChangeKind = Literal[
+    "created", "updated", "renamed", "merged", "split", "regrouped", "gone", "everything",
+]
 # The treatment of later messages of an erased person.
 ErasureMode = Literal["forget", "suppress"]
 # The status of an erasure, as OpenDSR names it.
@@ -2179,6 +2218,8 @@ FactStatement = Union[
     FactStatement1, FactStatement2, FactStatement3, FactStatement4, FactStatement5, FactStatement6,
     FactStatement7,
 ]
+# The best evidence that connects the key of a request with its customer.
+KeyLink = Literal["claimed", "verified", "server"]
 Matching = Literal["exact", "similar", "partial"]
 # The kind of a matter.
 MatterKind = Literal["promise", "ticket", "feedback"]

@@ -204,6 +204,12 @@ expect(stored == client.computed_trait(name), "computed_trait", stored)
 expect(stored in client.computed_traits()["traits"], "computed_traits", stored)
 found = client.preferences(email, computed=True)
 expect(found["computed"][name] == 1, "preferences with computed traits", found)
+found = client.lookup(email, fields=[f"computed.{name}"], proof=True)
+expect((found["computed"], found["link"]) == ({name: 1}, "server"), "lookup with proof", found)
+[found] = client.lookup_many([email], proof=True)["answers"]
+expect(found["profile"]["id"] == profile["id"], "lookup_many with proof", found)
+for read in (client.context, client.timeline, client.orders, client.matters, client.conversations):
+    expect(read(email, proof=True), f"{read.__name__} with proof", None)
 client.delete_computed_trait(name)
 
 held = client.export_subject(email)

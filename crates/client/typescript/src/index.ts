@@ -1,5 +1,6 @@
 // The client of the HTTP API.
 
+import { followChanges, readChanges } from "./changes.js";
 import { ExperienceCalls } from "./experience.js";
 import type {
   AnnotationHistoryRequest,
@@ -11,6 +12,7 @@ import type {
   ConversationsPage,
   CustomerTokenBody,
   CustomerTokenRequest,
+  DerivedChangesBody,
   DuplicatesBody,
   ErasureBody,
   ErasureMode,
@@ -39,6 +41,7 @@ import type {
 } from "./models.js";
 import type {
   AnyMessage,
+  ChangesOptions,
   ClientOptions,
   ContextOptions,
   EraseOptions,
@@ -61,10 +64,11 @@ import type {
   TraitHistoryOptions,
   TrackMessage,
 } from "./options.js";
-import { AcquaintError, type Call, Transport } from "./transport.js";
-import { batches, pathOf } from "./values.js";
+import { AcquaintError, type Call, TRANSPORT, Transport } from "./transport.js";
+import { batches, pathOf, selected } from "./values.js";
 
 export { AcquaintError };
+export { type PreferenceAnswer, PreferenceCache } from "./cache/preference-cache.js";
 export type * from "./models.js";
 export type * from "./options.js";
 
@@ -93,6 +97,10 @@ export class Client extends ExperienceCalls {
     this.#transport = transport;
   }
 
+  get [TRANSPORT](): Transport {
+    return this.#transport;
+  }
+
   /** The profile of the customer with an identifier such as `email:ada@example.com`. */
   lookup(key: string, options: ProfileOptions = {}): Promise<ProfileBody> {
     const { asOf, ...rest } = options;
@@ -113,10 +121,12 @@ export class Client extends ExperienceCalls {
     const fitting = Math.floor(LOOKUP_INTERACTIONS_MAX / (options.interactions || 1));
     const size = Math.max(1, Math.min(LOOKUP_KEYS_MAX, fitting));
     const [topic, scope] = [options.topic?.toString(), options.scope?.toString()];
+    const { proof, ...rest } = options;
     const all: LookupBody = { answers: [] };
     for (let start = 0; start < keys.length; start += size) {
-      const body = { ...options, topic, scope, keys: keys.slice(start, start + size) };
-      const { answers } = await this.#request<LookupBody>("POST", "/v1/profiles/lookup", { body });
+      const body = { ...rest, topic, scope, keys: keys.slice(start, start + size) };
+      const call = { query: { proof }, body };
+      const { answers } = await this.#request<LookupBody>("POST", "/v1/profiles/lookup", call);
       all.answers.push(...answers);
     }
     return all;
@@ -137,7 +147,22 @@ export class Client extends ExperienceCalls {
 
   /** The preferences and consents; with scopes, those in force there. */
   preferences(key: string, options: PreferencesOptions = {}): Promise<PreferencesBody> {
-    return this.#request("GET", profile(key, "preferences"), { query: options });
+    const query = { ...options, computed: selected(options.computed) };
+    return this.#request("GET", profile(key, "preferences"), { query });
+  }
+
+  /** A page of the feed of changes. It needs the scope `changes:read` or `export`. */
+  changes(options: ChangesOptions = {}): Promise<DerivedChangesBody> {
+    return readChanges(this.#transport, options);
+  }
+
+  /**
+   * The pages after `cursor`, until `signal` is aborted. After `wait` quiet seconds, by default 20,
+   * a page is empty. An error ends it. After `cursor_expired` or `invalid_token`, begin without a
+   * cursor.
+   */
+  followChanges(options: ChangesOptions = {}): AsyncGenerator<DerivedChangesBody, void> {
+    return followChanges(this.#transport, options);
   }
 
   /** States a preference. With `several`, the value is added to the others of the topic. */

@@ -387,6 +387,16 @@ export interface components {
             /** @description A text, a number, true or false. */
             value: unknown;
         };
+        /**
+         * @description The cause of a change.
+         * @enum {string}
+         */
+        ChangeCause: "message" | "retraction" | "fact" | "undo" | "step" | "rules" | "order_sources" | "too_many" | "missed";
+        /**
+         * @description The kind of a change.
+         * @enum {string}
+         */
+        ChangeKind: "created" | "updated" | "renamed" | "merged" | "split" | "regrouped" | "gone" | "everything";
         /** @description A consent from a public key. It has no effect, because a trusted message states the opposite. */
         ClaimedConsent: {
             /** @description Whether the consent is granted. */
@@ -468,6 +478,8 @@ export interface components {
             says?: string | null;
             /** @description The segments whose conditions name it. */
             segments: string[];
+            /** @description After a `PUT`, the reasons why it reads nothing in a sample of the customers. */
+            warnings?: string[];
         };
         /** @description The definition of a computed trait. */
         ComputedTraitRequest: {
@@ -480,7 +492,7 @@ export interface components {
             limit?: number | null;
             /**
              * @description The events, selected as in a condition: `did`, with `where`, `channel`, `within`, `between`,
-             *     `before` and `after`.
+             *     `before` and `after`. `unless` leaves out those whose value other events have too.
              */
             of: unknown;
             /**
@@ -791,6 +803,36 @@ export interface components {
             kind: string;
             /** @description The time at which it began. */
             time: string;
+        };
+        /** @description A change that can also name derived sections. */
+        DerivedChange: {
+            cause?: components["schemas"]["ChangeCause"] | null;
+            /** @description The id of the fact that an operator stated or undid. */
+            fact?: string | null;
+            /** @description The kind of the change. */
+            kind: components["schemas"]["ChangeKind"];
+            /** @description The new profile ids. An id in both lists has not changed. */
+            new: string[];
+            /** @description The previous profile ids. */
+            old: string[];
+            /** @description The ids of some messages that changed the identity, if they are still stored. */
+            sampleMessageIds?: string[];
+            /**
+             * @description The sections that can differ in an updated profile, also `segments`, `computed` and
+             *     `accounts`. If there are none, any can differ.
+             */
+            sections?: string[];
+        };
+        /** @description A page of changes that can also name derived sections. */
+        DerivedChangesBody: {
+            /** @description The changes. */
+            changes: components["schemas"]["DerivedChange"][];
+            /** @description The cursor of the next page. */
+            cursor: string;
+            /** @description Whether the reader is not up to date yet. Such a page can be empty. */
+            more: boolean;
+            /** @description The position of the page. Reads with it as `after` include the changes, on every node. */
+            position: string;
         };
         /** @description Two profiles that may be one person. */
         DuplicateBody: {
@@ -1357,6 +1399,11 @@ export interface components {
             /** @description The refusals. A page before the last one can be empty. */
             refusals: components["schemas"]["KeptRefusalBody"][];
         };
+        /**
+         * @description The best evidence that connects the key of a request with its customer.
+         * @enum {string}
+         */
+        KeyLink: "claimed" | "verified" | "server";
         /** @description The last answer to a survey. */
         LastScoreBody: {
             /** @description Its class, such as `detractor`. */
@@ -2113,6 +2160,10 @@ export interface components {
             };
             /** @description The profile id. Absent for a customer that is unknown. */
             id?: string | null;
+            /** @description The link of the key. An unknown customer has none. */
+            link?: components["schemas"]["KeyLink"];
+            /** @description Whether a demand for proof has limited the response to the messages under the key itself. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             /** @description The preferences by topic and scope. */
@@ -2121,6 +2172,11 @@ export interface components {
             segments?: string[] | null;
             /** @description The names of the sections of the profile that are incomplete because they reached a limit. */
             truncated?: string[];
+            /**
+             * @description The first instant at which time alone can change the response, RFC 3339. Preferences have
+             *     it, and lookups with segments or computed traits. It is absent if there is no such instant.
+             */
+            validUntil?: string | null;
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
         };
@@ -2209,11 +2265,15 @@ export interface components {
             kinds?: {
                 [key: string]: number;
             } | null;
+            /** @description The link of the key. An unknown customer has none. */
+            link?: components["schemas"]["KeyLink"];
             measures?: components["schemas"]["CustomerMeasuresBody"] | null;
             /** @description The orders, revenue and refunds by currency. */
             orders?: {
                 [key: string]: components["schemas"]["MoneyBody"];
             } | null;
+            /** @description Whether a demand for proof has limited the response to the messages under the key itself. */
+            ownMessagesOnly?: boolean;
             /** @description Whether identity work on the customer is pending. */
             pending: boolean;
             /** @description The preferences by topic and scope. */
@@ -2243,6 +2303,11 @@ export interface components {
             } | null;
             /** @description The names of the sections that are incomplete because they reached a limit. */
             truncated?: string[];
+            /**
+             * @description The first instant at which time alone can change the response, RFC 3339. Preferences have
+             *     it, and lookups with segments or computed traits. It is absent if there is no such instant.
+             */
+            validUntil?: string | null;
             /** @description The fields that the caller may not see, or sees in part. */
             withheld?: components["schemas"]["WithheldBody"][];
         };
@@ -3189,6 +3254,8 @@ export type CandidateBody = components['schemas']['CandidateBody'];
 export type CatalogBody = components['schemas']['CatalogBody'];
 export type CatalogNameBody = components['schemas']['CatalogNameBody'];
 export type CatalogValueBody = components['schemas']['CatalogValueBody'];
+export type ChangeCause = components['schemas']['ChangeCause'];
+export type ChangeKind = components['schemas']['ChangeKind'];
 export type ClaimedConsent = components['schemas']['ClaimedConsent'];
 export type ClaimedPreference = components['schemas']['ClaimedPreference'];
 export type CommentBody = components['schemas']['CommentBody'];
@@ -3211,6 +3278,8 @@ export type CustomerTokenBody = components['schemas']['CustomerTokenBody'];
 export type CustomerTokenRequest = components['schemas']['CustomerTokenRequest'];
 export type DeliveriesBody = components['schemas']['DeliveriesBody'];
 export type DeliveryBody = components['schemas']['DeliveryBody'];
+export type DerivedChange = components['schemas']['DerivedChange'];
+export type DerivedChangesBody = components['schemas']['DerivedChangesBody'];
 export type DuplicateBody = components['schemas']['DuplicateBody'];
 export type DuplicatesBody = components['schemas']['DuplicatesBody'];
 export type EmotionBody = components['schemas']['EmotionBody'];
@@ -3248,6 +3317,7 @@ export type JourneyStepBody = components['schemas']['JourneyStepBody'];
 export type KeptPeriodBody = components['schemas']['KeptPeriodBody'];
 export type KeptRefusalBody = components['schemas']['KeptRefusalBody'];
 export type KeptRefusalsBody = components['schemas']['KeptRefusalsBody'];
+export type KeyLink = components['schemas']['KeyLink'];
 export type LastScoreBody = components['schemas']['LastScoreBody'];
 export type LifetimeValueBody = components['schemas']['LifetimeValueBody'];
 export type LookupAnswer = components['schemas']['LookupAnswer'];

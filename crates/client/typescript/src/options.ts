@@ -1,6 +1,6 @@
 // The options of the client and of its calls.
 
-import type { ErasureMode, ErasureStatus } from "./models.js";
+import type { ErasureMode, ErasureStatus, PreferencesBody } from "./models.js";
 
 /** A `Date`, or its text in RFC 3339. */
 export type Time = string | Date;
@@ -23,6 +23,8 @@ export interface ReadOptions {
   after?: string;
   /** The purpose of the read. */
   purpose?: string;
+  /** Whether a key that only claims to be a customer's is shown nothing of that customer. */
+  proof?: boolean;
 }
 
 export interface MatchOptions extends ReadOptions {
@@ -73,8 +75,33 @@ export interface PreferencesOptions extends ReadOptions {
   scope?: string | string[];
   /** Whether the response has the segments of the customer, too. */
   segments?: boolean;
-  /** Whether the response has the computed traits of the customer, too. */
-  computed?: boolean;
+  /** Whether the response has the computed traits of the customer, too; or their names. */
+  computed?: boolean | string | string[];
+}
+
+export interface PreferenceCacheOptions extends Omit<PreferencesOptions, "after"> {
+  /** The number of keys beyond which the least recently used goes; by default 10,000. */
+  maxEntries?: number;
+  /** The age that no answer exceeds, in milliseconds; by default 5,000, and at least 3,000. */
+  maxStaleness?: number;
+  /** The time after which `get` returns the default, in milliseconds; by default 200. */
+  deadline?: number;
+  /** The members in which the default differs from the empty answer. */
+  default?: Partial<PreferencesBody>;
+}
+
+export interface ChangesOptions extends Pick<ReadOptions, "purpose"> {
+  /** The `cursor` of the previous page. Without one, the page is the current end. */
+  cursor?: string;
+  /** The derived sections whose changes are named, too; `true` is all three. */
+  derived?: boolean | ("segments" | "computed" | "accounts")[];
+  /** The seconds to wait for a change. They extend the timeout. */
+  wait?: number;
+  limit?: number;
+  /** The page includes all that was acknowledged this many milliseconds before the request. */
+  maxStaleness?: number;
+  /** Ends the request. */
+  signal?: AbortSignal;
 }
 
 export interface PreferenceOptions {

@@ -8,6 +8,9 @@ const RETRIED_STATUSES = [429, 502, 503, 504];
 /** The longest pause before a retry, in milliseconds, also if `Retry-After` asks for more. */
 const PAUSE_MAX = 20_000;
 
+/** The key of a client's transport, for the other modules of this package. */
+export const TRANSPORT = Symbol("transport");
+
 /**
  * The error of a request.
  *
@@ -38,11 +41,16 @@ export interface Call {
   once?: boolean;
   /** Whether the response is a page instead of JSON. */
   isPage?: boolean;
+  /** The seconds for which the node may hold the request. They extend the timeout. */
+  wait?: number;
+  /** Ends the request, which then throws the reason of the signal. */
+  signal?: AbortSignal;
 }
 
 /** The address and the credentials of a client. */
 export class Transport {
   readonly #url: string;
+  readonly #options: ClientOptions;
   readonly #authorization: string | undefined;
   readonly #writeAuthorization: string | undefined;
   readonly #timeout: number;
@@ -55,11 +63,17 @@ export class Transport {
       throw new TypeError("the URL must begin with http:// or https://");
     }
     this.#url = url.replace(/\/+$/, "");
+    this.#options = { token, writeKey };
     this.#authorization = token ? `Bearer ${token}` : undefined;
     this.#writeAuthorization = writeKey ? `Basic ${btoa(`${writeKey}:`)}` : this.#authorization;
     this.#timeout = timeout;
     this.#retries = retries;
     this.#tagged = new TaggedAnswers(cacheBytes);
+  }
+
+  /** A transport to the same node that makes one attempt, and keeps no responses. */
+  withOneAttempt(timeout: number): Transport {
+    return new Transport(this.#url, { ...this.#options, timeout, retries: 0, cacheBytes: 0 });
   }
 
   async request<T>(method: string, path: string, call: Call): Promise<T> {
@@ -74,7 +88,9 @@ export class Transport {
       init.body = toJson(body);
     }
     for (let attempt = 0; ; attempt += 1) {
-      const answer = await this.#attempt(url, init);
+      call.signal?.throwIfAborted();
+      const answer = await this.#attempt(url, init, call);
+      call.signal?.throwIfAborted();
       if (!(answer instanceof AcquaintError) && answer.status < 300) {
         return (call.isPage ? answer.text : content(answer)) as T;
       }
@@ -83,27 +99,47 @@ export class Transport {
       const isSafe = !call.once || failure.status === 429;
       if (!isTemporary || !isSafe || attempt >= this.#retries) throw failure;
       const wanted = "headers" in answer ? answer.headers.get("Retry-After") : null;
-      await new Promise((resolve) => setTimeout(resolve, pause(attempt, wanted)));
+      await sleep(pause(attempt, wanted), call.signal);
     }
   }
 
   /** The response with its text, or the reason why there is none. */
-  async #attempt(url: string, init: RequestInit): Promise<Answer | AcquaintError> {
+  async #attempt(url: string, init: RequestInit, call: Call): Promise<Answer | AcquaintError> {
     const known = init.method === "GET" ? this.#tagged.get(url) : undefined;
+    // `AbortSignal.any` needs Node.js 20.3, and a long-lived signal retains each of its results.
+    const ending = new AbortController();
+    const end = (event: Event) => ending.abort((event.target as AbortSignal).reason);
+    let timeout: AbortSignal | undefined;
     try {
       const headers = new Headers(init.headers);
       const tag = known?.headers.get("ETag");
       if (tag) headers.set("If-None-Match", tag);
-      const signal = AbortSignal.timeout(this.#timeout);
-      const got = await fetch(url, { ...init, headers, signal });
+      timeout = AbortSignal.timeout(this.#timeout + 1000 * (call.wait ?? 0));
+      for (const signal of [timeout, call.signal]) signal?.addEventListener("abort", end);
+      const got = await fetch(url, { ...init, headers, signal: ending.signal });
       const received = { status: got.status, headers: got.headers, text: await got.text() };
       const answer = known && got.status === 304 ? known : received;
       if (init.method === "GET") this.#tagged.put(url, answer);
       return answer;
     } catch (cause) {
       return new AcquaintError(0, "unreachable", `${this.#url}: ${reason(cause)}`, { cause });
+    } finally {
+      for (const signal of [timeout, call.signal]) signal?.removeEventListener("abort", end);
     }
   }
+}
+
+/** Resolves after a time, or as soon as the signal is aborted. */
+export function sleep(milliseconds: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, signal?.aborted ? 0 : milliseconds);
+    signal?.addEventListener("abort", end);
+  });
 }
 
 /** Milliseconds until the next attempt: those that the node wants, or more with each attempt. */

@@ -21,6 +21,11 @@ export function queryString(query: object): string {
   return all && `?${all}`;
 }
 
+/** A parameter that is `true` or has names. Without any name, it is left out. */
+export function selected(names: boolean | string | string[] | undefined): string | undefined {
+  return (names && String(names)) || undefined;
+}
+
 /** The UTC day of a time. */
 export function day<T>(time: Time | T): string | T {
   return time instanceof Date ? time.toISOString().slice(0, 10) : time;

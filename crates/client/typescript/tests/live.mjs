@@ -211,6 +211,10 @@ await step("computed traits", async () => {
   assert.deepEqual(await client.computedTrait(name), stored);
   assert.ok((await client.computedTraits()).traits.some((one) => one.name === name));
   assert.equal((await client.preferences(email, { computed: true })).computed[name], 1);
+  const options = { fields: [`computed.${name}`], proof: true };
+  assert.equal((await client.lookup(email, options)).link, "server");
+  const { answers } = await client.lookupMany([email], options);
+  assert.deepEqual(answers[0].profile.computed, { [name]: 1 });
   await client.deleteComputedTrait(name);
   await assert.rejects(client.computedTrait(name), { code: "computed_trait_not_found" });
 });
