@@ -122,8 +122,11 @@ async fn cluster_with_a_node_down() -> [Server; 2] {
     running
 }
 
-/// One page of each kind, one job, and the attacks. The long tests include all of these checks.
+/// One page of each kind, one job, and the attacks, which the long tests include. Also the example
+/// of the guide to personalization.
 mod short {
+    use acquaint_testing::{sdk_cache, skip};
+
     use super::{Browser, empty_node, load};
 
     async fn run_on_a_small_sample(test: &str, script: &str) {
@@ -153,6 +156,16 @@ mod short {
     async fn a_service_lead_works_the_queues() {
         let Some(browser) = Browser::find("a job in the console") else { return };
         browser.run(&["jobs/queue.test.mjs"], &[empty_node().await]);
+    }
+
+    #[tokio::test]
+    async fn the_guide_leads_to_a_personalized_page() {
+        let Some(browser) = Browser::find("personalization") else { return };
+        if !sdk_cache().join("vendors.installed").is_file() {
+            skip("personalization", "the tracking SDK is not installed; run `make sdk`");
+            return;
+        }
+        browser.run(&["personalization.test.mjs"], &[empty_node().await]);
     }
 }
 

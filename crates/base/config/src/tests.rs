@@ -68,12 +68,14 @@ fn the_example_of_the_reference_file_is_valid_when_uncommented() {
     let text = text.replace("\"config/identity.toml\"", &format!("{:?}", standard_rules_path()));
     let policy = repository().join("config/privacy.toml");
     let text = text.replace("\"config/privacy.toml\"", &format!("{policy:?}"));
+    let text = text.replace("{ env = \"SHOP_TOKEN\" }", "\"token-of-the-storefront\"");
     let config = load(&text, &[], &[]).unwrap();
     assert!(!config.is_open());
     let workspace = &config.workspaces[0];
     assert_eq!(workspace.write_keys.len(), 2);
-    assert_eq!(workspace.tokens.len(), 1);
+    assert_eq!(workspace.tokens.len(), 2);
     assert_eq!(workspace.tokens[0].purposes, BTreeSet::from(["support".to_owned()]));
+    assert_eq!(workspace.tokens[1].purposes, BTreeSet::from(["personalization".to_owned()]));
     assert!(workspace.privacy.is_some());
     assert_eq!(workspace.orders.sources, BTreeSet::from(["backend".to_owned()]));
     assert_eq!(workspace.namespaces.len(), 1);
